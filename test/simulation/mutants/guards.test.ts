@@ -23,6 +23,16 @@ describe('the list of guards', () => {
     });
   }
 
+  // Node passes a file of which it runs no test
+  test('has patterns of which each alternative stands in the killers', () => {
+    for (const { name, killers, testPattern } of guards)
+      for (const part of testPattern?.split('|') ?? []) {
+        const files = killers.filter((killer) => !killer.startsWith(SCENARIOS));
+        const isFound = files.some((file) => new RegExp(part).test(readFileSync(join(ROOT, file), 'utf8')));
+        assert.ok(isFound, `${name}: no killer has a test that matches "${part}"`);
+      }
+  });
+
   test('has each guard of the sample, with tests that need only Node', () => {
     for (const name of SAMPLE) {
       const { killers } = guards.find((guard) => guard.name === name) ?? assert.fail(`there is no ${name}`);

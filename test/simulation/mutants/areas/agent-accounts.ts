@@ -51,6 +51,7 @@ export const agentAccounts: readonly Guard[] = [
     find: 'rejectUnauthorized: true',
     replace: 'rejectUnauthorized: false',
     killers: ['test/mysqld/accounts/tls.test.ts'],
+    testPattern: 'must be from the CA of an agent',
   },
   {
     name: 'shutdown-for-zone',
@@ -75,5 +76,6 @@ export const agentAccounts: readonly Guard[] = [
     find: 'SELECT 1 UNION SELECT COUNT(*)',
     replace: 'SELECT COUNT(*)',
     killers: ['test/mysqld/agent/events.test.ts'],
+    testPattern: 'cost no schema|are not recorded before|after a switchover|since the agent found them',
   },
 ];

@@ -270,6 +270,7 @@ export const backups: readonly Guard[] = [
     find: '"$settings" "$clone_tls"',
     replace: '"$settings"',
     killers: ['test/mysqld/backup/backup-checks.test.ts'],
+    testPattern: 'just before CLONE',
   },
   {
     name: 'backup-is-checked',
@@ -278,6 +279,7 @@ export const backups: readonly Guard[] = [
     find: 'check_copy #',
     replace: ': #',
     killers: ['test/mysqld/backup/backup-checks.test.ts'],
+    testPattern: 'a restore could not set the accounts',
   },
   {
     name: 'backup-is-read-back',

@@ -9,6 +9,7 @@ export const followers: readonly Guard[] = [
     find: '<< 4) + ORDINAL',
     replace: '<< 4) * 0 + 1 + ORDINAL',
     killers: ['test/mysqld/follow/follow-identity.test.ts'],
+    testPattern: 'server_id of a first member',
   },
   {
     name: 'copy-locks-tenants',
@@ -17,6 +18,7 @@ export const followers: readonly Guard[] = [
     find: "account_locked='Y',",
     replace: '',
     killers: ['test/mysqld/follow/follow-tenants.test.ts'],
+    testPattern: 'are locked by the seed',
   },
   {
     name: 'seed-locks-late-tenants',
@@ -25,6 +27,7 @@ export const followers: readonly Guard[] = [
     find: 'tenants.length > 0',
     replace: 'false',
     killers: ['test/mysqld/follow/follow-cutover.test.ts'],
+    testPattern: 'account is copied locked',
   },
   {
     name: 'tenant-lock-unlogged',
@@ -33,6 +36,7 @@ export const followers: readonly Guard[] = [
     find: '  OWN_LOG_OFF,\n',
     replace: '',
     killers: ['test/mysqld/follow/follow-tenants.test.ts'],
+    testPattern: 'are locked by each agent',
   },
   {
     name: 'tenant-lock-until-promotion',
@@ -41,6 +45,7 @@ export const followers: readonly Guard[] = [
     find: '`NOT GTID_SUBSET(',
     replace: '`-1 <> GTID_SUBSET(',
     killers: ['test/mysqld/follow/follow-tenants.test.ts'],
+    testPattern: 'hold no promotion',
   },
   {
     name: 'follower-group-name',

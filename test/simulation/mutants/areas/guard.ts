@@ -9,6 +9,6 @@ export interface Guard {
   readonly replace: string;
   /** Test files, and scenarios as `plans WORKLOADS KINDS`. One that fails is enough. */
   readonly killers: readonly string[];
-  /** For slow test files: only their tests whose name matches are run. */
+  /** For slow test files: only their tests whose name matches are run. As `a|b`, it also names the earlier tests that one needs. */
   readonly testPattern?: string;
 }

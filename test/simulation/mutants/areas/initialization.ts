@@ -9,6 +9,7 @@ export const initialization: readonly Guard[] = [
     find: 'memory_table_statements; ',
     replace: '',
     killers: ['test/mysqld/config/defaults.test.ts'],
+    testPattern: 'a file is unfit|stops at the first error|lets an owner make|logs nothing after a crash',
   },
   {
     name: 'init-sql-twice',
@@ -58,5 +59,6 @@ export const initialization: readonly Guard[] = [
     find: 'IF($HAS_ZONES,',
     replace: 'IF(FALSE,',
     killers: ['test/mysqld/config/defaults-group.test.ts'],
+    testPattern: 'zones that a user has loaded stay',
   },
 ];

@@ -85,6 +85,7 @@ export const pointInTime: readonly Guard[] = [
     find: 'export TZ=:$RECORDED/zone',
     replace: ':',
     killers: ['test/mysqld/backup/replay.test.ts'],
+    testPattern: 'with another time zone',
   },
   {
     name: 'full-text-rebuilt',
@@ -93,6 +94,7 @@ export const pointInTime: readonly Guard[] = [
     find: 'attempts >= MOST_ATTEMPTS',
     replace: 'true',
     killers: ['test/mysqld/backup/full-text.test.ts'],
+    testPattern: 'finds all rows after a restore',
   },
   {
     name: 'full-text-stopwords',
@@ -101,6 +103,7 @@ export const pointInTime: readonly Guard[] = [
     find: 'differs(stopwords, ofServer)',
     replace: 'false',
     killers: ['test/mysqld/backup/full-text.test.ts'],
+    testPattern: 'misses a row after a crash',
   },
   {
     name: 'recorded-variables',
@@ -125,6 +128,7 @@ export const pointInTime: readonly Guard[] = [
     find: 'HAVING MIN(ENGINE $1)',
     replace: "HAVING MIN(TABLE_SCHEMA = 'app')",
     killers: ['test/mysqld/backup/replay.test.ts'],
+    testPattern: 'not over those to its successor',
   },
   {
     name: 'memory-table-until-ddl',
@@ -133,6 +137,7 @@ export const pointInTime: readonly Guard[] = [
     find: 'isTaken && mayHaveStatement(first)',
     replace: 'false',
     killers: ['test/mysqld/backup/replay.test.ts'],
+    testPattern: 'not over those to its successor',
   },
   {
     name: 'strict-replay',

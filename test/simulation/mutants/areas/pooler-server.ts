@@ -12,6 +12,7 @@ export const poolerServer: readonly Guard[] = [
     find: "if (without !== '')",
     replace: 'if (without === undefined)',
     killers: ON_SERVER,
+    testPattern: 'cannot see locks',
   },
   {
     name: 'probe-grant-differing',
@@ -36,6 +37,7 @@ export const poolerServer: readonly Guard[] = [
     find: 'awaited.size > 0 &&',
     replace: 'awaited.size < 0 &&',
     killers: ON_SERVER,
+    testPattern: 'when one account is gone|closes the gate for an announcement',
   },
   {
     name: 'stop-announced',

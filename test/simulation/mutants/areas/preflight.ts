@@ -11,6 +11,7 @@ export const preflight: readonly Guard[] = [
     find: '({ users, sign }) =>',
     replace: "({ users }, _, __, sign = 'TRUE') =>",
     killers: ['test/mysqld/follow/preflight.test.ts'],
+    testPattern: 'leaves nothing out of a plain server',
   },
   {
     name: 'preflight-revoked-schema',

@@ -9,6 +9,7 @@ export const routing: readonly Guard[] = [
     find: `\${PROOF} \${ONLINE_MEMBERS}`,
     replace: `\${ONLINE_MEMBERS}`,
     killers: ['test/mysqld/group/routing.test.ts'],
+    testPattern: 'is confirmed by each member|had no agent|follows a failover|cannot prove its role',
   },
   {
     name: 'late-claim',
@@ -41,5 +42,6 @@ export const routing: readonly Guard[] = [
     find: 'WHERE @@global.super_read_only AND',
     replace: 'WHERE',
     killers: ['test/mysqld/group/sessions.test.ts'],
+    testPattern: 'that is demoted|that has left the group|that takes writes',
   },
 ];

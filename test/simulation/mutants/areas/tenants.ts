@@ -22,6 +22,7 @@ export const tenants: readonly Guard[] = [
     find: '!this.#databases.has(key) && !this.#names.isReserved',
     replace: '!this.#names.isReserved',
     killers: REAL,
+    testPattern: 'reaches the data of another',
   },
   {
     name: 'tenant-in-use',
@@ -54,6 +55,7 @@ export const tenants: readonly Guard[] = [
     find: '!(drops && isAbandoned)',
     replace: '!drops',
     killers: REAL,
+    testPattern: 'the spec takes nothing from a tenant',
   },
   {
     name: 'tenant-old-manifest',
@@ -70,6 +72,7 @@ export const tenants: readonly Guard[] = [
     find: 'claim?.mysql === this.#mysql &&',
     replace: 'claim !== undefined &&',
     killers: GUARDS,
+    testPattern: 'nor a request on a copy drops',
   },
   {
     name: 'tenant-claim-lapses',
@@ -86,6 +89,7 @@ export const tenants: readonly Guard[] = [
     find: 'if (defined.length === 0)',
     replace: 'if (true)',
     killers: GUARDS,
+    testPattern: 'a definer is neither lowered nor dropped',
   },
   {
     name: 'tenant-admitted',
@@ -94,6 +98,7 @@ export const tenants: readonly Guard[] = [
     find: '!inUse.includes(ownerKey(kind, name))',
     replace: 'true',
     killers: REAL,
+    testPattern: 'the spec takes nothing from a tenant',
   },
   {
     name: 'spec-drops-once',
@@ -102,6 +107,7 @@ export const tenants: readonly Guard[] = [
     find: 'id && id !== before?.drops?.[field]',
     replace: 'id',
     killers: GUARDS,
+    testPattern: 'an entry of the spec drops once',
   },
   {
     name: 'spec-drops-at-upgrade',
@@ -126,6 +132,7 @@ export const tenants: readonly Guard[] = [
     find: '!outcome?.users.length',
     replace: '!outcome',
     killers: ['test/mysqld/accounts/tenants.test.ts'],
+    testPattern: 'a team learns its size',
   },
   {
     name: 'drop-on-read-only-restore',

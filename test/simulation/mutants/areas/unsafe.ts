@@ -50,6 +50,7 @@ export const unsafe: readonly Guard[] = [
     find: 'if (lines.length > 0)',
     replace: 'if (false)',
     killers: ['test/mysqld/plugin/dumps-exact.test.ts'],
+    testPattern: 'all that the server would refuse',
   },
   {
     name: 'import-row-fits',
@@ -58,6 +59,7 @@ export const unsafe: readonly Guard[] = [
     find: 'longValueBytes(sql) > limit',
     replace: 'false',
     killers: ['test/mysqld/plugin/dumps.test.ts'],
+    testPattern: 'above the transaction limit',
   },
   {
     name: 'import-check-harmless',
