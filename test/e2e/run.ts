@@ -152,18 +152,6 @@ async function cleanUp({ overlay }: Suite, keep: boolean): Promise<void> {
   progress('cleaning up');
   await kubectl('delete', 'namespace', '-l', TEST_LABEL, '--wait=false');
   const left = () => kubectl('get', 'namespace', '-l', TEST_LABEL, '-o', 'name');
-  // nothing is asserted any more, so the members need no clean shutdown
-  for (const namespace of (await left()).match(/(?<=\/).+/g) ?? [])
-    await kubectl(
-      'delete',
-      'pod',
-      '--all',
-      '-n',
-      namespace,
-      '--grace-period=1',
-      '--wait=false',
-      '--ignore-not-found',
-    );
   await eventually('the namespaces of the tests are gone', 300, async () => {
     for (const namespace of (await left()).match(/(?<=\/).+/g) ?? []) {
       // Kubernetes removes an empty one only after half of its pods' grace period
