@@ -62,7 +62,7 @@ describe('a migration by dump', {
   test('follows a source with the default server_id, and refuses root’s writes', async () => {
     // a seed, three initializations and two clones
     const { status } = await site.until('db', 'Following', /./, 180);
-    writes.keepPaceWith(await site.port('db'));
+    await writes.keepPaceWith(await site.port('db'));
     assert.equal(status?.follow?.channel, 'Running');
     await assert.rejects(here('CREATE DATABASE mine'), { errno: 1290 });
     assert.deepEqual(await here("SHOW DATABASES LIKE 'later'"), []);

@@ -42,7 +42,7 @@ describe('a standby', { skip: noSite || noSysbench }, () => {
 
   test('is cloned, and has another group name than its source', async () => {
     await west.until('db', 'Following');
-    writes.keepPaceWith(await west.port('db'));
+    await writes.keepPaceWith(await west.port('db'));
     assert.match(await west.kubectl(['get', 'events']), /Cloned 127.0.0.1/);
     assert.notEqual(
       await west.secret('db-credentials', 'group-name'),

@@ -25,28 +25,35 @@ export async function fill(
 }
 
 export interface Load extends AsyncDisposable {
-  /** From now on, it waits for the follower at this port whenever that answers. On a busy machine, a fixed rate leaves it ever further behind. */
-  keepPaceWith(follower: number): void;
+  /** From now on, it waits for the follower at this port whenever that answers. Resolves when the follower has what was written until then. */
+  keepPaceWith(follower: number): Promise<void>;
 }
 
-/** Writes until it is disposed of, and connects again as an application does. */
+/** Writes until it is disposed of, and connects again as an application does. At a fixed rate, a busy machine's follower would fall ever further behind. */
 export function load(port: number, rows = ROWS): Load {
   let isOver = false;
   let follower: number | undefined;
-  const write = (amount: string) =>
-    sysbench(port, rows, ['oltp_write_only', '--threads=4', '--rate=50', amount, 'run']);
-  async function turn(): Promise<unknown> {
-    if (follower === undefined) return write('--time=3');
-    await write('--events=20');
+  const write = (...pace: string[]) =>
+    sysbench(port, rows, ['oltp_write_only', '--threads=4', ...pace, 'run']);
+  async function reaches(at: number): Promise<boolean> {
     const [source] = await asApplication(port, 'SELECT @@gtid_executed AS executed');
-    return asApplication(follower, `SELECT WAIT_FOR_EXECUTED_GTID_SET('${source?.executed}', 10)`);
+    const wait = `SELECT WAIT_FOR_EXECUTED_GTID_SET('${source?.executed}', 10) AS timedOut`;
+    const [row] = await asApplication(at, wait);
+    return Number(row?.timedOut) === 0;
+  }
+  async function turn(): Promise<unknown> {
+    // nothing holds these back, and the follower must apply them all
+    if (follower === undefined) return write('--rate=10', '--time=3');
+    await write('--rate=50', '--events=20');
+    return reaches(follower);
   }
   const running = (async () => {
     for (let turns = 0; !isOver && turns < 10_000; turns += 1) await turn().catch(() => pause(500));
   })();
   return {
-    keepPaceWith(at) {
+    async keepPaceWith(at) {
       follower = at;
+      await eventually('the follower catches up', 180, () => reaches(at));
     },
     async [Symbol.asyncDispose]() {
       isOver = true;
