@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { PAIR_KEY } from '../api/secrets.ts';
+import { TLS_GROUPS } from '../mysql/sql/tls-groups.ts';
 import { messageOf } from '../util/message-of.ts';
 
 export interface Keys {
@@ -63,7 +64,12 @@ function keysOf([cert, key = '', ca]: readonly string[], before: Keys | undefine
       : (before?.rsa.secret ?? generateKeyPairSync('rsa', { modulusLength: 2_048 }).privateKey);
   return {
     forClients: createSecureContext({ cert, key, minVersion: 'TLSv1.2' }),
-    forServer: createSecureContext({ ca, minVersion: 'TLSv1.2', allowPartialTrustChain: true }),
+    forServer: createSecureContext({
+      ca,
+      minVersion: 'TLSv1.2',
+      allowPartialTrustChain: true,
+      ecdhCurve: TLS_GROUPS,
+    }),
     rsa: { secret, publicPem: String(createPublicKey(secret).export({ type: 'spki', format: 'pem' })) },
   };
 }

@@ -19,8 +19,9 @@ export async function scriptedServer(
   answer: (statement: string) => Row | readonly Row[] | undefined = () => undefined,
   log: readonly Buffer[] = [],
   pair = PAIR,
+  ecdhCurve = 'auto',
 ): Promise<ScriptedServer> {
-  const secureContext = createSecureContext({ cert: pair.certificate, key: pair.key });
+  const secureContext = createSecureContext({ cert: pair.certificate, key: pair.key, ecdhCurve });
   const reported: string[] = [];
   const users: string[] = [];
   const reply = (statement: string): readonly Row[] | undefined => {

@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, connect as connectTcp, createServer, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
+import tls, { type TLSSocket } from 'node:tls';
+import { promisify } from 'node:util';
+import { PAIR } from '../../../test/support/pair.ts';
 import { scriptedServer } from '../../../test/support/scripted-server.ts';
 import { connect } from './connect.ts';
 import { Driver, loadDriver } from './driver.ts';
@@ -54,3 +57,18 @@ test('a server cannot keep a connection open', { timeout: 20_000 }, async (conte
   new Driver(await loadDriver(), { stream }, assert.ok).disconnect();
   await once(stream, 'close');
 });
+
+for (const [groups, taken] of [
+  ['secp384r1:secp521r1:prime256v1', 'prime256v1'],
+  ['secp521r1', 'secp521r1'],
+  ['X25519MLKEM768/prime256v1', 'X25519MLKEM768'],
+])
+  test(`a server with the groups ${groups} takes ${taken}`, async () => {
+    await using server = await scriptedServer('8.4.2', undefined, [], PAIR, groups);
+    const options = { host: TARGET.host, port: server.port, ssl: { rejectUnauthorized: false } };
+    const driver = new Driver(await loadDriver(), options, assert.ok);
+    await promisify(driver.logIn).call(driver);
+    assert.partialDeepStrictEqual((driver.socket as TLSSocket).getEphemeralKeyInfo(), { name: taken });
+    assert.equal(tls.DEFAULT_ECDH_CURVE, 'auto');
+    driver.disconnect();
+  });

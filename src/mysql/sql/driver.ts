@@ -1,8 +1,9 @@
 /** The only file that loads mysql2, connects with it, and touches the fields that its types do not tell. */
 import type { Socket } from 'node:net';
-import { TLSSocket } from 'node:tls';
+import tls, { TLSSocket } from 'node:tls';
 import type { Connection, ConnectionOptions, QueryOptions, TypeCastField } from 'mysql2';
 import { Unproven } from './failure.ts';
+import { TLS_GROUPS } from './tls-groups.ts';
 
 export interface DriverOptions extends Omit<ConnectionOptions, 'connectTimeout' | 'typeCast'> {
   /** SHA-256 of the certificates that the server may show. It gets the password only after it has. */
@@ -93,6 +94,7 @@ export class Driver {
     });
     if (replyLimit) this.#countItem = limitReplies(this.#fields, replyLimit, isLimitPerStatement);
     neverResume(this.#fields);
+    offerOwnGroups(this.#fields);
     if (certificates) demandProof(this.#fields, certificates);
   }
 
@@ -184,6 +186,20 @@ function neverResume(fields: PrivateFields): void {
   fields.startTLS = (done) => {
     start.call(fields, done);
     fields.stream.removeAllListeners('session');
+  };
+}
+
+/** mysql2 has no option for them. Node's default is changed only while it makes the context, so that HTTPS keeps its own. */
+function offerOwnGroups(fields: PrivateFields): void {
+  const start = fields.startTLS;
+  fields.startTLS = (done) => {
+    const before = tls.DEFAULT_ECDH_CURVE;
+    tls.DEFAULT_ECDH_CURVE = TLS_GROUPS;
+    try {
+      start.call(fields, done);
+    } finally {
+      tls.DEFAULT_ECDH_CURVE = before;
+    }
   };
 }
 

@@ -7,6 +7,7 @@ import { execFile } from 'node:child_process';
 import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import tls from 'node:tls';
 import { promisify } from 'node:util';
 import { type Connection, createConnection } from 'mysql2/promise';
 import { passwordKey } from '../../../src/api/secrets.ts';
@@ -18,10 +19,14 @@ import { initCnf, myCnf } from '../../../src/mysql/config/config.ts';
 import type { Config } from '../../../src/mysql/config/options.ts';
 import type { Access, Member } from '../../../src/mysql/members.ts';
 import { readScripts } from '../../../src/mysql/scripts.ts';
+import { TLS_GROUPS } from '../../../src/mysql/sql/tls-groups.ts';
 import { eventually } from '../../support/eventually.ts';
 import { PAIR } from '../../support/pair.ts';
 import type { Cgroup } from './cgroup.ts';
 import { INSTALLED, type Installation } from './installation.ts';
+
+// the tests' own logins are many, and cost a third so
+tls.DEFAULT_ECDH_CURVE = TLS_GROUPS;
 
 /** Small servers, because several of them share one machine. */
 const SMALL = [
