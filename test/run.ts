@@ -1,11 +1,11 @@
 /** The suites that need no cluster. */
 import { existsSync, statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
-import { matchesGlob } from 'node:path';
+import { join, matchesGlob } from 'node:path';
 import { command, Misused, type Values, wholeNumber } from '../src/tools/command.ts';
 import { filesOf, SUITES } from './suites.ts';
 import { temporaryFolder } from './support/folder.ts';
-import { conclude, runFiles } from './support/run-files.ts';
+import { conclude, ROOT, runFiles } from './support/run-files.ts';
 
 /** The suites on the fakes alone. `--only` finds a file of either under both names. */
 const ON_FAKES = ['unit', 'simulation'];
@@ -39,6 +39,13 @@ function preferTmpfs(): void {
   if (!existsSync(TMPFS)) return;
   const { bavail, bsize } = statfsSync(TMPFS);
   if (Math.min(bavail * bsize, totalmem() / 2) >= MIN_TMPFS_BYTES) process.env.TMPDIR ??= TMPFS;
+}
+
+/** Agents and Jobs start hundreds of times. Their bundles load in a third of the time, and are what ships. */
+async function useBundles(folder: string): Promise<void> {
+  const { bundle } = await import('../src/tools/build/bundle.ts');
+  await bundle(ROOT, folder);
+  process.env.TEST_BUNDLES = folder;
 }
 
 const helpOf = (suite: string): string => `npm run test:${suite} -- [options]
@@ -77,6 +84,7 @@ async function main({ suite, only, name, concurrency, verbose }: Values<typeof O
   // for test/mysqld/support/template.ts
   using templates = temporaryFolder();
   process.env.TEST_TEMPLATES = templates.path;
+  if (suite === 'mysqld') await useBundles(join(templates.path, 'bundles'));
   const code = conclude(
     await runFiles({
       files: isOnFakes && name === undefined ? together(files) : files,

@@ -9,9 +9,14 @@ const ROOT = join(import.meta.dirname, '../..');
 export const CRD: string = join(ROOT, 'crds/mysql.yaml');
 export const DATABASE_CRD: string = join(ROOT, 'crds/mysqldatabase.yaml');
 
-/** The entry point of a program that runs as a process of its own. */
-export const programPath = (name: 'resync' | 'backup' | 'seed' | 'doorbell' | 'pooler' | 'agent'): string =>
-  join(ROOT, IS_PACKAGED ? `dist/package/${name}.js` : `functions/${name}/main.ts`);
+export type Program = 'resync' | 'backup' | 'seed' | 'doorbell' | 'pooler' | 'agent';
+
+/** The entry point of a program that runs as a process of its own. TEST_BUNDLES names a folder with the image's bundles. */
+export function programPath(name: Program): string {
+  if (IS_PACKAGED) return join(ROOT, `dist/package/${name}.js`);
+  const { TEST_BUNDLES } = process.env;
+  return TEST_BUNDLES ? join(TEST_BUNDLES, `${name}.cjs`) : join(ROOT, `functions/${name}/main.ts`);
+}
 
 /** Relative when it is below the working directory, because hints show it. */
 export function samplePath(file: string): string {

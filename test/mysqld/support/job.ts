@@ -7,9 +7,8 @@ import { promisify } from 'node:util';
 import type { JobSpec } from 'kubernetes-types/batch/v1.d.ts';
 import type { Container } from 'kubernetes-types/core/v1.d.ts';
 import { JOB_SERVER_CONTAINER } from '../../../src/controller/desired/job-step.ts';
+import { type Program, programPath } from '../../../src/dev/paths.ts';
 import type { Pod } from './pod.ts';
-
-const FUNCTIONS = join(import.meta.dirname, '../../../functions');
 
 export type Environment = Readonly<Record<string, string>>;
 
@@ -79,7 +78,7 @@ async function ofOperator(
     PROGRESS_HOST: '127.0.0.1',
     ...env,
   };
-  const file = env[`${program.toUpperCase()}_PROGRAM`] ?? join(FUNCTIONS, program, 'main.ts');
+  const file = env[`${program.toUpperCase()}_PROGRAM`] ?? programPath(program as Program);
   const running = promisify(execFile)(process.execPath, [file, ...args], { env: all });
   programs.set(pod, running.child);
   for (const stream of [running.child.stdout, running.child.stderr])
