@@ -65,10 +65,10 @@ async function run(wanted: readonly Guard[], json: boolean): Promise<number> {
     Array.from({ length: Math.min(availableParallelism(), all.length) }, async () => {
       using copy = new Copy(ROOT);
       for (let guard = waiting.shift(); guard; guard = waiting.shift()) {
-        const { testPattern } = guard;
+        const current = guard;
         const fate = await fateOf(guard, copy, (killer) => {
-          const key = [killer, testPattern].join();
-          const known = sound.get(key) ?? copy.passes(killer, testPattern);
+          const key = [killer, current.testPattern, current.isForOlderServer].join();
+          const known = sound.get(key) ?? copy.passes(killer, current);
           sound.set(key, known);
           return known;
         });

@@ -34,15 +34,15 @@ export class Copy implements Disposable {
     symlinkSync(join(root, 'node_modules'), join(this.folder, 'node_modules'));
   }
 
-  /** Whether the killer passes on the project as it is. */
-  async passes(killer: string, testPattern?: string): Promise<boolean> {
-    return (await this.#run(killer, testPattern)) === 0;
+  /** Whether the killer passes on the copy as it is. `guard` says how it is run. */
+  async passes(killer: string, guard: Guard): Promise<boolean> {
+    return (await this.#run(killer, guard)) === 0;
   }
 
   /** Whether the killer fails while the guard is away. */
   async fails(killer: string, guard: Guard): Promise<boolean> {
     using _ = this.remove(guard);
-    return !(await this.passes(killer, guard.testPattern));
+    return !(await this.passes(killer, guard));
   }
 
   /** Takes the guard away. It comes back when the result is disposed of. */
@@ -53,7 +53,7 @@ export class Copy implements Disposable {
     return { [Symbol.dispose]: () => writeFileSync(file, source) };
   }
 
-  #run(killer: string, testPattern: string | undefined): Promise<number> {
+  #run(killer: string, { testPattern, isForOlderServer }: Guard): Promise<number> {
     const [, only, kinds] = killer.startsWith(SCENARIOS) ? killer.split(' ') : [];
     const timeScale = killer.startsWith('test/mysqld/') ? 10 : 1;
     const filter = testPattern ? [`--test-name-pattern=${testPattern}`] : [];
@@ -63,6 +63,7 @@ export class Copy implements Disposable {
         : ['--test', `--test-timeout=${20_000 * timeScale}`, ...filter, killer];
     // a test runner inside a test runner would report to the outer one
     const { NODE_TEST_CONTEXT: _, ...env } = process.env;
+    if (isForOlderServer && env.MYSQLD_BEFORE_DIR) env.MYSQLD_DIR = env.MYSQLD_BEFORE_DIR;
     const child = spawn(process.execPath, args, {
       cwd: this.folder,
       // Node checks each entry against its source, so only the mutated file is compiled again

@@ -11,4 +11,6 @@ export interface Guard {
   readonly killers: readonly string[];
   /** For slow test files: only their tests whose name matches are run. As `a|b`, it also names the earlier tests that one needs. */
   readonly testPattern?: string;
+  /** Only older servers need it, so its tests get that of MYSQLD_BEFORE_DIR, if there is one. */
+  readonly isForOlderServer?: true;
 }

@@ -46,6 +46,8 @@ export const pooler: readonly Guard[] = [
     replace: "'DO 0'",
     killers: LOGINS,
     testPattern: 'the next client finds',
+    // on 8.4, a role outlives COM_CHANGE_USER
+    isForOlderServer: true,
   },
   {
     name: 'pooler-require-ssl',
