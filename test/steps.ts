@@ -70,9 +70,11 @@ export function everything(parts: Parts): readonly Step[] {
   const image = (script: Step['script'], ...args: string[]) =>
     parts.images.map((one) => onImage(parts, one, script, ...args));
   return [
-    ...(['test:unit', 'test:simulation', 'test:integration', 'plans', 'soak'] as const).map((script) => ({
-      script,
-    })),
+    { script: 'test:unit', needs: 'cpu' },
+    { script: 'test:simulation' },
+    { script: 'test:integration', needs: 'cpu' },
+    { script: 'plans' },
+    { script: 'soak', needs: 'cpu' },
     // without a server, the tests that guard the pod scripts are skipped, and their mutants survive
     ...newest(server('mutants')),
     ...oldest(server('test:tools')),
