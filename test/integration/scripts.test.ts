@@ -366,9 +366,11 @@ describe('stop.sh, which the kubelet runs before it ends a member', () => {
 });
 
 describe('probe.sh, the readiness probe', () => {
-  const now = () => Math.floor(Date.now() / 1_000);
-  const ready = (pod: ReturnType<typeof aPod>, state: string) => {
-    writeFileSync(join(pod.run, 'state'), `${state}\n`);
+  const NOW = 1_000;
+  const ready = (pod: ReturnType<typeof aPod>, age: number, state: string) => {
+    writeFileSync(join(pod.run, 'state'), `${NOW - age} ${state}\n`);
+    // the script reads the clock by printf -v
+    Object.assign(pod.env, { 'BASH_FUNC_printf%%': `() { builtin printf -v "$2" ${NOW}; }` });
     return pod.bash('probe.sh').then(
       () => true,
       () => false,
@@ -376,13 +378,11 @@ describe('probe.sh, the readiness probe', () => {
   };
   test('finds a member ready that was seen ONLINE with a reachable majority a moment ago', async () => {
     using pod = aPod();
-    // so that a slow machine does not age it
-    const ahead = now() + 60;
-    assert.equal(await ready(pod, `${ahead} ONLINE SECONDARY 0 3`), true);
-    assert.equal(await ready(pod, `${ahead} ONLINE PRIMARY 1 3`), true);
-    assert.equal(await ready(pod, `${ahead} ONLINE PRIMARY 2 3`), false);
-    assert.equal(await ready(pod, `${ahead} RECOVERING SECONDARY 0 3`), false);
-    assert.equal(await ready(pod, `${ahead} DOWN - 0 0`), false);
-    assert.equal(await ready(pod, `${now() - 60} ONLINE PRIMARY 0 3`), false);
+    assert.equal(await ready(pod, 0, 'ONLINE SECONDARY 0 3'), true);
+    assert.equal(await ready(pod, 5, 'ONLINE PRIMARY 1 3'), true);
+    assert.equal(await ready(pod, 0, 'ONLINE PRIMARY 2 3'), false);
+    assert.equal(await ready(pod, 0, 'RECOVERING SECONDARY 0 3'), false);
+    assert.equal(await ready(pod, 0, 'DOWN - 0 0'), false);
+    assert.equal(await ready(pod, 6, 'ONLINE PRIMARY 0 3'), false);
   });
 });
