@@ -13,13 +13,13 @@ import { GROUP_NAME, type Group } from './group.ts';
 
 const { signal } = new AbortController();
 
-/** `lacks`: why these servers cannot do something that came with a later version; false when they can. */
+/** `size`: how many members the test uses, if not all. `lacks`: why these servers cannot do something that came with a later version; false when they can. */
 export function membersKeepTheContract(
-  makeGroup: () => Promise<Group>,
+  makeGroup: (size?: number) => Promise<Group>,
   lacks: (ability: string, since: string) => string | false = () => false,
 ): void {
   test('a server that never was in a group is OFFLINE, is empty and takes no writes', async () => {
-    await using group = await makeGroup();
+    await using group = await makeGroup(1);
     const [a] = group.all;
     const {
       uuid,
@@ -58,7 +58,7 @@ export function membersKeepTheContract(
 
   test('bootstrap starts a group of one that takes writes, and a second command changes nothing', async () => {
     // The transactions have the group's name in their GTIDs.
-    await using group = await makeGroup();
+    await using group = await makeGroup(1);
     const [a] = group.all;
     await bootstrap(group);
     assert.equal(await group.write(a), true);
@@ -73,7 +73,7 @@ export function membersKeepTheContract(
   });
 
   test('a standalone member reports as a group of one, until it leaves or restarts', async () => {
-    await using group = await makeGroup();
+    await using group = await makeGroup(1);
     const [a] = group.all;
     for (const end of [() => group.members.leave(a, group.access, signal), () => group.kill(a)]) {
       const { executed: expected } = await answer(group, a);
@@ -93,7 +93,7 @@ export function membersKeepTheContract(
   });
 
   test('bootstrap does nothing when the data is not what the decision saw', async () => {
-    await using group = await makeGroup();
+    await using group = await makeGroup(1);
     const [a] = group.all;
     await group.writeErrant(a);
     await assert.rejects(group.members.bootstrap(a, group.access, { expected: '' }, signal), Retryable);
@@ -105,7 +105,7 @@ export function membersKeepTheContract(
   });
 
   test('a timeline begins with one mark, however often it is ordered, and every member gets it', async () => {
-    await using group = await makeGroup();
+    await using group = await makeGroup(2);
     const [a, b] = group.all;
     const timeline = newTimeline(new Date(), EMPTY, 'a');
     await group.members.bootstrap(a, group.access, { expected: '', history: timeline }, signal);
@@ -152,7 +152,7 @@ export function membersKeepTheContract(
   test('databases and users are set on the primary, and every member tells of the last ones', {
     skip: lacks('attributes of accounts', '8.0.21'),
   }, async () => {
-    await using group = await makeGroup();
+    await using group = await makeGroup(2);
     const [a, b] = group.all;
     await bootstrap(group);
     const wanted = (digest: string): WantedUsers => ({
@@ -173,7 +173,7 @@ export function membersKeepTheContract(
   test('a fenced group refuses writes, also on a member that joins and takes over, until it is unfenced', {
     skip: lacks('member actions', '8.0.26'),
   }, async () => {
-    await using group = await makeGroup();
+    await using group = await makeGroup(2);
     const [a, b] = group.all;
     await bootstrap(group);
     await group.members.setReadOnly(a, group.access, true, signal);
@@ -191,7 +191,7 @@ export function membersKeepTheContract(
   });
 
   test('a primary that is read-only until its restart refuses writes, is not fenced, and can be made writable', async () => {
-    await using group = await makeGroup();
+    await using group = await makeGroup(1);
     const [a] = group.all;
     await bootstrap(group);
     await group.members.setReadOnly(a, group.access, 'untilRestart', signal);
@@ -204,7 +204,7 @@ export function membersKeepTheContract(
   test('join fails for a member with an errant transaction, and its trouble says so', {
     skip: lacks('table of its error log', '8.0.22'),
   }, async () => {
-    await using group = await makeGroup();
+    await using group = await makeGroup(2);
     const [a, b] = group.all;
     await bootstrap(group);
     await group.writeErrant(b);
@@ -287,8 +287,8 @@ export function membersKeepTheContract(
     assert.equal(after.role, 'SECONDARY');
   });
 
-  test('without a majority nothing is acknowledged', async () => {
-    // The survivor gives up in the end. The others stay paused: whom they would expel on waking is a race within MySQL.
+  test('without a majority nothing is acknowledged, and the survivor gives up and begins a timeline and a fenced group in the same pod', async () => {
+    // The others stay paused: whom they would expel on waking is a race within MySQL.
     await using group = await makeGroup();
     const [a, b, c] = group.all;
     await three(group);
@@ -310,17 +310,8 @@ export function membersKeepTheContract(
       [false, 'UNREACHABLE', 'SECONDARY'],
       [true, 'ERROR', undefined],
     ]);
-  });
 
-  test('a survivor that has given up begins a timeline and a fenced group, in the same pod', async () => {
-    await using group = await makeGroup();
-    const [a, b, c] = group.all;
-    await three(group);
-    await Promise.all([group.pause(b), group.pause(c)]);
-    const { executed } = await group.until('it gives up', 60, async () => {
-      const reported = await answer(group, a);
-      return reported.state === 'ERROR' && reported.superReadOnly && reported;
-    });
+    const { executed } = end;
     const timeline = newTimeline(new Date(), parseGtidSet(executed), 'a');
     const readOnly = !lacks('member actions', '8.0.26');
     const data = { expected: executed, history: timeline, readOnly };
@@ -341,7 +332,7 @@ export function membersKeepTheContract(
     skip: lacks('sign of a halted group', '8.1.0'),
   }, async () => {
     // Until then its member says that all is well. It keeps every acknowledged transaction.
-    await using group = await makeGroup();
+    await using group = await makeGroup(2);
     const [a, b] = group.all;
     await bootstrap(group);
     assert.equal(await group.write(a), true);
@@ -384,7 +375,7 @@ export function membersKeepTheContract(
   test('endSessions waits for DDL, and ends sessions only on a member that has the expected role', {
     skip: lacks('order for a switchover', '8.0.13'),
   }, async () => {
-    await using group = await makeGroup();
+    await using group = await makeGroup(1);
     const [member] = group.all;
     await bootstrap(group);
     await group.blockDdl(member);
@@ -437,7 +428,7 @@ export function membersKeepTheContract(
 
   test('rebuild gives a member all data of the donor', { skip: lacks('clone', '8.0.17') }, async () => {
     // The errant transactions are gone. The member is OFFLINE at first, then it may join.
-    await using group = await makeGroup();
+    await using group = await makeGroup(2);
     const [a, b] = group.all;
     await bootstrap(group);
     assert.equal(await group.write(a), true);
@@ -455,7 +446,7 @@ export function membersKeepTheContract(
 
   test('a clone that was interrupted has to be repeated', { skip: lacks('clone', '8.0.17') }, async () => {
     // No clone is reported as running, and nothing that the member holds counts.
-    await using group = await makeGroup();
+    await using group = await makeGroup(2);
     const [a, b] = group.all;
     await bootstrap(group);
     assert.equal(await group.write(a), true);

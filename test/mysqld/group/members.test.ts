@@ -9,5 +9,5 @@ describe('on real MySQL servers', { skip: noMysqld }, () => {
     machine = await Machine.create();
   });
   after(() => machine?.[Symbol.asyncDispose]());
-  membersKeepTheContract(() => realGroup(machine), without);
+  membersKeepTheContract((size) => realGroup(machine, size), without);
 });

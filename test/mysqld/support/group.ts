@@ -143,7 +143,7 @@ export async function stateOf(pod: Pod): Promise<unknown> {
 /** The function's own calls. All servers share this machine, so they may need longer than in a cluster. */
 export const membersOf = (...pods: readonly Pod[]): MysqlMembers => membersWith({}, pods);
 
-const membersWith = (options: MysqlMembersOptions, pods: readonly Pod[]): MysqlMembers => {
+export const membersWith = (options: MysqlMembersOptions, pods: readonly Pod[]): MysqlMembers => {
   const podOf = ({ ordinal }: Member) => pods[ordinal] ?? assert.fail(`no pod ${ordinal}`);
   return new MysqlMembers({
     portOf: (member) => podOf(member).port,
@@ -185,8 +185,10 @@ function agrees(pod: Pod): Promise<boolean> {
   }).then(({ agreed }) => agreed);
 }
 
-export async function realGroup(machine: Machine): Promise<Group> {
-  const pods = await Promise.all([machine.started(0), machine.started(1), machine.started(2)]);
+/** Only the first `size` servers are started. */
+export async function realGroup(machine: Machine, size = 3): Promise<Group> {
+  const make = (ordinal: number) => (ordinal < size ? machine.started(ordinal) : machine.pod(ordinal));
+  const pods = await Promise.all([make(0), make(1), make(2)]);
   const podOf = (member: Member): Pod => pods[member.ordinal] ?? assert.fail(member.name);
   let written = 0;
   const transaction = () => `CREATE DATABASE written_${++written}`;
@@ -223,7 +225,7 @@ export async function realGroup(machine: Machine): Promise<Group> {
             () => true,
             () => false,
           ),
-        pause(5_000, false),
+        pause(30_000, false, { ref: false }),
       ]),
     writeErrant: async (member) => {
       await podOf(member).sql(
