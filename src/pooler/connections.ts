@@ -45,14 +45,14 @@ export class Connections {
   }
 
   /** Tells a refusal from what may pass. An account at its limit waits while this pod has one of its connections. */
-  judging(user: string): (error: unknown) => boolean {
+  judging(user: string, fullForMs: number = ACCOUNT_FULL_FOR_MS): (error: unknown) => boolean {
     let fullSince: number | undefined;
     return (error) => {
       if (!isAccountFull(error))
         return error instanceof SqlError ? !isTransient(error) : error instanceof ProtocolError;
       const hasAny = this.#open.values().some((server) => server.user === user && !server.wire.ended);
       if (fullSince === undefined || hasAny) fullSince = performance.now();
-      return performance.now() - fullSince >= ACCOUNT_FULL_FOR_MS;
+      return performance.now() - fullSince >= fullForMs;
     };
   }
 

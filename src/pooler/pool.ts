@@ -92,7 +92,7 @@ export class Pool {
   async acquire(credentials: Credentials, work: Work, signal: AbortSignal): Promise<Granted> {
     const since = performance.now();
     const waiter = { account: credentials.user, since, work, deadline: since + this.#waitTimeoutMs };
-    const isFinal = this.#connections.judging(credentials.user);
+    const isFinal = this.#connections.judging(credentials.user, this.#settings.accountFullMs);
     for (;;) {
       const slot = await this.#slotFor(waiter, signal);
       try {

@@ -26,6 +26,7 @@ export interface PoolerSettings {
   readonly waitTimeoutMs?: number;
   readonly loginTimeoutMs?: number;
   readonly releaseAfterMs?: number;
+  readonly accountFullMs?: number;
   readonly heapBytes?: number;
 }
 

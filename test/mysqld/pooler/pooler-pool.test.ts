@@ -139,7 +139,8 @@ describe('the pool', { skip: noMysqld || without('probe', '8.0.21') }, () => {
   test("clients share an account's own limit, and get its error only when others use it up", async () => {
     await bench.account('limited');
     await bench.server.sql('ALTER USER limited WITH MAX_USER_CONNECTIONS 2');
-    const pods = await times(2, () => bench.pooler({ serverConnections: 8, pods: 2 }));
+    const pods = await times(2, () => bench.pooler({ serverConnections: 8, pods: 2, accountFullMs: 60_000 }));
+    const last = await bench.connect(await bench.pooler({ pods: 2 }), { user: 'limited' });
     const clients = await times(16, (index) =>
       bench.connect(pods[index % 2] ?? assert.fail(), { user: 'limited' }),
     );
@@ -149,7 +150,7 @@ describe('the pool', { skip: noMysqld || without('probe', '8.0.21') }, () => {
     );
     await until('all are released', async () => (await bench.sessionsOf('limited')).length === 0);
     await times(2, () => direct({ user: 'limited' }));
-    await assert.rejects(clients[0]?.query('SELECT 1') ?? assert.fail(), { errno: 1226 });
+    await assert.rejects(last.query('SELECT 1'), { errno: 1226 });
   });
 
   test('a limit that was removed holds no longer, although its share is pinned', async () => {
