@@ -87,7 +87,7 @@ describe('scheduled events', { skip: noMysqld || without('clone', '8.0.17') }, (
   async function started(ordinal: number) {
     const pod = await machine.prepared(ordinal);
     // the bundle, which lacks the tables of most encodings
-    pod.agentProgram = join(built.path, 'agent.cjs');
+    pod.agentProgram = join(process.env.TEST_BUNDLES ?? built.path, 'agent.cjs');
     pod.settings = ["default_time_zone = '+02:00'"];
     pod.start('run.sh', { REPEAT: '1' });
     await answers(pod);
@@ -99,7 +99,7 @@ describe('scheduled events', { skip: noMysqld || without('clone', '8.0.17') }, (
   }
   before(async () => {
     built = temporaryFolder();
-    await bundle(join(import.meta.dirname, '../../..'), built.path);
+    if (!process.env.TEST_BUNDLES) await bundle(join(import.meta.dirname, '../../..'), built.path);
     machine = await Machine.create();
     [a, b] = await Promise.all([started(0), started(1)]);
     await bootstrap(a);

@@ -6,6 +6,7 @@ import { cp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
+import type { Connection } from 'mysql2/promise';
 import { microTimestamp } from '../../../src/api/timestamp.ts';
 import { readFrom } from '../../../src/backup/archiver/function.ts';
 import { serveStore } from '../../../src/dev/fakes/store/index.ts';
@@ -92,16 +93,20 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
     );
     let id = 0;
     {
-      await using writers = clientsOf(source, 8, async (server) => {
+      const write = async (server: Connection): Promise<void> => {
         id += 1;
         const own = id;
         const sent = Date.now();
         await server.query('INSERT INTO app.t VALUES (?, RANDOM_BYTES(1000))', [own]);
         rows.push({ id: own, sent, answered: Date.now() });
-      });
+      };
+      // a dozen restores replay these rows, so their number must not grow with the time that a Job takes
+      await using writers = clientsOf(source, 8, write, 40);
       const written = async (count: number): Promise<void> => {
         const { done } = writers;
+        writers.perSecond = 1_000;
         await eventually('clients write', 60, async () => writers.done > done + count);
+        writers.perSecond = 40;
       };
       await written(100);
       await bucket.backUp(source);
@@ -239,14 +244,14 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
     const pod = await bucket.volume();
     // otherwise the log would be replayed within a moment
     pod.settings = ['innodb_flush_log_at_trx_commit = 1', 'replica_parallel_workers = 1'];
-    for (const isFar of [
-      () => pod.log.includes(' % of '),
-      () => !existsSync(at(pod, 'job/log/relay-restore.000001')),
-      () => existsSync(pod.data),
-    ]) {
+    for (const [LOOK, isFar] of [
+      ['0.001', () => pod.log.includes(' % of ')],
+      ['1', () => !existsSync(at(pod, 'job/log/relay-restore.000001'))],
+      ['1', () => existsSync(pod.data)],
+    ] as const) {
       await bucket.fetch(pod, job);
       pod.log = '';
-      pod.start('adopt.sh', { LOOK: '0.001' });
+      pod.start('adopt.sh', { LOOK });
       await eventually('it is far enough', 120, async () => isFar());
       await pod.kill();
     }

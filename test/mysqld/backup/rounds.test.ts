@@ -25,6 +25,7 @@ const ROUNDS = Number(process.env.ROUNDS ?? 2);
 /** After so many rounds there is a new backup. */
 const BACKUP_EVERY = 10;
 const WRITERS = 4;
+const [SHORT_PAUSE_MS, LONG_PAUSE_MS] = [10, 250];
 const IMAGE = 'operator:1';
 
 /** Microseconds since 1970. */
@@ -41,12 +42,14 @@ const latest = (): number => earliest() + 999;
 const random = new Random(SEED);
 const between = (from: number, to: number): number => from + Math.round(random.fraction() * (to - from));
 
-/** Clients that write without a pause, and look for the new primary when they lose the old one. */
+/** Clients that keep writing, and look for the new primary when they lose the old one. */
 class Writers implements AsyncDisposable {
   readonly rows: Row[] = [];
   readonly #archived: Archived;
   readonly #all: Promise<unknown>;
   #isOver = false;
+  /** Long outside the time to which a round restores, or a member that comes back would chase a growing backlog. */
+  pauseMs = LONG_PAUSE_MS;
 
   constructor(archived: Archived) {
     this.#archived = archived;
@@ -68,7 +71,7 @@ class Writers implements AsyncDisposable {
         this.rows.push(row);
         await server.query('INSERT INTO app.moments VALUES (?)', [row.id]);
         row.acknowledged = latest();
-        await pause(10);
+        await pause(this.pauseMs);
       } catch {
         server?.destroy();
         server = undefined;
@@ -93,6 +96,7 @@ describe('any moment can be brought back', { skip: noMysqld || without('clone', 
     console.log('round  killed after  brought back  rows then  missing  too many');
     for (let round = 1; round <= ROUNDS; round += 1) {
       if (round % BACKUP_EVERY === 1) await backUp(archived);
+      writers.pauseMs = SHORT_PAUSE_MS;
       const begun = latest();
       await writers.more(between(1, 200));
       const old = await archived.primary();
@@ -102,6 +106,7 @@ describe('any moment can be brought back', { skip: noMysqld || without('clone', 
       if (random.fraction() < 0.5) await archived.archive.reconcile();
       await writers.more(between(1, 200));
       const moment = between(begun, earliest());
+      writers.pauseMs = LONG_PAUSE_MS;
       await eventually('the archive has gone past that moment', 60, async () => {
         archived.catchUp();
         await archived.bring();

@@ -1,6 +1,7 @@
 /** The copy of a seed, from the series before to the tested one. SEED=N draws other tables and values. */
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
 import { compareVersions } from '../../../src/mysql/dialect.ts';
 import { prove } from '../../../src/seed/copy/proof.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -258,6 +259,8 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
       for (let write = 0; isCopying && write < 100_000; write += 1) {
         await writer.query('UPDATE app.places SET n = n + 1');
         await writer.query('INSERT INTO app.log () VALUES ()');
+        // the target has to apply them all
+        await pause(5);
       }
     })();
     const { executed } = await copyAnd(() => onSource('UPDATE places SET n = n + 1')).finally(() => {

@@ -41,7 +41,7 @@ describe('a group without a free connection', {
     operator.apply();
     await operator.until('Healthy');
     await pods[0].sql(...APP);
-    crowds = pods.map(({ port }) => cleanup.use(new Crowd(port, { retryMs: 100, holdsSpare: true })));
+    crowds = pods.map(({ port }) => cleanup.use(new Crowd(port, { retryMs: 400, holdsSpare: true })));
     await Promise.all(crowds.map((crowd) => crowd.full()));
   });
   after(() => cleanup.disposeAsync());

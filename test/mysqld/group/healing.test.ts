@@ -20,7 +20,7 @@ describe('a secondary that cannot apply', { skip: noMysqld || without('error log
   let secondaries: Pod[];
   before(async () => {
     machine = await Machine.create();
-    [operator, primary = assert.fail(), ...secondaries] = await quickGroup(machine, 3);
+    [operator, primary = assert.fail(), ...secondaries] = await quickGroup(machine, 3, 0.2);
   });
   after(() => machine?.[Symbol.asyncDispose]());
 

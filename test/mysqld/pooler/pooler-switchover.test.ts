@@ -13,7 +13,7 @@ import { applyPooled, noPooler, poolerSays } from '../support/pooled.ts';
 import { Site } from '../support/site.ts';
 
 const BUSY_CLIENTS = 6;
-const THINK_MS = 20;
+const THINK_MS = 60;
 
 describe('clients of a pooler', { skip: noPooler }, () => {
   let site: Site;
@@ -53,6 +53,7 @@ describe('clients of a pooler', { skip: noPooler }, () => {
     async function order(client: Connection): Promise<void> {
       await client.beginTransaction();
       await client.execute('INSERT INTO orders (tag) VALUES (?)', [tag]);
+      await pause(THINK_MS);
       await client.commit();
       ids.push(Number(await answer(client, 'SELECT LAST_INSERT_ID()')));
     }

@@ -8,9 +8,11 @@ export interface Clients extends AsyncDisposable {
   readonly done: number;
   /** The last error; '' when there was none. */
   readonly error: string;
+  /** Limits them all together. */
+  perSecond: number;
 }
 
-/** Each works on a connection of its own, again and again, until they are disposed of. `perSecond` limits them all together. */
+/** Each works on a connection of its own, again and again, until they are disposed of. */
 export function clientsOf(
   pod: Pod,
   count: number,
@@ -37,6 +39,12 @@ export function clientsOf(
   };
   const all = Promise.all(Array.from({ length: count }, client));
   return {
+    get perSecond() {
+      return perSecond;
+    },
+    set perSecond(limit) {
+      perSecond = limit;
+    },
     get done() {
       return done;
     },

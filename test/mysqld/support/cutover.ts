@@ -44,7 +44,7 @@ export function load(port: number, rows = ROWS): Load {
   async function turn(): Promise<unknown> {
     // nothing holds these back, and the follower must apply them all
     if (follower === undefined) return write('--rate=10', '--time=3');
-    await write('--rate=50', '--events=20');
+    await write('--rate=20', '--events=20');
     return reaches(follower);
   }
   const running = (async () => {

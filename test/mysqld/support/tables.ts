@@ -13,11 +13,15 @@ import type { Pod } from './pod.ts';
 export const UNLOGGED = 'SET sql_log_bin = 0';
 
 /** Member 0 is the primary. */
-export async function quickGroup(machine: Machine, size: number): Promise<[Operator, ...Pod[]]> {
+export async function quickGroup(
+  machine: Machine,
+  size: number,
+  tickSeconds = 0.05,
+): Promise<[Operator, ...Pod[]]> {
   const pods = await Promise.all(
     Array.from({ length: size }, async (_, ordinal) => {
       const pod = await machine.prepared(ordinal);
-      pod.variables = { TICK_SECONDS: '0.05', ALERT_SECONDS: '0', REJECTED_TICKS: '50' };
+      pod.variables = { TICK_SECONDS: `${tickSeconds}`, ALERT_SECONDS: '0', REJECTED_TICKS: '50' };
       pod.start();
       await answers(pod, 120);
       return pod;
@@ -48,7 +52,7 @@ export async function repeating(pod: Pod, ...statements: string[]): Promise<Asyn
   const session = await pod.connect();
   let end = performance.now() + 300_000;
   const done = (async () => {
-    for (; performance.now() < end; await pause(5)) for (const one of statements) await session.query(one);
+    for (; performance.now() < end; await pause(20)) for (const one of statements) await session.query(one);
   })().finally(() => session.destroy());
   return {
     [Symbol.asyncDispose]: () => {
