@@ -13,7 +13,7 @@ import { usageIn } from '../../../src/mysql/report/usage.ts';
 import { eventually } from '../../support/eventually.ts';
 import { Archived } from '../support/archived.ts';
 import { contentOf } from '../support/content.ts';
-import { ACCESS, answers, membersOf, stateOf } from '../support/group.ts';
+import { ACCESS, answers, membersOf } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import type { Pod } from '../support/pod.ts';
 import { MIB, noTmpfs, SmallVolume } from '../support/small-volume.ts';
@@ -226,8 +226,7 @@ describe('binary logs', {
 
   test('that a member has missed make it clone, and newer ones stay while it recovers', async () => {
     const members = membersOf(...archived.pods);
-    await members.leave(secondary.member, ACCESS, signal);
-    await eventually('it has left', 60, async () => (await stateOf(secondary)) === 'OFFLINE');
+    await secondary.sql('STOP GROUP_REPLICATION');
     await write(8);
     await withinShare(primary);
     // the clone waits to drop this table. No bandwidth limit would hold up so little data

@@ -24,7 +24,7 @@ describe('unlogged writes in a group', { skip }, () => {
   let primary: Pod;
   before(async () => {
     machine = await Machine.create();
-    [operator, ...pods] = await quickGroup(machine, 3);
+    [operator, ...pods] = await quickGroup(machine, 3, 0.2);
     primary = pods[0] ?? assert.fail();
   });
   after(() => machine?.[Symbol.asyncDispose]());
@@ -106,8 +106,16 @@ describe('the signs on a single member', { skip }, () => {
   test('nor does a report that needs no signs', async () => {
     // the digests would count the agent's scans too, and a report can prompt one
     await pod.sql("SET GLOBAL log_output = 'TABLE', GLOBAL general_log = ON");
-    const scansAfter = async (options: { withoutSigns?: true }) => {
-      await eventually('a report is in time', 60, async () => {
+    const scans = async () => {
+      const found = await pod.sql(
+        `SELECT 1 FROM mysql.general_log WHERE user_host LIKE '${OPERATOR_USER}[%' AND argument LIKE 'SELECT SCHEMA_NAME AS db%'`,
+      );
+      return found.length;
+    };
+    // a report that was late may have sent its scan, too
+    const scansOf = (options: { withoutSigns?: true }) =>
+      eventually('a report is in time', 60, async () => {
+        const earlier = await scans();
         const [report] = await membersOf(pod).report(
           [pod.member],
           ACCESS,
@@ -115,13 +123,9 @@ describe('the signs on a single member', { skip }, () => {
           options,
         );
         assert.ok(report?.answered && report.unlogged !== 'late');
+        return (await scans()) - earlier;
       });
-      const found = await pod.sql(
-        `SELECT 1 FROM mysql.general_log WHERE user_host LIKE '${OPERATOR_USER}[%' AND argument LIKE 'SELECT SCHEMA_NAME AS db%'`,
-      );
-      return found.length;
-    };
-    assert.deepEqual([await scansAfter({ withoutSigns: true }), await scansAfter({})], [0, 1]);
+    assert.deepEqual([await scansOf({ withoutSigns: true }), await scansOf({})], [0, 1]);
     await pod.sql('SET GLOBAL general_log = OFF');
   });
 

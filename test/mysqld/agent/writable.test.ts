@@ -25,7 +25,7 @@ import type { Pod } from '../support/pod.ts';
 
 const { signal } = new AbortController();
 const skip = noMysqld || without('error log as a table', '8.0.22');
-const FAST = { TICK_SECONDS: '0.05' };
+const FAST = { TICK_SECONDS: '0.1' };
 const INSERT = "INSERT INTO app.t (text) VALUES (REPEAT('x', 5000))";
 
 /** One of the operator's, which no agent closes. */
@@ -99,7 +99,7 @@ describe('writes', { skip, concurrency: 2 }, () => {
       await fill();
       await published(session, 'DiskFull');
       // a KILL would make this write to the binary log fail, and mysqld abort
-      await assert.rejects(own.results(INSERT.replace('app.t', 'app.own'), 2_000), /no answer within/);
+      await assert.rejects(own.results(INSERT.replace('app.t', 'app.own'), 8_000), /no answer within/);
       await killsSettled();
       assert.equal(await killSession((query) => session.server.rows(query), id), false);
       const write = pod.sql(INSERT);

@@ -10,7 +10,7 @@ import { restoreJob } from '../../../src/controller/features/backup/desired-rest
 import { serveStore } from '../../../src/dev/fakes/store/index.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { eventually } from '../../support/eventually.ts';
-import { contentOf } from '../support/content.ts';
+import { caughtUp, contentOf } from '../support/content.ts';
 import { writable } from '../support/defaults.ts';
 import { answers, Machine, membersOf, OTHER_ACCESS, stateOf } from '../support/group.ts';
 import { INSTALLED, noMysqld, without } from '../support/installation.ts';
@@ -55,6 +55,7 @@ describe('a backup', { skip: noMysqld || without('clone', '8.0.17') }, () => {
     await members.join(group[1].member, OTHER_ACCESS, [group[0].member], signal);
     await eventually('both are ONLINE', 60, async () => (await stateOf(group[1])) === 'ONLINE');
     await group[0].sql(...TABLES);
+    await caughtUp(group[1], group[0]);
     const content = await contentOf(group[0]);
 
     const store = { bucket: 'backups', endpoint: bucket.url, credentialsSecret: 's3' };
@@ -99,6 +100,7 @@ describe('a backup', { skip: noMysqld || without('clone', '8.0.17') }, () => {
     assert.deepEqual(tried, { verified: { name, time } });
     for (const { folder } of [first, third]) assert.deepEqual(await readdir(join(folder, 'volume')), []);
 
+    await old.remove(group);
     await using machine = await Machine.create();
     const pods = [await volumeOn(machine, 0), await volumeOn(machine, 1)] as const;
     const restore = { ...backup, name: mysql.metadata.name, targetTime: time };
@@ -115,6 +117,7 @@ describe('a backup', { skip: noMysqld || without('clone', '8.0.17') }, () => {
     const operator = operatorOf(pods);
     operator.apply();
     await operator.until('Healthy');
+    await caughtUp(pods[1], pods[0]);
     assert.deepEqual(await contentOf(pods[1]), await contentOf(pods[0]));
   });
 });

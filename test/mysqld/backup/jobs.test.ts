@@ -5,11 +5,11 @@ import { cp, mkdir, readdir, readFile, rename, rm, truncate, writeFile } from 'n
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { withoutMarkers } from '../../../src/mysql/group/timeline.ts';
-import { contains, count } from '../../../src/mysql/gtid.ts';
+import { count } from '../../../src/mysql/gtid.ts';
 import { eventually } from '../../support/eventually.ts';
 import { Cgroup, noCgroup } from '../support/cgroup.ts';
 import { clientsOf } from '../support/clients.ts';
-import { contentOf, executedOn } from '../support/content.ts';
+import { caughtUp, contentOf, executedOn } from '../support/content.ts';
 import { writable } from '../support/defaults.ts';
 import { ACCESS, answers, Machine, membersOf, OTHER_ACCESS, stateOf } from '../support/group.ts';
 import { INSTALLED, noMysqld, uncached, without } from '../support/installation.ts';
@@ -26,11 +26,6 @@ const leave = async (pod: Pod, name: string, text: string): Promise<void> => {
   await mkdir(at(pod, 'job'), { recursive: true });
   await writeFile(at(pod, 'job', name), `${text}\n`);
 };
-/** Healthy does not wait for a secondary's applier. */
-async function caughtUp(secondary: Pod, primary: Pod): Promise<void> {
-  const executed = withoutMarkers(await executedOn(primary));
-  await eventually('it is applied', 60, async () => contains(await executedOn(secondary), executed));
-}
 const factsOf = async (pod: Pod): Promise<Readonly<Record<string, string>>> => {
   const lines = (await readFile(at(pod, 'job', 'facts'), 'utf8')).trimEnd().split('\n');
   return Object.fromEntries(lines.map((line) => /^(\w+)=(.*)$/.exec(line)?.slice(1) ?? assert.fail(line)));
@@ -98,8 +93,11 @@ describe('a copy of a live group', { skip }, () => {
     const backup = await jobFor(elsewhere, group[1]);
     backup.settings = SLOW;
     {
-      await using writers = clientsOf(group[0], 4, (server) =>
-        server.query('INSERT INTO app.t (v) VALUES (RANDOM_BYTES(1000))'),
+      await using writers = clientsOf(
+        group[0],
+        4,
+        (server) => server.query('INSERT INTO app.t (v) VALUES (RANDOM_BYTES(1000))'),
+        100,
       );
       await backup.finish('clone.sh', { LOOK: '1' });
       assert.ok(writers.done > 100, `${writers.done} writes, ${writers.error}`);
@@ -110,6 +108,7 @@ describe('a copy of a live group', { skip }, () => {
     const facts = await factsOf(backup);
     assert.equal(facts.VERSION, INSTALLED?.version);
     assert.equal(facts.VAR_innodb_page_size, '16384');
+    await elsewhere.remove(group);
 
     await using machine = await Machine.create();
     const pods = [await machine.pod(0), await machine.pod(1)] as const;
@@ -248,7 +247,7 @@ describe('clone.sh', { skip }, () => {
 
   test('ends soon when it is told to, and leaves no server behind', async () => {
     const job = await jobFor(machine, server);
-    job.settings = SLOW;
+    job.settings = ['loose_clone_max_data_bandwidth = 1'];
     job.start('clone.sh');
     await eventually('it copies', 60, async () => existsSync(at(job, 'copy', '#clone')));
     const pid = await job.mysqldPid();

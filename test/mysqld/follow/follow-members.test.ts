@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { AGENT_CONTAINER } from '../../../src/api/names.ts';
+import { CHANNEL_LOCK } from '../../../src/mysql/group/channel.ts';
 import { promotionSource } from '../../../src/mysql/group/follower.ts';
 import { eventually } from '../../support/eventually.ts';
 import { aFollower, type Follower, noFollower } from '../support/follower.ts';
@@ -73,6 +74,8 @@ describe('a follower of three members', { skip: noFollower }, () => {
 
   test('follows again when its primary dies before the deciding transaction of a promotion', async () => {
     await follower.sql(
+      // or the agent may start the channel in between
+      `DO GET_LOCK(${CHANNEL_LOCK}, 60)`,
       "STOP REPLICA FOR CHANNEL 'follow'",
       "RESET REPLICA ALL FOR CHANNEL 'follow'",
       'SET GLOBAL super_read_only = OFF',

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ANNOTATION } from '../../../src/api/names.ts';
 import { eventually } from '../../support/eventually.ts';
+import { writable } from '../support/defaults.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';
 import { finds, groupOfTwo } from '../support/group-of-two.ts';
 import { noMysqld, without } from '../support/installation.ts';
@@ -36,6 +37,7 @@ test('members that were declared lost never win, neither as a majority nor by re
   await answers(survivor);
   operator.apply({ [ANNOTATION.acceptDataLoss]: 'db-0,db-1' });
   await operator.until('Joining');
+  await writable(survivor);
   for (const value of ['new-1', 'new-2', 'new-3', 'new-4', 'new-5'])
     await survivor.sql(`INSERT INTO app.t VALUES ('${value}')`);
   const kept = await rowsOf(survivor);

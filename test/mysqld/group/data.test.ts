@@ -7,6 +7,7 @@ import { describe, test } from 'node:test';
 import { ANNOTATION } from '../../../src/api/names.ts';
 import type { Config } from '../../../src/mysql/config/options.ts';
 import { eventually } from '../../support/eventually.ts';
+import { writable } from '../support/defaults.ts';
 import { ACCESS, answers, killWhileJoining, Machine, membersOf, stateOf } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import { operatorOf } from '../support/operator.ts';
@@ -30,6 +31,7 @@ describe('a member that was given up and comes back', { skip: noMysqld }, () => 
     await answers(second);
     operator.apply({ [ANNOTATION.acceptDataLoss]: first.member.name });
     await operator.until('Joining');
+    await writable(second);
     for (const value of ['new-1', 'new-2', 'new-3'])
       await second.sql(`INSERT INTO app.t VALUES ('${value}')`);
 

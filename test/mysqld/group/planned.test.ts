@@ -10,7 +10,7 @@ import { type Change, GRACE_PERIOD_KEY } from '../../../src/mysql/activity/grace
 import type { MysqlMembers } from '../../../src/mysql/client/client.ts';
 import { inSession } from '../../../src/mysql/sql/session.ts';
 import { eventually } from '../../support/eventually.ts';
-import { ACCESS, Machine, membersOf, stateOf } from '../support/group.ts';
+import { ACCESS, Machine, membersWith, stateOf } from '../support/group.ts';
 import { MYSQLDUMP, noMysqld, without } from '../support/installation.ts';
 import { connectAs, type Pod } from '../support/pod.ts';
 
@@ -71,7 +71,7 @@ describe('a planned change', { skip: noMysqld || without('timeout for a switchov
   before(async () => {
     machine = await Machine.create();
     [primary, secondary] = await Promise.all([machine.started(0), machine.started(1)]);
-    members = membersOf(primary, secondary);
+    members = membersWith({ timeout: 20_000 }, [primary, secondary]);
     await members.bootstrap(primary.member, ACCESS, { expected: '' }, signal);
     await eventually('it takes writes', 60, () => primary.sql('CREATE DATABASE app'));
     await members.join(secondary.member, ACCESS, [primary.member], signal);
@@ -277,11 +277,9 @@ describe('a planned change', { skip: noMysqld || without('timeout for a switchov
     const altered = primary.sql('ALTER TABLE app.t ADD COLUMN drained INT');
     await primary.run('stop.sh');
     await altered;
-    assert.match(primary.log, /Ended on 127: an idle transaction of app/);
-    assert.match(
-      primary.log,
-      /Ended on 127: table locks of app.*Ended on db-\d: an idle transaction of app/s,
-    );
+    const old = primary;
     await hasMoved();
+    assert.match(old.log, /Ended on 127: an idle transaction of app/);
+    assert.match(old.log, /Ended on 127: table locks of app.*Ended on db-\d: an idle transaction of app/s);
   });
 });

@@ -1,7 +1,8 @@
 /** What servers hold. */
 import assert from 'node:assert/strict';
 import { withoutMarkers } from '../../../src/mysql/group/timeline.ts';
-import { formatGtidSet, type GtidSet, parseGtidSet } from '../../../src/mysql/gtid.ts';
+import { contains, formatGtidSet, type GtidSet, parseGtidSet } from '../../../src/mysql/gtid.ts';
+import { eventually } from '../../support/eventually.ts';
 import type { Pod } from './pod.ts';
 
 export async function executedOn(pod: Pod): Promise<GtidSet> {
@@ -18,4 +19,10 @@ export async function contentOf(pod: Pod): Promise<unknown> {
   const executed = formatGtidSet(withoutMarkers(await executedOn(pod)));
   const accounts = await pod.sql('SELECT USER AS name, HOST AS host FROM mysql.user ORDER BY name, host');
   return { executed, accounts, checksums: await pod.sql(`CHECKSUM TABLE ${tables}`) };
+}
+
+/** Neither a commit nor Healthy waits for a secondary's applier. */
+export async function caughtUp(secondary: Pod, primary: Pod): Promise<void> {
+  const executed = withoutMarkers(await executedOn(primary));
+  await eventually('it is applied', 60, async () => contains(await executedOn(secondary), executed));
 }

@@ -41,7 +41,8 @@ export async function aFollower(
   await eventually('the seeded member is the primary', 90, async () =>
     Boolean((await site.mysql('db')).status?.primary),
   );
-  await site.until('db', 'Following');
+  // each further member is initialized and cloned
+  await site.until('db', 'Following', /./, 90 * size);
   const sql = (...statements: string[]) => site.sql('db', statements);
   const ids = async () => (await sql('SELECT id FROM app.t ORDER BY id')).map(({ id }) => Number(id));
   const owned = stack.move();
