@@ -1,7 +1,7 @@
 /** The installed operator as the tests find and disturb it. */
 import { execFileSync, type StdioOptions } from 'node:child_process';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { eventually, kubectl } from './kubectl.ts';
@@ -18,20 +18,39 @@ export function loadCommand(): string {
   return load;
 }
 
+/** Standard output is for results. */
+const STDIO = ['ignore', 2, 2] as const satisfies StdioOptions;
+
+/** By the script's name, which all releases have. */
+function writeImage(root: string, image: string, archive: string): void {
+  const args = ['run', '--silent', 'image', '--', '--tag', image, '--output', archive];
+  execFileSync('npm', args, { stdio: STDIO, cwd: root });
+}
+
 /**
- * Builds an image of the project in `root` into the folder `work` and loads it. The tag is new: Knative takes a changed image under an old tag
+ * Builds an image of the project into the folder `work` and loads it. The tag is new: Knative takes a changed image under an old tag
  * for the old one.
  */
-export function buildImage(work: string, root: string = ROOT): string {
+export function buildImage(work: string): string {
   const load = loadCommand();
   const image = `dev.local/mysql-operator:test-${Date.now().toString(36)}`;
   const archive = join(work, 'image.tar');
-  // standard output is for results
-  const stdio = ['ignore', 2, 2] as const satisfies StdioOptions;
-  // by the script's name, which all releases have
-  const args = ['run', '--silent', 'image', '--', '--tag', image, '--output', archive];
-  execFileSync('npm', args, { stdio, cwd: root });
-  execFileSync('sh', ['-c', `${load} "$1"`, 'sh', archive], { stdio });
+  writeImage(ROOT, image, archive);
+  execFileSync('sh', ['-c', `${load} "$1"`, 'sh', archive], { stdio: STDIO });
+  return image;
+}
+
+/** The same for the checkout of a release. That never changes, so its image is built once. */
+export function releasedImage(work: string, release: string): string {
+  const load = loadCommand();
+  const tag = `test-${basename(release)}`;
+  const image = `dev.local/mysql-operator:${tag}`;
+  const archive = join(work, `${tag}.tar`);
+  if (!existsSync(archive)) {
+    writeImage(release, image, `${archive}.new`);
+    renameSync(`${archive}.new`, archive);
+  }
+  execFileSync('sh', ['-c', `${load} "$1"`, 'sh', archive], { stdio: STDIO });
   return image;
 }
 

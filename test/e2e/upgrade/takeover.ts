@@ -6,7 +6,7 @@ import type { E2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { routesItself } from '../support/members.ts';
 import { suite } from '../support/names.ts';
-import { buildImage, install, writeOverlay } from '../support/operator.ts';
+import { install, releasedImage, writeOverlay } from '../support/operator.ts';
 
 /** Each pod of a member with what changes when it is replaced or started anew. */
 export async function members(at: E2eTest) {
@@ -81,7 +81,7 @@ export async function allSettled(
 export async function installReleased(from = suite().from): Promise<{ release: string; before: string }> {
   const release = checkOut(from);
   const work = join(release, '.cache/upgrade');
-  const before = writeOverlay(join(work, 'overlay'), buildImage(work, release));
+  const before = writeOverlay(join(work, 'overlay'), releasedImage(work, release));
   await install(before);
   return { release, before };
 }
