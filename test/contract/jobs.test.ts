@@ -206,8 +206,10 @@ describe('a Job', () => {
   });
 
   test('is ended at its deadline, and its pod with it', async () => {
-    await created('jobs', aJob('slow', { activeDeadlineSeconds: 1 }));
+    await created('jobs', aJob('slow'));
     await onePodOf('slow');
+    const body = { spec: { activeDeadlineSeconds: 1 } };
+    assert.equal((await wire.call('PATCH', batch('jobs', 'slow'), { body, type: MERGE })).status, 200);
     const job = await untilFinished('slow');
     assert.deepEqual(conditionsOf(job), [
       'FailureTarget True DeadlineExceeded',

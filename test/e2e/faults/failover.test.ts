@@ -24,7 +24,7 @@ describe('failover', { concurrency: 1 }, () => {
       // one after the other, because a dozen servers that initialise their data at once wait for the disk
       const clusters: Awaited<ReturnType<typeof clusterUnderLoad>>[] = [];
       // every second one has an archive, which must not make a failover slower
-      const store = suite().s3Image ? await s3In(at) : undefined;
+      const store = suite().s3Image && names.length > 1 ? await s3In(at) : undefined;
       for (const [index, name] of names.entries())
         clusters.push(
           await clusterUnderLoad(at, name, store && index % 2 === 1 ? { backup: { store } } : {}),

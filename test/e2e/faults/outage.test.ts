@@ -1,7 +1,7 @@
 /** All members fail at once, or most of them. */
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
-import { e2eTest } from '../support/e2e.ts';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { kubectl } from '../support/kubectl.ts';
 import { assertSameRows, podsOf, primaryOf, restarts, signal } from '../support/members.ts';
 import { NAMESPACE } from '../support/names.ts';
@@ -10,6 +10,12 @@ import { realMysql } from '../support/samples.ts';
 import { workloadOn } from '../support/workload.ts';
 
 const PODS = podsOf('m', 3);
+
+async function killAll(at: E2eTest): Promise<void> {
+  await Promise.all(PODS.map((pod) => signal(at, pod, 'KILL')));
+  for (const pod of await functionPods())
+    await kubectl('delete', '-n', NAMESPACE, pod, '--grace-period=0', '--force');
+}
 
 describe('outage', { concurrency: 1 }, () => {
   e2eTest(
@@ -21,9 +27,11 @@ describe('outage', { concurrency: 1 }, () => {
       const application = await workloadOn(at, 'm');
       await asleep();
       await application.start();
-      await Promise.all(PODS.map((pod) => signal(at, pod, 'KILL')));
-      for (const pod of await functionPods())
-        await kubectl('delete', '-n', NAMESPACE, pod, '--grace-period=0', '--force');
+      await Promise.all([
+        // until then, the status from before says Healthy
+        at.kubectl('wait', 'mysql/m', '--for=condition=Ready=false', '--timeout=120s'),
+        killAll(at),
+      ]);
       await at.until('m', 'Healthy', 240);
       const outcome = await application.stop();
       assert.deepEqual(outcome.lost, []);

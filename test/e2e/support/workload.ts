@@ -56,11 +56,12 @@ export async function workloadOn(at: E2eTest, name: string): Promise<Workload> {
   await at.kubectl('wait', '--for=condition=Ready', `pod/${client}`, '--timeout=60s');
   const inClient = (script: string, ...args: readonly string[]) =>
     at.kubectl('exec', client, '--', 'bash', '-c', script, 'bash', ...args);
-  const sql = (statement: string, service = name) =>
+  const sql = (statement: string, service = name, connectSeconds = 2) =>
     inClient(
-      'timeout 10 mysql --no-defaults --connect-timeout=2 -h "$2" -uroot -p"$(</etc/mysql-credentials/root-password)" -NBe "$1" 2>/dev/null',
+      'timeout $(($3 * 5)) mysql --no-defaults --connect-timeout="$3" -h "$2" -uroot -p"$(</etc/mysql-credentials/root-password)" -NBe "$1" 2>/dev/null',
       statement,
       service,
+      `${connectSeconds}`,
     );
   await eventually('the table is there', 60, () =>
     sql(
@@ -87,7 +88,8 @@ export async function workloadOn(at: E2eTest, name: string): Promise<Workload> {
       await eventually('rows are acknowledged again', 60, async () => (await acknowledged()).length > before);
       await inClient('rm -f /tmp/append.pid');
       const list = await acknowledged();
-      const rows = new Set((await sql('SELECT id FROM app.rows_')).split('\n').filter(Boolean).map(Number));
+      const stored = await sql('SELECT id FROM app.rows_', name, 30);
+      const rows = new Set(stored.split('\n').filter(Boolean).map(Number));
       const times = list.map(([, microseconds]) => microseconds / 1e6);
       const gaps = times.slice(1).map((time, index) => time - (times[index] ?? time));
       return {
