@@ -177,10 +177,12 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     assert.equal((await sqlAs('mysql_operator', ACCESS.operator.password, pod.port, ['SELECT 1'])).length, 1);
     const operator = `n'e\\w" $(id) \`id\` ñ / %`;
     await pod.setSecret(operator, 'r2', 'root2');
-    await eventually('the new password works', 30, () =>
-      sqlAs('mysql_operator', operator, pod.port, ['SELECT 1']).then(() => true),
-    );
-    assert.equal((await sqlAs('root', 'root2', pod.port, ['SELECT 1'])).length, 1);
+    // root's password is set last, and then the server is made read-only again
+    await eventually('the new password works', 30, async () => {
+      const [state] = await sqlAs('root', 'root2', pod.port, ['SELECT @@super_read_only AS readonly']);
+      return state?.readonly === 1;
+    });
+    assert.equal((await sqlAs('mysql_operator', operator, pod.port, ['SELECT 1'])).length, 1);
     await assert.rejects(sqlAs('mysql_operator', ACCESS.operator.password, pod.port, ['SELECT 1']), {
       code: 'ER_ACCESS_DENIED_ERROR',
     });
