@@ -25,7 +25,7 @@ import { PAIR } from '../../support/pair.ts';
 import type { Cgroup } from './cgroup.ts';
 import { INSTALLED, type Installation } from './installation.ts';
 
-// the tests' own logins are many, and cost a third so
+// the tests' own logins are many, so they get the cheaper handshake too
 tls.DEFAULT_ECDH_CURVE = TLS_GROUPS;
 
 /** Small servers, because several of them share one machine. */
