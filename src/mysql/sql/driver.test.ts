@@ -61,7 +61,7 @@ test('a server cannot keep a connection open', { timeout: 20_000 }, async (conte
 for (const [groups, taken] of [
   ['secp384r1:secp521r1:prime256v1', 'prime256v1'],
   ['secp521r1', 'secp521r1'],
-  ['X25519MLKEM768/prime256v1', 'X25519MLKEM768'],
+  ['X25519MLKEM768:prime256v1', 'X25519MLKEM768'],
 ])
   test(`a server with the groups ${groups} takes ${taken}`, async () => {
     await using server = await scriptedServer('8.4.2', undefined, [], PAIR, groups);
