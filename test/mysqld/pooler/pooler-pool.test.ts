@@ -150,7 +150,9 @@ describe('the pool', { skip: noMysqld || without('probe', '8.0.21') }, () => {
     );
     await until('all are released', async () => (await bench.sessionsOf('limited')).length === 0);
     await times(2, () => direct({ user: 'limited' }));
+    const began = performance.now();
     await assert.rejects(last.query('SELECT 1'), { errno: 1226 });
+    assert.ok(performance.now() - began >= 2_000, 'another pod has time to give up an idle connection');
   });
 
   test('a limit that was removed holds no longer, although its share is pinned', async () => {
