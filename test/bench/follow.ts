@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
-import { assertEqualData, cutOver, fill, load } from '../mysqld/support/cutover.ts';
+import { assertEqualData, cutOver, fill, load, ROWS } from '../mysqld/support/cutover.ts';
 import { noFollower } from '../mysqld/support/follower.ts';
 import { Machine } from '../mysqld/support/group.ts';
 import { INSTALLED } from '../mysqld/support/installation.ts';
@@ -58,7 +58,7 @@ async function migrate(what: string, site: Site, source: Source, rounds: number)
   const times: number[] = [];
   for (let round = 1; round <= rounds; round += 1) {
     {
-      await using _writes = load(source.port);
+      await using _writes = load(source.port, ROWS, 50);
       await site.apply('db', { follow: source.follow });
       await site.until('db', 'Following', /./, 240);
       await Promise.all([site.killPrimary('db'), source.disturb()]);

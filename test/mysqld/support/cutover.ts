@@ -30,7 +30,7 @@ export interface Load extends AsyncDisposable {
 }
 
 /** Writes until it is disposed of, and connects again as an application does. At a fixed rate, a busy machine's follower would fall ever further behind. */
-export function load(port: number, rows = ROWS): Load {
+export function load(port: number, rows = ROWS, perSecond = 10): Load {
   let isOver = false;
   let follower: number | undefined;
   const write = (...pace: string[]) =>
@@ -43,7 +43,7 @@ export function load(port: number, rows = ROWS): Load {
   }
   async function turn(): Promise<unknown> {
     // nothing holds these back, and the follower must apply them all
-    if (follower === undefined) return write('--rate=10', '--time=3');
+    if (follower === undefined) return write(`--rate=${perSecond}`, '--time=3');
     await write('--rate=20', '--events=20');
     return reaches(follower);
   }
