@@ -78,10 +78,16 @@ export async function startPrometheus(at: E2eTest, timeScale: number): Promise<P
             image,
             args,
             ports: [{ containerPort: port }],
-            volumeMounts: [{ name: 'config', mountPath: '/config' }],
+            volumeMounts: [
+              { name: 'config', mountPath: '/config' },
+              { name: 'tmp', mountPath: '/tmp' },
+            ],
           },
         ],
-        volumes: [{ name: 'config', configMap: { name: config } }],
+        volumes: [
+          { name: 'config', configMap: { name: config } },
+          { name: 'tmp', emptyDir: {} },
+        ],
       },
     },
     {
