@@ -27,6 +27,10 @@ function writeImage(root: string, image: string, archive: string): void {
   execFileSync('npm', args, { stdio: STDIO, cwd: root });
 }
 
+function loadImage(load: string, archive: string): void {
+  execFileSync('sh', ['-c', `${load} "$1"`, 'sh', archive], { stdio: STDIO });
+}
+
 /**
  * Builds an image of the project into the folder `work` and loads it. The tag is new: Knative takes a changed image under an old tag
  * for the old one.
@@ -36,7 +40,7 @@ export function buildImage(work: string): string {
   const image = `dev.local/mysql-operator:test-${Date.now().toString(36)}`;
   const archive = join(work, 'image.tar');
   writeImage(ROOT, image, archive);
-  execFileSync('sh', ['-c', `${load} "$1"`, 'sh', archive], { stdio: STDIO });
+  loadImage(load, archive);
   return image;
 }
 
@@ -50,7 +54,7 @@ export function releasedImage(work: string, release: string): string {
     writeImage(release, image, `${archive}.new`);
     renameSync(`${archive}.new`, archive);
   }
-  execFileSync('sh', ['-c', `${load} "$1"`, 'sh', archive], { stdio: STDIO });
+  loadImage(load, archive);
   return image;
 }
 

@@ -100,7 +100,7 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
         await server.query('INSERT INTO app.t VALUES (?, RANDOM_BYTES(1000))', [own]);
         rows.push({ id: own, sent, answered: Date.now() });
       };
-      // a dozen restores replay these rows, so their number must not grow with the time that a Job takes
+      // a dozen restores replay these rows, so only few are written while a Job runs
       await using writers = clientsOf(source, 8, write, 40);
       const written = async (count: number): Promise<void> => {
         const { done } = writers;
