@@ -30,6 +30,8 @@ export class Connections {
   readonly #dial: () => Promise<ServerConnection>;
   readonly #certificates: Certificates;
   readonly #open = new Set<ServerConnection>();
+  /** By account: its first refusal since this pod last had one of its connections. */
+  readonly #fullSince = new Map<string, number>();
   #free: Free[] = [];
   #dialling = 0;
   #closing = Promise.withResolvers<void>();
@@ -46,13 +48,16 @@ export class Connections {
 
   /** Tells a refusal from what may pass. An account at its limit waits while this pod has one of its connections. */
   judging(user: string, fullForMs: number = ACCOUNT_FULL_FOR_MS): (error: unknown) => boolean {
-    let fullSince: number | undefined;
+    let firstRefusedAt: number | undefined;
     return (error) => {
       if (!isAccountFull(error))
         return error instanceof SqlError ? !isTransient(error) : error instanceof ProtocolError;
-      const hasAny = this.#open.values().some((server) => server.user === user && !server.wire.ended);
-      if (fullSince === undefined || hasAny) fullSince = performance.now();
-      return performance.now() - fullSince >= fullForMs;
+      if (this.#open.values().some((server) => server.user === user && !server.wire.ended)) return false;
+      const now = performance.now();
+      const fullSince = this.#fullSince.get(user) ?? now;
+      this.#fullSince.set(user, fullSince);
+      firstRefusedAt ??= now;
+      return now - Math.max(fullSince, firstRefusedAt) >= fullForMs;
     };
   }
 
@@ -141,7 +146,9 @@ export class Connections {
 
   async #orClose(server: ServerConnection, login: Promise<Ok>): Promise<LoggedIn> {
     try {
-      return { server, ok: await server.within(OWN_TIMEOUT_MS, login) };
+      const ok = await server.within(OWN_TIMEOUT_MS, login);
+      this.#fullSince.delete(server.user);
+      return { server, ok };
     } catch (error) {
       server.quit(OWN_TIMEOUT_MS);
       throw error;
