@@ -3,8 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { firstTimeline } from '../../../src/mysql/group/timeline.ts';
-import { bundle } from '../../../src/tools/build/bundle.ts';
-import { temporaryFolder } from '../../support/folder.ts';
+import { bundles } from '../support/bundles.ts';
 import { mountInitSql, publishes, restart, select, signal, writable } from '../support/defaults.ts';
 import { ACCESS, Machine, membersOf } from '../support/group.ts';
 import { noMysqld } from '../support/installation.ts';
@@ -12,8 +11,7 @@ import { noMysqld } from '../support/installation.ts';
 test('a late agent runs the initial SQL of new data, on a server whose character set is gbk', {
   skip: noMysqld,
 }, async () => {
-  using built = temporaryFolder();
-  await bundle(join(import.meta.dirname, '../../..'), built.path);
+  using built = await bundles();
   await using machine = await Machine.create();
   const pod = await machine.pod(0);
   await pod.prepare();

@@ -6,9 +6,9 @@ import { after, before, describe, test } from 'node:test';
 import { primaryEvents } from '../../../src/agent/adapters/events/primary.ts';
 import { dialectFor } from '../../../src/mysql/dialect.ts';
 import { formatGtidSet } from '../../../src/mysql/gtid.ts';
-import { bundle } from '../../../src/tools/build/bundle.ts';
 import { eventually } from '../../support/eventually.ts';
-import { temporaryFolder } from '../../support/folder.ts';
+import type { TemporaryFolder } from '../../support/folder.ts';
+import { bundles } from '../support/bundles.ts';
 import { executedOn } from '../support/content.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
@@ -82,12 +82,12 @@ describe('scheduled events', { skip: noMysqld || without('clone', '8.0.17') }, (
   let a: Pod;
   let b: Pod;
   let backup: Pod;
-  let built: ReturnType<typeof temporaryFolder>;
+  let built: TemporaryFolder;
   const lasting = ['beat', 'latín', '表', 'later', ODD];
   async function started(ordinal: number) {
     const pod = await machine.prepared(ordinal);
     // the bundle, which lacks the tables of most encodings
-    pod.agentProgram = join(process.env.TEST_BUNDLES ?? built.path, 'agent.cjs');
+    pod.agentProgram = join(built.path, 'agent.cjs');
     pod.settings = ["default_time_zone = '+02:00'"];
     pod.start('run.sh', { REPEAT: '1' });
     await answers(pod);
@@ -98,8 +98,7 @@ describe('scheduled events', { skip: noMysqld || without('clone', '8.0.17') }, (
     await eventually('it is ONLINE', 90, async () => (await stateOf(pod)) === 'ONLINE');
   }
   before(async () => {
-    built = temporaryFolder();
-    if (!process.env.TEST_BUNDLES) await bundle(join(import.meta.dirname, '../../..'), built.path);
+    built = await bundles();
     machine = await Machine.create();
     [a, b] = await Promise.all([started(0), started(1)]);
     await bootstrap(a);

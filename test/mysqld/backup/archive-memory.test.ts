@@ -1,26 +1,18 @@
 /** The archive function needs little memory, so that its pod may stay for as long as somebody writes. */
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
-import { bundle } from '../../../src/tools/build/bundle.ts';
+import { describe, test } from 'node:test';
 import { azurite, noAzurite } from '../../support/azurite.ts';
 import { ArchiveFunction } from '../support/archive-function.ts';
+import { bundles } from '../support/bundles.ts';
 import { noMysqld, without } from '../support/installation.ts';
 
-const root = fileURLToPath(new URL('../../..', import.meta.url));
 const CLUSTERS = 10;
 const MIB = 170;
 
 describe('the archive function', { skip: noMysqld || without('clone', '8.0.17') }, () => {
-  const dist = mkdtempSync(join(tmpdir(), 'dist-'));
-  before(() => bundle(root, dist));
-  after(() => rmSync(dist, { recursive: true }));
-
   test(`has at most ${MIB} MiB in memory while it reads ${CLUSTERS} logs with transactions of 100 MB`, async () => {
-    await using archive = await ArchiveFunction.create(dist, CLUSTERS);
+    using dist = await bundles();
+    await using archive = await ArchiveFunction.create(dist.path, CLUSTERS);
     await archive.write('one row');
     await archive.write('many rows');
     const { mib } = await archive.archive();
@@ -28,7 +20,8 @@ describe('the archive function', { skip: noMysqld || without('clone', '8.0.17') 
   });
 
   test('stays well below its limit of 256 MiB when the reserved workers are busy, too', async (test) => {
-    await using archive = await ArchiveFunction.create(dist, 8, [], (index) => `n${index}`);
+    using dist = await bundles();
+    await using archive = await ArchiveFunction.create(dist.path, 8, [], (index) => `n${index}`);
     await archive.write('many rows');
     const { mib } = await archive.archive();
     test.diagnostic(`${mib} MiB`);
@@ -39,7 +32,8 @@ describe('the archive function', { skip: noMysqld || without('clone', '8.0.17') 
     skip: noAzurite,
   }, async (t) => {
     await using azure = await azurite();
-    await using archive = await ArchiveFunction.create(dist, 5, [azure, azure, azure, azure]);
+    using dist = await bundles();
+    await using archive = await ArchiveFunction.create(dist.path, 5, [azure, azure, azure, azure]);
     await archive.write('one row');
     await archive.write('many rows');
     const { mib } = await archive.archive();

@@ -5,11 +5,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { backupJob } from '../../../src/controller/features/backup/desired.ts';
 import { restoreJob } from '../../../src/controller/features/backup/desired-restore.ts';
-import { bundle } from '../../../src/tools/build/bundle.ts';
 import { azurite, noAzurite, sasToken } from '../../support/azurite.ts';
 import { aCluster } from '../../support/cluster.ts';
-import { ROOT } from '../../support/run-files.ts';
 import { ArchiveFunction, KEY } from '../support/archive-function.ts';
+import { bundles } from '../support/bundles.ts';
 import { answers, Machine } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import { runJob } from '../support/job.ts';
@@ -31,9 +30,8 @@ async function volumeOn(machine: Machine): Promise<Pod> {
 test('a Mysql is restored from Azure to a moment after its backup', { skip }, async () => {
   await using machine = await Machine.create();
   await using azure = await azurite();
-  const dist = join(machine.folder, 'dist');
-  await bundle(ROOT, dist);
-  await using archiver = await ArchiveFunction.create(dist, 1, [azure]);
+  using dist = await bundles();
+  await using archiver = await ArchiveFunction.create(dist.path, 1, [azure]);
   const { server } = archiver.parts;
   const { STORE_BUCKET: bucket = '', STORE_ENDPOINT: endpoint = '' } = azure.env;
   const store = { provider: 'azure', bucket, endpoint, credentialsSecret: 'azure' } as const;
