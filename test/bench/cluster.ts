@@ -15,7 +15,7 @@ import { type BackupCost, costOfBackup, residentIn } from './backup.ts';
 import { costOfChanges } from './changes.ts';
 import { costOfKill } from './kill.ts';
 import { containerMemory } from './kubelet-stats.ts';
-import { drawPairs, NAMED, type Pair, parsePair, SYNTAX } from './pairs/pair.ts';
+import { drawPairs, FAILOVERS, NAMED, type Pair, parsePair, SYNTAX } from './pairs/pair.ts';
 import { assertFitForPairs, playPairs, summaryOf } from './pairs/run.ts';
 import { POOLER_PARTS, playPooler } from './pooler/parts.ts';
 import { costOfRest } from './rest.ts';
@@ -64,6 +64,7 @@ into the namespace ${NAMESPACE} and leaves it there.
   --pooled            these five reach the primary through spec.pooler
   --only pairs        only how long writes wait after two faults that overlap, under the workload: the named pairs, then --rounds drawn
                       ones; needs four nodes, --s3-image and CLUSTER_POWER
+  --only failover     the same after one fault, --rounds times each: ${FAILOVERS.join(', ')}
   --seed TEXT         from which they and the workload are drawn (1)
   --pair PAIR         only this pair, --rounds times (1); may be repeated
   --gb N              of data for that (2)
@@ -111,6 +112,7 @@ const PARTS = [
   ...WAITS.keys(),
   ...POOLER_PARTS,
   'pairs',
+  'failover',
   'workload',
   ...WORKLOAD_PARTS,
   'soak',
@@ -119,7 +121,7 @@ const ALIASES = new Map<string | undefined, string>([
   ['wake', 'sleep'],
   ['agent', 'rest'],
 ]);
-const PARTS_WITH_S3 = new Set<string | undefined>(['backup', 'pairs', 'soak']);
+const PARTS_WITH_S3 = new Set<string | undefined>(['backup', 'pairs', 'failover', 'soak']);
 
 const OPTIONS = {
   kubeconfig: { type: 'string' },
@@ -153,8 +155,8 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   if (PARTS_WITH_S3.has(values.only) && !s3Image)
     throw new Misused(`--only ${values.only} needs an S3 server: say --s3-image`);
   if (values.pair && values.only !== 'pairs') throw new Misused('--pair needs --only pairs');
-  const pairs = values.only === 'pairs' ? pairsOf(values, rounds) : undefined;
-  if (pairs) await assertFitForPairs();
+  const pairs = pairsOf(values, rounds);
+  if (pairs) await assertFitForPairs(String(values.only));
   const work = join(root, '.cache/cluster-suite');
   const image = values.image ?? buildImage(work);
   // standard output is for the result only
@@ -263,10 +265,11 @@ function workloadPartsIn(only = ''): string[] | undefined {
   return names.every((name) => WORKLOAD_PARTS.includes(name)) ? names : undefined;
 }
 
-const pairsOf = ({ pair, seed }: Values<typeof OPTIONS>, rounds: number): Pair[] =>
-  pair
-    ? Array.from({ length: rounds }, () => pair.map(parsePair)).flat()
-    : [...Object.keys(NAMED).map(parsePair), ...drawPairs(seed, rounds)];
+function pairsOf({ only, pair, seed }: Values<typeof OPTIONS>, rounds: number): Pair[] | undefined {
+  const named = only === 'failover' ? FAILOVERS : pair;
+  if (named) return Array.from({ length: rounds }, () => named.map(parsePair)).flat();
+  return only === 'pairs' ? [...Object.keys(NAMED).map(parsePair), ...drawPairs(seed, rounds)] : undefined;
+}
 
 /** A namespace with the empty services, and a pod that sends the requests. */
 function benchObjects(image: string) {

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { backupName, claimName, parsePodName } from '../../../src/api/names.ts';
 import type { E2eTest } from '../../e2e/support/e2e.ts';
 import { eventually, kubectl } from '../../e2e/support/kubectl.ts';
-import { signal } from '../../e2e/support/members.ts';
+import { signal, switchTo } from '../../e2e/support/members.ts';
 import { power } from '../../e2e/support/tools.ts';
 import { memberPods, patch } from './mysql.ts';
 import type { Fault, Victim } from './pair.ts';
@@ -43,6 +43,11 @@ export async function cause(fault: Fault, scene: Scene): Promise<Caused> {
       return loseNode(fault, scene);
     case 'rollout':
       return rollOut(at);
+    case 'switchover': {
+      const switched = switchTo(at, 'm', parsePodName(victims.secondary1.pod)?.ordinal ?? 0);
+      const now = Date.now();
+      return { end: () => switched.then(() => now) };
+    }
     case 'scaling':
       await patch(at, { size: fault.size });
       return endsNow(() =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { drawPairs, formatPair, goneIn, KINDS, parsePair } from './pair.ts';
+import { drawPairs, FAILOVERS, formatPair, goneIn, KINDS, parsePair } from './pair.ts';
 
 const MANY = drawPairs('1', 800);
 
@@ -11,8 +11,8 @@ test('a seed gives the same pairs however many rounds follow, and another seed g
 
 test('eight rounds have each kind as the first and as the second fault, and many have every combination', () => {
   for (const place of ['first', 'second'] as const)
-    assert.deepEqual(new Set(MANY.slice(8, 16).map((pair) => pair[place].kind)), new Set(KINDS));
-  assert.equal(new Set(MANY.map(({ first, second }) => `${first.kind} ${second.kind}`)).size, 64);
+    assert.deepEqual(new Set(MANY.slice(8, 16).map((pair) => pair[place]?.kind)), new Set(KINDS));
+  assert.equal(new Set(MANY.map(({ first, second }) => `${first.kind} ${second?.kind}`)).size, 64);
 });
 
 test('the second fault begins before a cable or the power is back', () => {
@@ -21,6 +21,16 @@ test('the second fault begins before a cable or the power is back', () => {
 
 test('each drawn pair can be named again', () => {
   for (const pair of MANY) assert.deepEqual(parsePair(formatPair(pair)), pair);
+});
+
+test('a fault may stand alone', () => {
+  for (const text of FAILOVERS) {
+    assert.equal(parsePair(text).second, undefined);
+    assert.equal(formatPair(parsePair(text)), text);
+  }
+  for (const text of ['backup,1', 'backup,1,', 'backup,1,backup,1'])
+    assert.throws(() => parsePair(text), /It is FAULT/, text);
+  assert.throws(() => parsePair('cut:primary:forever'), /would not end/);
 });
 
 test('only a lost volume and a fault without end take a member for good', () => {

@@ -1,9 +1,10 @@
-/** Two faults that overlap: how they are drawn from a seed, and how they are written for `--pair`. */
+/** One fault, or two that overlap: how they are drawn from a seed, and how they are written for `--pair`. */
 import { Misused } from '../../../src/tools/command.ts';
 import { Random } from '../../support/random.ts';
 
 /** Members at the start of each round. */
 export const SIZE = 3;
+/** Those that are drawn. */
 export const KINDS = ['kill', 'delete', 'cut', 'power', 'volume', 'rollout', 'scaling', 'backup'] as const;
 /** By their roles when the round begins. The secondaries are in the order of their names. */
 export const VICTIMS = ['primary', 'secondary1', 'secondary2'] as const;
@@ -14,13 +15,14 @@ export type Fault =
   | { readonly kind: 'kill' | 'delete' | 'volume'; readonly victim: Victim }
   | { readonly kind: 'cut' | 'power'; readonly victim: Victim; readonly seconds: number | 'forever' }
   | { readonly kind: 'scaling'; readonly size: number }
-  | { readonly kind: 'rollout' | 'backup' };
+  | { readonly kind: 'rollout' | 'backup' | 'switchover' };
 
 export interface Pair {
   readonly first: Fault;
   /** Seconds from when the first fault is under way to the second. */
   readonly offset: number;
-  readonly second: Fault;
+  /** Undefined: the first is alone. */
+  readonly second: Fault | undefined;
 }
 
 export const NAMED: Readonly<Record<string, string>> = {
@@ -29,10 +31,20 @@ export const NAMED: Readonly<Record<string, string>> = {
   'two-partitioned': 'cut:secondary1:forever,0,cut:secondary2:forever',
 };
 
+/** Each way in which a primary gives way to another. A node is away until well after the election. */
+export const FAILOVERS = [
+  'power:primary:20',
+  'cut:primary:20',
+  'kill:primary',
+  'delete:primary',
+  'switchover',
+  'rollout',
+];
+
 /** Seconds without cable or power: from less than a member takes to be suspected, to more than it waits for a majority. */
 const OUTAGE = { least: 3, most: 30 };
 /** Seconds for which the effects of the other faults last at least, so that a second one overlaps. */
-const EFFECT = { kill: 6, delete: 4, volume: 6, rollout: 15, scaling: 4, backup: 3 };
+const EFFECT = { kill: 6, delete: 4, volume: 6, rollout: 15, scaling: 4, backup: 3, switchover: 1 };
 
 /** Each run of eight has every kind once as the first fault and once as the second. More rounds only add pairs. */
 export function drawPairs(seed: string, rounds: number): Pair[] {
@@ -80,33 +92,37 @@ function faultOf(kind: Kind, victim: Victim, size: number, random: Random): Faul
   }
 }
 
+const faultsOf = ({ first, second }: Pair): Fault[] => (second ? [first, second] : [first]);
+
 const isForever = (fault: Fault): boolean => 'seconds' in fault && fault.seconds === 'forever';
 
 /** The victims whose data the operator will not see again. */
-export const goneIn = ({ first, second }: Pair): Victim[] =>
-  [first, second].flatMap((fault) =>
+export const goneIn = (pair: Pair): Victim[] =>
+  faultsOf(pair).flatMap((fault) =>
     'victim' in fault && (fault.kind === 'volume' || isForever(fault)) ? fault.victim : [],
   );
 
 const formatFault = (fault: Fault): string => Object.values(fault).join(':');
 
 export const formatPair = ({ first, offset, second }: Pair): string =>
-  [formatFault(first), offset, formatFault(second)].join(',');
+  [formatFault(first), ...(second ? [offset, formatFault(second)] : [])].join(',');
 
-export const SYNTAX = `FAULT,SECONDS,FAULT or one of ${Object.keys(NAMED).join(', ')}
-A fault is kill:VICTIM, delete:VICTIM, volume:VICTIM, cut:VICTIM:SECONDS, power:VICTIM:SECONDS, scaling:SIZE, rollout or backup.
+export const SYNTAX = `FAULT,SECONDS,FAULT, a FAULT alone, or one of ${Object.keys(NAMED).join(', ')}
+A fault is kill:VICTIM, delete:VICTIM, volume:VICTIM, cut:VICTIM:SECONDS, power:VICTIM:SECONDS, scaling:SIZE, rollout, switchover
+or backup.
 A victim is one of ${VICTIMS.join(', ')}.`;
 
 /** Throws Misused. */
 export function parsePair(text: string): Pair {
-  const [one = '', offset = '', other = '', ...rest] = (NAMED[text] ?? text).split(',');
+  const parts = (NAMED[text] ?? text).split(',');
+  const [one = '', offset = '0', other = ''] = parts;
   const [first, second] = [parseFault(one), parseFault(other)];
-  if (!first || !second || !isNumber(offset) || rest.length > 0)
+  if (!first || !isNumber(offset) || parts.length !== (second ? 3 : 1))
     throw new Misused(`--pair cannot be ${text}. It is ${SYNTAX}`);
-  if ('victim' in first && 'victim' in second && first.victim === second.victim)
+  if (second && 'victim' in first && 'victim' in second && first.victim === second.victim)
     throw new Misused(`--pair ${text} has the same victim twice: name two members`);
   const pair = { first, offset: Number(offset), second };
-  if ([first, second].some(isForever) && goneIn(pair).length < 2)
+  if (faultsOf(pair).some(isForever) && goneIn(pair).length < 2)
     throw new Misused(`--pair ${text} would not end: "forever" needs another "forever" or a lost volume`);
   return pair;
 }
@@ -116,7 +132,7 @@ const isNumber = (text: string): boolean => /^\d+(\.\d+)?$/.test(text);
 function parseFault(text: string): Fault | undefined {
   const [name, ...args] = text.split(':');
   const [whom = '', time = ''] = args;
-  const kind = KINDS.find((one) => one === name);
+  const kind = [...KINDS, 'switchover' as const].find((one) => one === name);
   const victim = VICTIMS.find((one) => one === whom);
   switch (kind) {
     case 'kill':
@@ -132,6 +148,7 @@ function parseFault(text: string): Fault | undefined {
       return /^[124-9]$/.test(args.join(':')) ? { kind, size: Number(whom) } : undefined;
     case 'rollout':
     case 'backup':
+    case 'switchover':
       return args.length === 0 ? { kind } : undefined;
     case undefined:
       return undefined;

@@ -1,4 +1,4 @@
-/** One round: two faults, and what a user does until the Mysql is whole again. */
+/** One round: its faults, and what a user does until the Mysql is whole again. */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import { conditionOf, type Mysql } from '../../../src/api/mysql.ts';
@@ -88,13 +88,14 @@ async function overlap({ first, offset, second }: Pair, scene: Scene): Promise<n
   scene.note(`first fault: ${first.kind}`);
   const later = async () => {
     await one.underWay?.();
+    if (!second) return 0;
     await pause(offset * 1_000);
     const other = await cause(second, scene);
     scene.note(`second fault: ${second.kind}`);
     return other.end();
   };
   const end = Math.max(...(await Promise.all([one.end(), later()])));
-  scene.note(`both faults ended at ${new Date(end).toISOString()}`);
+  scene.note(`the faults ended at ${new Date(end).toISOString()}`);
   return end;
 }
 

@@ -1,4 +1,4 @@
-/** How soon a Mysql takes writes again after two faults that overlap, and whether its ledger is right on every member and in a restore. */
+/** How soon a Mysql takes writes again after a fault, or two that overlap, and whether its ledger is right on every member and in a restore. */
 import assert from 'node:assert/strict';
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -36,11 +36,12 @@ const COLUMNS = {
 type Tell = (text: string) => void;
 
 /** Throws Misused. */
-export async function assertFitForPairs(): Promise<void> {
-  if (!process.env.CLUSTER_POWER) throw new Misused('--only pairs needs CLUSTER_POWER (--help explains it)');
+export async function assertFitForPairs(part: string): Promise<void> {
+  if (!process.env.CLUSTER_POWER)
+    throw new Misused(`--only ${part} needs CLUSTER_POWER (--help explains it)`);
   const { length } = await nodeNames();
   if (length <= SIZE)
-    throw new Misused(`--only pairs needs ${SIZE + 1} nodes, and the cluster has ${length}`);
+    throw new Misused(`--only ${part} needs ${SIZE + 1} nodes, and the cluster has ${length}`);
 }
 
 /** Throws when the Mysql does not recover, or its ledger is wrong. */
@@ -143,11 +144,15 @@ function outcomeOf(round: Round): string {
 }
 
 export function summaryOf(rounds: readonly Round[]): string {
-  const spreads = columns.map(([key, name]) => {
-    const { median, most, count } = spreadOf(rounds.map((round) => round[key]));
-    return `${name}: median ${median.toFixed(1)} s, worst ${most.toFixed(1)} s of ${count}`;
-  });
-  return [...rounds.map((round) => `${round.pair.padEnd(48)} ${outcomeOf(round)}`), '', ...spreads].join(
-    '\n',
-  );
+  const spread = (some: readonly Round[], key: keyof typeof COLUMNS) => {
+    const { median, most, count } = spreadOf(some.map((round) => round[key]));
+    return `${COLUMNS[key]}: median ${median.toFixed(1)} s, worst ${most.toFixed(1)} s of ${count}`;
+  };
+  const repeated = [...Map.groupBy(rounds, ({ pair }) => pair)].filter(([, some]) => some.length > 1);
+  return [
+    ...rounds.map((round) => `${round.pair.padEnd(48)} ${outcomeOf(round)}`),
+    '',
+    ...repeated.map(([pair, some]) => `${pair.padEnd(48)} ${spread(some, 'longest')}`),
+    ...columns.map(([key]) => spread(rounds, key)),
+  ].join('\n');
 }
