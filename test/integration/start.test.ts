@@ -271,14 +271,14 @@ describe('a person with kubectl', async () => {
   }, async () => {
     const run = start('--port', '0', '--speed', '10');
     const [, file = ''] = await run.until(/KUBECONFIG=(\S+)/);
-    const [, enable = '', backUp = '', restore = ''] = await run.until(
-      /Back it up +(.*)\n +(.*)\nand get a copy +(.*)\n/,
+    const [, enable = '', wait = '', backUp = '', restore = ''] = await run.until(
+      /Back it up +(.*)\n +(.*)\n +(.*)\nand get a copy +(.*)\n/,
     );
     const env = { ...process.env, KUBECONFIG: file };
     const typed = (command: string) => promisify(execFile)('bash', ['-c', command], { env, timeout: 60_000 });
     try {
       await typed(enable);
-      await typed('kubectl wait --for=condition=Ready mysql/mysql-sample --timeout=50s');
+      await typed(wait);
       await typed(backUp);
       await typed('kubectl wait --for=condition=Protected mysql/mysql-sample --timeout=50s');
       const [, saved] = await run.until(/clone: copied (\d+) transactions/);

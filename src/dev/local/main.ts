@@ -50,6 +50,7 @@ async function onThisMachine(options: StartOptions, show: Show): Promise<number>
 }
 
 function introduce(show: Show, { sink, kubeconfig, page }: Embedded): void {
+  const primary = `"$(kubectl get mysql mysql-sample -o jsonpath='{.status.primary}')"`;
   show.say(
     `
 See it live              ${page}
@@ -60,11 +61,12 @@ Post an event by hand    curl -i ${sink} -X POST -H 'ce-specversion: 1.0' -H 'ce
 Look at everything       KUBECONFIG=${kubeconfig} K_SINK=${sink} ${RESYNC_COMMAND} --all
 Then try                 kubectl get mysql -w
                          kubectl scale mysql mysql-sample --replicas 5
-                         kubectl delete pod mysql-sample-0            the primary hands over and goes
-                         kubectl delete pod mysql-sample-0 --force    it is just gone: a failover
-                         kubectl delete pod --all --force             all of them: a full outage
+                         kubectl delete pod ${primary}            # it hands over and goes
+                         kubectl delete pod ${primary} --force    # it is just gone: a failover
+                         kubectl delete pod --all --force    # a full outage
 Add a database           ${applyCommand('mysqldatabase-sample.yaml')}
-Back it up               ${applyCommand('mysql-backup.yaml')}    # the first backup is made at once
+Back it up               ${applyCommand('mysql-backup.yaml')}    # a rolling update, and a first backup
+                         kubectl wait mysql/mysql-sample --for=condition=Protected --timeout=300s
                          kubectl create job mysql-sample-backup-now --from=cronjob/mysql-sample-backup
 and get a copy           ${applyCommand('mysql-restore.yaml')}
 Ctrl-C ends it.
