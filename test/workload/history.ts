@@ -41,13 +41,24 @@ function gapsBetween(history: History, counts: (event: AppEvent) => boolean): Sp
 
 export const writeGaps = (history: History): Span[] => gapsBetween(history, isHeartbeat);
 
+/** By bisection: an hour has tens of thousands of heartbeats, and as many reads. */
+function firstAfter(heartbeats: readonly Write[], id: number): Write | undefined {
+  let [low, high] = [0, heartbeats.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((heartbeats[middle]?.id ?? id) > id) high = middle;
+    else low = middle + 1;
+  }
+  return heartbeats[low];
+}
+
 /** The age of a read is the time for which the oldest heartbeat that it missed had been acknowledged. */
 export function agedReads(history: History): (Read & { readonly ageSeconds: number })[] {
   const heartbeats = history.events.filter(isHeartbeat);
   return eventsIn(history)
     .filter((event) => event.kind === 'read')
     .map((read) => {
-      const missed = heartbeats[heartbeats.findLastIndex(({ id }) => id <= read.heartbeat) + 1];
+      const missed = firstAfter(heartbeats, read.heartbeat);
       return { ...read, ageSeconds: Math.max(0, secondsOf({ from: missed?.at ?? read.at, until: read.at })) };
     });
 }
