@@ -254,7 +254,8 @@ describe('memory.sh', () => {
 
   test('sizes the server by the limit of its container, and leaves it alone without one', async () => {
     assert.deepEqual(await sizes(512), ['64M', '128M', '40', '102M']);
-    assert.deepEqual(await sizes(1_024), ['128M', '128M', '61', '204M']);
+    assert.deepEqual(await sizes(1_024), ['64M', '128M', '61', '204M']);
+    assert.deepEqual(await sizes(1_536), ['384M', '128M', '104', '256M']);
     assert.deepEqual(await sizes(2_048), ['768M', '128M', '146', '256M']);
     assert.deepEqual(await sizes(4_096), ['1728M', '256M', '317', '512M']);
     assert.deepEqual(await sizes(65_536), ['43648M', '1024M', '5437', '8192M']);

@@ -25,7 +25,8 @@ configured() { # configured PATTERN: whether spec.config has such a line. In a r
   [[ $(<"$file") =~ '# spec'.*$'\n'(loose_)?$1 ]]
 }
 server_mib() { # server_mib LIMIT_MIB CONNECTIONS: for the server itself. From 2 to 4 GiB that is tight, and only for the settings that were measured
-  local tight=$(($1 < 2048 ? 690 : $1 / 8 + 438)) ample=$(($1 < 2048 ? 690 : 950))
+  # Small messages make the cache take twice its size, and glibc cannot reuse their room for large ones
+  local tight=$(($1 < 2048 ? 750 : $1 / 8 + 438)) ample=$(($1 < 2048 ? 750 : 950))
   if ! can_limit_sessions || configured '[a-z_]*(buffer_size|cache|max_ram|table_size|allowed_packet|size_limit|workers|performance_schema)'; then
     tight=$ample
   elif configured 'max_connections = ([1-9][0-9]{0,5})' && [ "${BASH_REMATCH[2]}" -gt "$2" ]; then
