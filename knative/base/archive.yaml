@@ -39,6 +39,9 @@ spec:
             # logs pass through in small buffers outside of this heap
             - name: NODE_OPTIONS
               value: --max-old-space-size=64 --max-semi-space-size=1
+            # unless it is set, glibc raises this after the first upload, and then keeps the buffers of later ones
+            - name: MALLOC_MMAP_THRESHOLD_
+              value: '131072'
           resources:
             requests:
               cpu: 50m
