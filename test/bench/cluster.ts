@@ -64,7 +64,7 @@ into the namespace ${NAMESPACE} and leaves it there.
   --pooled            these five reach the primary through spec.pooler
   --only pairs        only how long writes wait after two faults that overlap, under the workload: the named pairs, then --rounds drawn
                       ones; needs four nodes, --s3-image and CLUSTER_POWER
-  --only failover     the same after one fault, --rounds times each: ${FAILOVERS.join(', ')}
+  --only failover     the same after one fault, --rounds times (5) each: ${FAILOVERS.join(', ')}
   --seed TEXT         from which they and the workload are drawn (1)
   --pair PAIR         only this pair, --rounds times (1); may be repeated
   --gb N              of data for that (2)
@@ -147,7 +147,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   if (values.only !== undefined && !parts && !PARTS.includes(values.only))
     throw new Misused(`--only knows ${PARTS.join(', ')}, not ${values.only}`);
   if (values.kubeconfig) process.env.KUBECONFIG = resolve(values.kubeconfig);
-  const rounds = wholeNumber('rounds', values.rounds ?? (values.pair ? '1' : '20'));
+  const rounds = wholeNumber('rounds', values.rounds ?? defaultRounds(values));
   const gigabytes = wholeNumber('gb', values.gb);
   const minutes = wholeNumber('minutes', values.minutes);
   const workload = { seed: values.seed, memory: values.memory, tables: wholeNumber('tables', values.tables) };
@@ -232,6 +232,11 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   } finally {
     await kubectl('delete', 'namespace', BENCH, '--wait=false');
   }
+}
+
+function defaultRounds({ only, pair }: Values<typeof OPTIONS>): string {
+  if (pair) return '1';
+  return only === 'failover' ? '5' : '20';
 }
 
 /** Without parts, the soak. */

@@ -17,6 +17,8 @@ const TIMEOUT = 480;
 
 export interface Round extends Waits {
   readonly pair: string;
+  /** Of one fault, only `longest` says something: its end may come long after the failover, or before it. */
+  readonly isSingle: boolean;
   /** Set when a loss was accepted, from which the waits then count: the acknowledged transfers that went with it. */
   readonly givenUp?: number;
   /** Milliseconds since 1970. */
@@ -61,13 +63,22 @@ export async function playRound(
   await ledger.write();
   return {
     pair: formatPair(pair),
+    isSingle: !pair.second,
     ...waitsOf(ledger.timesSince(began), user.acceptedAt ?? end),
     ...(user.acceptedAt && {
       acceptedAt: user.acceptedAt,
       givenUp: await ledger.giveUp(began, user.acceptedAt),
     }),
-    failures: [...user.failures],
+    failures: [...user.failures, ...(await missedFailover(pair, scene))],
   };
+}
+
+/** A fault that has not reached the primary would pass for a quick failover. */
+async function missedFailover({ first, second }: Pair, { at, victims }: Scene): Promise<string[]> {
+  const isFailover = !second && 'victim' in first && first.victim === 'primary';
+  return isFailover && (await primaryOf(at, 'm')) === victims.primary.pod
+    ? ['the primary is the same as before']
+    : [];
 }
 
 async function victimsOf(at: E2eTest): Promise<Scene['victims']> {

@@ -105,7 +105,7 @@ async function playRounds(
     const round = { ...played, failures: [...played.failures, ...violations] };
     rounds.push(round);
     tell(`  ${outcomeOf(round)}; staleness ${figuresOf(history).staleness.toFixed(1)} s`);
-    if (round.longestAfter > SLOW || round.failures.length > 0)
+    if (round[round.isSingle ? 'longest' : 'longestAfter'] > SLOW || round.failures.length > 0)
       tell(`  logs: ${await saveLogs(name, at.namespace)}`);
     await ledger.check(members);
   }
@@ -135,9 +135,10 @@ async function checkRestore(at: E2eTest, ledger: Ledger, store: object): Promise
 const columns = Object.entries(COLUMNS) as [keyof typeof COLUMNS, string][];
 
 function outcomeOf(round: Round): string {
-  const { givenUp, failures } = round;
+  const { givenUp, failures, isSingle } = round;
+  const shown = columns.filter(([key]) => !isSingle || key === 'longest');
   return [
-    columns.map(([key, name]) => `${name} ${round[key].toFixed(1)} s`).join(', '),
+    shown.map(([key, name]) => `${name} ${round[key].toFixed(1)} s`).join(', '),
     ...(givenUp === undefined ? [] : [`counted from accept-data-loss, which cost ${givenUp} transfers`]),
     ...failures.map((failure) => `FAILED: ${failure}`),
   ].join('; ');
@@ -148,11 +149,15 @@ export function summaryOf(rounds: readonly Round[]): string {
     const { median, most, count } = spreadOf(some.map((round) => round[key]));
     return `${COLUMNS[key]}: median ${median.toFixed(1)} s, worst ${most.toFixed(1)} s of ${count}`;
   };
-  const repeated = [...Map.groupBy(rounds, ({ pair }) => pair)].filter(([, some]) => some.length > 1);
+  const singles = Map.groupBy(
+    rounds.filter(({ isSingle }) => isSingle),
+    ({ pair }) => pair,
+  );
+  const pairs = rounds.filter(({ isSingle }) => !isSingle);
   return [
     ...rounds.map((round) => `${round.pair.padEnd(48)} ${outcomeOf(round)}`),
     '',
-    ...repeated.map(([pair, some]) => `${pair.padEnd(48)} ${spread(some, 'longest')}`),
-    ...columns.map(([key]) => spread(rounds, key)),
+    ...[...singles].map(([pair, some]) => `${pair.padEnd(48)} ${spread(some, 'longest')}`),
+    ...(pairs.length > 0 ? columns.map(([key]) => spread(pairs, key)) : []),
   ].join('\n');
 }
