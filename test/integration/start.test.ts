@@ -272,7 +272,7 @@ describe('a person with kubectl', async () => {
     const run = start('--port', '0', '--speed', '10');
     const [, file = ''] = await run.until(/KUBECONFIG=(\S+)/);
     const [, enable = '', wait = '', backUp = '', restore = ''] = await run.until(
-      /Back it up +(.*)\n +(.*)\n +(.*)\nand get a copy +(.*)\n/,
+      /Back it up +(.*)\n.* {2}(.*)\n.* {2}(.*)\nand get a copy +(.*)\n/,
     );
     const env = { ...process.env, KUBECONFIG: file };
     const typed = (command: string) => promisify(execFile)('bash', ['-c', command], { env, timeout: 60_000 });
@@ -280,7 +280,7 @@ describe('a person with kubectl', async () => {
       await typed(enable);
       await typed(wait);
       await typed(backUp);
-      await typed('kubectl wait --for=condition=Protected mysql/mysql-sample --timeout=50s');
+      await run.until(/backup-now-\w+ upload: backup \S+ is complete/);
       const [, saved] = await run.until(/clone: copied (\d+) transactions/);
       assert.ok(Number(saved) > 0);
       await typed('kubectl delete mysql --all && kubectl delete pvc --all');

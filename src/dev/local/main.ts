@@ -61,13 +61,13 @@ Post an event by hand    curl -i ${sink} -X POST -H 'ce-specversion: 1.0' -H 'ce
 Look at everything       KUBECONFIG=${kubeconfig} K_SINK=${sink} ${RESYNC_COMMAND} --all
 Then try                 kubectl get mysql -w
                          kubectl scale mysql mysql-sample --replicas 5
-                         kubectl delete pod ${primary}            # it hands over and goes
-                         kubectl delete pod ${primary} --force    # it is just gone: a failover
-                         kubectl delete pod --all --force    # a full outage
+a switchover             kubectl delete pod ${primary}
+a failover               kubectl delete pod ${primary} --force
+a full outage            kubectl delete pod --all --force
 Add a database           ${applyCommand('mysqldatabase-sample.yaml')}
-Back it up               ${applyCommand('mysql-backup.yaml')}    # a rolling update, and a first backup
-                         kubectl wait mysql/mysql-sample --for=condition=Protected --timeout=300s
-                         kubectl create job mysql-sample-backup-now --from=cronjob/mysql-sample-backup
+Back it up               ${applyCommand('mysql-backup.yaml')}
+after a rolling update   kubectl wait mysql/mysql-sample --for=condition=Protected --timeout=300s
+back it up again         kubectl create job mysql-sample-backup-now --from=cronjob/mysql-sample-backup
 and get a copy           ${applyCommand('mysql-restore.yaml')}
 Ctrl-C ends it.
 `,
