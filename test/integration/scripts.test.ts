@@ -256,16 +256,17 @@ describe('memory.sh', () => {
     assert.deepEqual(await sizes(512), ['64M', '128M', '40', '102M']);
     assert.deepEqual(await sizes(1_024), ['64M', '128M', '61', '204M']);
     assert.deepEqual(await sizes(1_536), ['384M', '128M', '104', '256M']);
-    assert.deepEqual(await sizes(2_048), ['768M', '128M', '146', '256M']);
-    assert.deepEqual(await sizes(4_096), ['1728M', '256M', '317', '512M']);
+    assert.deepEqual(await sizes(2_048), ['640M', '128M', '146', '256M']);
+    assert.deepEqual(await sizes(4_096), ['1472M', '256M', '317', '512M']);
+    assert.deepEqual(await sizes(8_192), ['3392M', '512M', '658', '1024M']);
     assert.deepEqual(await sizes(65_536), ['43648M', '1024M', '5437', '8192M']);
     assert.equal(await printed('memory_options', 'memory.max', 'max\n'), '');
   });
 
   test('takes what spec.config or an older server may need from the buffer pool', async () => {
     for (const [config, pool] of [
-      [{ wait_timeout: 60, max_connections: 20 }, '768M'],
-      [{ 'max-connections': 200 }, '704M'],
+      [{ wait_timeout: 60, max_connections: 20 }, '640M'],
+      [{ 'max-connections': 200 }, '576M'],
       [{ max_connections: 5_000 }, '512M'],
       [{ sort_buffer_size: '4M' }, '512M'],
       [{ group_replication_message_cache_size: '256M' }, '512M'],
@@ -292,7 +293,7 @@ describe('memory.sh', () => {
   });
 
   test('sizes a restarted container by the spec.config that its pod has kept', async () =>
-    assert.equal((await sizes(2_048, { max_connections: 500 }, ': >"$RUN/shared.cnf"'))[0], '768M'));
+    assert.equal((await sizes(2_048, { max_connections: 500 }, ': >"$RUN/shared.cnf"'))[0], '640M'));
 
   test('counts the processes that the kernel killed for their memory', async () => {
     assert.equal(await printed('memory_kills', 'other', ''), '0\n');

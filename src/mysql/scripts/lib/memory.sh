@@ -25,8 +25,7 @@ configured() { # configured PATTERN: whether spec.config has such a line. In a r
   [[ $(<"$file") =~ '# spec'.*$'\n'(loose_)?$1 ]]
 }
 server_mib() { # server_mib LIMIT_MIB CONNECTIONS: for the server itself. From 2 to 4 GiB that is tight, and only for the settings that were measured
-  # Small messages make the cache take twice its size, and glibc cannot reuse their room for large ones
-  local tight=$(($1 < 2048 ? 750 : $1 / 8 + 438)) ample=$(($1 < 2048 ? 750 : 950))
+  local tight=$(($1 < 2048 ? 750 : $1 / 16 + 694)) ample=$(($1 < 2048 ? 750 : 950))
   if ! can_limit_sessions || configured '[a-z_]*(buffer_size|cache|max_ram|table_size|allowed_packet|size_limit|workers|performance_schema)'; then
     tight=$ample
   elif configured 'max_connections = ([1-9][0-9]{0,5})' && [ "${BASH_REMATCH[2]}" -gt "$2" ]; then
@@ -38,13 +37,14 @@ memory_options() { # lines for my.cnf; none without a limit. Needs versions.sh
   local limit mib cache connections others pool name transaction
   limit=$(memory_limit); [ -n "$limit" ] || return 0
   mib=$((limit / 1048576))
-  # Group Replication keeps all messages until they fill this cache. Its default is 1 GiB
+  # Group Replication keeps all messages until they fill this cache. Its default is 1 GiB.
+  # It takes up to three times its size: twice with small messages, whose room glibc cannot reuse for large ones
   cache=$(between 128 1024 $((mib / 16)))
   connections=$(between 40 10000 $((mib / 12 - 24)))
   # A commit takes up to nine times the size of its transaction. The most is MySQL's default
   transaction=$(between 16 144 $((mib / 64)))
   # MiB that are not for InnoDB's pool: when the cache is full, and every connection writes. server_mib covers the least cache and transaction
-  others=$((connections * 3 / 2 + cache - 128 + (transaction - 16) * 7 + $(server_mib "$mib" "$connections")))
+  others=$((connections * 3 / 2 + (cache - 128) * 3 + (transaction - 16) * 7 + $(server_mib "$mib" "$connections")))
   pool=$(between 64 $((mib * 2 / 3)) $(((mib * 92 / 100 - others) * 93 / 100)))
   # The pool consists of 64 chunks, however many instances it has. With the default size of a chunk, InnoDB rounds it up by as much as 1 GiB
   echo "innodb_buffer_pool_chunk_size = $((pool / 64))M"
