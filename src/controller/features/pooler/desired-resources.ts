@@ -31,6 +31,8 @@ export function poolerResources(spec: MysqlSpec): ResourceRequirements {
 export function nodeFlagsWithin({ limits }: ResourceRequirements): readonly string[] {
   const limitBytes = quantity(limits?.memory ?? 0);
   return [
+    // one size, or V8 shrinks and regrows the young generation by several MiB under a steady load
+    '--min-semi-space-size=4',
     '--max-semi-space-size=4',
     ...(limitBytes ? [`--max-old-space-size=${Math.floor(limitBytes / 2 / MIB)}`] : []),
     '--v8-pool-size=1',
