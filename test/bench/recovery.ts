@@ -2,15 +2,14 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { JobSpec } from 'kubernetes-types/batch/v1.d.ts';
 import { backupJob } from '../../src/controller/features/backup/desired.ts';
 import { restoreJob } from '../../src/controller/features/backup/desired-restore.ts';
-import { bundle } from '../../src/tools/build/bundle.ts';
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
 import { ArchiveFunction, KEY } from '../mysqld/support/archive-function.ts';
+import { bundles } from '../mysqld/support/bundles.ts';
 import { INSTALLED } from '../mysqld/support/installation.ts';
 import { runJob } from '../mysqld/support/job.ts';
 import type { Pod } from '../mysqld/support/pod.ts';
@@ -40,8 +39,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   const seconds = wholeNumber('seconds', values.seconds);
   if (noReplay) throw new Misused(noReplay);
   console.log(`MySQL ${INSTALLED?.version}`);
-  await using dist = await mkdtempDisposable(join(tmpdir(), 'dist-'));
-  await bundle(join(import.meta.dirname, '../..'), dist.path);
+  using dist = await bundles();
   for (const size of sizes) await measure(dist.path, size, logs, seconds);
 }
 

@@ -1,13 +1,11 @@
 /** `npm run bench:tenants`: the RPO of one tenant while the stores of others stall. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { type FakeStore, serveStore } from '../../src/dev/fakes/store/index.ts';
-import { bundle } from '../../src/tools/build/bundle.ts';
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
 import { ArchiveFunction } from '../mysqld/support/archive-function.ts';
+import { bundles } from '../mysqld/support/bundles.ts';
 import { noMysqld } from '../mysqld/support/installation.ts';
 import { eventually } from '../support/eventually.ts';
-import { temporaryFolder } from '../support/folder.ts';
 
 const HELP = `npm run bench:tenants -- [options]
 
@@ -34,8 +32,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   const calls = wholeNumber('calls', values.calls);
   const every = 1_000 * wholeNumber('every', values.every, 0);
   if (noMysqld) throw new Misused(noMysqld);
-  using dist = temporaryFolder();
-  await bundle(fileURLToPath(new URL('../..', import.meta.url)), dist.path);
+  using dist = await bundles();
   await using cleanup = new AsyncDisposableStack();
   const stores: FakeStore[] = [];
   while (stores.length < stalled) stores.push(cleanup.use(await serveStore()));

@@ -17,6 +17,8 @@ export type Fault =
   | { readonly kind: 'scaling'; readonly size: number }
   | { readonly kind: 'rollout' | 'backup' | 'switchover' };
 
+type Drawn = Fault & { readonly kind: Kind };
+
 export interface Pair {
   readonly first: Fault;
   /** Seconds from when the first fault is under way to the second. */
@@ -44,7 +46,7 @@ export const FAILOVERS = [
 /** Seconds without cable or power: from less than a member takes to be suspected, to more than it waits for a majority. */
 const OUTAGE = { least: 3, most: 30 };
 /** Seconds for which the effects of the other faults last at least, so that a second one overlaps. */
-const EFFECT = { kill: 6, delete: 4, volume: 6, rollout: 15, scaling: 4, backup: 3, switchover: 1 };
+const EFFECT = { kill: 6, delete: 4, volume: 6, rollout: 15, scaling: 4, backup: 3 };
 
 /** Each run of eight has every kind once as the first fault and once as the second. More rounds only add pairs. */
 export function drawPairs(seed: string, rounds: number): Pair[] {
@@ -75,7 +77,7 @@ function dealer(random: Random): () => Kind {
 const otherThan = (victim: Victim, random: Random): Victim =>
   random.pick(VICTIMS.filter((one) => one !== victim && one !== 'primary'));
 
-function faultOf(kind: Kind, victim: Victim, size: number, random: Random): Fault {
+function faultOf(kind: Kind, victim: Victim, size: number, random: Random): Drawn {
   switch (kind) {
     case 'kill':
     case 'delete':
