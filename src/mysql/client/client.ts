@@ -36,6 +36,7 @@ import { grantProbeIfProven } from '../pooler/grant.ts';
 import { setUpPooler } from '../pooler/install.ts';
 import { readSetup } from '../pooler/setup.ts';
 import { compact, isStarting, ownState, readAnswer } from '../report/answer.ts';
+import { readSignsAndReserve } from '../report/reserved-digests.ts';
 import { OWN_LOG_OFF, readSigns } from '../report/unlogged.ts';
 import { placeOf, sessionOptionsOf, type Target } from '../sql/connect.ts';
 import { loadDriver } from '../sql/driver.ts';
@@ -392,6 +393,13 @@ export class MysqlMembers implements Members {
     return { ...placeOf(member, access), port, ...access.operator, connectTimeout: this.#deadline };
   }
 
+  /** Once a member has started, its backlog or its clients can fill the digests before the agent's first scan. */
+  async #reserveDigests(member: Member, access: Access): Promise<void> {
+    const reserve = ({ server }: MemberSession) => readSignsAndReserve((query) => server.rows(query));
+    // without the rows, the members are compared, which is no reason to delay a start
+    await this.#ask(member, access, undefined, reserve).catch(() => undefined);
+  }
+
   /** A command to start. It does nothing on a member that has started or is starting, and its failure shows in later reports. */
   #start(
     command: Command,
@@ -402,6 +410,7 @@ export class MysqlMembers implements Members {
     work: (session: MemberSession) => Promise<void>,
   ): Promise<void> {
     return this.#command(command, member, access, signal, async (session) => {
+      await this.#reserveDigests(member, access);
       if (await hasStarted(session)) return;
       await session.server.query(`SET SESSION lock_wait_timeout = ${LOCK_TIMEOUT}`);
       await notingFailure(session, kind, hasStarted, () => work(session));

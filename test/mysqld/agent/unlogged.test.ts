@@ -170,15 +170,35 @@ describe('the signs on a single member', { skip }, () => {
     }
   });
 
-  test('truncated digests are a sign, and full ones still count myloader and mysqldump', async () => {
-    await pod.sql(`TRUNCATE ${DIGESTS}`);
-    await eventually('the sign', 60, async () => (await published(pod))?.marks.uncounted !== undefined);
+  async function fillDigests() {
     const [{ size } = {}] = await pod.sql('SELECT @@performance_schema_digests_size AS size');
     await pod.sql(...Array.from({ length: Number(size) }, (_, at) => `SELECT 1 AS c${at}`));
     assert.deepEqual(await signsOf(pod), { marks: {}, isIncomplete: true });
+  }
+
+  test('truncated digests are a sign, and full ones still count myloader and mysqldump', async () => {
+    await pod.sql(`TRUNCATE ${DIGESTS}`);
+    await eventually('the sign', 60, async () => (await published(pod))?.marks.uncounted !== undefined);
+    await fillDigests();
     await pod.sql('SET SQL_LOG_BIN=0');
     await pod.sql('USE shop', 'SET @@SESSION.SQL_LOG_BIN= 0');
     assert.match((await signsOf(pod)).marks.set ?? '', /\/2$/);
+  });
+
+  test('digests that fill up between a start and the first scan of the agent have those rows too', async () => {
+    await pod.stopAgent();
+    const [members, signal] = [membersOf(pod), AbortSignal.timeout(60_000)];
+    await members.leave(pod.member, ACCESS, signal);
+    await pod.sql(`TRUNCATE ${DIGESTS}`);
+    const [{ expected } = {}] = await pod.sql("SELECT REPLACE(@@gtid_executed, '\\n', '') AS expected");
+    await members.bootstrap(pod.member, ACCESS, { expected: String(expected) }, signal);
+    await fillDigests();
+    await pod.sql('SET SQL_LOG_BIN=0');
+    await pod.sql('USE shop', 'SET @@SESSION.SQL_LOG_BIN= 0');
+    const { set } = (await signsOf(pod)).marks;
+    pod.startAgent();
+    await eventually('the sign', 60, async () => (await published(pod))?.marks.set === set);
+    assert.match(set ?? '', /\/2$/);
   });
 
   test('the mark of a write just before the pod ends is there in the next pod', async () => {
