@@ -1,4 +1,4 @@
-/** The adapter of the `Members` port. A reconcile opens one short-lived TLS connection to each member. */
+/** The adapter of the `Members` port. A reconcile opens short-lived TLS connections to the members. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { adminPortOf, GROUP_PORT_57, SQL_PORT } from '../../api/names.ts';

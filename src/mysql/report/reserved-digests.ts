@@ -9,7 +9,8 @@ import { type Digest, readSigns, type SignsReading } from './unlogged.ts';
 
 /** As myloader and mysqldump name the variable, and as people do. */
 const [MYLOADER, MYSQLDUMP] = ['`SQL_LOG_BIN`', '@@SESSION . `SQL_LOG_BIN`'];
-const SPELLINGS = [MYLOADER, MYSQLDUMP, 'SESSION `SQL_LOG_BIN`', '`sql_log_bin`', 'SESSION `sql_log_bin`'];
+/** The row of the last one stands for all. */
+const SPELLINGS = [MYSQLDUMP, 'SESSION `SQL_LOG_BIN`', '`sql_log_bin`', 'SESSION `sql_log_bin`', MYLOADER];
 
 /** A digest has a row for each default database, and a dump is often loaded with one. */
 const MOST_DATABASES = 20;
