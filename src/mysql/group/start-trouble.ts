@@ -23,9 +23,14 @@ const PORTS_ADVICE =
 
 const MOST_NAMED = 5;
 
+const HAS_DONOR =
+  "SELECT 1 FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = 'group_replication_recovery'" +
+  " AND SERVICE_STATE = 'ON' AND RECEIVED_TRANSACTION_SET <> ''";
+
 /** Undefined: no start has ever failed. */
 export async function startTrouble(
   session: MemberSession,
+  isRecovering: boolean,
 ): Promise<Pick<MemberAnswer, 'refused' | 'trouble'> | undefined> {
   const [[logged], noted] = await Promise.all([
     session.server.rows(session.dialect.refusal),
@@ -42,6 +47,8 @@ export async function startTrouble(
         failed: noted.kind,
       }
     : byLog;
+  // a join that succeeds logs errors too, of a seed that did not answer or of a donor without the binary logs
+  if (isRecovering && (await session.server.rows(HAS_DONOR)).length > 0) return { refused, trouble: '' };
   const words = redactedEntry(unwrapped(noted?.message ?? String(logged?.message ?? '')));
   return {
     refused,

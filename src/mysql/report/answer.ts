@@ -53,7 +53,8 @@ export async function readAnswer(
   ]);
   const standalone = !up && Number(self?.marked) === 1 ? asGroupOfOne(uuid, String(self?.host)) : undefined;
   const own = standalone ?? listed;
-  const start = own?.state === 'ONLINE' ? undefined : await startTrouble(session);
+  const start =
+    own?.state === 'ONLINE' ? undefined : await startTrouble(session, own?.state === 'RECOVERING');
   const stopped = await applierReport(session, own?.state, compact(self?.executed), clone);
   const starting = own?.state !== 'ONLINE' && (await isStarting(session));
   const isUnwatched = own?.state === 'ONLINE' && own.role === 'PRIMARY' && agent.blocker === undefined;

@@ -98,4 +98,15 @@ describe('a start that fails', { skip: noMysqld || without('stack MYSQL', '8.0.2
     await operator.until('Healthy');
     assert.equal(await stateOf(second), 'ONLINE');
   });
+
+  test('is no longer quoted while the member receives transactions from a donor', async (t) => {
+    await second.sql('STOP GROUP_REPLICATION', "SET GLOBAL binlog_format = 'MIXED'");
+    await write();
+    await reported(/db-1 Binlog format should be ROW/, 90);
+    const reader = await second.connect();
+    t.after(() => reader.destroy());
+    await reader.query('LOCK TABLES app.t READ');
+    await second.sql("SET GLOBAL binlog_format = 'ROW'");
+    await reported(/db-1 is RECOVERING/, 90);
+  });
 });
