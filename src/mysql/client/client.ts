@@ -36,7 +36,7 @@ import { grantProbeIfProven } from '../pooler/grant.ts';
 import { setUpPooler } from '../pooler/install.ts';
 import { readSetup } from '../pooler/setup.ts';
 import { compact, isStarting, ownState, readAnswer } from '../report/answer.ts';
-import { readSignsAndReserve } from '../report/reserved-digests.ts';
+import { reserveRows } from '../report/reserved-digests.ts';
 import { OWN_LOG_OFF, readSigns } from '../report/unlogged.ts';
 import { placeOf, sessionOptionsOf, type Target } from '../sql/connect.ts';
 import { loadDriver } from '../sql/driver.ts';
@@ -395,7 +395,10 @@ export class MysqlMembers implements Members {
 
   /** Once a member has started, its backlog or its clients can fill the digests before the agent's first scan. */
   async #reserveDigests(member: Member, access: Access): Promise<void> {
-    const reserve = ({ server }: MemberSession) => readSignsAndReserve((query) => server.rows(query));
+    const reserve = async ({ server }: MemberSession) => {
+      const ask = (query: string) => server.rows(query);
+      await reserveRows(ask, await readSigns(ask));
+    };
     // without the rows, the members are compared, which is no reason to delay a start
     await this.#ask(member, access, undefined, reserve).catch(() => undefined);
   }

@@ -5,7 +5,7 @@
 import { SYSTEM_SCHEMAS } from '../sql/catalog.ts';
 import { serverError } from '../sql/failure.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
-import { type Digest, readSigns, type SignsReading } from './unlogged.ts';
+import type { Digest, readSigns, SignsReading } from './unlogged.ts';
 
 /** As myloader and mysqldump name the variable, and as people do. */
 const [MYLOADER, MYSQLDUMP] = ['`SQL_LOG_BIN`', '@@SESSION . `SQL_LOG_BIN`'];
@@ -25,10 +25,9 @@ const rowFor = ({ digests }: SignsReading, spelling: string, database?: string):
 /** Since when the digests have the reserved rows. Undefined: there was no room. */
 export const reservedAt = (reading: SignsReading): string | undefined => rowFor(reading, MYLOADER)?.since;
 
-/** Reads the signs, and reserves the rows that are missing. It changes the session's default database. */
-export async function readSignsAndReserve(ask: Ask): Promise<SignsReading> {
-  const reading = await readSigns(ask);
-  if (reading.signs.isIncomplete) return reading;
+/** Resolves to whether `reading` lacked a spelling that has a row now. It changes the session's default database. */
+export async function reserveRows(ask: Ask, reading: SignsReading): Promise<boolean> {
+  if (reading.signs.isIncomplete) return false;
   const refused = (statement: string) =>
     ask(statement).catch((error: unknown) => {
       if (serverError(error) === undefined) throw error;
@@ -41,5 +40,5 @@ export async function readSignsAndReserve(ask: Ask): Promise<SignsReading> {
     await refused(`USE ${quoteName(String(name))}`);
     await set(MYSQLDUMP);
   }
-  return missing.length > 0 ? readSigns(ask) : reading;
+  return missing.length > 0;
 }

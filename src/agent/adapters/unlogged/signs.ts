@@ -3,8 +3,8 @@ import { statSync } from 'node:fs';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { agentSigns } from '../../../mysql/protocol/unlogged.ts';
-import { readSignsAndReserve, reservedAt } from '../../../mysql/report/reserved-digests.ts';
-import { OWN_LOG_OFF } from '../../../mysql/report/unlogged.ts';
+import { reservedAt, reserveRows } from '../../../mysql/report/reserved-digests.ts';
+import { OWN_LOG_OFF, readSigns } from '../../../mysql/report/unlogged.ts';
 import type { SignsPort } from '../../tasks/unlogged/signs.ts';
 import { readText } from '../files.ts';
 import type { Pod } from '../pod.ts';
@@ -19,7 +19,9 @@ export function signsPort({ server, folders }: Pod, count: StatementCount): Sign
     scan: (signal) =>
       server.inSession(signal, async (sql) => {
         const start = String(statSync(join(folders.run, 'mysqld.pid')).mtimeMs);
-        const reading = await readSignsAndReserve((query) => sql.rows(query));
+        const ask = (query: string) => sql.rows(query);
+        let reading = await readSigns(ask);
+        if (await reserveRows(ask, reading)) reading = await readSigns(ask);
         return {
           ...reading.signs,
           start,
