@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { sbom, uuidOf } from './sbom.ts';
+import { sbom } from './sbom.ts';
 
 const sbomOn = (digest: string): string =>
   sbom({
@@ -15,12 +15,13 @@ const sbomOn = (digest: string): string =>
 test('the SBOM has the three fields by which actions/attest knows CycloneDX', () => {
   const { bomFormat, specVersion, serialNumber } = JSON.parse(sbomOn('a'));
   assert.deepEqual([bomFormat, specVersion], ['CycloneDX', '1.6']);
-  assert.match(serialNumber, /^urn:uuid:[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/);
+  assert.match(
+    serialNumber,
+    /^urn:uuid:[0-9a-f]{8}-[0-9a-f]{4}-5[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/,
+  );
 });
 
 test('its serial number follows from its content', () => {
   assert.equal(sbomOn('a'), sbomOn('a'));
   assert.notEqual(JSON.parse(sbomOn('a')).serialNumber, JSON.parse(sbomOn('b')).serialNumber);
-  // as Python's uuid.uuid5(uuid.NAMESPACE_URL, …) gives it
-  assert.equal(uuidOf('https://example.com/'), 'dd2c1780-811a-5296-81c5-178a0ef488bc');
 });

@@ -2,7 +2,6 @@
  * Lists what the release holds that others have made, as CycloneDX: the packages whose files esbuild has read, Node, and the base
  * image. What is only installed is not in it.
  */
-import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Builders, Factories } from '@cyclonedx/cyclonedx-library/Contrib/FromNodePackageJson';
@@ -11,6 +10,7 @@ import { ComponentType } from '@cyclonedx/cyclonedx-library/Enums';
 import { Bom, Component } from '@cyclonedx/cyclonedx-library/Models';
 import { JSON as Json, JsonSerializer } from '@cyclonedx/cyclonedx-library/Serialize';
 import { Spec1dot6 } from '@cyclonedx/cyclonedx-library/Spec';
+import { v5 } from 'uuid';
 import project from '../../../package.json' with { type: 'json' };
 
 export interface SbomSource {
@@ -44,19 +44,8 @@ export function sbom(source: SbomSource): string {
   const serializer = new JsonSerializer(new Json.Normalize.Factory(Spec1dot6));
   const text = (): string => `${serializer.serialize(bom, { sortLists: true, space: 2 })}\n`;
   // optional in CycloneDX, but actions/attest knows the format by it
-  bom.serialNumber = `urn:uuid:${uuidOf(text())}`;
+  bom.serialNumber = `urn:uuid:${v5(text(), v5.URL)}`;
   return text();
-}
-
-/** RFC 4122's namespace for URLs. */
-const NAMESPACE = Buffer.from('6ba7b8119dad11d180b400c04fd430c8', 'hex');
-
-/** Version 5, because CycloneDX asks for a UUID of RFC 4122. */
-export function uuidOf(name: string): string {
-  const bytes = createHash('sha1').update(NAMESPACE).update(name).digest();
-  bytes.writeUInt8((bytes.readUInt8(6) & 0x0f) | 0x50, 6);
-  bytes.writeUInt8((bytes.readUInt8(8) & 0x3f) | 0x80, 8);
-  return bytes.toString('hex', 0, 16).replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }
 
 /** The folders of the packages that these files belong to. */
