@@ -13,10 +13,10 @@ import { noReplay } from './recovery-by-hand.ts';
 const leavesOf = (value: unknown): unknown[] =>
   typeof value === 'object' && value ? Object.values(value).flatMap(leavesOf) : [value];
 
-test('npm run bench has figures for each part', { skip: noReplay }, async () => {
+test('npm run bench has figures for each part', async () => {
   const { node, ...parts } = JSON.parse(await lastLineOf('bench', '--smoke --json'));
   assert.equal(node, process.version);
-  assert.deepEqual(Object.keys(parts), ['boot', 'warm', 'load', 'requests', 'resync', 'bytes', 'replay']);
+  assert.deepEqual(Object.keys(parts), ['boot', 'warm', 'load', 'requests', 'resync', 'bytes']);
   for (const [name, part] of Object.entries(parts)) {
     const figures = leavesOf(part);
     assert.ok(figures.length > 0 && figures.every(Number.isFinite), `${name}: ${JSON.stringify(part)}`);
@@ -27,6 +27,11 @@ test('npm run bench --only bundles has the CPU time of each', async () => {
   const { bundles } = JSON.parse(await lastLineOf('bench', '--only bundles --smoke --json'));
   assert.ok(bundles.length > 0);
   for (const { name, cpuMs } of bundles) assert.ok(Number.isFinite(cpuMs), name);
+});
+
+test('npm run bench --only replay has both times', { skip: noReplay }, async () => {
+  const { replay } = JSON.parse(await lastLineOf('bench', '--only replay --smoke --json'));
+  assert.ok(replay[0].byChannel > 0 && replay[0].byText > 0);
 });
 
 test('npm run bench:memory has a figure for each phase', { skip: noMysqld || noCgroup }, async () => {

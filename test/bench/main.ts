@@ -31,15 +31,14 @@ const HELP = `npm run bench -- [options]
 
 Builds dist/, runs it with the environment of the image and the manifest, and measures: boot to the first event answered with a write (beside a
 bare node:http server, without the code cache, unbundled, and with three members to query), resident memory, warm event to first write, events a
-second, requests a pass, and the resync. With mysqld, mysql and mysqlbinlog on
-the PATH or in MYSQLD_DIR also how fast a restore replays a binary log, beside mysqlbinlog | mysql.
+second, requests a pass, and the resync.
 
   --rounds N      of everything that is repeated (10)
   --quick         one fifth of the work, for a look
   --smoke         the least work: shows that it runs, and its figures mean nothing
   --only boot     only the boot and its memory
   --only bundles  the CPU time of loading each bundle, which a full run leaves out
-  --only replay   only the binary log: a short run of bench:recovery
+  --only replay   instead: short runs of bench:recovery, for the replay of a binary log
   --json          one JSON object instead of a table
   --help          this text`;
 
@@ -71,15 +70,12 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     if (values.json) console.log(JSON.stringify(result));
     else print(rows());
   };
-  const replayed = () => {
-    progress('replay of a binary log');
-    return Array.from({ length: Math.min(rounds, 3) }, () => replayOnce(100_000 / share));
-  };
   if (![undefined, 'boot', 'bundles', 'replay'].includes(values.only))
     throw new Misused(`--only knows boot, bundles and replay, not ${values.only}`);
   if (values.only === 'replay') {
     if (noReplay) throw new Misused(noReplay);
-    const replay = replayed();
+    progress('replay of a binary log');
+    const replay = Array.from({ length: Math.min(rounds, 3) }, () => replayOnce(100_000 / share));
     tell({ replay }, () => replayRows(replay));
     return;
   }
@@ -116,9 +112,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     const bytes = Object.fromEntries(
       ['reconcile', 'resync'].map((name) => [name, statSync(join(root, `dist/${name}.bundle.cjs`)).size]),
     );
-    if (noReplay) progress(`no binary log is replayed: ${noReplay}`);
-    const replay = noReplay ? [] : replayed();
-    const result = { node: process.version, boot, warm, load, requests, resync, bytes, replay };
+    const result = { node: process.version, boot, warm, load, requests, resync, bytes };
     tell(result, () => rowsOf(result));
   } finally {
     rmSync(account, { recursive: true, force: true });
@@ -285,7 +279,6 @@ type Result = {
   requests: Awaited<ReturnType<typeof countRequests>>;
   resync: Awaited<ReturnType<typeof resyncOf>>[];
   bytes: Record<string, number>;
-  replay: readonly Replayed[];
 };
 
 function bootRows(boot: Boot): readonly Row[] {
@@ -299,7 +292,7 @@ function bootRows(boot: Boot): readonly Row[] {
   }));
 }
 
-function rowsOf({ boot, warm, load, requests, resync, bytes, replay }: Result): readonly Row[] {
+function rowsOf({ boot, warm, load, requests, resync, bytes }: Result): readonly Row[] {
   return [
     ...bootRows(boot),
     {
@@ -326,7 +319,6 @@ function rowsOf({ boot, warm, load, requests, resync, bytes, replay }: Result): 
       what: `bundle ${name}`,
       value: `${Math.round(size / 1_000)} kB`,
     })),
-    ...replayRows(replay),
   ];
 }
 

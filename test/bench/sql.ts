@@ -2,11 +2,13 @@
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
 import { noCgroup } from '../mysqld/support/cgroup.ts';
 import { Machine } from '../mysqld/support/group.ts';
-import { atLeast, INSTALLED, noMysqld } from '../mysqld/support/installation.ts';
-import { checkOut } from '../support/release.ts';
+import { INSTALLED, noMysqld } from '../mysqld/support/installation.ts';
+import { checkOut, RELEASED } from '../support/release.ts';
 import { noSysbench } from '../support/sysbench.ts';
 import { type Bench, defaultGroup, loadedData, members, plainServer } from './sql-servers.ts';
 import { compare } from './sql-turns.ts';
+
+const SIZING = { against: RELEASED, limit: '2048' };
 
 const HELP = `npm run bench:sql -- [options]
 
@@ -15,7 +17,7 @@ log at each commit. Needs 12 GB of memory at the default sizes.
 
   --rows N,…           one run each; 4,000,000 rows are 1 GB (400000,4000000)
   --size 1|3           only this comparison
-  --only sizing        instead: members of 2Gi against the same as earlier releases sized them, with a buffer pool of 640 MiB
+  --only sizing        short for --against ${SIZING.against} --limit ${SIZING.limit}
   --against COMMIT     instead: members against those with the scripts and the agent of that commit
   --limit MIB          memory limit of the members (4096)
   --config NAME=VALUE,…  spec.config of the members
@@ -36,14 +38,10 @@ const OPTIONS = {
   seconds: { type: 'string', default: '3' },
 } as const;
 
-/** What earlier releases gave a member of 2Gi. */
-const EARLIER_SIZING = {
-  innodb_buffer_pool_size: '640M',
-  innodb_buffer_pool_chunk_size: '10M',
-  innodb_log_buffer_size: atLeast('8.4.0') ? '64M' : '16M',
-};
-
-async function main(values: Values<typeof OPTIONS>): Promise<void> {
+async function main(given: Values<typeof OPTIONS>): Promise<void> {
+  if (given.only !== undefined && given.only !== 'sizing')
+    throw new Misused(`--only knows sizing, not ${given.only}`);
+  const values = given.only ? { ...given, ...SIZING } : given;
   const sizes = values.rows.split(',').map((rows) => wholeNumber('rows', rows));
   const limit = wholeNumber('limit', values.limit);
   const plan = { turns: wholeNumber('turns', values.turns), seconds: wholeNumber('seconds', values.seconds) };
@@ -51,18 +49,11 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     config: Object.fromEntries(values.config?.split(',').map((pair) => pair.split('=')) ?? []),
     env: { TIMER_SLACK: values['timer-slack'] },
   };
-  if (values.only !== undefined && values.only !== 'sizing')
-    throw new Misused(`--only knows sizing, not ${values.only}`);
-  const sizings = (size: number) => async (bench: Bench) => ({
-    [`size ${size}, earlier sizing`]: await members(bench, { size, limit: 2048, config: EARLIER_SIZING }),
-    [`size ${size}`]: await members(bench, { size, limit: 2048, ...tuning }),
-  });
   const checkout = values.against && checkOut(values.against);
   const commits = (size: number) => async (bench: Bench) => ({
     [`size ${size}, ${values.against}`]: await members(bench, { size, limit, checkout }),
     [`size ${size}`]: await members(bench, { size, limit, ...tuning }),
   });
-  const pair = checkout ? commits : values.only && sizings;
   const againstDefaults = {
     1: async (bench: Bench) => ({
       plain: await plainServer(bench),
@@ -74,7 +65,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
       'size 3': await members(bench, { size: 3, limit, ...tuning }),
     }),
   };
-  const comparisons = Object.entries(pair ? { 1: pair(1), 3: pair(3) } : againstDefaults).filter(
+  const comparisons = Object.entries(checkout ? { 1: commits(1), 3: commits(3) } : againstDefaults).filter(
     ([size]) => size === (values.size ?? size),
   );
   if (comparisons.length === 0) throw new Misused(`--size is 1 or 3, not ${values.size}`);
