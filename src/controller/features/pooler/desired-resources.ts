@@ -27,6 +27,12 @@ export function poolerResources(spec: MysqlSpec): ResourceRequirements {
   };
 }
 
+/**
+ * Large rows leave up to 10 MiB of freed buffers. glibc would return them only while nothing lives above them, so
+ * that the resident size jumps between two levels for minutes at a time. It keeps them for the next row instead.
+ */
+export const MALLOC_VARIABLES = { MALLOC_TRIM_THRESHOLD_: 16 * MIB } as const;
+
 /** The heap gets half of the limit, because TLS and packets are outside of it. */
 export function nodeFlagsWithin({ limits }: ResourceRequirements): readonly string[] {
   const limitBytes = quantity(limits?.memory ?? 0);
