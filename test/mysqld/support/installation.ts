@@ -40,3 +40,10 @@ export const atLeast = (version: string): boolean =>
 /** For `skip`. */
 export const without = (ability: string, since: string): string | false =>
   atLeast(since) ? false : `MySQL ${INSTALLED?.version} has no ${ability}`;
+
+/** For `skip` of an upgrade to the tested server. Nothing is missing for the oldest series. */
+export const noBefore: string | false =
+  noMysqld ||
+  (BEFORE
+    ? false
+    : without('older series that is tested', '8.1.0') || missing('an older mysqld (MYSQLD_BEFORE_DIR)'));

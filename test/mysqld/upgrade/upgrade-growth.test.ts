@@ -7,13 +7,13 @@ import { eventually } from '../../support/eventually.ts';
 import { missing } from '../../support/requires.ts';
 import { REF, signal } from '../../support/stage.ts';
 import { Machine } from '../support/group.ts';
-import { BEFORE, INSTALLED, noMysqld } from '../support/installation.ts';
+import { BEFORE, INSTALLED, noBefore } from '../support/installation.ts';
 import { type Operator, operatorOf } from '../support/operator.ts';
 import type { Pod } from '../support/pod.ts';
 
 const [OLD = '', NEW = ''] = [BEFORE, INSTALLED].map((one) => `mysql:${seriesOf(one?.version ?? '')}`);
 const skip =
-  noMysqld ||
+  noBefore ||
   (BEFORE && INSTALLED && OLD !== NEW && canOpen(BEFORE.version, INSTALLED.version)
     ? false
     : missing('a mysqld of the series before (MYSQLD_BEFORE_DIR)'));

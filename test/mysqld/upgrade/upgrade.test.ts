@@ -8,9 +8,8 @@ import { after, before, describe, test } from 'node:test';
 import { compareVersions } from '../../../src/mysql/dialect.ts';
 import { canOpen } from '../../../src/mysql/upgrade.ts';
 import { eventually } from '../../support/eventually.ts';
-import { missing } from '../../support/requires.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';
-import { BEFORE, INSTALLED, noMysqld, without } from '../support/installation.ts';
+import { BEFORE, INSTALLED, noBefore, noMysqld } from '../support/installation.ts';
 import { operatorOf } from '../support/operator.ts';
 
 const { signal } = new AbortController();
@@ -52,16 +51,10 @@ describe('a group that was started before 8.0.27', { skip: noMysqld }, () => {
   });
 });
 
-/** `mysqld` that comes before the tested one, as an image that is replaced. */
-const noUpgrade =
-  noMysqld ||
-  (BEFORE
-    ? false
-    : without('older series that is tested', '8.1.0') || missing('an older mysqld (MYSQLD_BEFORE_DIR)'));
 const opens = BEFORE !== undefined && INSTALLED !== undefined && canOpen(BEFORE.version, INSTALLED.version);
 const way = `${BEFORE?.version} to ${INSTALLED?.version}`;
 
-describe('an upgrade of real servers', { skip: noUpgrade }, () => {
+describe('an upgrade of real servers', { skip: noBefore }, () => {
   let machine: Machine;
   before(async () => {
     machine = await Machine.create(BEFORE);
