@@ -20,7 +20,7 @@ import { NATIVE_SIDECARS } from '../../desired/native-sidecars.ts';
 import { podSecurity, restricted } from '../../desired/pod-security.ts';
 import { NODE, placement, withoutOwn } from '../../desired/pod-template.ts';
 import type { PodDefaults } from '../../desired/settings.ts';
-import { MALLOC_VARIABLES, nodeFlagsWithin, poolerResources } from './desired-resources.ts';
+import { nodeFlagsWithin, poolerResources } from './desired-resources.ts';
 
 const GRACE_SECONDS = 300;
 
@@ -132,7 +132,6 @@ function container(
     PODS: poolerReplicas({ ...spec, size: 1 }),
     GRACE_SECONDS: graceSeconds,
     NUDGE_URL: notifyUrl,
-    ...MALLOC_VARIABLES,
   };
   // it reaches no server, so a probe wakes nothing
   const report = { httpGet: { port: POOLER_STATUS_PORT }, timeoutSeconds: 5 };

@@ -27,12 +27,6 @@ export function poolerResources(spec: MysqlSpec): ResourceRequirements {
   };
 }
 
-/**
- * Large rows leave up to 10 MiB of freed buffers. glibc would return them only while nothing lives above them, so
- * that the resident size jumps between two levels for minutes at a time. It keeps them for the next row instead.
- */
-export const MALLOC_VARIABLES = { MALLOC_TRIM_THRESHOLD_: 16 * MIB } as const;
-
 /** The heap gets half of the limit, because TLS and packets are outside of it. */
 export function nodeFlagsWithin({ limits }: ResourceRequirements): readonly string[] {
   const limitBytes = quantity(limits?.memory ?? 0);
@@ -40,6 +34,9 @@ export function nodeFlagsWithin({ limits }: ResourceRequirements): readonly stri
     // one size, or V8 shrinks and regrows the young generation by several MiB under a steady load
     '--min-semi-space-size=4',
     '--max-semi-space-size=4',
+    // V8 collects relayed buffers when they reach a multiple of this. By default large rows leave tens of MiB of them
+    '--scavenger-max-new-space-capacity-mb=1',
+    '--no-concurrent-array-buffer-sweeping',
     ...(limitBytes ? [`--max-old-space-size=${Math.floor(limitBytes / 2 / MIB)}`] : []),
     '--v8-pool-size=1',
   ];
