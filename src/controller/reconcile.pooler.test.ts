@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
 import type { PodSpec } from 'kubernetes-types/core/v1.d.ts';
 import { doubtOf } from '../../test/support/doubt.ts';
 import { applyMysql, editObject } from '../../test/support/hands.ts';
@@ -145,6 +147,13 @@ test('a memory limit that is too small for Node is raised, within the QoS class'
   ]);
   const heapOf = (resources: object) => /old-space-size=(\d+)/.exec(`${nodeFlagsWithin(of(resources))}`)?.[1];
   assert.deepEqual([memory('32Mi', '64Mi'), memory('32Mi', '1Gi'), {}].map(heapOf), ['64', '512', undefined]);
+});
+
+// V8 drops flags between releases, and Node refuses to start with an unknown one
+test("the Node that ships in the image takes a pooler's flags", () => {
+  const node = fileURLToPath(import.meta.resolve('node/bin/node'));
+  const flags = nodeFlagsWithin({ limits: { memory: '512Mi' } });
+  assert.equal(execFileSync(node, [...flags, '--print', '"up"'], { encoding: 'utf8' }), 'up\n');
 });
 
 test('a pooler that waits for the first primary does not count as failing', async () => {

@@ -66,6 +66,9 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   '/app/pooler.cjs': programPath('pooler'),
   '/app/seed.cjs': programPath('seed'),
 };
+/** Node needs WebAssembly to run TypeScript, and versions after the image's refuse the pooler's scavenger flag. */
+const worksOnThisNode = (arg: string): boolean =>
+  arg !== '--jitless' && (process.versions.node.startsWith('24.') || !arg.startsWith('--scavenger-'));
 /** The servers size themselves to it when the Mysql names no limit: three of them fit on a laptop. */
 const MEMORY = 512 * 2 ** 20;
 /** Characters of a log that are kept. */
@@ -345,8 +348,7 @@ export class PodProcesses implements Running {
     return new Container({
       command: [
         program === 'node' ? process.execPath : program,
-        // Node needs WebAssembly to run TypeScript
-        ...args.filter((arg) => arg !== '--jitless').map((arg) => this.#here(container, arg)),
+        ...args.filter(worksOnThisNode).map((arg) => this.#here(container, arg)),
       ],
       env: this.#environment(container),
       cgroup: name === 'mysqld' ? this.#cgroup?.processes : undefined,
