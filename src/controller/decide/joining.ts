@@ -1,5 +1,6 @@
 import { isLaterView } from '../../mysql/group/group.ts';
 import { isCloneUnderWay } from '../facts/clones.ts';
+import { canCloneFrom } from '../facts/rebuilds.ts';
 import { isRefusedAgainAndAgain, isStuckApplying, mustWait } from '../facts/refusals.ts';
 import type { Rule } from './conclusion.ts';
 import { names, troubles } from './sentences.ts';
@@ -48,13 +49,13 @@ export const removingStray: Rule = ({ group, sayInGroup }) => {
  */
 export const cloningAnew: Rule = (facts) => {
   const half = facts.staying.find((view) => view.halfCloned && !view.deleting && !mustWait(view.answer));
-  const member = half?.member;
-  // during an upgrade, only some members are of its series
-  const alike = [facts.donor, ...facts.online].find(
-    (one) => one?.steady && one.version === half?.version && !facts.differing.includes(one),
-  );
-  const donor = (alike ?? facts.donor)?.member;
-  if (!member || !donor) return undefined;
+  if (!half?.member) return undefined;
+  const { member } = half;
+  // during an upgrade, only some members are of its series, or none
+  const donor = [facts.donor, ...facts.online].find(
+    (one) => one?.steady && canCloneFrom(one, half) && !facts.differing.includes(one),
+  )?.member;
+  if (!donor) return undefined;
   return {
     state: 'Joining',
     message: `${member.name} lost its data to an interrupted clone: cloning it again.`,

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, gtids, steps } from '../../../test/support/cluster.ts';
 import { NO_DONOR } from '../../mysql/group/start-trouble.ts';
+import type { MemberAnswer } from '../../mysql/members.ts';
 import { factsOf } from '../facts/facts.ts';
 import { upgradingDonor } from './missing-donor.ts';
 
@@ -42,6 +43,27 @@ test('nobody is replaced when a member of that version is there', () => {
 test('nor while another member is away', () => {
   const cluster = withJoiner(NO_DONOR).spec({ size: 4 }).replicas(4).offline(3);
   assert.deepEqual(deletions(cluster), []);
+});
+
+/** Two outdated members of 8.4, and one whose clone has failed. */
+function afterClone(version: string, answer: Partial<MemberAnswer>, executed = '') {
+  const cluster = aCluster({ size: 3 }).inView('v', [0, 1], { primary: 0 });
+  for (const ordinal of [0, 1]) cluster.version(ordinal, '8.4.2').pod(ordinal, { outdated: true });
+  return cluster.offline(2, executed, { refused, trouble: 'clone failed', ...answer }).version(2, version);
+}
+const failedAgo = (secondsAgo: number) => ({ failedClone: { secondsAgo, why: 'another version' } });
+
+test('a secondary is upgraded for a member that has tried to clone another series', () => {
+  assert.deepEqual(steps(afterClone('9.7.4', { halfCloned: true }).decide().decision), ['delete Pod/db-1']);
+  assert.deepEqual(deletions(afterClone('9.7.4', failedAgo(1), gtids('1-2'))), ['delete Pod/db-1']);
+});
+
+test('but not for a clone that failed within the series, or long ago', () => {
+  assert.deepEqual(steps(afterClone('8.4.3', { halfCloned: true }).decide().decision), [
+    'rebuild db-2 from db-1',
+  ]);
+  assert.deepEqual(deletions(afterClone('8.4.3', failedAgo(1), gtids('1-2'))), []);
+  assert.deepEqual(deletions(afterClone('9.7.4', failedAgo(86_400), gtids('1-2'))), []);
 });
 
 test('an interrupted clone is repeated from a donor of the same version', () => {

@@ -2,6 +2,7 @@
 import { needsClone } from '../../mysql/group/start-trouble.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
+import { canCloneFrom, hasJustFailedToClone } from '../facts/rebuilds.ts';
 import { firstOf, type Rule } from './conclusion.ts';
 import { configuring } from './configuring.ts';
 import { initializing } from './initializing.ts';
@@ -23,5 +24,9 @@ export const upgradingDonor: Rule = (facts) => {
 };
 
 /** Any other failure may be the fault of the new image, and must stop the rollout. */
-const lacksDonor = (view: MemberView, { online }: Facts): boolean =>
-  needsClone(view.trouble) && online.every(({ version }) => version !== view.version);
+function lacksDonor(view: MemberView, { online }: Facts): boolean {
+  // 9.7 tries a donor of 8.4, and then reports the clone's error instead of the missing donor
+  if (view.halfCloned || hasJustFailedToClone(view))
+    return !online.some((donor) => canCloneFrom(donor, view));
+  return needsClone(view.trouble) && online.every(({ version }) => version !== view.version);
+}

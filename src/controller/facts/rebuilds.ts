@@ -51,11 +51,13 @@ export function cloneObstacle(view: Answering, { primary }: Facts): string | und
   if (!canCloneFrom(primary, view)) return `MySQL ${view.version} cannot clone from ${primary.version}`;
   if (view.blocker) return 'its volume is full or fails';
   if (lacksRoom(view, primary)) return `its volume is too small for the data of ${primary.name}`;
-  const { failedClone } = view.answer;
-  return failedClone && failedClone.secondsAgo < CLONE_RETRY_SECONDS
-    ? `the last clone has failed (${failedClone.why}), and is tried again within minutes`
+  return hasJustFailedToClone(view)
+    ? `the last clone has failed (${view.answer.failedClone?.why}), and is tried again within minutes`
     : undefined;
 }
+
+export const hasJustFailedToClone = ({ answer }: MemberView): boolean =>
+  answer?.failedClone !== undefined && answer.failedClone.secondsAgo < CLONE_RETRY_SECONDS;
 
 function lacksRoom(view: MemberView, primary: MemberView): boolean {
   const [own, donor] = [view, primary].map(({ answer }) => readValue(answer?.agent, 'storage'));

@@ -58,4 +58,12 @@ export const starts: readonly Guard[] = [
     replace: '',
     killers: ['src/controller/decide/missing-donor.test.ts'],
   },
+  {
+    name: 'only-across-series',
+    against: 'a clone that fails for any reason lets a rolling update go on without its member',
+    file: 'src/controller/decide/missing-donor.ts',
+    find: '!online.some((donor) => canCloneFrom(donor, view))',
+    replace: 'true',
+    killers: ['src/controller/decide/missing-donor.test.ts'],
+  },
 ];
