@@ -1,5 +1,7 @@
 import { isLaterView } from '../../mysql/group/group.ts';
 import { isCloneUnderWay } from '../facts/clones.ts';
+import type { Facts } from '../facts/facts.ts';
+import type { MemberView } from '../facts/member-view.ts';
 import { canCloneFrom } from '../facts/rebuilds.ts';
 import { isRefusedAgainAndAgain, isStuckApplying, mustWait } from '../facts/refusals.ts';
 import type { Rule } from './conclusion.ts';
@@ -48,14 +50,11 @@ export const removingStray: Rule = ({ group, sayInGroup }) => {
  * without asking: it holds nothing that anybody would want to look at first.
  */
 export const cloningAnew: Rule = (facts) => {
-  const half = facts.staying.find((view) => view.halfCloned && !view.deleting && !mustWait(view.answer));
-  if (!half?.member) return undefined;
-  const { member } = half;
-  // during an upgrade, only some members are of its series, or none
-  const donor = [facts.donor, ...facts.online].find(
-    (one) => one?.steady && canCloneFrom(one, half) && !facts.differing.includes(one),
-  )?.member;
-  if (!donor) return undefined;
+  const half = facts.staying.find(
+    (view) => view.halfCloned && !view.deleting && !mustWait(view.answer) && donorFor(view, facts),
+  );
+  const [member, donor] = [half?.member, half && donorFor(half, facts)?.member];
+  if (!member || !donor) return undefined;
   return {
     state: 'Joining',
     message: `${member.name} lost its data to an interrupted clone: cloning it again.`,
@@ -63,6 +62,10 @@ export const cloningAnew: Rule = (facts) => {
     actions: isCloneUnderWay(facts) ? [] : [{ do: 'rebuild', member, donor }],
   };
 };
+
+/** During an upgrade, only some members are of its series, or none. */
+const donorFor = (view: MemberView, { donor, online, differing }: Facts): MemberView | undefined =>
+  [donor, ...online].find((one) => one?.steady && canCloneFrom(one, view) && !differing.includes(one));
 
 /**
  * There is a group, but a member is not ONLINE in it yet, or the group has no primary at this moment. The non-disruptive step `join` gives the commands to join

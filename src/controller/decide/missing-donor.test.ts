@@ -66,6 +66,21 @@ test('but not for a clone that failed within the series, or long ago', () => {
   assert.deepEqual(deletions(afterClone('9.7.4', failedAgo(86_400), gtids('1-2'))), []);
 });
 
+test('nor while the member catches up from the binary logs after that clone', () => {
+  const cluster = aCluster({ size: 3 }).inView('v', [0, 1, 2], { primary: 0, sees: { 2: 'RECOVERING' } });
+  for (const ordinal of [0, 1]) cluster.version(ordinal, '8.4.2').pod(ordinal, { outdated: true });
+  const observed = cluster.version(2, '9.7.4').observed();
+  const reports = observed.reports.map((one) => (one.name === 'db-2' ? { ...one, ...failedAgo(1) } : one));
+  assert.equal(upgradingDonor(factsOf({ ...observed, reports })), undefined);
+});
+
+test('a member without a donor does not hold up the clone of another', () => {
+  const cluster = aCluster({ size: 5 }).inView('v', [0, 1, 2], { primary: 0 });
+  for (const ordinal of [3, 4]) cluster.offline(ordinal, '', { halfCloned: true });
+  for (const ordinal of [0, 1, 2, 3, 4]) cluster.version(ordinal, ordinal === 3 ? '9.7.4' : '8.4.2');
+  assert.deepEqual(steps(cluster.decide().decision), ['rebuild db-4 from db-1']);
+});
+
 test('an interrupted clone is repeated from a donor of the same version', () => {
   const cluster = aCluster({ size: 4 }).inView('v', [0, 1, 2], { primary: 0 });
   cluster.offline(3, '', { halfCloned: true });

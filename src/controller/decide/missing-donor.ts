@@ -25,8 +25,8 @@ export const upgradingDonor: Rule = (facts) => {
 
 /** Any other failure may be the fault of the new image, and must stop the rollout. */
 function lacksDonor(view: MemberView, { online }: Facts): boolean {
-  // 9.7 tries a donor of 8.4, and then reports the clone's error instead of the missing donor
-  if (view.halfCloned || hasJustFailedToClone(view))
+  // after a clone of another series, it reports that clone's error. While the group lists it, it may recover from the binary logs
+  if (!view.listed && (view.halfCloned || hasJustFailedToClone(view)))
     return !online.some((donor) => canCloneFrom(donor, view));
   return needsClone(view.trouble) && online.every(({ version }) => version !== view.version);
 }

@@ -66,4 +66,12 @@ export const starts: readonly Guard[] = [
     replace: 'true',
     killers: ['src/controller/decide/missing-donor.test.ts'],
   },
+  {
+    name: 'not-while-catching-up',
+    against: 'a rolling update deletes a pod while another member recovers from the binary logs',
+    file: 'src/controller/decide/missing-donor.ts',
+    find: '!view.listed && ',
+    replace: '',
+    killers: ['src/controller/decide/missing-donor.test.ts'],
+  },
 ];
