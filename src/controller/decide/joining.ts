@@ -50,17 +50,19 @@ export const removingStray: Rule = ({ group, sayInGroup }) => {
  * without asking: it holds nothing that anybody would want to look at first.
  */
 export const cloningAnew: Rule = (facts) => {
-  const half = facts.staying.find(
-    (view) => view.halfCloned && !view.deleting && !mustWait(view.answer) && donorFor(view, facts),
-  );
-  const [member, donor] = [half?.member, half && donorFor(half, facts)?.member];
-  if (!member || !donor) return undefined;
-  return {
-    state: 'Joining',
-    message: `${member.name} lost its data to an interrupted clone: cloning it again.`,
-    transitional: true,
-    actions: isCloneUnderWay(facts) ? [] : [{ do: 'rebuild', member, donor }],
-  };
+  const due = facts.staying.filter((view) => view.halfCloned && !view.deleting && !mustWait(view.answer));
+  for (const half of due) {
+    const { member } = half;
+    const donor = donorFor(half, facts)?.member;
+    if (member && donor)
+      return {
+        state: 'Joining',
+        message: `${member.name} lost its data to an interrupted clone: cloning it again.`,
+        transitional: true,
+        actions: isCloneUnderWay(facts) ? [] : [{ do: 'rebuild', member, donor }],
+      };
+  }
+  return undefined;
 };
 
 /** During an upgrade, only some members are of its series, or none. */
