@@ -83,7 +83,8 @@ export function everything(parts: Parts): readonly Step[] {
     ...newest(server('test:register')),
     ...newest(image('test:cluster')),
     ...image('test:mysql'),
-    ...image('test:upgrade'),
+    ...image('test:upgrade', `--from=${FIRST_RELEASE_OF.tenants}`),
+    ...newest(image('test:upgrade', only('compatibility', 'modes', 'upgrade'))),
     ...newest(
       image('test:upgrade', `--from=${FIRST_RELEASE_OF.modes}`, only('compatibility', 'modes', 'mixed')),
     ),

@@ -3,12 +3,12 @@ import { command, Misused, type Values, wholeNumber } from '../../src/tools/comm
 import { noCgroup } from '../mysqld/support/cgroup.ts';
 import { Machine } from '../mysqld/support/group.ts';
 import { INSTALLED, noMysqld } from '../mysqld/support/installation.ts';
-import { checkOut, RELEASED } from '../support/release.ts';
+import { checkOut, FIRST_RELEASE_OF } from '../support/release.ts';
 import { noSysbench } from '../support/sysbench.ts';
 import { type Bench, defaultGroup, loadedData, members, plainServer } from './sql-servers.ts';
 import { compare } from './sql-turns.ts';
 
-const SIZING = { against: RELEASED, limit: '2048' };
+const SIZING = { against: FIRST_RELEASE_OF.tenants, limit: '2048' };
 
 const HELP = `npm run bench:sql -- [options]
 

@@ -92,7 +92,7 @@ const RELEASED_MYSQLS: Readonly<Record<string, readonly [string, ...Partial<Mysq
   'sleeping group': ['Asleep', { sleep: { afterIdle: '1m' } }],
 };
 
-for (const release of [FIRST_RELEASE_OF.modes, RELEASED])
+for (const release of [FIRST_RELEASE_OF.modes, FIRST_RELEASE_OF.tenants, RELEASED])
   describe(`an upgrade from ${release}`, async () => {
     const released = await reconcileOf(release);
     for (const [what, [state, ...specs]] of Object.entries(RELEASED_MYSQLS))
@@ -118,7 +118,7 @@ for (const release of [FIRST_RELEASE_OF.modes, RELEASED])
   });
 
 test('a pooler of MySQL Router moves over by a rolling update and back, and nothing else changes', async () => {
-  const released = await reconcileOf(RELEASED);
+  const released = await reconcileOf(FIRST_RELEASE_OF.tenants);
   await using stage = await aStage();
   Object.assign(stage.ports, { issue });
   const image = 'mirror.test/router:9.7';
