@@ -2,15 +2,17 @@
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { MysqlRef } from '../../../src/api/names.ts';
+import { startArchive } from '../../../src/backup/archiver/function.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import { Buckets } from '../../../src/dev/fakes/backup/index.ts';
+import { clientOf } from '../../../src/dev/fakes/client.ts';
 import type { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
 import { EventSources } from '../../../src/dev/fakes/event-sources.ts';
 import { serveCluster } from '../../../src/dev/fakes/served.ts';
 import { parseOptions } from '../../../src/dev/local/options.ts';
 import { realServers, type Servers } from '../../../src/dev/local/servers.ts';
 import { Show } from '../../../src/dev/local/show/show.ts';
-import { readConfig } from '../../../src/runtime/config.ts';
+import { readArchiveConfig, readConfig } from '../../../src/runtime/config.ts';
 import { checkOut, FIRST_RELEASE_OF } from '../../support/release.ts';
 import { ROOT } from '../../support/run-files.ts';
 import { INSTALLED } from './installation.ts';
@@ -20,7 +22,8 @@ export interface Released extends AsyncDisposable {
   readonly servers: Servers;
   /** The running reconciler's last reconcile of each Mysql. */
   readonly reconciles: ReadonlyMap<string, ReconcileResult>;
-  upgrade(): Promise<void>;
+  /** Replaces the reconciler with this build, under the name of this image. */
+  upgrade(image?: string): Promise<void>;
 }
 
 /** What makes a reconciler, with its scripts and its SQL. The Kubernetes client comes along, because its errors are classes of that build. */
@@ -35,7 +38,7 @@ async function buildIn(root: string): Promise<Build> {
   return Object.assign({}, ...(await Promise.all(modules)));
 }
 
-export async function aReleasedOperator(): Promise<Released> {
+export async function aReleasedOperator(release: string = FIRST_RELEASE_OF.modes): Promise<Released> {
   const mysqld = dirname(INSTALLED?.mysqld ?? '');
   await using stack = new AsyncDisposableStack();
   const show = new Show(true, () => undefined);
@@ -54,6 +57,9 @@ export async function aReleasedOperator(): Promise<Released> {
       members: build.membersHere(servers.processes.book),
       progress: servers.progress,
       doorbell: servers.doorbell,
+      pooler: servers.pooler,
+      poolerPasswords: servers.poolerPasswords,
+      ...(root === ROOT && { tenants: servers.tenants }),
       log: show.log,
       host: '127.0.0.1',
       onReconcile,
@@ -61,11 +67,24 @@ export async function aReleasedOperator(): Promise<Released> {
       ...{ onPass: onReconcile },
     });
   };
-  let running = await start(checkOut(FIRST_RELEASE_OF.modes), 'mysql-operator:released', 0);
+  let running = await start(checkOut(release), 'mysql-operator:released', 0);
   stack.defer(async () => void (await running.close()));
   const { port } = running;
   const sink = `http://127.0.0.1:${port}/`;
-  servers.connect(cluster.api, { [readConfig({}, undefined).notifyUrl]: sink });
+  const archiver = await startArchive({
+    members: servers.members,
+    read: servers.read,
+    open: (env) => buckets.open(env),
+    env: {},
+    clock: () => new Date(),
+    config: { ...readArchiveConfig({ NUDGE_URL: sink }, undefined), port: 0 },
+    log: show.log,
+    host: '127.0.0.1',
+    cluster: clientOf(api.url),
+  });
+  stack.defer(async () => void (await archiver.close()));
+  const { notifyUrl, archiveUrl } = readConfig({}, undefined);
+  servers.connect(cluster.api, { [notifyUrl]: sink, [archiveUrl]: `http://127.0.0.1:${archiver.port}/` });
   stack.defer(new EventSources(cluster, { source: api.url, sink }).run());
   stack.defer(cluster.run());
   const owned = stack.move();
@@ -73,9 +92,9 @@ export async function aReleasedOperator(): Promise<Released> {
     cluster,
     servers,
     reconciles,
-    async upgrade() {
+    async upgrade(image = 'mysql-operator:next') {
       await running.close();
-      running = await start(ROOT, 'mysql-operator:next', port);
+      running = await start(ROOT, image, port);
     },
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   };

@@ -1,0 +1,119 @@
+/**
+ * The operator's routine work must not harm an application. The gate makes each change once. ROUNDS=5 makes
+ * each five times, with further upgrades of the operator, and SEED draws another order.
+ */
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { LABEL } from '../../../src/api/names.ts';
+import { textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
+import { messageOf } from '../../../src/util/message-of.ts';
+import { eventually } from '../../support/eventually.ts';
+import { Random, SEED } from '../../support/random.ts';
+import { RELEASED } from '../../support/release.ts';
+import { noMysqld, without } from '../support/installation.ts';
+import { aReleasedOperator } from '../support/released.ts';
+import { Application, isOpen, run } from './application.ts';
+import { changedEntries, readCatalogue } from './catalogue.ts';
+import { CHANGES, upgradeOperator } from './changes.ts';
+import { type Installation, install } from './installation.ts';
+
+const ROUNDS = Number(process.env.ROUNDS ?? 1);
+const random = new Random(SEED);
+const shuffled = <T>(all: T[]) =>
+  all
+    .map((one) => ({ one, rank: random.fraction() }))
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ one }) => one);
+
+describe('an application is not harmed by', { skip: noMysqld || without('detached XA', '8.0.29') }, () => {
+  const stack = new AsyncDisposableStack();
+  let db: Installation;
+  let application: Application;
+
+  before(async () => {
+    db = stack.use(await install(stack.use(await aReleasedOperator(RELEASED))));
+    application = stack.adopt(new Application(db), (one) => one.stop());
+    await application.start();
+  });
+  after(() => stack.disposeAsync());
+
+  /** `work` resolves with the entries of the catalogue that it means to change. */
+  async function expectNoHarm(work: () => Promise<string[] | undefined>) {
+    const catalogue = await readCatalogue(db);
+    const failures: string[] = [];
+    const named = await work().catch((error) => void failures.push(messageOf(error)));
+    await application.releaseLocks();
+    await db.says('Ready', /^True Healthy/);
+    failures.push(...(await application.takeFailures()));
+    const changed = changedEntries(catalogue, await readCatalogue(db));
+    assert.deepEqual({ failures, changed }, { failures: [], changed: named ?? [] });
+  }
+  const underLocks = (work: () => Promise<string[]>) =>
+    expectNoHarm(() => application.takeLocks().then(work));
+
+  test('an upgrade from the last release', () => underLocks(() => upgradeOperator(db, 1, application)));
+
+  test('the first MysqlDatabases', () =>
+    underLocks(async () => {
+      assert.equal(await db.applyTenant('billing', [{ name: 'billing' }]), 'Ready');
+      assert.equal(await db.applyTenant('prod', [{ name: 'prod', maxConnections: 20 }]), 'Ready');
+      const tenant = await db.connect('prod', db.ports.primary, 'prod-prod');
+      await run(application.keep("a tenant's transaction", tenant), 'USE prod', 'BEGIN');
+      return ['database billing', 'database prod', 'user billing', 'user prod'];
+    }));
+
+  for (let round = 1; round <= ROUNDS; round += 1) {
+    const changes = { ...CHANGES, ...(round > 1 && { 'an upgrade of the operator': upgradeOperator }) };
+    for (const [name, change] of shuffled(Object.entries(changes)))
+      test(`${name} (round ${round})`, () => underLocks(() => change(db, round, application)));
+  }
+
+  test('lag on all secondaries, nor by the next migration', () =>
+    expectNoHarm(async () => {
+      const { primary, secondaries, read } = db.ports;
+      for (const port of secondaries) await application.hold('reader', port, 'BEGIN', 'TABLE app.altered');
+      await application.hold('app', primary, 'ALTER TABLE app.altered FORCE');
+      // An agent that took its member to have left the read Service would have closed its readers by then.
+      await eventually('both are 30 s behind', 120, async () => {
+        const members = db.mysql().status?.members ?? [];
+        return members.filter(({ lagSeconds = 0 }) => lagSeconds >= 30).length === secondaries.length;
+      });
+      await application.hold('reader', read, 'SET autocommit = 0', 'TABLE app.migrated');
+      await application.hold('app', primary, 'SET lock_wait_timeout = 2', 'ALTER TABLE app.migrated FORCE');
+      const readers = db.pods().filter((pod) => textAt(pod, 'metadata', 'labels', LABEL.reads));
+      assert.deepEqual(
+        readers.map((pod) => textAt(pod, 'metadata', 'labels', LABEL.role)),
+        ['secondary', 'secondary'],
+      );
+      await db.says('Ready', /ReplicaLagging: .*reads are stale/);
+    }));
+
+  test('the naming of an idle session or a prepared XA transaction behind which its writers queue', () =>
+    expectNoHarm(async () => {
+      let holder = 0;
+      await application.alter('altered', async () => {
+        holder = (await application.hold('reader', db.ports.primary, 'BEGIN', 'TABLE app.altered')).threadId;
+      });
+      await db.says('Ready', new RegExp(`Healthy: .*session ${holder} of reader.* table app.altered`));
+      await application.releaseLocks();
+      await application.alter('prepared', () => application.prepareXa());
+      await db.says('Ready', /Healthy: .*prepared XA transaction.* table app.prepared.*XA RECOVER/);
+      await application.releaseLocks();
+      await db.says('Ready', /^True Healthy: (?!.*XA)/);
+    }));
+
+  test('readers that came to the primary while no secondary was ONLINE', async () => {
+    await application.stop();
+    const connect = async (user: string) => stack.adopt(await db.connect(user), (one) => one.destroy());
+    const earlier = await connect('reader');
+    db.edit({ replication: { applierGracePeriodSeconds: 1 }, size: 1 });
+    await db.says('Ready', /^True Healthy: db-0 is ONLINE/);
+    const writer = await connect('app');
+    const idle = await connect('reader');
+    const inTransaction = await run(await connect('reader'), 'SET autocommit = 0', 'TABLE app.migrated');
+    db.edit({ size: 2 });
+    for (const reader of [idle, inTransaction])
+      await eventually('the reader is disconnected', 180, async () => !(await isOpen(reader)));
+    assert.deepEqual([await isOpen(earlier), await isOpen(writer)], [true, true]);
+  });
+});
