@@ -13,6 +13,12 @@ export const databasesOf = ({ owner = [], readWrite = [], readOnly = [] }: User)
   ...readOnly,
 ];
 
+/** The databases on which a user gets privileges, by its lists or by its grants. */
+export const grantedDatabasesOf = (user: User): readonly string[] => [
+  ...databasesOf(user),
+  ...(user.grants ?? []).flatMap(({ level }) => (level === '*.*' ? [] : level.replace(/\..*/, ''))),
+];
+
 /** `spec.users[app]`: where a person finds it. */
 export const fieldOf = (list: 'databases' | 'users', { name }: { readonly name: string }): string =>
   `spec.${list}[${name}]`;

@@ -11,7 +11,7 @@ export const eventFingerprintAt = (altered: string): string =>
 export const EVENT_FINGERPRINT = eventFingerprintAt('UNIX_TIMESTAMP(LAST_ALTERED)');
 
 /** One statement, for each session that writes the record: no lock may be held for long. */
-export const EVENT_SESSION = 'SET lock_wait_timeout = 2, innodb_lock_wait_timeout = 2, wait_timeout = 30';
+export const EVENT_SESSION = 'SET wait_timeout = 30';
 
 /** One row when the record exists. */
 export const FIND_EVENT_RECORD = `SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = '${SCHEMA}' AND TABLE_NAME = '${TABLE}'`;

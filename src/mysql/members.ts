@@ -9,6 +9,7 @@
 import type { Activity } from './activity/activity.ts';
 import type { Ending } from './activity/ending.ts';
 import type { Change, Wait } from './activity/grace-period.ts';
+import type { HeldLock } from './locks/holders.ts';
 import type { Blocker } from './protocol/blocker.ts';
 import type { Signs } from './protocol/unlogged.ts';
 import type { ServerSettings } from './server-settings.ts';
@@ -138,6 +139,10 @@ export interface MemberAnswer {
   readonly isBrief?: true;
   /** What a planned change would wait for. Undefined: it is not ONLINE, or that was not read in time. */
   readonly activities?: readonly Activity[];
+  /** The locks that a change of databases or accounts would wait for. They are read with the activities. */
+  readonly lastingLocks?: readonly HeldLock[];
+  /** Those of `ReportOptions.expectedDatabases` that do not exist. Only a primary reports them. */
+  readonly missingDatabases?: readonly string[];
   /** What SQL alone shows. Asked only of a primary whose agent does not publish `blocker`. */
   readonly blocker?: Blocker;
   /** Only of a primary: a digest of the settings that its binary log does not carry (replay-settings.ts). */
@@ -218,6 +223,8 @@ export interface WantedUsers {
   readonly givenOnCopy?: readonly string[];
   /** The names that admitted MysqlDatabases ask for, by `ownerKey`. */
   readonly inUse?: readonly string[];
+  /** The databases that must not be altered now, because some member has a lasting lock in them. */
+  readonly locked?: readonly string[];
 }
 
 /** By field, for example `spec.users[app]`: why the server did not take it. */
@@ -230,6 +237,8 @@ export interface SetUsers {
   readonly refused: Refused;
   /** The requests to drop that were carried out or refused. */
   readonly drops?: WantedUsers['drops'];
+  /** The databases that a lock kept from being altered or dropped, and when, in milliseconds since the epoch. */
+  readonly postponed?: { readonly databases: readonly string[]; readonly at: number };
 }
 
 export interface AccountName {
@@ -272,6 +281,9 @@ export interface ReportOptions {
   /** Does not wait for the end of a bootstrap whose member is ONLINE already. No join may rest on such reports. */
   readonly duringBootstrap?: boolean;
   readonly withPoolerSetup?: boolean;
+  readonly withLastingLocks?: boolean;
+  /** The databases on which users have privileges, and that the operator does not create. */
+  readonly expectedDatabases?: readonly string[];
 }
 
 /** The members that a command is about to change, a successor first. */

@@ -7,6 +7,7 @@ import { holdChannel } from '../../mysql/group/channel.ts';
 import { serverSessions } from '../../mysql/group/server-sessions.ts';
 import { STOP } from '../../mysql/group/start-stop.ts';
 import { announceChange } from '../../mysql/pooler/announce.ts';
+import { lockTimeoutFor } from '../../mysql/sql/lock-timeouts.ts';
 import type { Sql } from '../../mysql/sql/queryable.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
 import { inSession } from '../../mysql/sql/session.ts';
@@ -47,7 +48,10 @@ export function handoverPort({ server, folders, pod }: Pod): HandoverPort {
       await within(SCHEDULER_TIMEOUT, (sql) => sql.results('SET GLOBAL event_scheduler = OFF'));
     },
     async leaveGroup() {
-      await within(TIMEOUT, (sql) => sql.results(STOP));
+      await within(TIMEOUT, async (sql) => {
+        await sql.results(`SET ${lockTimeoutFor('stopMember')}`);
+        await sql.results(STOP);
+      });
     },
     async view() {
       const members = await within(TIMEOUT, (sql) => sql.rows(MEMBERS));

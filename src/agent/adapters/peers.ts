@@ -1,5 +1,6 @@
 /** Gives another member the time zones of this image, and the setting for functions. */
 import { IS_PRIMARY } from '../../mysql/group/fence.ts';
+import { lockTimeoutFor } from '../../mysql/sql/lock-timeouts.ts';
 import { getLock } from '../../mysql/sql/named-lock.ts';
 import type { Sql } from '../../mysql/sql/queryable.ts';
 import { inSession } from '../../mysql/sql/session.ts';
@@ -17,7 +18,7 @@ const BATCH = 32 * 1024;
 const ZONES_LOCK = "'mysql_operator.time_zones'";
 const TRUSTS = '@@global.log_bin_trust_function_creators';
 const onSecondary = (statement: string): string => onlyIf(`NOT ${IS_PRIMARY}`, statement);
-const PROTECT = onSecondary('SET GLOBAL super_read_only = ON');
+const PROTECT = `SET ${lockTimeoutFor('restoreReadOnly')}; ${onSecondary('SET GLOBAL super_read_only = ON')}`;
 
 /** Whole statements, each of which ends its line. */
 export function* batchesOf(statements: Buffer, size: number): Generator<string> {

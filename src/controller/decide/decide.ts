@@ -12,6 +12,7 @@ import { digestWarnings, memoryTableWarnings } from '../features/unlogged/decide
 import { afterSessions } from './awaiting-sessions.ts';
 import { firstOf } from './conclusion.ts';
 import { configWarnings } from './config-warnings.ts';
+import { databaseWarnings } from './database-warnings.ts';
 import type { Decision } from './decision.ts';
 import { fullTextWarnings } from './full-text-warnings.ts';
 import { hasCompletedAnnotations, nonDisruptiveActions } from './non-disruptive.ts';
@@ -30,6 +31,7 @@ function notesOn(state: State, facts: Facts): readonly string[] {
     return [
       ...configWarnings(facts),
       ...rootWarnings(facts),
+      ...databaseWarnings(facts),
       ...agentWarnings(facts),
       ...digestWarnings(facts),
       ...memoryTableWarnings(facts),

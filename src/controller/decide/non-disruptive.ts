@@ -218,10 +218,9 @@ const join: Step = (facts, { isRebuilding }) => {
     .flatMap(({ member }): Action[] => (member ? [{ do: 'join', member, seeds }] : []));
 };
 
-/** Databases and users go to the primary when the spec or a password has changed. */
+/** Databases and users go to the primary when the spec or a password has changed, or when a lock has gone. */
 const setUsers: Step = ({ users, primary, readOnly }) =>
-  users &&
-  !users.areSet &&
+  users?.isDue &&
   !readOnly &&
   primary?.answer &&
   !primary.answer.fenced &&

@@ -1,6 +1,8 @@
 /** Whether to reconcile again without an event, because something is awaited of which no event may tell. */
 import { isDeepStrictEqual } from 'node:util';
+import { conditionOf } from '../../api/mysql.ts';
 import { TRAITS } from '../../api/state-traits.ts';
+import { millisOf } from '../../api/timestamp.ts';
 import type { Facts } from '../facts/facts.ts';
 import { awaitsJobs } from '../facts/pending-jobs.ts';
 import { isPremature } from '../features/backup/desired-now.ts';
@@ -17,7 +19,7 @@ export function requeueOf(facts: Facts, decided: Decided, sessions?: AfterSessio
     hasRecoveringAgent(facts);
   return {
     when:
-      sessions !== undefined || awaitsChange(facts, decided) || hasRecoveringAgent(facts)
+      sessions !== undefined || awaitsChange(facts, decided) || awaitsLock(facts) || hasRecoveringAgent(facts)
         ? 'always'
         : makesBackupDue(facts) || changesUnlogged(facts) || changesPooler(facts)
           ? 'afterStatusWrite'
@@ -43,6 +45,16 @@ const awaitsChange = (
   // no event tells when a doorbell has stopped ringing
   (TRAITS[state].maySleep && observed.doorbells.some(({ answer }) => answer?.ringing)) ||
   isPremature(observed.dueBackup, at);
+
+/** How long a lock is polled. The resync takes over then, so that a forgotten lock keeps no reconciler running. */
+const LOCK_POLL_MS = 120_000;
+
+/** True while a change of databases or users has only just begun to wait for a lock, whose end sends no event. */
+function awaitsLock({ users, observed, at }: Facts): boolean {
+  if (!users?.isPostponed) return false;
+  const degraded = conditionOf(observed.mysql.status, 'Degraded');
+  return degraded?.status !== 'True' || at.getTime() - millisOf(degraded.lastTransitionTime) < LOCK_POLL_MS;
+}
 
 const hasRecoveringAgent = ({ staying }: Facts): boolean => staying.some(({ agent }) => agent?.isRecovering);
 

@@ -230,7 +230,7 @@ function factsWith(live: Observed, requests: Requests): Facts {
     observedVersions: status?.observedVersions,
     mayHavePolicies: mayHavePolicies(mysql, children),
     pooler: poolerOf(observed, { primary, readOnly, mayDiffer: unlogged.isSuspected }),
-    users: usersOf(observed, primary),
+    users: usersOf(observed, primary, online),
     initSql: initSqlOf(observed, primary, readOnly),
     follow,
     readOnly,

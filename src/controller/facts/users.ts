@@ -7,8 +7,9 @@ import { givenValues, holdsAll } from '../desired/secret.ts';
 import { requestedUsers } from '../desired/users.ts';
 import type { Observed } from '../observe/observed.ts';
 import type { MemberView } from './member-view.ts';
+import { type UserLocks, userLocksOf } from './user-locks.ts';
 
-export interface Users {
+export interface Users extends Pick<UserLocks, 'isDue' | 'isPostponed'> {
   readonly wanted: WantedUsers;
   /** The primary has all that it did not refuse. */
   readonly areSet: boolean;
@@ -24,8 +25,9 @@ export const acceptedUsers = (users: Users | undefined, hasPrimary: boolean): re
 
 /** Undefined when the spec names none, or while a password is missing. */
 export function usersOf(
-  { mysql, children, bindings, passwords = {} }: Observed,
+  { mysql, children, bindings, passwords = {}, at }: Observed,
   primary: MemberView | undefined,
+  online: readonly MemberView[],
 ): Users | undefined {
   const { users = [], databases = [] } = mysql.spec;
   if (users.length + databases.length === 0 || !holdsAll(children.secret, givenValues(passwords)))
@@ -41,9 +43,12 @@ export function usersOf(
   const faults = Object.entries(passwords).flatMap(([name, { fault }]) =>
     fault ? [[fieldOf('users', { name }), fault]] : [],
   );
+  const { isDue, isPostponed, locked, waits } = userLocksOf(request.wanted, primary, online, at);
   return {
-    wanted: request.wanted,
+    wanted: { ...request.wanted, ...(locked.length > 0 && { locked }) },
     areSet,
-    refused: { ...Object.fromEntries(faults), ...request.refused, ...(areSet ? set.refused : {}) },
+    isDue,
+    isPostponed,
+    refused: { ...Object.fromEntries(faults), ...request.refused, ...(areSet ? set.refused : {}), ...waits },
   };
 }

@@ -7,6 +7,7 @@ import { traitsOf } from '../../api/state-traits.ts';
 import type { MemberReport, Members } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import type { Observed } from './observed.ts';
+import { reportOptionsFor } from './report-options.ts';
 
 export const wasSteady = ({ metadata, status }: Mysql): boolean =>
   status?.observedGeneration === metadata.generation &&
@@ -26,7 +27,7 @@ export async function withFullReports(
   const answering = pods
     .flatMap((pod) => memberOf(mysql, pod) ?? [])
     .filter(({ name }) => reports.some((report) => report.name === name && report.answered));
-  const options = { withPoolerSetup: !!mysql.spec.pooler };
+  const options = reportOptionsFor(mysql);
   const full = access ? await members.report(answering, access, signal, options) : [];
   return {
     ...observed,

@@ -35,6 +35,7 @@ import type { Observed, Operator } from './observed.ts';
 import type { Surroundings } from './packed.ts';
 import { readPasswords } from './passwords.ts';
 import type { Recent } from './recent.ts';
+import { reportOptionsFor } from './report-options.ts';
 import { warningsOf } from './warnings.ts';
 
 export interface Sources extends JobSources, PoolerSources {
@@ -232,6 +233,6 @@ async function ask(
     ? []
     : members.report(reachable, access, signal, {
         mayBeBrief: wasSteady(mysql),
-        withPoolerSetup: !!mysql.spec.pooler,
+        ...reportOptionsFor(mysql),
       });
 }

@@ -37,10 +37,28 @@ export async function setGrants(
   before: readonly Grant[],
 ): Promise<void> {
   const { server } = account.session;
-  for (const grant of grants) await server.query(`GRANT ${spelled(grant, account)} TO ${account.name}@'%'`);
+  for (const grant of before.length > 0 ? await lackedBy(account, grants) : grants)
+    await server.query(`GRANT ${spelled(grant, account)} TO ${account.name}@'%'`);
   for (const grant of noLongerIn(grants, before)) {
     await server.query(`REVOKE ${spelled(grant, account)} FROM ${account.name}@'%'`).catch(unlessGone);
   }
+}
+
+/** Those of the grants of which the account lacks a privilege. A needless GRANT on a table could wait for DDL. */
+async function lackedBy({ session, name, grantSchema }: Account, grants: readonly Grant[]): Promise<Grant[]> {
+  const select = (level: string, object: string): string =>
+    `SELECT PRIVILEGE_TYPE, ${object} FROM information_schema.${level}_PRIVILEGES WHERE CAST(GRANTEE AS BINARY) = CONCAT('''', ${name}, '''@''%''')`;
+  const rows = await session.server.query(
+    [
+      select('USER', "'*', '*'"),
+      select('SCHEMA', "TABLE_SCHEMA, '*'"),
+      select('TABLE', 'TABLE_SCHEMA, TABLE_NAME'),
+    ].join(' UNION ALL '),
+  );
+  const held = new Set(rows.map(([privilege, database, table]) => `${privilege} ON ${database}.${table}`));
+  return grants.filter(({ privileges, on }) =>
+    privileges.some((privilege) => !held.has(`${privilege} ON ${on.endsWith('.*') ? grantSchema(on) : on}`)),
+  );
 }
 
 /** The privileges that were given and are not wanted any more, by where they hold. */

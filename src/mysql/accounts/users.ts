@@ -6,7 +6,15 @@ import { messageOf } from '../../util/message-of.ts';
 import type { WantedDatabase, WantedUsers } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
 import type { MemberSession } from '../sql/member.ts';
-import { quoteName, quoteText } from '../sql/quote.ts';
+import { quoteText } from '../sql/quote.ts';
+import {
+  alterIfDifferent,
+  createIfMissing,
+  DatabaseLocked,
+  dropDatabase,
+  hasDatabase,
+  optionsOf,
+} from './databases.ts';
 import {
   type Admits,
   ASK_AGAIN,
@@ -20,7 +28,7 @@ import {
 import { definedBy, readStoredObjects } from './definers.ts';
 import { schemaPattern } from './grants.ts';
 import { type Guard, guardOfTenants } from './owners-guard.ts';
-import { parseSetUsers, storedDigests } from './users-record.ts';
+import { parseSetUsers, readAppliedOptions, storedDigests } from './users-record.ts';
 
 /** Bytes of replies while users are set: the server lists all accounts, with their grants. */
 export const ACCOUNTS_LIMIT: number = 8 * 1024 * 1024;
@@ -40,7 +48,7 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
   const before = parseSetUsers(last?.users);
   const digests = storedDigests(wanted);
   const guard = await guardOfTenants(session, wanted);
-  const record = (users: object) => note(session, quoteText(OPERATOR_USER), { users });
+  const record = (users: object, more = {}) => note(session, quoteText(OPERATOR_USER), { users, ...more });
   const set = async (kind: Kind, name: string, work: Work) => {
     const why = await guard(kind, name, false, work).catch(asRefusal);
     if (why) refused[fieldOf(`${kind}s`, { name })] = why;
@@ -54,12 +62,27 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
       await record({ drops: { [field]: id } });
     } else if (exists) refused[field] = `${OLD_REQUEST}. ${ASK_AGAIN}`;
   };
-  for (const database of wanted.databases) {
+  const applied = await readAppliedOptions(session);
+  const setDatabase = async (database: WantedDatabase): Promise<void> => {
     const { name, absent } = database;
     if (absent)
-      await drop('database', name, await hasDatabase(session, name), () => dropDatabase(session, name));
-    else await set('database', name, async () => void (await setDatabase(session, database)));
-  }
+      return drop('database', name, await hasDatabase(session, name), () => dropDatabase(session, name));
+    await set('database', name, async () => {
+      const options = optionsOf(database);
+      await createIfMissing(session, name, options);
+      // An application may alter its own database, so only an edit of this entry alters it back.
+      if (options === (applied.get(name) ?? '')) return;
+      await alterIfDifferent(session, database, wanted.locked?.includes(name) ?? false);
+      applied.set(name, options);
+    });
+  };
+  const postponed: string[] = [];
+  for (const database of wanted.databases)
+    await setDatabase(database).catch((error: unknown) => {
+      if (!(error instanceof DatabaseLocked)) throw error;
+      postponed.push(database.name);
+      refused[fieldOf('databases', database)] = 'a lock was in the way, so the change is tried again';
+    });
   const accounts = await accountsOf(session, wanted.users);
   const grantSchema = await schemaPattern(session);
   const stored = await readStoredObjects(session);
@@ -78,11 +101,15 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
       await set('user', name, () => setUser(allowed, account, wanted));
     }
   }
-  await record({
-    ...digests,
-    refused: { ...removed(before?.refused), ...refused },
-    ...(before?.drops && { drops: removed(before.drops, wanted.drops) }),
-  });
+  await record(
+    {
+      ...digests,
+      refused: { ...removed(before?.refused), ...refused },
+      ...(before?.drops && { drops: removed(before.drops, wanted.drops) }),
+      postponed: postponed.length > 0 ? { databases: postponed, at: Date.now() } : null,
+    },
+    { databaseOptions: [...applied].filter(([name]) => wanted.databases.some((one) => one.name === name)) },
+  );
 }
 
 type Kind = Parameters<Guard>[0];
@@ -98,10 +125,6 @@ export function asRefusal(error: unknown): string {
   return messageOf(error);
 }
 
-const hasDatabase = async ({ server }: MemberSession, name: string): Promise<boolean> =>
-  (await server.rows(`SELECT 1 FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = ${quoteText(name)}`))
-    .length > 0;
-
 /**
  * Errors that say nothing about the spec: the server has no free connection, shuts down, is read-only by now,
  * waits for a lock, or its group refuses (MySQL manual, server error reference).
@@ -109,34 +132,3 @@ const hasDatabase = async ({ server }: MemberSession, name: string): Promise<boo
 export const TRANSIENT_ERRORS: ReadonlySet<number> = new Set([
   1040, 1053, 1205, 1213, 1290, 1792, 1836, 3100, 3101,
 ]);
-
-export async function setDatabase(
-  { server }: MemberSession,
-  { name, characterSet, collation, absent }: WantedDatabase,
-): Promise<void> {
-  const database = quoteName(name);
-  if (absent) {
-    await server.query(`DROP DATABASE IF EXISTS ${database}`);
-    return;
-  }
-  const options = [
-    ...(characterSet ? [`CHARACTER SET ${quoteText(characterSet)}`] : []),
-    ...(collation ? [`COLLATE ${quoteText(collation)}`] : []),
-  ].join(' ');
-  await server.query(`CREATE DATABASE IF NOT EXISTS ${database} ${options}`);
-  if (options) await server.query(`ALTER DATABASE ${database} ${options}`);
-}
-
-const DROP_WAIT_SECONDS = 5;
-const ER_LOCK_WAIT_TIMEOUT = 1205;
-
-/** A drop that waited on would hold up each command to the primary, and outlast the removal of its entry. */
-async function dropDatabase(session: MemberSession, name: string): Promise<string | undefined> {
-  await session.server.query(`SET SESSION lock_wait_timeout = ${DROP_WAIT_SECONDS}`);
-  try {
-    return void (await setDatabase(session, { name, absent: true }));
-  } catch (error) {
-    if (serverError(error) !== ER_LOCK_WAIT_TIMEOUT) throw error;
-    return 'it is not dropped, as a session or a prepared XA transaction holds a lock: find it in performance_schema.metadata_locks or with XA RECOVER, and end it';
-  }
-}

@@ -27,7 +27,7 @@ export class Undecided extends Error {
 }
 
 /** Seconds for the copies to catch up, and the same while writers wait for it. */
-export const WAIT = { unlocked: 60, locked: 2 };
+export const WAIT = { unlocked: 60, locked: 1 };
 /** Rows that are locked at once, and the parts into which a larger range is cut. */
 const [MOST_LOCKED, PARTS] = [100, 16];
 /** Rows that are locked at once where the key allows no smaller range. */

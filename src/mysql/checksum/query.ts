@@ -1,15 +1,13 @@
 /** What a session that reads whole tables needs beyond the preamble. */
 import { serverError } from '../sql/failure.ts';
+import { lockTimeoutFor } from '../sql/lock-timeouts.ts';
 import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
-
-/** Seconds for which a statement waits for DDL. */
-export const METADATA_LOCK_WAIT = 60;
 
 /** Sets what a checksum depends on. The mysql client begins with another collation than the driver. */
 export async function prepareSession(db: Queryable): Promise<void> {
   await db.query(
     `SET collation_connection = utf8mb4_general_ci, sql_mode = 'ALLOW_INVALID_DATES',
-      wait_timeout = 86400, lock_wait_timeout = ${METADATA_LOCK_WAIT}, innodb_lock_wait_timeout = 1
+      wait_timeout = 86400, ${lockTimeoutFor('readTables')}
       /*!80030 , show_gipk_in_create_table_and_information_schema = ON */`,
     QUERY_TIMEOUT,
   );

@@ -3,10 +3,12 @@
  * another session locks all tables for a moment.
  */
 
+import { describeHolder, readLastingLocks } from '../locks/holders.ts';
 import { listTables, quoteTable, type Selection, type TableName } from '../sql/catalog.ts';
 import { serverError } from '../sql/failure.ts';
+import { lockTimeoutFor, SHORT_LOCK_TIMEOUT } from '../sql/lock-timeouts.ts';
 import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
-import { executedOf, METADATA_LOCK_WAIT } from './query.ts';
+import { executedOf } from './query.ts';
 
 export interface SnapshotRequest extends Selection {
   /** Sessions of one server, after `prepareSession`. */
@@ -29,7 +31,7 @@ export class NoSnapshot extends Error {
 /** Under steady writes a read lock may never get its turn. A write lock does, but it holds up readers too, and a read-only server refuses it. */
 const LOCKS = ['READ', 'WRITE', 'READ', 'WRITE', 'READ', 'WRITE'] as const;
 /** Seconds. wait_timeout frees the writers should this program vanish. */
-const [LOCK_WAIT, LOCK_IDLE] = [2, 20];
+const LOCK_IDLE = 20;
 
 /** The readers stay in their transactions. A snapshot does not cover later DDL, and only InnoDB has one. */
 export async function startSnapshot(request: SnapshotRequest): Promise<Snapshot> {
@@ -46,6 +48,11 @@ export async function startSnapshot(request: SnapshotRequest): Promise<Snapshot>
     }
     request.say?.(`the tables are not locked yet: ${why}`);
   }
+  const [held] = await readLastingLocks(
+    request.locker,
+    "held.OBJECT_TYPE = 'TABLE' AND held.LOCK_TYPE <> 'SHARED_READ'",
+  );
+  if (held) why += `; ${describeHolder(held.holder)} holds a lock`;
   throw new NoSnapshot(
     `the tables cannot be locked for a moment (${why}): end long transactions, or try at a quieter time`,
   );
@@ -56,7 +63,7 @@ async function snapshotUnder(lock: string, request: SnapshotRequest): Promise<Sn
   const run = (sql: string) => locker.query(sql, QUERY_TIMEOUT);
   const tables = await listTables(locker, request);
   let executed: string;
-  await run(`SET lock_wait_timeout = ${LOCK_WAIT}, wait_timeout = ${LOCK_IDLE}`);
+  await run(`SET ${SHORT_LOCK_TIMEOUT}, wait_timeout = ${LOCK_IDLE}`);
   try {
     if (tables.length > 0) await run(`LOCK TABLES ${tables.map((table) => `${quoteTable(table)} ${lock}`)}`);
     executed = await executedOf(locker);
@@ -68,7 +75,7 @@ async function snapshotUnder(lock: string, request: SnapshotRequest): Promise<Sn
   } finally {
     // fails if the locks were lost too early
     await run('UNLOCK TABLES');
-    await run(`SET lock_wait_timeout = ${METADATA_LOCK_WAIT}, wait_timeout = 86400`);
+    await run(`SET ${lockTimeoutFor('readTables')}, wait_timeout = 86400`);
   }
   // table locks do not hold up CREATE TABLE
   const isComplete = JSON.stringify(await listTables(locker, request)) === JSON.stringify(tables);

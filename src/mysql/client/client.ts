@@ -17,6 +17,7 @@ import { killSession, readActivities, serverSessions } from '../group/server-ses
 import { currentStack, newestStack, type Stack } from '../group/stack.ts';
 import { isStandalone, startStandalone, stopStandalone } from '../group/standalone.ts';
 import { JOIN_OR_LEAVE, START, STOP } from '../group/start-stop.ts';
+import { readLastingLocks } from '../locks/holders.ts';
 import type {
   Access,
   BeginningData,
@@ -34,13 +35,14 @@ import type {
 import { type Announcement, announceChange } from '../pooler/announce.ts';
 import { grantProbeIfProven } from '../pooler/grant.ts';
 import { setUpPooler } from '../pooler/install.ts';
-import { readSetup } from '../pooler/setup.ts';
 import { compact, isStarting, ownState, readAnswer } from '../report/answer.ts';
+import { withPrimaryDetails } from '../report/primary-details.ts';
 import { reserveRows } from '../report/reserved-digests.ts';
 import { OWN_LOG_OFF, readSigns } from '../report/unlogged.ts';
 import { placeOf, sessionOptionsOf, type Target } from '../sql/connect.ts';
 import { loadDriver } from '../sql/driver.ts';
 import { serverError, silenceOf, toFailure } from '../sql/failure.ts';
+import { lockTimeoutFor } from '../sql/lock-timeouts.ts';
 import { type MemberSession, onMember } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
 import { Session } from '../sql/session.ts';
@@ -64,8 +66,6 @@ const PROBE_WAIT_MS = 3_000;
 const COMMAND_WAIT_MS = 1_500;
 /** Milliseconds after which a statement that runs on alone is given up. A join that fails blocks for about a minute. */
 const COMMAND_TIMEOUT_MS = 180_000;
-/** Seconds that a start waits for a lock. The default is a year, in which nothing would tell why it hangs. */
-const LOCK_TIMEOUT = 5;
 
 type Command = Exclude<keyof Members, 'report' | 'probeAdminPort' | 'cancel' | 'endSessions'>;
 
@@ -103,7 +103,7 @@ export class MysqlMembers implements Members {
     member: Member,
     access: Access,
     signal: AbortSignal,
-    { withoutSigns, mayBeBrief, duringBootstrap, withPoolerSetup }: ReportOptions,
+    { withoutSigns, mayBeBrief, duringBootstrap, withLastingLocks, ...details }: ReportOptions,
   ): Promise<MemberReport> {
     let answer: MemberAnswer | undefined;
     let login: { slow: true } | undefined;
@@ -118,12 +118,13 @@ export class MysqlMembers implements Members {
         const isBusy = answer.settings !== undefined && answer.settings.binlog === undefined;
         if (isBusy || answer.peers.some(({ state }) => state === 'UNREACHABLE'))
           return { ...answer, unlogged: 'late' };
-        answer = await withSetup(answer, session, withPoolerSetup);
+        answer = await withPrimaryDetails(answer, session, details);
         if (mayBeBrief && answer.agent?.unlogged) return { ...answer, isBrief: true };
         const ask = (query: string) => session.server.rows(query);
         answer = { ...answer, unlogged: (await readSigns(ask)).signs };
         if (answer.applierError) return answer;
-        return { ...answer, activities: await readActivities(ask) };
+        answer = { ...answer, activities: await readActivities(ask) };
+        return withLocks(answer, session, withLastingLocks);
       });
     } catch (error) {
       if (!answer) return { ...silenceOf(member.name, error), ...(error instanceof Retryable && login) };
@@ -223,6 +224,7 @@ export class MysqlMembers implements Members {
       const { user, password } = access.replication;
       const hasAdminPort = await this.#ask(donor, access, undefined, adminEndpointOf).catch(() => undefined);
       const port = hasAdminPort ? adminPortOf(this.#portOf(donor)) : this.#portOf(donor);
+      await server.query(`SET ${lockTimeoutFor('stopMember')}`);
       await server.query(STOP);
       await server.query(`SET GLOBAL clone_valid_donor_list = ${quoteText(`${donor.host}:${port}`)}`);
       await server.query('SET GLOBAL super_read_only = OFF');
@@ -246,6 +248,7 @@ export class MysqlMembers implements Members {
     return this.#command('leave', member, access, signal, async (session) => {
       using _ = await this.#announce(member, access);
       if (await isStandalone(session)) await stopStandalone(session);
+      else await session.server.query(`SET ${lockTimeoutFor('stopMember')}`);
       await session.server.query(STOP);
     });
   }
@@ -415,7 +418,7 @@ export class MysqlMembers implements Members {
     return this.#command(command, member, access, signal, async (session) => {
       await this.#reserveDigests(member, access);
       if (await hasStarted(session)) return;
-      await session.server.query(`SET SESSION lock_wait_timeout = ${LOCK_TIMEOUT}`);
+      await session.server.query(`SET ${lockTimeoutFor('startMember')}`);
       await notingFailure(session, kind, hasStarted, () => work(session));
     });
   }
@@ -462,20 +465,11 @@ export class MysqlMembers implements Members {
   }
 }
 
-async function withSetup(
+const withLocks = async (
   answer: MemberAnswer,
-  { server, dialect }: MemberSession,
+  { server }: MemberSession,
   isAsked = false,
-): Promise<MemberAnswer> {
-  if (!isAsked || answer.role !== 'PRIMARY' || !dialect.users) return answer;
-  try {
-    return { ...answer, poolerSetup: await readSetup(server) };
-  } catch (error) {
-    // during an election the server refuses the query, and the signs matter more
-    if (serverError(error) === undefined) throw error;
-    return answer;
-  }
-}
+): Promise<MemberAnswer> => (isAsked ? { ...answer, lastingLocks: await readLastingLocks(server) } : answer);
 
 /** In this order: a start that ends between the two questions is not missed. */
 const hasStarted = async (session: MemberSession): Promise<boolean> =>

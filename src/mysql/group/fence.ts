@@ -3,9 +3,9 @@
  * manual, Configuring Member Actions). The setting takes no GTID, is stored with the data, and reaches every member that joins.
  */
 import { Permanent } from '../../errors.ts';
-import { SHORT } from '../activity/grace-period.ts';
 import type { ReadOnly } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
+import { lockTimeoutFor } from '../sql/lock-timeouts.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { IS_STANDALONE } from './standalone.ts';
 
@@ -64,7 +64,7 @@ export async function fencePrimary(session: MemberSession, readOnly: ReadOnly): 
   if (readOnly === true && !dialect.hasMemberActions)
     throw new Permanent(`spec.readOnly needs MySQL 8.0.26 or later, and this is ${version}: remove it`);
   // all other writers wait behind this, so long statements were waited for before (activity/grace-period.ts)
-  await server.query(`SET SESSION lock_wait_timeout = ${SHORT + 1}`);
+  await server.query(`SET ${lockTimeoutFor('fencePrimary')}`);
   try {
     if (readOnly === 'untilRestart' || (await isFenced(session))) return;
     await server.query(`SET GLOBAL super_read_only = NOT ${IS_PRIMARY}`);

@@ -23,7 +23,6 @@ export async function startStandalone({ server }: MemberSession, readOnly: boole
 
 export async function stopStandalone({ server }: MemberSession): Promise<void> {
   // while this waits for a long statement, all other writers wait behind it
-  await server.query('SET SESSION lock_wait_timeout = 1');
   await server.query("SET GLOBAL super_read_only = ON, GLOBAL group_replication_group_seeds = ''");
 }
 

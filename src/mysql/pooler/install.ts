@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { OPERATOR_USER, OWNERS_SCHEMA, POOLER_USER } from '../../api/accounts.ts';
 import { shorten } from '../../util/shorten.ts';
+import { createIfMissing } from '../accounts/databases.ts';
 import { note } from '../accounts/declared.ts';
 import { asRefusal } from '../accounts/users.ts';
 import type { AccountName, PoolerRequest } from '../members.ts';
@@ -22,8 +23,6 @@ const MOST_REFUSAL_CHARS = 300;
 type Step = Promise<string | undefined>;
 
 export async function setUpPooler(session: MemberSession, { id, account, grantTo }: PoolerRequest) {
-  // logins wait behind a statement about accounts
-  await session.server.query('SET SESSION lock_wait_timeout = 1');
   const { probe, hasGate, accountDigest, refusal } = await readSetup(session.server);
   const attempt = (step: Step): Step => step.catch(asRefusal);
 
@@ -41,9 +40,9 @@ export async function setUpPooler(session: MemberSession, { id, account, grantTo
 const record = (session: MemberSession, pooler: PoolerRecord): Promise<void> =>
   note(session, quoteText(OPERATOR_USER), { pooler });
 
-async function create({ server }: MemberSession, routine: string): Step {
-  await server.query(`CREATE DATABASE IF NOT EXISTS ${OWNERS_SCHEMA}`);
-  return void (await server.query(routine).catch((error: unknown) => {
+async function create(session: MemberSession, routine: string): Step {
+  await createIfMissing(session, OWNERS_SCHEMA);
+  return void (await session.server.query(routine).catch((error: unknown) => {
     if (serverError(error) !== ALREADY_EXISTS) throw error;
   }));
 }

@@ -38,6 +38,9 @@ export function toFailure(member: string, error: unknown): Failure {
 /** ER_CON_COUNT_ERROR. */
 export const isCrowded = (error: unknown): boolean => serverError(error) === 1040;
 
+/** ER_LOCK_WAIT_TIMEOUT. */
+export const isLockTimeout = (error: unknown): boolean => serverError(error) === 1205;
+
 /** The name that Node or the driver has for an error, such as ECONNREFUSED. */
 export function codeOf(error: unknown): string | undefined {
   const origin = error instanceof Disconnected ? error.cause : error;
@@ -46,6 +49,9 @@ export function codeOf(error: unknown): string | undefined {
 
 /** The report about a member that gave none. */
 export function silenceOf(name: string, error: unknown): MemberSilence {
+  // A server that waits for a lock has let us in, and is only slow.
+  if (isLockTimeout(error))
+    return { answered: false, name, why: whySilent(error), lockedOut: false, slow: true };
   // A server that answers with an error (wrong password, too many connections) is running. So may be one that does not prove who it is
   const lockedOut = serverError(error) !== undefined || error instanceof Unproven;
   const crowded = isCrowded(error);

@@ -1,11 +1,13 @@
 /**
  * The first statement of each of our sessions. A session inherits the user's global settings and what
- * init_connect sets; this statement overrides those that change a result or a commit.
+ * init_connect sets; this statement overrides those that change a result or a commit, and it sets the
+ * lock timeouts.
  *
- * Left alone: what generated columns depend on (div_precision_increment, lc_time_names), policies
- * (default_table_encryption, sql_require_primary_key), and waits, which each caller chooses.
+ * Left alone: what generated columns depend on (div_precision_increment, lc_time_names), and policies
+ * (default_table_encryption, sql_require_primary_key).
  */
 import { OPERATOR_USER } from '../../api/accounts.ts';
+import { LOCK_TIMEOUT_SECONDS, SHORT_LOCK_TIMEOUT } from './lock-timeouts.ts';
 
 const UNLIMITED = '18446744073709551615';
 const YEAR_SECONDS = 31_536_000;
@@ -21,6 +23,7 @@ export const NO_SLOW_LOG = `${NEVER_SLOW}, ${NEVER_UNINDEXED}`;
 const FOR_ANY_ACCOUNT = [
   NO_LIMITS,
   NEVER_SLOW,
+  `${SHORT_LOCK_TIMEOUT}, innodb_lock_wait_timeout = ${LOCK_TIMEOUT_SECONDS}`,
   // what a statement means
   "sql_mode = '', time_zone = '+00:00', sql_auto_is_null = OFF, sql_safe_updates = OFF",
   // how results and errors are printed

@@ -1,23 +1,36 @@
 /** What a step would wait for. A statement that waits holds locks, behind which other tenants would queue. */
+
+import { DatabaseLocked, dropDatabase } from '../accounts/databases.ts';
 import { OWNERS } from '../accounts/owners.ts';
+import { ALL_ACCOUNTS, describeHolder, holderIn, readLastingLocks } from '../locks/holders.ts';
 import { committing } from '../report/blocker.ts';
 import type { MemberSession } from '../sql/member.ts';
-import { quoteText } from '../sql/quote.ts';
 
-/** A drop cannot go on until somebody else acts. */
+/** A step cannot go on until somebody else releases a lock. The message is for the tenant. */
 export class InUse extends Error {}
 
-/** The locks of a prepared XA transaction outlive its session. After a restart, the main thread has them. */
-export async function refuseIfInUse({ server }: MemberSession, database: string): Promise<void> {
-  const [holder] = await server.rows(`SELECT t.PROCESSLIST_ID AS id, t.PROCESSLIST_USER AS user
-    FROM performance_schema.metadata_locks l LEFT JOIN performance_schema.threads t ON t.THREAD_ID = l.OWNER_THREAD_ID
-    WHERE l.OBJECT_SCHEMA IN (${[database, database.toLowerCase()].map(quoteText)}) AND l.LOCK_STATUS = 'GRANTED'
-      AND (t.THREAD_ID IS NULL OR t.NAME = 'thread/sql/main' OR t.PROCESSLIST_USER IS NOT NULL AND t.PROCESSLIST_TIME > 0) ORDER BY id LIMIT 1`);
+export async function dropUnlessInUse(session: MemberSession, database: string): Promise<void> {
+  try {
+    await dropDatabase(session, database);
+  } catch (error) {
+    if (!(error instanceof DatabaseLocked)) throw error;
+    const holder = holderIn(database, await readLastingLocks(session.server));
+    if (!holder) throw new InUse(`The drop has met a lock in ${database}, and is tried again.`);
+    throw new InUse(
+      holder === 'xa'
+        ? `The drop waits for a prepared XA transaction that has a lock in ${database}: the Mysql's owner finds it with XA RECOVER, and ends it with XA ROLLBACK.`
+        : `The drop waits for the ${describeHolder(holder)}, which has a lock in ${database}: end it.`,
+    );
+  }
+}
+
+/** Throws InUse while statements about accounts would wait. It omits the holder's user, who may be another tenant. */
+export async function refuseIfAccountsLocked({ server }: MemberSession): Promise<void> {
+  const holder = holderIn(ALL_ACCOUNTS, await readLastingLocks(server));
   if (!holder) return;
+  const named = holder === 'xa' ? describeHolder(holder) : `session ${holder.session}`;
   throw new InUse(
-    holder.id
-      ? `The drop waits for the session ${holder.id} of ${holder.user}, which has a lock in ${database}: end it.`
-      : `The drop waits for a prepared XA transaction that has a lock in ${database}: the Mysql's owner finds it with XA RECOVER, and ends it with XA ROLLBACK.`,
+    `The change waits for ${named}, whose lock holds up all changes of accounts: ask the Mysql's owner to end it.`,
   );
 }
 

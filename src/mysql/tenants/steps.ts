@@ -1,5 +1,6 @@
 /** The steps of a plan as statements. Each can be cut short and repeated. */
 
+import { createIfMissing } from '../accounts/databases.ts';
 import { grantsWith, schemaPattern, setGrants, setLimit, unlessGone } from '../accounts/grants.ts';
 import { admits, logIn } from '../accounts/login.ts';
 import {
@@ -14,13 +15,12 @@ import {
   writeRecord,
 } from '../accounts/owners.ts';
 import { setPassword } from '../accounts/password.ts';
-import { setDatabase } from '../accounts/users.ts';
 import { grantProbeIfProven } from '../pooler/grant.ts';
 import type { Target } from '../sql/connect.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
 import type { Step } from './model.ts';
-import { refuseIfInUse } from './obstacles.ts';
+import { dropUnlessInUse } from './obstacles.ts';
 import { endSessionsOf } from './sessions.ts';
 
 export interface Primary {
@@ -38,10 +38,9 @@ export async function carryOut(step: Step, primary: Primary): Promise<void> {
     case 'claim':
       return writeClaim(session, step.owner);
     case 'createDatabase':
-      return setDatabase(session, { name: step.name, absent: false });
+      return createIfMissing(session, step.name);
     case 'dropDatabase':
-      await refuseIfInUse(session, step.name);
-      return setDatabase(session, { name: step.name, absent: true });
+      return dropUnlessInUse(session, step.name);
     case 'lock':
       return void (await session.server.query(`ALTER USER ${quoteText(step.name)}@'%' ACCOUNT LOCK`));
     case 'dropUser':

@@ -13,6 +13,7 @@ import { IS_FENCED, setFence } from '../../../mysql/group/fence.ts';
 import { promotionSource } from '../../../mysql/group/follower.ts';
 import { formatGtidSet, parseGtidSet } from '../../../mysql/gtid.ts';
 import type { EventId } from '../../../mysql/source/events.ts';
+import { lockTimeoutFor } from '../../../mysql/sql/lock-timeouts.ts';
 import type { Queryable, Sql } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { Member, MemberPort } from '../../tasks/follow/port.ts';
@@ -72,7 +73,8 @@ export function memberPort(pod: Pod): MemberPort {
   const { server, folders } = pod;
   const inSession = <Value>(work: (sql: Sql & Queryable) => Promise<Value>) =>
     server.inSession(undefined, work, SLOW_TIMEOUT);
-  const run = async (statements: string) => void (await inSession((sql) => sql.results(statements)));
+  const makeReadOnly = async (statements: string) =>
+    void (await inSession((sql) => sql.results(`SET ${lockTimeoutFor('restoreReadOnly')}; ${statements}`)));
 
   const eventsFile = join(folders.volume, 'source-events');
   const readEventsFile = () =>
@@ -94,14 +96,14 @@ export function memberPort(pod: Pod): MemberPort {
     killServer: () => killServer(pod),
     async fence() {
       try {
-        await run(`${LIFT_SUPER_READ_ONLY}; DO ${setFence(true)}; SET GLOBAL super_read_only = ON`);
+        await makeReadOnly(`${LIFT_SUPER_READ_ONLY}; DO ${setFence(true)}; SET GLOBAL super_read_only = ON`);
       } catch (error) {
-        await run('SET GLOBAL super_read_only = ON');
+        await makeReadOnly('SET GLOBAL super_read_only = ON');
         throw error;
       }
     },
     promote: (group, events) => inSession((sql) => promote(sql, group, events)),
-    restoreReadOnly: () => run('SET GLOBAL super_read_only = @@global.read_only'),
+    restoreReadOnly: () => makeReadOnly('SET GLOBAL super_read_only = @@global.read_only'),
 
     sourceEvents: async () => (await readEventsFile()).trim().split(',').filter(Boolean),
     async saveSourceEvents(events) {

@@ -3,6 +3,7 @@ import { followerGroupIn, promotionSource } from '../../../mysql/group/follower.
 import { killSession } from '../../../mysql/group/server-sessions.ts';
 import { OWN_LOG_OFF } from '../../../mysql/report/unlogged.ts';
 import { lockTenants, readTenants } from '../../../mysql/source/tenants.ts';
+import { lockTimeoutFor } from '../../../mysql/sql/lock-timeouts.ts';
 import { CLIENT_PREAMBLE } from '../../../mysql/sql/preamble.ts';
 import type { TenantsPort } from '../../tasks/follow/tenants.ts';
 import { BACKUP_LOCKS } from '../accounts/rotation.ts';
@@ -19,11 +20,9 @@ const isFollowing = (group: string): string =>
 const lockStatements = (group: string, users: readonly string[]): string[] => [
   CLIENT_PREAMBLE,
   OWN_LOG_OFF,
-  // a statement that waits for a lock would leave super_read_only off for as long
-  'SET SESSION lock_wait_timeout = 1',
   'SET GLOBAL super_read_only = OFF',
   onlyIf(isFollowing(group), lockTenants(users)),
-  'SET SESSION lock_wait_timeout = 31536000',
+  `SET ${lockTimeoutFor('restoreReadOnly')}`,
   // a promotion may have lifted read_only meanwhile
   'SET GLOBAL super_read_only = @@global.read_only',
 ];

@@ -35,7 +35,6 @@ function purgePort(pod: Pod): PurgePort {
       }),
     purgeBefore: (log) =>
       server.inSession(undefined, async (sql) => {
-        await sql.results('SET SESSION lock_wait_timeout = 1');
         await sql.results(`PURGE BINARY LOGS TO '${logName(log)}'`);
         const warnings = await sql.rows('SHOW WARNINGS');
         return warnings.some(({ Code }) => Code === LOG_IN_USE) ? 'in use' : 'purged';

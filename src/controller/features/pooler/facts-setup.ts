@@ -1,6 +1,7 @@
 /** What the primary lacks for a pooler: the request that mends it, or why it stays missing. */
 import { POOLER_KEY, SECRET_KEY, valueIn } from '../../../api/secrets.ts';
 import { dialectFor } from '../../../mysql/dialect.ts';
+import { ALL_ACCOUNTS, describeHolder, holderIn } from '../../../mysql/locks/holders.ts';
 import type { PoolerRequest, PoolerSetup } from '../../../mysql/members.ts';
 import { keyedDigest } from '../../desired/digest.ts';
 import type { MemberView } from '../../facts/member-view.ts';
@@ -16,6 +17,8 @@ export interface PoolerServer {
 
 export interface SetupNeed {
   readonly request?: PoolerRequest;
+  /** True if the request is held back, because its statements would wait for a lock. */
+  readonly awaitsLock?: boolean;
   /** Sentences. What a request is about to mend is not among them. */
   readonly notes: readonly string[];
 }
@@ -46,6 +49,9 @@ export function setupNeedOf(observed: Observed, { primary, readOnly, mayDiffer }
   const lacks = [setup.probe, setup.hasGate, account?.digest, grantTo];
   const id = keyedDigest(key, [lacks, mysql.metadata.generation, answer.version, primary?.pod?.metadata.uid]);
   if (setup.refusal?.requestId === id) return because(`the server refuses: ${setup.refusal.why}`);
+  const holder = holderIn(ALL_ACCOUNTS, answer.lastingLocks);
+  if (holder)
+    return { ...because(`the setup waits for a lock of ${describeHolder(holder)}`), awaitsLock: true };
   return { request: { id, account, grantTo }, notes: [] };
 }
 

@@ -44,7 +44,7 @@ export function poolerOf(observed: Observed, server: PoolerServer): Pooler {
   // only the agent knows whether it has raised max_connections, and a change replaces the pooler's pods
   const kept = primary?.agent?.isAway ? recorded : undefined;
   const status = kept ?? primary?.answer?.clientSettings ?? recorded;
-  const { request, notes } = setupNeedOf(observed, server);
+  const { request, notes, awaitsLock } = setupNeedOf(observed, server);
   const found = verdictOf(observed, status, primary !== undefined);
   const verdict = found.holds ? { ...found, message: [found.message, ...notes].join(' ') } : found;
   const before = conditionOf(mysql.status, 'PoolerReady');
@@ -55,7 +55,12 @@ export function poolerOf(observed: Observed, server: PoolerServer): Pooler {
     ),
   );
   const mayPass = primary !== undefined && !observed.sleepNote && verdict.holds !== true;
-  return { status, verdict, request, isSettling: mayPass && at.getTime() - changedAt < SETTLING };
+  return {
+    status,
+    verdict,
+    request,
+    isSettling: awaitsLock ?? (mayPass && at.getTime() - changedAt < SETTLING),
+  };
 }
 
 const no = (reason: PoolerReason, message: string): Verdict => ({ holds: false, reason, message });

@@ -7,6 +7,7 @@ import { createGzip } from 'node:zlib';
 import type { Mysql } from '../../../api/mysql.ts';
 import { compareVersions } from '../../../mysql/dialect.ts';
 import { quoteTable, SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
+import { lockTimeoutFor } from '../../../mysql/sql/lock-timeouts.ts';
 import { NO_LIMITS, NO_SLOW_LOG } from '../../../mysql/sql/preamble.ts';
 import { CommandError, type Kubectl, type Running } from '../../client/kubectl.ts';
 import { size, withProgress } from '../../client/progress.ts';
@@ -64,6 +65,7 @@ class Export {
   async *#dump(): AsyncIterable<Buffer> {
     const { database, tables: names, options: words } = this.#selection;
     const options = this.#rowOptions;
+    await this.#session.rows(`SET ${lockTimeoutFor('exportTables')}`);
     const all = options.hasRows ? await tablesOf(this.#session, database, names) : [];
     const tables = all.filter((table) => !options.ignored.includes(toText(`${table.schema}.${table.name}`)));
     this.inexact = await inexactColumns(this.#session, tables, options);

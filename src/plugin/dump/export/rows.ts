@@ -2,6 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { type Column, exactFloat, isFloat, quoteTable } from '../../../mysql/sql/catalog.ts';
+import { lockTimeoutFor } from '../../../mysql/sql/lock-timeouts.ts';
 import { CLIENT_PREAMBLE } from '../../../mysql/sql/preamble.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
 import { CommandError, type Running } from '../../client/kubectl.ts';
@@ -28,7 +29,7 @@ export const ROW_CLIENT: readonly string[] = [
     '--local-infile=0',
   ],
 ];
-const SNAPSHOT = `${CLIENT_PREAMBLE}, net_write_timeout = 86400, wait_timeout = 86400;
+const SNAPSHOT = `${CLIENT_PREAMBLE}, ${lockTimeoutFor('exportTables')}, net_write_timeout = 86400, wait_timeout = 86400;
 START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY;
 SAVEPOINT unlocked;`;
 /** Bytes, as mysqldump has it. */

@@ -1,0 +1,22 @@
+/**
+ * Names each database that a user's list has, but that is neither declared nor on the primary. It is often a
+ * typing error. It is only a warning, because the application or an import may create the database later.
+ */
+import { fieldOf, grantedDatabasesOf, presentUsers } from '../../api/users.ts';
+import { andMore } from '../../util/and-more.ts';
+import type { Facts } from '../facts/facts.ts';
+
+const MOST_NAMED = 5;
+
+export function databaseWarnings({ spec, primary }: Facts): readonly string[] {
+  const missing = primary?.answer?.missingDatabases ?? [];
+  const all = presentUsers({ spec }).flatMap((user) =>
+    missing
+      .filter((name) => grantedDatabasesOf(user).includes(name))
+      .map((name) => `${name} in ${fieldOf('users', user)}`),
+  );
+  if (all.length === 0) return [];
+  return [
+    `A user refers to a database that is neither declared nor present: ${andMore(all.slice(0, MOST_NAMED), all.length)}. Correct the name, or add it to spec.databases.`,
+  ];
+}

@@ -1,0 +1,14 @@
+/** What the members are asked beyond their usual report, because the spec needs it. */
+import type { Mysql } from '../../api/mysql.ts';
+import { grantedDatabasesOf, presentUsers } from '../../api/users.ts';
+import type { ReportOptions } from '../../mysql/members.ts';
+
+export function reportOptionsFor({ spec }: Mysql): ReportOptions {
+  const declared = new Set(spec.databases?.map(({ name }) => name));
+  const granted = new Set(presentUsers({ spec }).flatMap(grantedDatabasesOf));
+  return {
+    withPoolerSetup: !!spec.pooler,
+    withLastingLocks: !!(spec.users ?? spec.databases ?? spec.pooler),
+    expectedDatabases: [...granted.difference(declared)],
+  };
+}
