@@ -4,6 +4,7 @@ import { constants } from 'node:os';
 import { join } from 'node:path';
 import type { Dialect } from '../../mysql/dialects/dialect.ts';
 import { IS_FENCED } from '../../mysql/group/fence.ts';
+import { MAY_BE_QUEUED, readIdleHolder } from '../../mysql/locks/idle-holder.ts';
 import { CLIENTS, committing, IS_ELECTING } from '../../mysql/report/blocker.ts';
 import type { PrimaryCheck, WritablePort } from '../tasks/writable.ts';
 import type { Pod } from './pod.ts';
@@ -17,6 +18,7 @@ function primaryCheck({ hasMemberActions }: Dialect): string {
     WHEN @@global.read_only AND NOT ${isFenced} THEN 'PrimaryReadOnly'
     WHEN EXISTS (SELECT 1 FROM performance_schema.metadata_locks WHERE OBJECT_TYPE = 'GLOBAL' AND LOCK_TYPE = 'SHARED') THEN 'GlobalReadLock'
     WHEN ${CLIENTS} >= @@global.max_connections THEN 'TooManyConnections' END AS obstacle,
+    SUM(${MAY_BE_QUEUED}) AS queued,
     IF(${committing(2)}, CRC32(@@global.gtid_executed), NULL) AS committed FROM performance_schema.threads`;
 }
 
@@ -35,8 +37,10 @@ export const writablePort = ({ server, folders }: Pod): WritablePort => ({
     return {
       obstacle: (row?.obstacle ?? undefined) as PrimaryCheck['obstacle'],
       committed: row?.committed ?? undefined,
+      mayQueue: Number(row?.queued) > 0 && server.dialect.hasDataDictionary,
     };
   },
+  findIdleHolder: (signal) => server.inSession(signal, readIdleHolder),
   async probeVolume() {
     try {
       await writeFile(join(folders.volume, '.write-probe'), Buffer.alloc(PROBE_BYTES), { flush: true });

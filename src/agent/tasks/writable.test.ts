@@ -12,10 +12,12 @@ async function aWritableMember() {
     committed: undefined as PrimaryCheck['committed'],
     volume: (100 * MIB) as Awaited<ReturnType<WritablePort['probeVolume']>> | typeof HUNG,
     probes: 0,
+    mayQueue: false,
   };
   const run = new TaskRun((context) =>
     checkingWritable(context, {
       checkPrimary: async () => member,
+      findIdleHolder: async () => ({ holder: 'xa', object: 'rows' }),
       async probeVolume() {
         member.probes += 1;
         return member.volume;
@@ -104,4 +106,14 @@ test('a fence that was lifted by hand blocks nothing, and wakes the operator', a
     [await during(30), run.publisher.published('unfenced'), run.publisher.news],
     [['none'], 'yes', 1],
   );
+});
+
+test('an idle holder is news when it comes and when it goes, and is no blocker', async () => {
+  const { member, run, during } = await aWritableMember();
+  member.mayQueue = true;
+  assert.deepEqual(await during(60), ['none']);
+  assert.deepEqual([run.publisher.published('idle_holder')?.holder, run.publisher.news], ['xa', 1]);
+  member.mayQueue = false;
+  await during(5);
+  assert.deepEqual([run.publisher.published('idle_holder'), run.publisher.news], [undefined, 2]);
 });

@@ -2,6 +2,8 @@
  * Publishes why a write would not commit on this member, or `none`. It commits nothing to find out, because a transaction would move the GTIDs
  * and wake the archiver. A check is five ticks from the next.
  */
+
+import type { IdleHolder } from '../../mysql/locks/idle-holder.ts';
 import { type Blocker, isOfDisk } from '../../mysql/protocol/blocker.ts';
 import { Background } from './background.ts';
 import { type Context, isPrimary, type Task, type Tick } from './task.ts';
@@ -13,10 +15,14 @@ export interface PrimaryCheck {
   readonly obstacle: Obstacle | 'Unfenced' | undefined;
   /** While commits wait: something that changes with each one that ends. */
   readonly committed: string | undefined;
+  /** True if statements may have been waiting for a lock for some seconds. */
+  readonly mayQueue?: boolean;
 }
 
 export interface WritablePort {
   checkPrimary(): Promise<PrimaryCheck>;
+  /** Finds what those statements wait for. It may take seconds on a server with many locks. */
+  findIdleHolder(signal: AbortSignal): Promise<IdleHolder | undefined>;
   /** Writes a small file. Resolves with the fault, or with the bytes that are free. It may hang. */
   probeVolume(): Promise<'DiskFull' | 'DiskError' | number>;
 }
@@ -105,11 +111,22 @@ export function checkingWritable(context: Context, port: WritablePort): Task {
   const checkVolume = watchingVolume(port, blocker);
   let streaks: Streaks | undefined;
   let toldTo: number | undefined;
+  const search = new Background();
+
+  /** The holder is only named. It blocks single tables or rows, so the member still counts as writable. */
+  function nameIdleHolder(mayQueue = false): void {
+    if (!mayQueue) {
+      search.cancel();
+      context.publish('idle_holder', undefined, true);
+    } else if (!search.isRunning)
+      search.start(async (signal) => context.publish('idle_holder', await port.findIdleHolder(signal), true));
+  }
 
   async function checkPrimary(): Promise<void> {
     const check = await port.checkPrimary();
     const isUnfenced = check.obstacle === 'Unfenced';
     context.publish('unfenced', isUnfenced ? 'yes' : undefined, isUnfenced);
+    nameIdleHolder(check.mayQueue);
     streaks = extended(streaks ?? inherited(blocker, check), check);
   }
 
@@ -131,8 +148,10 @@ export function checkingWritable(context: Context, port: WritablePort): Task {
   return async (tick) => {
     const disk = checkVolume(tick);
     try {
-      if (!isPrimary(tick) && tick.state !== 'DOWN') streaks = NO_STREAKS;
-      else if (isPrimary(tick) && tick.isFull) await checkPrimary();
+      if (!isPrimary(tick) && tick.state !== 'DOWN') {
+        streaks = NO_STREAKS;
+        nameIdleHolder(false);
+      } else if (isPrimary(tick) && tick.isFull) await checkPrimary();
     } finally {
       report(blockerAfter(blocker, disk, streaks), tick);
     }

@@ -16,6 +16,7 @@ import { databaseWarnings } from './database-warnings.ts';
 import type { Decision } from './decision.ts';
 import { fullTextWarnings } from './full-text-warnings.ts';
 import { hasCompletedAnnotations, nonDisruptiveActions } from './non-disruptive.ts';
+import { queuedWriters } from './queued-writers.ts';
 import { rebuildNotes, rebuildsAfter } from './rebuilding.ts';
 import { copyUsedRequests, requestNotes, requestsAfter } from './requests.ts';
 import { requeueOf } from './requeue.ts';
@@ -78,6 +79,7 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
     ...requestNotes(facts),
     ...rebuildNotes(facts, conclusion),
     ...sessions.notes,
+    ...queuedWriters(facts),
     ...notesOn(state, facts),
     ...agentSentences(facts),
     lagMessage(facts),

@@ -59,20 +59,25 @@ const NAMES_OTHER_TABLES = `IFNULL(${FLUSH} RLIKE '^flush +tables? +[a-z0-9_]' A
 const select = (object: string): string =>
   `SELECT STRAIGHT_JOIN w.PROCESSLIST_ID AS waiter, h.PROCESSLIST_ID AS holder, h.PROCESSLIST_USER AS user,
     h.PROCESSLIST_COMMAND AS command, ${object} AS object`;
-const OBJECT = `IF(held.OBJECT_SCHEMA IS NULL, 'the server',
+/** The object of the metadata lock `held`, for a person. */
+export const LOCKED_OBJECT = `IF(held.OBJECT_SCHEMA IS NULL, 'the server',
   CONCAT(LOWER(held.OBJECT_TYPE), ' ', CONCAT_WS('.', held.OBJECT_SCHEMA, held.OBJECT_NAME)))`;
 
+/** Joins each thread `w` that waits for a metadata lock `wanted` with all locks `held` on the same object. */
+export const WANTED_AND_HELD = `performance_schema.threads w
+  JOIN performance_schema.metadata_locks wanted ON wanted.OWNER_THREAD_ID = w.THREAD_ID AND wanted.LOCK_STATUS = 'PENDING'
+  JOIN performance_schema.metadata_locks held ON held.OBJECT_TYPE = wanted.OBJECT_TYPE
+    AND IFNULL(HEX(held.OBJECT_SCHEMA), '') = IFNULL(HEX(wanted.OBJECT_SCHEMA), '')
+    AND IFNULL(HEX(held.OBJECT_NAME), '') = IFNULL(HEX(wanted.OBJECT_NAME), '')`;
+/** True if the lock `held` of the thread `h` keeps the lock `wanted` from being granted. */
+export const IS_CONFLICTING = `(${excludes('held.LOCK_TYPE', 'wanted.LOCK_TYPE')} OR ${excludes('wanted.LOCK_TYPE', 'held.LOCK_TYPE')} OR ${IS_READ_LOCAL})`;
+
 const QUERIES = {
-  metadata: `${select(OBJECT)} FROM performance_schema.threads w
-    JOIN performance_schema.metadata_locks wanted ON wanted.OWNER_THREAD_ID = w.THREAD_ID AND wanted.LOCK_STATUS = 'PENDING'
-    JOIN performance_schema.metadata_locks held ON held.OBJECT_TYPE = wanted.OBJECT_TYPE
-      AND IFNULL(HEX(held.OBJECT_SCHEMA), '') = IFNULL(HEX(wanted.OBJECT_SCHEMA), '')
-      AND IFNULL(HEX(held.OBJECT_NAME), '') = IFNULL(HEX(wanted.OBJECT_NAME), '')
+  metadata: `${select(LOCKED_OBJECT)} FROM ${WANTED_AND_HELD}
     JOIN performance_schema.threads h ON h.THREAD_ID = held.OWNER_THREAD_ID
-    WHERE (held.LOCK_STATUS = 'GRANTED' OR ${IS_AHEAD})
-      AND (${excludes('held.LOCK_TYPE', 'wanted.LOCK_TYPE')} OR ${excludes('wanted.LOCK_TYPE', 'held.LOCK_TYPE')} OR ${IS_READ_LOCAL})`,
+    WHERE (held.LOCK_STATUS = 'GRANTED' OR ${IS_AHEAD}) AND ${IS_CONFLICTING}`,
   /** FLUSH TABLES waits for the tables that were open when it began. */
-  flush: `${select(OBJECT)} FROM performance_schema.threads w
+  flush: `${select(LOCKED_OBJECT)} FROM performance_schema.threads w
     JOIN performance_schema.metadata_locks held ON held.OBJECT_TYPE = 'TABLE' AND held.LOCK_STATUS = 'GRANTED'
     JOIN performance_schema.threads h ON h.THREAD_ID = held.OWNER_THREAD_ID
     WHERE w.PROCESSLIST_STATE = 'Waiting for table flush' AND NOT h.PROCESSLIST_STATE <=> w.PROCESSLIST_STATE

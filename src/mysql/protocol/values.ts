@@ -12,6 +12,7 @@ import { crashes } from './crashes.ts';
 import { follow } from './follow.ts';
 import { recoveredTables } from './full-text.ts';
 import { uses } from './idle.ts';
+import { idleHolder } from './idle-holder.ts';
 import { initSqlProgress } from './init-sql.ts';
 import { rootLogin } from './root.ts';
 import { held, volumeUsage } from './storage.ts';
@@ -40,6 +41,7 @@ const CODECS = {
   storage: volumeUsage,
   binlog_held: held,
   blocker: oneOf('none', ...BLOCKERS),
+  idle_holder: idleHolder,
   /** The user's limit, while the agent may raise the variable beyond it. */
   max_connections: wholeNumber,
   /** Somebody has lifted spec.readOnly by hand. */

@@ -9,6 +9,7 @@ export const writablePort = (pod: Pod): WritablePort => ({
     const { isReadOnly, volume } = connected(pod);
     return { obstacle: isReadOnly && !volume.fenced ? 'PrimaryReadOnly' : undefined, committed: undefined };
   },
+  findIdleHolder: async () => undefined,
   async probeVolume() {
     const { size, free } = fileSystemOf(pod);
     return size > 0 ? free : Number.POSITIVE_INFINITY;

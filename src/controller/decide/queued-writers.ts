@@ -1,0 +1,13 @@
+/** Names what the statements on the primary queue behind. Only the application knows whether that may be ended. */
+import { describeHolder, howToRelease } from '../../mysql/locks/holders.ts';
+import { readValue } from '../../mysql/protocol/values.ts';
+import type { Facts } from '../facts/facts.ts';
+
+export function queuedWriters({ primary }: Facts): readonly string[] {
+  const found = readValue(primary?.answer?.agent, 'idle_holder');
+  if (!found) return [];
+  const { holder, object } = found;
+  return [
+    `Statements on ${primary?.name} queue behind ${describeHolder(holder)}, which is idle and holds a lock on ${object}. ${howToRelease(holder)}.`,
+  ];
+}

@@ -1,0 +1,11 @@
+/** The idle session or prepared XA transaction behind which statements queue on a primary. */
+import { isRecord } from '../../util/is-record.ts';
+import type { IdleHolder } from '../locks/idle-holder.ts';
+import { type Codec, json } from './codec.ts';
+
+export const idleHolder: Codec<IdleHolder> = json(
+  ({ holder, object }) =>
+    typeof object === 'string' &&
+    (holder === 'xa' ||
+      (isRecord(holder) && Number.isSafeInteger(holder.session) && typeof holder.user === 'string')),
+);
