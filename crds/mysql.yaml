@@ -373,7 +373,7 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 86400
-                      description: 'A secondary that is further behind leaves the read Service, and the Mysql is Degraded. 0: no bound. Default: 60.'
+                      description: 'A secondary that is further behind leaves the read Service while another secondary serves, and the Mysql is Degraded. 0: no bound. Default: 60.'
                     applierGracePeriodSeconds:
                       type: integer
                       format: int32
@@ -977,7 +977,7 @@ spec:
                       version: { type: string, description: Version of the server. }
                       message: { type: string, description: What keeps this member from serving. }
                       lagSeconds: { type: integer, format: int64, description: 'For how long the oldest transaction that this secondary has not applied has been waiting. Rounded down to 5, 10, 30, 60, 120, 300, 600, 1800 or whole hours. Absent below 5.' }
-                      lagging: { type: boolean, description: 'It has passed `spec.replication.maxLagSeconds`, and is out of the read Service.' }
+                      lagging: { type: boolean, description: 'It has passed `spec.replication.maxLagSeconds`. It is out of the read Service while another secondary serves.' }
                       blockersEndedAt: { type: string, format: date-time, description: 'When its agent last ended sessions that blocked replication. An Event names them.' }
                       agentFailure: { type: string, description: 'Why its agent does not come up. Its server may serve all the same.' }
                       awaitsRestart:

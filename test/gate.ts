@@ -9,10 +9,10 @@ const ON_8_4 = `workload members moment mixed data applier follow-source mysql-5
   follow-workers follow-tenants unsafe-settings released time-zone converted follow-migration dumps copy follow-identity
   crowded firewall dumps-exact routing checksum tables standalone connect follow-checks follow-cutover preflight sql-layer
   pooler-programs pooler-logins other-engines shutdown follow-login member-memory`;
-const ON_9_7 = `tenants-history pooler-switchover
+const ON_9_7 = `non-interference tenants-history pooler-switchover
   jobs rounds users binlog-purge replay writable unlogged healing events full-text lost-cluster backup sessions objects
   planned query-logs tenants tenants-guards tenants-full differential pooler-pool pooler-setup
-  unsafe defaults config settings own-scripts accounts options-review`;
+  unsafe defaults config settings own-scripts accounts locks options-review`;
 /** Integration tests that only compute. */
 const UNTIMED = ['help', 'alerts', 'shellcheck', 'health'];
 

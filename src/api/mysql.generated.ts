@@ -415,7 +415,7 @@ primary?: number
  */
 replication?: {
 /**
- * A secondary that is further behind leaves the read Service, and the Mysql is Degraded. 0: no bound. Default: 60.
+ * A secondary that is further behind leaves the read Service while another secondary serves, and the Mysql is Degraded. 0: no bound. Default: 60.
  */
 maxLagSeconds?: number
 /**
@@ -1229,7 +1229,7 @@ message?: string
  */
 lagSeconds?: number
 /**
- * It has passed `spec.replication.maxLagSeconds`, and is out of the read Service.
+ * It has passed `spec.replication.maxLagSeconds`. It is out of the read Service while another secondary serves.
  */
 lagging?: boolean
 /**

@@ -44,7 +44,7 @@ export const STATES = {
   Promoting: '`spec.follow`: a promotion is asked for; the message says what it waits for',
   Following: '`spec.follow`: the primary replicates from the source and is read-only. Ready is True',
   ReplicaLagging:
-    'a secondary is further behind than `spec.replication.maxLagSeconds`, and gets no reads. Writes go on',
+    'a secondary is further behind than `spec.replication.maxLagSeconds`. It gets no reads while another secondary serves; if all lag, reads are stale. Writes go on',
   ReadOnly: 'every member is ONLINE, and `spec.readOnly` refuses writes. Ready is True',
   Healthy: 'every member is ONLINE and matches the spec',
 } as const;

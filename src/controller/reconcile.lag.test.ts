@@ -20,7 +20,7 @@ async function catchUp(stage: Stage, ordinal: number) {
   return stage.converged();
 }
 
-test('lagging members leave the read Service, the primary stands in for the last, and they return', async () => {
+test('a lagging member leaves the read Service only while another secondary serves', async () => {
   await using stage = await aConvergedStage(SPEC);
   assert.equal((await fallBehind(stage, 1)).state, 'ReplicaLagging');
   assert.deepEqual([readers(stage), condition(stage, 'Degraded')?.reason], [[2], 'ReplicaLagging']);
@@ -32,9 +32,9 @@ test('lagging members leave the read Service, the primary stands in for the last
 
   assert.match(
     (await fallBehind(stage, 2)).message ?? '',
-    /^db-1 and db-2 fell more than 10 s.* db-0 serves reads/,
+    /^db-1 and db-2 fell more than 10 s.* reads are stale/,
   );
-  assert.deepEqual([readers(stage), condition(stage, 'Available')?.status], [[0], 'True']);
+  assert.deepEqual([readers(stage), condition(stage, 'Available')?.status], [[1, 2], 'True']);
   await catchUp(stage, 1);
   assert.deepEqual(readers(stage), [1]);
   assert.deepEqual([(await catchUp(stage, 2)).state, readers(stage)], ['Healthy', [1, 2]]);
@@ -52,12 +52,13 @@ for (const [behind, fresh] of [
   [1, 2],
   [2, 1],
 ] as const)
-  test(`a failover passes over db-${behind} while it lags, and gives it no reads`, async () => {
+  test(`a failover passes over db-${behind} while it lags, and leaves the reads to it`, async () => {
     await using stage = await aConvergedStage(SPEC);
     await fallBehind(stage, behind);
     stage.cluster.model.kill(stage.server(0));
     await stage.pass(15_000);
-    assert.deepEqual([stage.server(fresh).role, readers(stage)], ['PRIMARY', [fresh]]);
+    await stage.reconcile();
+    assert.deepEqual([stage.server(fresh).role, readers(stage)], ['PRIMARY', [behind]]);
   });
 
 test('a switchover waits for its lagging target, and says so', async () => {
@@ -85,6 +86,9 @@ test('sessions that an agent has ended get one Event each time', async () => {
     .filter((one) => one.reason === 'SessionsEnded');
   assert.deepEqual(
     events.map((one) => one.message ?? one.note).sort(),
-    [1, 2].map((id) => `Ended on db-1 for blocking replication: session ${id}.`),
+    [1, 2].map(
+      (id) =>
+        `Ended on db-1 for blocking replication: session ${id}. To give such sessions more time, raise spec.replication.applierGracePeriodSeconds.`,
+    ),
   );
 });

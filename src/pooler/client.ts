@@ -1,5 +1,6 @@
 /** One client: its login, its session, and the server connection that it has at the moment. */
 import type { Socket } from 'node:net';
+import { CLIENT_ATTRIBUTE } from '../mysql/pooler/routines.ts';
 import { OWN_TIMEOUT_MS } from './connections.ts';
 import { badHandshake, ERRNO } from './errors.ts';
 import { begin, isPlain, refuseIfTlsRequired, restore } from './handover.ts';
@@ -22,9 +23,6 @@ export interface ClientOptions extends LoginOptions {
   readonly texts: StatementTexts;
   readonly loginTimeoutMs: number;
 }
-
-/** Names the client of a server session, as `ID:N` for its Nth one. Any pod finds the session for a KILL by it. */
-export const CLIENT_ATTRIBUTE = '_pooler_client';
 
 /** For a client to read its last error. */
 const LINGER_MS = 5_000;

@@ -3,7 +3,8 @@
  * That id is the one thing that the pooler replaces in a statement. The server still judges the right to kill.
  */
 import { randomInt } from 'node:crypto';
-import { CLIENT_ATTRIBUTE, type Client } from './client.ts';
+import { CLIENT_ATTRIBUTE } from '../mysql/pooler/routines.ts';
+import type { Client } from './client.ts';
 import { interrupted } from './errors.ts';
 import { attach, exchange } from './exchange.ts';
 import type { Gate } from './gate.ts';

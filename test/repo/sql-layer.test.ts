@@ -11,10 +11,18 @@ const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
 const loadsMysql2 = (source: string): boolean =>
   /(from |import |import\(|require\()'mysql2['/]/.test(source.replace(/^import type [^;]*;/gm, ''));
 
-test('only the driver imports values of mysql2', () => {
-  const product = globSync('{src,functions}/**/*.ts', { cwd: ROOT }).filter(
-    (file) => !/\.test\.ts$|^src\/dev\//.test(file),
+const product = globSync('{src,functions}/**/*.ts', { cwd: ROOT }).filter(
+  (file) => !/\.test\.ts$|^src\/dev\//.test(file),
+);
+
+test('one file has all timeouts for metadata locks', () => {
+  assert.deepEqual(
+    product.filter((file) => /\block_wait_timeout ?=/.test(read(file))),
+    ['src/mysql/sql/lock-timeouts.ts'],
   );
+});
+
+test('only the driver imports values of mysql2', () => {
   assert.deepEqual(
     product.filter((file) => loadsMysql2(read(file))),
     ['src/mysql/sql/driver.ts'],

@@ -67,14 +67,25 @@ export function agedReads(history: History): (Read & { readonly ageSeconds: numb
 export interface Figures {
   readonly withoutWrites: number;
   readonly withoutReads: number;
+  /** It leaves out the time in which the status says that reads are stale. */
   readonly staleness: number;
 }
 
 export const isAnswer = (event: AppEvent): boolean =>
   event.kind === 'crowded-out' || (event.kind === 'read' && event.isNewConnection);
 
+/** True if the status said at that time that all secondaries lag, which then stay in the read Service. */
+function isReportedStale({ statuses }: History, at: number): boolean {
+  const { status } = statuses.findLast((change) => change.at <= at) ?? {};
+  return status?.conditions?.some(({ message }) => message.includes('reads are stale')) ?? false;
+}
+
 export const figuresOf = (history: History): Figures => ({
   withoutWrites: most(writeGaps(history).map(secondsOf)),
   withoutReads: most(gapsBetween(history, isAnswer).map(secondsOf)),
-  staleness: most(agedReads(history).map((read) => (read.isNewConnection ? read.ageSeconds : 0))),
+  staleness: most(
+    agedReads(history).map((read) =>
+      read.isNewConnection && !isReportedStale(history, read.at) ? read.ageSeconds : 0,
+    ),
+  ),
 });

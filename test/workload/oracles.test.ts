@@ -72,6 +72,13 @@ test('a read is as old as the first heartbeat that it misses, also one from befo
   assert.match(withinBounds(stale, BOUNDS).join(), /behind by 30.0 s/);
 });
 
+test('a read may be stale only while the status says so', () => {
+  const saysSo = (second: number) => state(second, 'ReplicaLagging', { message: 'so reads are stale.' });
+  const events = [...beats(1, 100), read(50, 19)];
+  assert.deepEqual(withinBounds(history(events, saysSo(40)), BOUNDS), []);
+  assert.match(withinBounds(history(events, saysSo(60)), BOUNDS).join(), /behind by 30.0 s/);
+});
+
 test('a read is fresh while nothing is written, and a standing connection may lag', () => {
   const events = [...beats(1, 10), read(50, 10), read(51, 1, false), ...beats(60, 100)];
   assert.equal(figuresOf(history(events)).staleness, 0);

@@ -25,7 +25,7 @@ const IDLE_TIMEOUT = 60;
 
 const statusQuery = ({ ownRole }: Dialect): string =>
   `SELECT IFNULL(MAX(IF(MEMBER_ID = @@server_uuid, MEMBER_STATE, NULL)), 'OFFLINE') AS state, ${ownRole} AS role, COUNT(*) AS total,` +
-  ` ${IS_PROBE_ANNOUNCED} AS probe,` +
+  ` ${IS_PROBE_ANNOUNCED} AS probe, SUM(MEMBER_STATE = 'ONLINE' AND MEMBER_ID <> @@server_uuid) AS peers,` +
   ` SUM(MEMBER_STATE = 'UNREACHABLE') AS unreachable, @@global.super_read_only AS readonly, ${IS_STANDALONE} AS marked FROM performance_schema.replication_group_members`;
 
 /**
@@ -71,6 +71,7 @@ export class Server implements Sql, StatusPort, PublishPort {
       role: standalone ? 'PRIMARY' : ((row?.role as MemberRole | null | undefined) ?? undefined),
       total: standalone ? 1 : Number(row?.total ?? 0),
       unreachable: Number(row?.unreachable ?? 0),
+      hasOnlinePeer: Number(row?.peers) > 0,
       standalone,
       isTakingOver,
       version: row ? this.version : '',

@@ -10,9 +10,10 @@ import type { Pod } from './pod.ts';
 /** ER_OPTION_PREVENTS_STATEMENT, the answer of a read-only server. */
 const REFUSED = 'ERROR_NUMBER = 1290 AND SUM_ERROR_RAISED > 0';
 /** information_schema.PROCESSLIST would need room on the volume. */
-export const APPLICATIONS =
-  `SELECT PROCESSLIST_ID AS id FROM performance_schema.threads t WHERE @@global.super_read_only AND NOT ${IS_LOCAL_ACCOUNT} AND` +
+export const FROM_APPLICATIONS =
+  `FROM performance_schema.threads t WHERE NOT ${IS_LOCAL_ACCOUNT} AND` +
   ` CONNECTION_TYPE IN ('TCP/IP', 'SSL/TLS') AND PROCESSLIST_USER NOT IN ('${OPERATOR_USER}', '${REPLICATION_USER}')`;
+const APPLICATIONS = `SELECT PROCESSLIST_ID AS id ${FROM_APPLICATIONS} AND @@global.super_read_only`;
 const SESSIONS = {
   all: APPLICATIONS,
   refused: `${APPLICATIONS} AND THREAD_ID IN (SELECT THREAD_ID FROM performance_schema.events_errors_summary_by_thread_by_error WHERE ${REFUSED})`,

@@ -1,19 +1,38 @@
 /** Whether a member is behind the read Service, and which of its sessions can end without losing work. */
+import { OWNERS_SCHEMA } from '../../api/accounts.ts';
 import { LABEL } from '../../api/names.ts';
 import { killSession } from '../../mysql/group/server-sessions.ts';
-import type { StaleReadersPort } from '../tasks/applier/stale-readers.ts';
+import { CLIENT_ATTRIBUTE } from '../../mysql/pooler/routines.ts';
+import type { Reader, StaleReadersPort } from '../tasks/applier/stale-readers.ts';
+import { applierPort } from './applier.ts';
 import type { Pod } from './pod.ts';
 import { routingPort } from './routing.ts';
-import { APPLICATIONS, sessionsPort } from './sessions.ts';
+import { FROM_APPLICATIONS, sessionsPort } from './sessions.ts';
 
-const IDLE = `${APPLICATIONS} AND PROCESSLIST_COMMAND = 'Sleep'
-  AND PROCESSLIST_ID NOT IN (SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX)
-  AND THREAD_ID NOT IN (SELECT IFNULL(OWNER_THREAD_ID, 0) FROM performance_schema.metadata_locks)`;
+const SESSIONS = `SELECT PROCESSLIST_ID AS id, CASE WHEN PROCESSLIST_COMMAND <> 'Sleep' THEN 'running'
+  WHEN PROCESSLIST_ID IN (SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX)
+    OR THREAD_ID IN (SELECT IFNULL(OWNER_THREAD_ID, 0) FROM performance_schema.metadata_locks) THEN 'holding'
+  ELSE 'idle' END AS state ${FROM_APPLICATIONS}`;
+
+/** A pooler serves only the primary, so its clients have not come through the read Service. */
+const DIRECT_SESSIONS = `SELECT PROCESSLIST_ID, PROCESSLIST_USER ${FROM_APPLICATIONS} AND PROCESSLIST_ID NOT IN
+  (SELECT PROCESSLIST_ID FROM performance_schema.session_connect_attrs WHERE ATTR_NAME = '${CLIENT_ATTRIBUTE}')`;
+
+/** The accounts, as 'user'@'host', that may do more than read. Any role or routine counts, but a pooler's probe. */
+const WRITERS = [
+  ...['USER', 'SCHEMA', 'TABLE', 'COLUMN'].map(
+    (level) => `SELECT DISTINCT GRANTEE AS account FROM information_schema.${level}_PRIVILEGES
+      WHERE PRIVILEGE_TYPE NOT IN ('USAGE', 'SELECT', 'SHOW VIEW', 'SHOW DATABASES')`,
+  ),
+  `SELECT DISTINCT CONCAT('''', User, '''@') AS account FROM mysql.procs_priv WHERE Db <> '${OWNERS_SCHEMA}'
+    /*!80000 UNION SELECT CONCAT('''', TO_USER, '''@') FROM mysql.role_edges
+      UNION SELECT CONCAT('''', User, '''@') FROM mysql.user WHERE @@global.mandatory_roles <> '' */`,
+].join('; ');
 
 export function staleReadersPort(pod: Pod): StaleReadersPort {
+  const { server } = pod;
   const routing = routingPort(pod);
-  const rows = (query: string) => pod.server.rows(query);
-  const idsOf = async (query: string) => (await rows(query)).map(({ id }) => Number(id));
+  const rows = (query: string) => server.rows(query);
 
   return {
     routeLag: sessionsPort(pod).routeLag,
@@ -22,11 +41,22 @@ export function staleReadersPort(pod: Pod): StaleReadersPort {
       const own = await routing.withApi(signal, (api) => api.getPod(pod.pod)).catch(() => undefined);
       return own && own.labels[LABEL.reads] === 'true';
     },
-    async sessions() {
-      const all = await idsOf(APPLICATIONS);
-      const idle = new Set(await idsOf(IDLE));
-      return all.map((id) => ({ id, isIdle: idle.has(id) }));
-    },
+    gracePeriodSeconds: () => applierPort(pod).settings().applierGracePeriodSeconds,
+    newestSession: async () =>
+      Number(await server.value('SELECT MAX(PROCESSLIST_ID) FROM performance_schema.threads')),
+    readOnlySessions: (signal) =>
+      server.inSession(signal, async (sql) => {
+        const sessions = await sql.rows(DIRECT_SESSIONS);
+        if (sessions.length === 0) return [];
+        const writers = (await sql.results(WRITERS)).flat();
+        return sessions
+          .filter(
+            ({ PROCESSLIST_USER: user }) => !writers.some(({ account }) => account?.startsWith(`'${user}'@`)),
+          )
+          .map(({ PROCESSLIST_ID: id }) => Number(id));
+      }),
+    sessions: async () =>
+      (await rows(SESSIONS)).map(({ id, state }) => ({ id: Number(id), state: state as Reader['state'] })),
     kill: (session) => killSession(rows, session),
   };
 }

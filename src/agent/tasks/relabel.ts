@@ -99,9 +99,11 @@ function patchesFor(
 ): Map<string, LabelPatch> {
   // This changes the resourceVersion also where the labels stay, and so fences an earlier primary's patches that are still on their way
   const annotations = { [ANNOTATION.routedBy]: claimant.stamp() };
-  // whether a pod without a role may serve is for the reconciler to say, and so is the return of one that lags
+  // whether a pod without a role may serve is for the reconciler to say
   const secondaries = pods.filter(({ name, labels }) => view.others.includes(name) && labels[LABEL.role]);
-  const readers = secondaries.filter(({ labels }) => labels[LABEL.reads] || labels[LABEL.role] === 'primary');
+  const serving = secondaries.filter(({ labels }) => labels[LABEL.reads] || labels[LABEL.role] === 'primary');
+  // A lagging secondary stays out of the read Service only while another secondary serves.
+  const readers = serving.length > 0 ? serving : secondaries;
   return new Map(
     pods.map((pod) => {
       const { name, resourceVersion } = pod;

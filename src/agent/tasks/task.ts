@@ -10,6 +10,8 @@ export interface Status {
   /** Members in its view. */
   readonly total: number;
   readonly unreachable: number;
+  /** True if another member in its view is ONLINE. */
+  readonly hasOnlinePeer?: boolean;
   readonly standalone: boolean;
   /** It is the elected primary, and has not applied its backlog yet. */
   readonly isTakingOver?: boolean;

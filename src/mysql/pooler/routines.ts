@@ -15,3 +15,9 @@ export const POOLER_GRANTS: readonly string[] = [
   'SELECT ON performance_schema.session_connect_attrs',
   `EXECUTE ON PROCEDURE ${GATE}`,
 ];
+
+/**
+ * The connection attribute that names the client of a pooler's server session, as `ID:N` for its Nth one. Any
+ * pod finds the session for a KILL by it.
+ */
+export const CLIENT_ATTRIBUTE = '_pooler_client';

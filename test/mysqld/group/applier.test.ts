@@ -6,12 +6,13 @@ import { after, afterEach, before, describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
 import { REPLICATION_KEY } from '../../../src/mysql/protocol/applier.ts';
 import { eventually } from '../../support/eventually.ts';
-import { ACCESS, Machine } from '../support/group.ts';
+import { ACCESS, answers, Machine } from '../support/group.ts';
 import { finds } from '../support/group-of-two.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import { type Operator, operatorOf } from '../support/operator.ts';
 import type { Pod } from '../support/pod.ts';
 import { slowLink } from '../support/slow-link.ts';
+import { serveUnlabelled } from '../support/unlabelled-api.ts';
 
 const IDLE_READER = ['SET autocommit = 0', 'SELECT * FROM app.t'];
 const [ALTER, UPDATE] = ['ALTER TABLE app.t FORCE', 'UPDATE app.t SET n = n + 1'];
@@ -26,6 +27,7 @@ const [SLOW_BYTES_PER_SECOND, FAST_BYTES_PER_SECOND] = [300e3, 10e6];
 
 describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', '8.0.27') }, () => {
   let machine: Machine;
+  let api: AsyncDisposable;
   let operator: Operator;
   let primary: Pod;
   /** At equal weights, the group elects `first`. */
@@ -58,11 +60,15 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
   before(async () => {
     machine = await Machine.create();
     [primary, first, second] = await Promise.all([
-      machine.started(0),
-      machine.started(1),
-      machine.started(2),
+      machine.prepared(0),
+      machine.prepared(1),
+      machine.prepared(2),
     ]);
-    operator = operatorOf([primary, first, second]);
+    const pods = [primary, first, second];
+    api = await serveUnlabelled(pods);
+    for (const pod of pods) pod.start();
+    for (const pod of pods) await answers(pod);
+    operator = operatorOf(pods);
     operator.apply();
     await operator.until('Healthy');
     if (String(await value(first, '@@server_uuid')) > String(await value(second, '@@server_uuid')))
@@ -76,6 +82,7 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
     for (const connection of opened.splice(0)) connection.destroy();
   });
   after(() => machine?.[Symbol.asyncDispose]());
+  after(() => api?.[Symbol.asyncDispose]());
 
   for (const [statement, one, other] of [
     [ALTER, IDLE_READER, ['LOCK INSTANCE FOR BACKUP']],

@@ -55,10 +55,15 @@ export const CHANGES: Record<string, Change> = {
     return ['user root'];
   },
 
-  async 'a new database'(db, round) {
+  async 'a new database that a user has named before'(db, round) {
+    const user = { name: `early${round}`, readOnly: [`new${round}`] };
+    db.declare('users', user);
+    await db.says('Ready', /neither declared nor present: new\d+ in spec.users\[early/);
     db.declare('databases', { name: `new${round}`, characterSet: 'latin1' });
     await finds(db, `information_schema.SCHEMATA WHERE SCHEMA_NAME = 'new${round}'`);
-    return [`database new${round}`];
+    await db.says('Ready', /Healthy: (?!.*neither declared)/);
+    await logsIn(db, user.name);
+    return [`database new${round}`, `user ${user.name}`];
   },
 
   async 'another collation for the database in use'(db, round, application) {

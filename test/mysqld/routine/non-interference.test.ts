@@ -29,23 +29,27 @@ describe('an application is not harmed by', { skip: noMysqld || without('detache
   const stack = new AsyncDisposableStack();
   let db: Installation;
   let application: Application;
+  /** As of the end of the last change, so that a late effect shows in the next one. */
+  let catalogue: Set<string>;
 
   before(async () => {
     db = stack.use(await install(stack.use(await aReleasedOperator(RELEASED))));
     application = stack.adopt(new Application(db), (one) => one.stop());
     await application.start();
+    catalogue = await readCatalogue(db);
   });
   after(() => stack.disposeAsync());
 
   /** `work` resolves with the entries of the catalogue that it means to change. */
   async function expectNoHarm(work: () => Promise<string[] | undefined>) {
-    const catalogue = await readCatalogue(db);
+    const earlier = catalogue;
     const failures: string[] = [];
     const named = await work().catch((error) => void failures.push(messageOf(error)));
     await application.releaseLocks();
     await db.says('Ready', /^True Healthy/);
     failures.push(...(await application.takeFailures()));
-    const changed = changedEntries(catalogue, await readCatalogue(db));
+    catalogue = await readCatalogue(db);
+    const changed = changedEntries(earlier, catalogue);
     assert.deepEqual({ failures, changed }, { failures: [], changed: named ?? [] });
   }
   const underLocks = (work: () => Promise<string[]>) =>
@@ -78,14 +82,14 @@ describe('an application is not harmed by', { skip: noMysqld || without('detache
         const members = db.mysql().status?.members ?? [];
         return members.filter(({ lagSeconds = 0 }) => lagSeconds >= 30).length === secondaries.length;
       });
-      await application.hold('reader', read, 'SET autocommit = 0', 'TABLE app.migrated');
-      await application.hold('app', primary, 'SET lock_wait_timeout = 2', 'ALTER TABLE app.migrated FORCE');
       const readers = db.pods().filter((pod) => textAt(pod, 'metadata', 'labels', LABEL.reads));
       assert.deepEqual(
         readers.map((pod) => textAt(pod, 'metadata', 'labels', LABEL.role)),
         ['secondary', 'secondary'],
       );
       await db.says('Ready', /ReplicaLagging: .*reads are stale/);
+      await application.hold('reader', read, 'SET autocommit = 0', 'TABLE app.migrated');
+      await application.hold('app', primary, 'SET lock_wait_timeout = 2', 'ALTER TABLE app.migrated FORCE');
     }));
 
   test('the naming of an idle session or a prepared XA transaction behind which its writers queue', () =>

@@ -1,4 +1,4 @@
-/** Members that are behind: they get no reads, are the last choice for a primary, and the status names them. */
+/** Members that are behind: they are the last choice for reads and for a primary, and the status names them. */
 
 import { DEFAULT_REPLICATION } from '../../../mysql/protocol/applier.ts';
 import type { Rule } from '../../decide/conclusion.ts';
@@ -12,15 +12,19 @@ import { backlogOf } from './facts.ts';
 const isUnready = ({ pod }: MemberView): boolean =>
   pod?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'False') ?? false;
 
-/** The members behind the read Service. A label decides, and not readiness, so lag never holds up a drain. */
+/**
+ * The members behind the read Service. A label decides, and not readiness, so lag never holds up a drain. Lag
+ * never adds the primary, because the readers would take the writers' connections and block their DDL.
+ */
 export function readersOf(facts: Facts): readonly MemberView[] {
   const { online, primary } = facts;
-  const fresh = online.filter((view) => view !== primary && !view.lag.isLagging);
-  // the probe finds a member ready only some time after it has rejoined
-  const isServed = fresh.some(
-    (view) => !isUnready(view) || publishesUnready(facts) || needsUnreadyReaders(facts),
-  );
-  return isServed || !primary ? fresh : [...fresh, primary];
+  const secondaries = online.filter((view) => view !== primary);
+  const fresh = secondaries.filter((view) => !view.lag.isLagging);
+  // The Service leaves out a pod that is not ready, as for some seconds after its member has rejoined.
+  const canServe = (view: MemberView): boolean =>
+    !isUnready(view) || publishesUnready(facts) || needsUnreadyReaders(facts);
+  if (fresh.some((view) => canServe(view) && !view.deleting)) return fresh;
+  return secondaries.some(canServe) || !primary ? secondaries : [...secondaries, primary];
 }
 
 /** Of equally fresh ones, the first. */
@@ -32,17 +36,19 @@ export const freshestOf = (all: readonly MemberView[]): MemberView | undefined =
 
 /** Empty while no member lags. */
 export function lagMessage(facts: Facts): string {
-  const { online, spec, primary, preferredPrimary } = facts;
+  const { online, spec, preferredPrimary } = facts;
   const lagging = online.filter(({ lag }) => lag.isLagging);
   if (lagging.length === 0) return '';
   const { maxLagSeconds, applierGracePeriodSeconds } = { ...DEFAULT_REPLICATION, ...spec.replication };
   const blocked = lagging.filter(({ lag }) => lag.blockedBy);
+  const effect = readersOf(facts).some(({ lag }) => lag.isLagging)
+    ? '. No other secondary can take over the read Service, so reads are stale'
+    : ' and left the read Service';
   return [
-    `${names(lagging)} fell more than ${maxLagSeconds} s behind (spec.replication.maxLagSeconds) and left the read Service.`,
+    `${names(lagging)} fell more than ${maxLagSeconds} s behind (spec.replication.maxLagSeconds)${effect}.`,
     ...blocked.map(({ name, lag }) => `Replication on ${name} waits for ${lag.blockedBy}.`),
     blocked.length > 0 &&
       `Such sessions are ended after ${applierGracePeriodSeconds} s (spec.replication.applierGracePeriodSeconds), except a repeated clone.`,
-    primary && readersOf(facts).includes(primary) && `The primary ${primary.name} serves reads meanwhile.`,
     preferredPrimary?.lag.isLagging &&
       `The switchover to ${preferredPrimary.name} waits until it has caught up.`,
   ]

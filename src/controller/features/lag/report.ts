@@ -35,6 +35,6 @@ export const ofEndedBlockers = (facts: Facts): readonly Announcement[] =>
       type: 'Warning',
       reason: 'SessionsEnded',
       action: 'Kill',
-      note: `Ended on ${view.name} for blocking replication: ${sessions}.`,
+      note: `Ended on ${view.name} for blocking replication: ${sessions}. To give such sessions more time, raise spec.replication.applierGracePeriodSeconds.`,
     })),
   );

@@ -1,0 +1,164 @@
+/** How the operator finds the locks of applications on a real server, and keeps out of their way. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { afterEach, before, describe, test } from 'node:test';
+import { type Connection, createConnection } from 'mysql2/promise';
+import type { Pod as AgentPod } from '../../../src/agent/adapters/pod.ts';
+import { Server } from '../../../src/agent/adapters/server.ts';
+import { staleReadersPort } from '../../../src/agent/adapters/stale-readers.ts';
+import { ALL_ACCOUNTS, holderIn, readLastingLocks } from '../../../src/mysql/locks/holders.ts';
+import { readIdleHolder } from '../../../src/mysql/locks/idle-holder.ts';
+import { CLIENT_ATTRIBUTE } from '../../../src/mysql/pooler/routines.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ACCESS, membersOf } from '../support/group.ts';
+import type { Pod } from '../support/pod.ts';
+import { live, noTenants, withTenants } from '../support/tenants.ts';
+
+const { signal } = new AbortController();
+
+describe('beside the locks of applications', { skip: noTenants }, () => {
+  let pod: Pod;
+  let own: Server;
+  const { apply, refusedOfSpec } = withTenants((started) => {
+    pod = started;
+    own = new Server(join(pod.folder, 'run', 'mysqld.sock'), () => undefined);
+  });
+  const opened: Connection[] = [];
+  async function session(...statements: string[]) {
+    const connection = await pod.connect();
+    opened.push(connection);
+    for (const statement of statements) await connection.query(statement);
+    return connection;
+  }
+  const holderOf = async (database: string) =>
+    holderIn(database, await own.inSession(signal, readLastingLocks));
+  const until = (ask: () => Promise<unknown>, expected: unknown) =>
+    eventually(JSON.stringify(expected), 60, async () => assert.deepEqual(await ask(), expected));
+  const statementCounts = () =>
+    pod.sql(
+      "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_create_db', 'Com_alter_db', 'Com_drop_db', 'Com_grant')",
+    );
+  const collationOf = async (name: string) =>
+    (await pod.sql(`USE ${name}`, 'SELECT @@collation_database AS name'))[0]?.name;
+
+  before(() =>
+    pod.sql('CREATE DATABASE my_app COLLATE utf8mb3_bin', 'CREATE TABLE my_app.t (id INT PRIMARY KEY)'),
+  );
+  afterEach(() => {
+    for (const connection of opened.splice(0)) connection.destroy();
+  });
+
+  test('our sessions wait one second for a lock', async () => {
+    const timeouts = 'SELECT @@lock_wait_timeout, @@innodb_lock_wait_timeout';
+    assert.deepEqual(await own.inSession(signal, (sql) => sql.query(timeouts, 10_000)), [['1', '1']]);
+  });
+
+  test('a database or a grant that is as the spec says gets no statement', async () => {
+    const grants = [
+      { privileges: ['DELETE'], level: 'my_app.t' },
+      { privileges: ['process', 'XA_RECOVER_ADMIN'], level: '*.*' },
+    ];
+    const users = [{ name: 'app', owner: ['my_app'], grants }];
+    await refusedOfSpec({ users });
+    const counts = await statementCounts();
+    for (const options of [{}, { characterSet: 'utf8' }, { collation: 'UTF8_bin' }])
+      assert.deepEqual(
+        await refusedOfSpec({ users, databases: [{ name: 'my_app', ...options }] }, { password: 'rotated' }),
+        [],
+      );
+    assert.deepEqual(await statementCounts(), counts);
+  });
+
+  test('a collation that the application has set stays until its own entry is edited', async () => {
+    const databases = [{ name: 'git', collation: 'utf8mb4_bin' }];
+    await refusedOfSpec({ databases });
+    await pod.sql('ALTER DATABASE git COLLATE utf8mb4_0900_as_cs');
+    await refusedOfSpec({ databases, users: [{ name: 'unrelated' }] });
+    assert.equal(await collationOf('git'), 'utf8mb4_0900_as_cs');
+    await refusedOfSpec({ databases: [{ name: 'git', collation: 'latin1_bin' }] });
+    assert.equal(await collationOf('git'), 'latin1_bin');
+  });
+
+  test('a drop is not sent while a transaction is in its way, and passes afterwards without a new request', async () => {
+    await refusedOfSpec({ databases: [{ name: 'old' }] });
+    const reader = await session('CREATE TABLE old.t (id INT)', 'BEGIN', 'TABLE old.t');
+    await until(() => holderOf('old'), { session: reader.threadId, user: 'root' });
+    const counts = await statementCounts();
+    const drop = () => refusedOfSpec({ databases: [{ name: 'old', ensure: 'absent' }] });
+    assert.deepEqual([await drop(), await statementCounts()], [['spec.databases[old]'], counts]);
+    await reader.query('COMMIT');
+    await until(drop, []);
+    await assert.rejects(collationOf('old'), { errno: 1049 });
+  });
+
+  for (const [index, lock] of [
+    'FLUSH TABLES WITH READ LOCK',
+    'LOCK INSTANCE FOR BACKUP',
+    'TABLE mysql.user',
+  ].entries())
+    test(`a MysqlDatabase waits for ${lock}, and names its session`, async () => {
+      const objects = [0, 1, 2].slice(0, index + 1).map((one) => live(`team/waits${one}`));
+      const holder = await session('BEGIN', lock);
+      await until(() => holderOf(ALL_ACCOUNTS), { session: holder.threadId, user: 'root' });
+      const { reasons, text } = await apply(objects);
+      assert.equal(reasons.at(-1), 'Pending');
+      assert.match(text, new RegExp(`session ${holder.threadId}, `));
+      await holder.end();
+      await until(async () => (await apply(objects)).reasons.at(-1), 'Ready');
+    });
+
+  test('a writer that waits for a row shows its idle holder, also as a prepared XA transaction', async () => {
+    const holder = await session("XA START 'x'", 'INSERT my_app.t VALUES (1)');
+    const waiting = session('SET innodb_lock_wait_timeout = 300', 'UPDATE my_app.t SET id = 2 WHERE id = 1');
+    const found = () => own.inSession(signal, readIdleHolder);
+    await until(found, { holder: { session: holder.threadId, user: 'root' }, object: 'rows' });
+    await holder.query("XA END 'x'");
+    await holder.query("XA PREPARE 'x'");
+    // Its session stays connected, but killing that would release nothing.
+    await until(found, { holder: 'xa', object: 'rows' });
+    assert.equal(await holderOf('my_app'), 'xa');
+    await holder.query("XA ROLLBACK 'x'");
+    await waiting;
+    assert.equal(await found(), undefined);
+  });
+
+  test('a report that waits for a lock finds the member slow, and not locked out', async () => {
+    await session('LOCK TABLES mysql.user WRITE');
+    const [report] = await membersOf(pod).report([pod.member], ACCESS, signal);
+    assert.partialDeepStrictEqual(report, { answered: false, lockedOut: false, slow: true });
+  });
+
+  test('only a direct session of an account that can do nothing but read counts as a reader', async () => {
+    const more = {
+      table: 'INSERT ON my_app.t',
+      column: 'UPDATE (id) ON my_app.t',
+      role: 'app',
+      cdc: 'REPLICATION SLAVE ON *.*',
+    };
+    async function connect(user: string, connectAttributes = {}) {
+      await pod.sql(
+        `CREATE USER IF NOT EXISTS '${user}' IDENTIFIED BY 'p'`,
+        `GRANT SELECT ON my_app.* TO '${user}'`,
+      );
+      opened.push(
+        await createConnection({
+          host: '127.0.0.1',
+          port: pod.port,
+          user,
+          password: 'p',
+          connectAttributes,
+          ssl: { rejectUnauthorized: false },
+        }),
+      );
+      return opened.at(-1)?.threadId;
+    }
+    for (const [user, grant] of Object.entries(more)) {
+      await connect(user);
+      await pod.sql(`GRANT ${grant} TO '${user}'`);
+    }
+    await connect('reader', { [CLIENT_ATTRIBUTE]: '1:1' });
+    const reader = await connect('reader');
+    const port = staleReadersPort({ server: own, duration: () => 0 } as unknown as AgentPod);
+    assert.deepEqual(await port.readOnlySessions(signal), [reader]);
+  });
+});

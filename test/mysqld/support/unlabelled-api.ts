@@ -1,0 +1,29 @@
+/** An API server for agents that only read their own pod. No pod has a label, so none is in the read Service. */
+import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { PAIR } from '../../support/pair.ts';
+import type { Pod } from './pod.ts';
+
+/** The pods must not have started yet. */
+export async function serveUnlabelled(pods: readonly Pod[]): Promise<AsyncDisposable> {
+  const server = createServer({ key: PAIR.key, cert: PAIR.certificate }, (_, response) => {
+    // As the Mysql, this object is paused, so an elected primary moves no label.
+    response.setHeader('content-type', 'application/json');
+    response.end(JSON.stringify({ metadata: { resourceVersion: '1' }, spec: { paused: true } }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  for (const pod of pods) {
+    await writeFile(join(pod.folder, 'token'), 'the-token');
+    await writeFile(join(pod.folder, 'ca.crt'), PAIR.authority);
+    await writeFile(join(pod.folder, 'config', 'member-routing'), 'on');
+    pod.variables = {
+      AGENT_TOKEN: pod.folder,
+      KUBERNETES_SERVICE_HOST: '127.0.0.1',
+      KUBERNETES_SERVICE_PORT: `${(server.address() as AddressInfo).port}`,
+    };
+  }
+  return server;
+}
