@@ -37,12 +37,9 @@ export const holderIn = (database: string, locks: readonly HeldLock[] = []): Hol
 export const IS_XA_LOCK = `(h.THREAD_ID IS NULL OR h.NAME = 'thread/sql/main'
   OR held.SOURCE LIKE 'mdl.cc:%' AND held.LOCK_DURATION = 'TRANSACTION' AND held.LOCK_TYPE = 'SHARED_WRITE')`;
 
-/** A statement about accounts locks all of these tables against readers. */
-const GRANT_TABLES =
-  "'user', 'db', 'tables_priv', 'columns_priv', 'procs_priv', 'proxies_priv', 'role_edges', 'default_roles', 'global_grants', 'password_history'";
-/** The locks of FLUSH TABLES WITH READ LOCK, of LOCK INSTANCE, and of a transaction that has read the accounts. */
+/** The locks of FLUSH TABLES WITH READ LOCK, of LOCK INSTANCE, and of LOCK TABLES on the table of accounts. */
 const BLOCKS_ACCOUNTS = `(held.OBJECT_TYPE IN ('GLOBAL', 'BACKUP LOCK') AND held.LOCK_TYPE = 'SHARED'
-  OR held.OBJECT_SCHEMA = 'mysql' AND held.OBJECT_NAME IN (${GRANT_TABLES}))`;
+  OR (held.OBJECT_SCHEMA, held.OBJECT_NAME, held.LOCK_TYPE) = ('mysql', 'user', 'SHARED_READ_ONLY'))`;
 /** PROCESSLIST_TIME counts whole seconds of the clock, so it can be 1 for a statement that has just begun. */
 const IS_LASTING = `(h.PROCESSLIST_TIME > ${LOCK_TIMEOUT_SECONDS} OR held.LOCK_DURATION = 'EXPLICIT' AND held.OBJECT_SCHEMA IS NULL
   OR h.THREAD_ID IN (SELECT THREAD_ID FROM performance_schema.events_transactions_current

@@ -94,11 +94,12 @@ describe('beside the locks of applications', { skip: noTenants }, () => {
   for (const [index, lock] of [
     'FLUSH TABLES WITH READ LOCK',
     'LOCK INSTANCE FOR BACKUP',
-    'TABLE mysql.user',
+    'LOCK TABLES mysql.user READ',
   ].entries())
     test(`a MysqlDatabase waits for ${lock}, and names its session`, async () => {
       const objects = [0, 1, 2].slice(0, index + 1).map((one) => live(`team/waits${one}`));
-      const holder = await session('BEGIN', lock);
+      const holder = await session(lock);
+      await assert.rejects(pod.sql('SET lock_wait_timeout = 1', 'CREATE USER blocked'), { errno: 1205 });
       await until(() => holderOf(ALL_ACCOUNTS), { session: holder.threadId, user: 'root' });
       const { reasons, text } = await apply(objects);
       assert.equal(reasons.at(-1), 'Pending');
@@ -106,6 +107,11 @@ describe('beside the locks of applications', { skip: noTenants }, () => {
       await holder.end();
       await until(async () => (await apply(objects)).reasons.at(-1), 'Ready');
     });
+
+  test('a transaction that has only read the accounts holds up no change of them', async () => {
+    await session('BEGIN', 'TABLE information_schema.USER_ATTRIBUTES', 'DO SLEEP(1)');
+    assert.deepEqual((await apply([live('team/unhindered')])).reasons, ['Ready']);
+  });
 
   test('a writer that waits for a row shows its idle holder, also as a prepared XA transaction', async () => {
     const holder = await session("XA START 'x'", 'INSERT my_app.t VALUES (1)');

@@ -48,7 +48,6 @@ export class Application {
       const reader = await eventually('the account is replicated', 60, () => connect('reader', port));
       await run(this.keep('an idle reader', reader), `DO WAIT_FOR_EXECUTED_GTID_SET('${executed}', 60)`);
     }
-    this.keep('a reader that has chosen the primary', await connect('reader'));
     this.#requests = this.#sendRequests();
   }
 
@@ -85,8 +84,8 @@ export class Application {
 
   async takeLocks() {
     const { primary, secondaries } = this.#db.ports;
-    for (const port of [primary, ...secondaries])
-      await this.hold('reader', port, 'BEGIN', 'TABLE app.reported');
+    for (const port of secondaries) await this.hold('reader', port, 'BEGIN', 'TABLE app.reported');
+    await this.hold('app', primary, 'BEGIN', 'TABLE app.reported');
     await this.hold('app', primary, 'BEGIN', 'INSERT app.written VALUES (1, 1)');
     await this.hold('app', primary, 'LOCK TABLES app.locked WRITE');
     await this.prepareXa();

@@ -81,12 +81,14 @@ export const CHANGES: Record<string, Change> = {
     return ['database app', 'user batch'];
   },
 
-  async 'a new user while a transaction has read the accounts'(db, round, application) {
-    const read = ['BEGIN', 'TABLE information_schema.USER_ATTRIBUTES'];
-    const { threadId } = await application.hold('app', db.ports.primary, ...read);
-    db.declare('users', { name: `late${round}` });
-    await db.says('Degraded', new RegExp(`spec.users: .*session ${threadId} of app`));
+  async 'a new user while a backup tool locks the instance'(db, round, application) {
+    // LOCK INSTANCE would wait for the long ALTER.
     await application.releaseLocks();
+    const tool = await run(await db.asRoot(db.ports.primary), 'LOCK INSTANCE FOR BACKUP');
+    db.declare('users', { name: `late${round}` });
+    await db
+      .says('Degraded', new RegExp(`spec.users: .*session ${tool.threadId} of root`))
+      .finally(() => tool.end());
     await logsIn(db, `late${round}`);
     return [`user late${round}`];
   },

@@ -63,6 +63,8 @@ describe('an application is not harmed by', { skip: noMysqld || without('detache
       assert.equal(await db.applyTenant('prod', [{ name: 'prod', maxConnections: 20 }]), 'Ready');
       const tenant = await db.connect('prod', db.ports.primary, 'prod-prod');
       await run(application.keep("a tenant's transaction", tenant), 'USE prod', 'BEGIN');
+      // It comes only now, because a new primary serves reads at first, and then disconnects those readers.
+      application.keep('a reader that has chosen the primary', await db.connect('reader'));
       return ['database billing', 'database prod', 'user billing', 'user prod'];
     }));
 
