@@ -955,11 +955,14 @@ spec:
               properties:
                 nodes:
                   type: array
-                  description: Names of the ONLINE members, sorted.
+                  description: Names of the members that are known to be ONLINE, sorted.
                   items: { type: string }
                 primary:
                   type: string
-                  description: Name of the primary; absent when there is none.
+                  description: Name of the primary; absent when the operator knows of none.
+                lastPrimary:
+                  type: string
+                  description: Name of the member that was last seen as the primary. Only set while status.primary is absent.
                 members:
                   type: array
                   description: One entry per member, by ordinal.

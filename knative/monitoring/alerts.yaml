@@ -9,6 +9,7 @@ spec:
     - name: mysql-operator
       rules:
         - alert: MysqlUnavailable
+          # Unknown counts too, because the pods of a lost node stay Ready until Kubernetes notices the loss.
           # while it wakes, a cluster that has slept for days is not available since days: hence `for`, and no look at the time
           expr: |
             max by (namespace, name) (mysql_cluster_size) > 0
@@ -24,8 +25,8 @@ spec:
           for: 3m
           labels: { severity: critical }
           annotations:
-            summary: Writes are unavailable on the Mysql {{ $labels.namespace }}/{{ $labels.name }}
-            description: For three minutes, the condition Available has not been True, or no pod has been ready for another cause than its agent. A Mysql that hibernates, sleeps or is younger than 15 minutes does not count
+            summary: The Mysql {{ $labels.namespace }}/{{ $labels.name }} takes no writes, or the operator cannot tell whether it does
+            description: For three minutes, the condition Available has been False or Unknown, or no pod has been ready for another cause than its agent. A Mysql that hibernates, sleeps or is younger than 15 minutes does not count
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlunavailable
         - alert: MysqlNotReady
           expr: |

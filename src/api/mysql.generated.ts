@@ -1193,13 +1193,17 @@ mountPath: string
  */
 export interface MysqlStatus {
 /**
- * Names of the ONLINE members, sorted.
+ * Names of the members that are known to be ONLINE, sorted.
  */
 nodes?: string[]
 /**
- * Name of the primary; absent when there is none.
+ * Name of the primary; absent when the operator knows of none.
  */
 primary?: string
+/**
+ * Name of the member that was last seen as the primary. Only set while status.primary is absent.
+ */
+lastPrimary?: string
 /**
  * One entry per member, by ordinal.
  */

@@ -17,8 +17,10 @@ export const STATES = {
   WaitingForVelero: 'Velero has restored the Mysql, but not its Secrets or its data',
   LockedOut: 'members run, but the operator cannot log in, so their state is unknown',
   WaitingForPods: 'pods are missing or do not run, or a sidecar is not ready',
-  QuorumLost: 'the reachable members have no quorum, so writes are unavailable',
-  FullOutage: 'no member is in a group, and it is not certain yet which one has every transaction',
+  QuorumLost:
+    'the reachable members have no quorum. Writes are unavailable, unless Available is `Unknown`: then the others may be serving',
+  FullOutage:
+    'no member is known to be in a group, and it is not certain yet which one has every transaction. While Available is `Unknown`, the members may be serving',
   NotBootstrapped: 'the cluster is new and about to bootstrap its group',
   Starting:
     'members start with existing data: after a restore, after hibernation, or on retained volumes; or a follower starts to replicate',
@@ -55,11 +57,12 @@ export const CONDITIONS = {
   Ready: { means: 'the cluster matches its spec. The reason is its state', reasons: {} },
   Available: {
     means:
-      'a member accepts writes, or serves reads where the spec allows no writes. `Unknown` while no member can be asked',
+      'a member accepts writes, or serves reads where the spec allows no writes. `Unknown` while the operator cannot query members that may be serving',
     reasons: {
       PrimaryWritable: 'the message names the primary',
       ReadOnly: 'the primary serves reads only, as `spec.follow` or `spec.readOnly` asks',
-      NoPrimary: 'no member accepts writes',
+      NoPrimary:
+        'no member accepts writes. With the status `Unknown`: the operator sees no primary, but members that do not answer it may be serving. A change between the two keeps `lastTransitionTime`',
       PrimaryCatchingUp: 'a new primary is applying its backlog before it accepts writes',
       DiskFull: 'the volume of the primary is full',
       DiskError: 'the volume of the primary fails, hangs or is read-only',

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import type { NetworkPolicySpec } from 'kubernetes-types/networking/v1.d.ts';
 import { parse } from 'yaml';
 import { aMysql, someSettings } from '../../test/support/settings.ts';
-import { aConvergedStage, aStage, isWrite, REF, signal } from '../../test/support/stage.ts';
+import { aConvergedStage, aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
 import { POOLER_STATUS_PORT, type PodKind, SQL_PORT, selectorLabels } from '../api/names.ts';
 import { nameOf } from '../dev/fakes/kubernetes/index.ts';
@@ -103,8 +104,38 @@ test('members can move the labels until the group has shrunk to one', () => {
   assert.deepEqual([reachesApi('db-0', 'db-1', 'db-2'), reachesApi('db-0')], [true, false]);
 });
 
+const addPolicy = (stage: Stage, name: string, spec: NetworkPolicySpec) =>
+  stage.ports.cluster.create(
+    'NetworkPolicy',
+    {
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'NetworkPolicy',
+      metadata: { namespace: REF.namespace, name },
+      spec,
+    },
+    signal(),
+  );
+
+test('the status names no policy unless one restricts ingress to the members', async () => {
+  await using stage = await aConvergedStage();
+  await addPolicy(stage, 'web', { podSelector: { matchLabels: { app: 'web' } } });
+  await addPolicy(stage, 'egress', { podSelector: {}, policyTypes: ['Egress'] });
+  for (const ordinal of [0, 1, 2]) stage.cluster.model.pause(stage.server(ordinal));
+  assert.doesNotMatch((await stage.reconcile()).message, /NetworkPolicy/);
+});
+
+test('the status names no policy when the members take the login and are then slow', async () => {
+  await using stage = await aConvergedStage({ networkPolicy: {} });
+  stage.ports.members.report = async (members) =>
+    members.map(({ name }) => ({ answered: false, name, why: 'does not answer', slow: true }));
+  const { state, message } = await stage.reconcile();
+  assert.equal(state, 'FullOutage');
+  assert.doesNotMatch(message, /NetworkPolicy/);
+});
+
 test('the status names a policy only when no member answers', async () => {
   await using stage = await aConvergedStage();
+  await addPolicy(stage, 'deny-all', { podSelector: {} });
   for (const ordinal of [0, 1, 2]) {
     stage.cluster.model.pause(stage.server(ordinal));
     assert.equal(

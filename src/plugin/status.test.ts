@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aMysql } from '../../test/support/settings.ts';
 import type { MysqlStatus } from '../api/mysql.ts';
-import { details } from './status.ts';
+import { details, overview, summaryOf } from './status.ts';
 
 const members = ['db-0', 'db-1'].map((name) => ({ name, state: 'ONLINE' }));
 const shown = (status: MysqlStatus): string =>
@@ -44,4 +44,15 @@ test('a state of a later release is shown with its message', () => {
     lastTransitionTime: '',
   } as const;
   assert.match(shown({ conditions: [ready] }), /^db {2}Later\nWait\.$/m);
+});
+
+test('unknown availability is not shown as no member being ONLINE', () => {
+  const available = { type: 'Available', reason: 'NoPrimary', message: '', lastTransitionTime: '' };
+  const status: MysqlStatus = { nodes: [], conditions: [{ ...available, status: 'Unknown' }] };
+  const mysql = { ...aMysql(), status };
+  assert.match(
+    overview([mysql], false, (_, text) => text),
+    / \?\/3 +\? /,
+  );
+  assert.partialDeepStrictEqual(summaryOf(mysql, ''), { available: false, availabilityUnknown: true });
 });

@@ -11,6 +11,8 @@ import { age, type Paint, table } from './text.ts';
 const EVENTS = 8;
 
 const holds = ({ status }: Mysql, type: string): boolean => conditionOf(status, type)?.status === 'True';
+const isAvailabilityUnknown = ({ status }: Mysql): boolean =>
+  conditionOf(status, 'Available')?.status === 'Unknown';
 const stateOf = (mysql: Mysql): string => conditionOf(mysql.status, 'Ready')?.reason ?? 'New';
 /** A cluster may serve, and a part of its spec be refused. */
 const messageOf = (mysql: Mysql): string =>
@@ -30,6 +32,7 @@ export const summaryOf = (mysql: Mysql, next: string) => ({
   state: stateOf(mysql),
   ready: holds(mysql, 'Ready'),
   available: holds(mysql, 'Available'),
+  availabilityUnknown: isAvailabilityUnknown(mysql) || undefined,
   protected: holds(mysql, 'Protected'),
   message: messageOf(mysql),
   primary: mysql.status?.primary,
@@ -60,8 +63,8 @@ export function overview(all: readonly Mysql[], isEverywhere: boolean, paint: Pa
       ...(isEverywhere ? [mysql.metadata.namespace] : []),
       mysql.metadata.name,
       paint(isTroubled(mysql) ? 'red' : 'green', stateOf(mysql)),
-      `${mysql.status?.nodes?.length ?? 0}/${mysql.spec.size}`,
-      mysql.status?.primary ?? '-',
+      `${isAvailabilityUnknown(mysql) ? '?' : (mysql.status?.nodes?.length ?? 0)}/${mysql.spec.size}`,
+      mysql.status?.primary ?? (isAvailabilityUnknown(mysql) ? '?' : '-'),
       mysql.spec.backup ? (holds(mysql, 'Protected') ? 'current' : paint('red', 'not current')) : 'none',
       [
         messageOf(mysql),

@@ -94,6 +94,12 @@ const following = (channel: string, lag: string) => ({
 /** Nothing until the last minutes, and then this. */
 const lately = (minutes: number, value: number): string => `_x${MINUTES - minutes} ${value}x${minutes}`;
 
+/** Available was True until so many minutes ago, and Unknown since. The pods still look Ready. */
+const unknownFor = (minutes: number) => ({
+  [condition('Available', 'True')]: `1x${MINUTES - minutes - 1} stale`,
+  [condition('Available', 'Unknown')]: lately(minutes, 1),
+});
+
 const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
   ['a healthy cluster', HEALTHY, []],
   ['a secondary within its bound', but({ [`mysql_cluster_member_lag_seconds{${SHOP}}`]: always(120) }), []],
@@ -108,6 +114,31 @@ const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
   ['a follower that lags', but(following('Running', always(60))), ['MysqlFollowerLagging']],
   ['a follower that has lagged for a moment', but(following('Running', lately(3, 300))), []],
   ['a follower whose channel is broken', but(following('Broken', always(3600))), ['MysqlFollowBroken']],
+  [
+    'an outage of two minutes',
+    but({ ...turned('Available', 2), [condition('Available', 'False')]: lately(2, 1) }),
+    [],
+  ],
+  [
+    'an outage of three minutes',
+    but({ ...turned('Available', 3), [condition('Available', 'False')]: lately(3, 1) }),
+    ['MysqlUnavailable'],
+  ],
+  ['members that have not answered for two minutes', but(unknownFor(2)), []],
+  [
+    'nodes that were lost three minutes ago, whose pods still look Ready',
+    but(unknownFor(3)),
+    ['MysqlUnavailable'],
+  ],
+  [
+    'an outage of three minutes that was Unknown for the first two',
+    but({
+      ...unknownFor(3),
+      [condition('Available', 'Unknown')]: `_x${MINUTES - 3} 1 1 stale`,
+      [condition('Available', 'False')]: lately(1, 1),
+    }),
+    ['MysqlUnavailable'],
+  ],
   ['a cluster that takes no writes', but(turned('Available', 10)), ['MysqlUnavailable']],
   [
     'a cluster without a ready pod, although the status says that all is well: the operator is gone, too',

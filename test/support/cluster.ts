@@ -58,6 +58,7 @@ export const settings = someSettings(() => 'same');
 interface PodDraft {
   readonly phase?: 'Pending' | 'Running';
   readonly deleting?: boolean;
+  readonly ready?: boolean;
   readonly outdated?: boolean;
   /** Waiting reason of its container. */
   readonly waiting?: string;
@@ -441,7 +442,10 @@ function podFrom(draft: PodDraft, ordinal: number): Live<Pod> {
       ...(phase === 'Running' ? { podIP: `10.0.0.${ordinal + 1}` } : {}),
       conditions: unscheduled
         ? [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message: unscheduled }]
-        : [{ type: 'PodScheduled', status: 'True' }],
+        : [
+            { type: 'PodScheduled', status: 'True' },
+            ...(draft.ready ? [{ type: 'Ready', status: 'True' }] : []),
+          ],
       containerStatuses: waiting
         ? [
             {

@@ -1,8 +1,8 @@
-import { seesMajority } from '../../mysql/group/group.ts';
 import type { Facts } from '../facts/facts.ts';
 import { holdsData, type MemberView } from '../facts/member-view.ts';
 import { isLongAgo, outageMs } from '../facts/outage.ts';
 import { isServerPending, lacksImage } from '../facts/pod-trouble.ts';
+import { hasReadyPod, isOnlineForPeer } from '../facts/unanswered.ts';
 import { AFTER_TOTAL_LOSS, acceptLossOf, names } from './sentences.ts';
 
 /**
@@ -16,6 +16,7 @@ export function awaiting(facts: Facts, missing: readonly MemberView[]) {
   const perhapsGone = overdue ? missing.filter(({ pod }) => !pod || !lacksImage(pod)) : [];
   const busy = perhapsGone.filter((view) => isAlive(view, facts));
   if (busy.length > 0) return { transitional: true, wayOut: adviceOnBusy(busy) };
+  if (perhapsGone.some(hasReadyPod)) return { transitional: true, wayOut: ADVICE_ON_READY };
   return { transitional: !overdue, wayOut: perhapsGone.length > 0 ? wayOutWithout(perhapsGone, facts) : '' };
 }
 
@@ -37,14 +38,13 @@ const isPending = ({ pod, stuck }: Pick<MemberView, 'pod' | 'stuck'>): boolean =
   pod !== undefined && isServerPending(pod) && !stuck;
 
 /** Its server has taken our login, or a member that has a majority hears from it. */
-const isAlive = ({ name }: MemberView, { observed: { reports }, sayInGroup }: Facts): boolean =>
-  reports.some((report) => report.name === name && !report.answered && report.slow) ||
-  sayInGroup.some(
-    ({ answer }) =>
-      answer &&
-      seesMajority(answer) &&
-      answer.peers.some(({ host, state }) => host.split('.')[0] === name && state === 'ONLINE'),
-  );
+const isAlive = (view: MemberView, facts: Facts): boolean =>
+  facts.observed.reports.some((report) => report.name === view.name && !report.answered && report.slow) ||
+  isOnlineForPeer(view, facts);
+
+/** Accepting the loss of a member that still serves would start a second group, so that is not offered. */
+const ADVICE_ON_READY =
+  " If clients can connect, check the operator's CPU and its network path to the members. Otherwise check the members' nodes.";
 
 const adviceOnBusy = (busy: readonly MemberView[]): string =>
   ` The server of ${names(busy)} is running and has its data. Check its load, volume and network; deleting its pod restarts it without loss.`;

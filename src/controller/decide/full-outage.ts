@@ -20,14 +20,16 @@ import { withoutGroup } from './not-bootstrapped.ts';
 import { replace } from './rolling-out.ts';
 import { AFTER_TOTAL_LOSS, acceptLossOf, names, troubles } from './sentences.ts';
 import { isStartingReplication, startsStandalone } from './standalone.ts';
+import { unknownAvailability } from './unreachable.ts';
 
 /** A silent member may hold the last writes. */
 export const silentMembers: Rule = (facts) => {
   if (!facts.bootstrapPlan || facts.silent.length === 0) return undefined;
   const { transitional, wayOut } = awaiting(facts, facts.silent);
-  const why = isWaking(facts.observed)
-    ? 'The members start after their sleep'
-    : 'No member is in a group, and all must answer before it can be bootstrapped. Still missing';
+  const finding =
+    unknownAvailability(facts) ??
+    'No member is known to be in a group, and all must answer before it can be bootstrapped.';
+  const why = isWaking(facts.observed) ? 'The members start after their sleep' : `${finding} Still missing`;
   return {
     state: 'FullOutage',
     message: `${why}: ${troubles(facts.silent)}.${wayOut}`,

@@ -12,7 +12,7 @@ export const notBootstrapped: Rule = (facts) =>
   facts.bootstrapPlan && facts.silent.length > 0 && isNew(facts)
     ? {
         state: 'NotBootstrapped',
-        message: `No member is in a group, and all must answer before it can be bootstrapped. Still missing: ${troubles(facts.silent)}.`,
+        message: `No member is known to be in a group, and all must answer before it can be bootstrapped. Still missing: ${troubles(facts.silent)}.`,
         transitional: !facts.silent.some(({ stuck }) => stuck),
       }
     : undefined;

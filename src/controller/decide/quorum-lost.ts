@@ -3,6 +3,7 @@ import type { MemberView } from '../facts/member-view.ts';
 import { awaiting } from './awaiting.ts';
 import type { Rule } from './conclusion.ts';
 import { names, troubles } from './sentences.ts';
+import { unknownAvailability } from './unreachable.ts';
 
 /**
  * Members say that they are in a group, but no majority agrees. A missing member may hold transactions that the others lack, so this rule waits for
@@ -17,9 +18,10 @@ export const quorumLost: Rule = (facts) => {
   const unsure = mayReform(sayInGroup) && !isLongOutage;
   if (silent.length > 0) {
     const { transitional, wayOut } = awaiting(facts, silent);
+    const finding = unknownAvailability(facts) ?? `${who}.`;
     return {
       state: 'QuorumLost',
-      message: `${who}. Still missing: ${troubles(silent)}.${wayOut}`,
+      message: `${finding} Still missing: ${troubles(silent)}.${wayOut}`,
       transitional,
       unsure,
     };

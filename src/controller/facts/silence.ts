@@ -3,6 +3,7 @@ import { conditionOf, type MemberStatus } from '../../api/mysql.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import type { MemberSilence } from '../../mysql/members.ts';
 import type { Observed } from '../observe/observed.ts';
+import { countsAsUnavailable } from './outage.ts';
 
 export interface Silence {
   /** Why it is silent, if that will pass. */
@@ -20,7 +21,7 @@ export function silenceInOutage(
   before: MemberStatus | undefined,
   { mysql, at }: Observed,
 ): Silence {
-  if (!before || conditionOf(mysql.status, 'Available')?.status !== 'False') return { busy };
+  if (!before || !countsAsUnavailable(conditionOf(mysql.status, 'Available'))) return { busy };
   const isNew = !SILENT.includes(before.state) || (busy === 'leaving' && !before.silentSince);
   const silentSince = isNew ? timestamp(at) : before.silentSince;
   const isOverdue = busy === 'leaving' && at.getTime() - Date.parse(silentSince ?? '') > LONGEST_LEAVE;

@@ -30,6 +30,7 @@ import { type PoolerSources, readPoolerPods, tryPoolers } from '../features/pool
 import { type AskDoorbell, readDoorbells } from '../features/sleep/observe-doorbells.ts';
 import { wasSteady } from './brief.ts';
 import { readChildren } from './children.ts';
+import { mayBeIsolated } from './isolation.ts';
 import { type JobSources, readDueBackup, readJobs } from './jobs.ts';
 import type { Observed, Operator } from './observed.ts';
 import type { Surroundings } from './packed.ts';
@@ -100,6 +101,7 @@ export async function observe(
     givenTls,
     pair,
     reports,
+    mayBeIsolated: await mayBeIsolated({ mysql, pods, reports }, cluster, signal),
     access,
     warnings,
     jobs,

@@ -38,6 +38,8 @@ export interface Observed {
   readonly pair: Pair | undefined;
   /** What each pod that has an address said, in the order of `pods`. */
   readonly reports: readonly MemberReport[];
+  /** No member has replied, and a NetworkPolicy restricts ingress to their pods. */
+  readonly mayBeIsolated?: boolean;
   /** Accounts and group name; undefined while there is no complete Secret. */
   readonly access: Access | undefined;
   /** What Events alone tell of the StatefulSet, its pods and those of Jobs, by their uids (warnings.ts). */

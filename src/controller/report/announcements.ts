@@ -58,8 +58,8 @@ function ofState(facts: Facts, decision: Decision): Announcement[] {
 function ofRoles(facts: Facts, decision: Decision, status: MysqlStatus): Announcement[] {
   const { mysql } = facts.observed;
   const all: Announcement[] = [];
-  if (status.primary && status.primary !== mysql.status?.primary && decision.state !== 'Waking') {
-    const before = mysql.status?.primary;
+  const before = mysql.status?.primary ?? mysql.status?.lastPrimary;
+  if (status.primary && status.primary !== before && decision.state !== 'Waking') {
     all.push({
       regarding: mysql,
       type: 'Normal',

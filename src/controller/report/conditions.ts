@@ -9,9 +9,10 @@ import type { Failure } from '../../errors.ts';
 import { isOfDisk } from '../../mysql/protocol/blocker.ts';
 import type { Decision } from '../decide/decision.ts';
 import { blockers } from '../decide/sentences.ts';
+import { unknownAvailability } from '../decide/unreachable.ts';
 import { isCatchingUp, isTakingOver } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
-import { hasBlockedPrimary } from '../facts/outage.ts';
+import { countsAsUnavailable, hasBlockedPrimary } from '../facts/outage.ts';
 import { rejectionOf } from '../facts/rejections.ts';
 import { lagMessage } from '../features/lag/decide.ts';
 
@@ -90,21 +91,28 @@ function availability(facts: Facts, { state }: Decision): Draft {
   if (primary && isCatchingUp(primary.answer))
     return ['Available', false, 'PrimaryCatchingUp', `${primary.name} is applying its backlog.`];
   if (primary) return ['Available', true, 'PrimaryWritable', `${primary.name} accepts writes.`];
-  if (state !== 'LockedOut') {
-    const causes = blockers(members.filter(({ blocker }) => isOfDisk(blocker)));
-    return ['Available', false, 'NoPrimary', `No member accepts writes. ${causes}`.trim()];
-  }
+  if (state !== 'LockedOut') return withoutPrimary(facts);
   // the status names no primary once an outage has begun
   const last = members.find(({ name }) => name === observed.mysql.status?.primary);
   if (last?.blocker) return ['Available', false, last.blocker, blockers([last])];
   const holds = stood(facts, 'Available') === 'False' ? false : undefined;
-  const hadGroup = hasBlockedPrimary(conditionOf(observed.mysql.status, 'Available')?.reason);
+  const before = conditionOf(observed.mysql.status, 'Available');
+  const hadGroup = hasBlockedPrimary(before?.reason);
+  // Keep the reason of a suspected outage, so that its timers go on
+  const isSuspected = before?.status === 'Unknown' && countsAsUnavailable(before);
   return [
     'Available',
     hadGroup ? undefined : holds,
-    state,
+    isSuspected ? 'NoPrimary' : state,
     'No member can be asked whether it accepts writes.',
   ];
+}
+
+function withoutPrimary(facts: Facts): Draft {
+  const causes = blockers(facts.members.filter(({ blocker }) => isOfDisk(blocker)));
+  const unknown = unknownAvailability(facts);
+  const message = `${unknown ?? 'No member accepts writes.'} ${causes}`.trim();
+  return ['Available', unknown ? undefined : false, 'NoPrimary', message];
 }
 
 const stood = ({ observed }: Facts, type: string): Condition['status'] | undefined =>
@@ -139,18 +147,21 @@ const missesMembers = (facts: Facts): boolean =>
 /**
  * lastTransitionTime stays as long as the status does. Otherwise every reconcile would write a new status. But the loss of a group whose primary was
  * blocked is a transition too: the guards of an outage count from it.
+ * For the same guards, the time stays when one outage changes between Unknown and False.
  */
 function toCondition([type, holds, reason, message]: Draft, { observed }: Facts): Condition {
   const status = holds === undefined ? 'Unknown' : holds ? 'True' : 'False';
   const before = conditionOf(observed.mysql.status, type);
   const isGroupLost = hasBlockedPrimary(before?.reason) && !hasBlockedPrimary(reason);
+  const wasUnavailable = type === 'Available' && countsAsUnavailable(before);
+  const isUnavailable = type === 'Available' && countsAsUnavailable({ status, reason });
+  const isSame = wasUnavailable === isUnavailable && (isUnavailable || before?.status === status);
   return {
     type,
     status,
     reason,
     message,
     observedGeneration: observed.mysql.metadata.generation,
-    lastTransitionTime:
-      before?.status === status && !isGroupLost ? before.lastTransitionTime : timestamp(observed.at),
+    lastTransitionTime: before && isSame && !isGroupLost ? before.lastTransitionTime : timestamp(observed.at),
   };
 }

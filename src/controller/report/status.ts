@@ -27,9 +27,11 @@ export function statusOf(facts: Facts, decision: Decision, failures: readonly Fa
   const routing = routingOf(facts);
   const sleep = sleepStatus(facts, decision.state);
   const drops = dropsOf(mysql);
+  const served = decision.state === 'LockedOut' ? servingBefore(mysql.status) : serving(facts);
   const [bound] = presentUsers(mysql);
   return withShortTexts({
-    ...(decision.state === 'LockedOut' ? servingBefore(mysql.status) : serving(facts)),
+    ...served,
+    ...lastPrimaryStatus(served, mysql.status),
     members: facts.memberViews.map((view) => ({ ...memberStatus(view), ...lagStatus(view, facts) })),
     replicas: pods.length,
     selector: Object.entries(selectorLabels(facts.name))
@@ -96,6 +98,12 @@ const servingBefore = ({ nodes = [], primary }: MysqlStatus = {}): Serving => ({
   nodes,
   ...(primary ? { primary } : {}),
 });
+
+/** Remembers the primary while none is known, so that its return is not announced as a change. */
+function lastPrimaryStatus({ primary }: Serving, before: MysqlStatus = {}): Pick<MysqlStatus, 'lastPrimary'> {
+  const lastPrimary = before.primary ?? before.lastPrimary;
+  return !primary && lastPrimary ? { lastPrimary } : {};
+}
 
 function memberStatus(view: MemberView): MemberStatus {
   const awaited = readValue(view.answer?.agent, 'awaits_restart');

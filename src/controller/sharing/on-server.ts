@@ -12,6 +12,7 @@ import type {
 } from '../../mysql/tenants/port.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
+import { possiblyServing } from '../facts/unanswered.ts';
 import type { Tenant } from './wanted.ts';
 
 export interface OnServer {
@@ -83,7 +84,7 @@ export async function onServer(
     if (mayWrite) return { outcomeOf: () => undefined, progress: 'needsWake' };
     return { outcomeOf: ({ object }) => (readyOf(object) ? undefined : NO_CHANGES), progress: 'blocked' };
   }
-  if (!primary && decision.state !== 'LockedOut')
+  if (!primary && decision.state !== 'LockedOut' && possiblyServing(facts).length === 0)
     return blocked(failed('Unavailable', 'The Mysql has no primary.'));
   if (!primary?.answer || !primary.member || !access)
     return blocked(failed('NotChecked', 'The operator cannot log in to the Mysql.'));

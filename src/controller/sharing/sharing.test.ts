@@ -319,6 +319,17 @@ test('while the primary fails to answer, no status says that a change is applied
   );
 });
 
+test('an object is not called unavailable while members with Ready pods do not answer', async () => {
+  await using site = await shared();
+  await site.put(aDatabase('a/one'));
+  site.ports.members.report = async (members) =>
+    members.map(({ name }) => ({ answered: false, name, why: 'does not answer' }));
+  await site.reconcile();
+  await site.pass(40_000);
+  await site.reconcile();
+  assert.equal(site.reason('a/one'), 'NotChecked');
+});
+
 test('the first object of a paused Mysql says that it waits', async () => {
   await using site = await shared();
   await site.change({ paused: true });

@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
-import type { Mysql } from '../../api/mysql.ts';
+import { conditionOf, type Mysql } from '../../api/mysql.ts';
 import { OUT_OF_DIGESTS } from '../../mysql/checksum/query.ts';
 import { unescapedField } from '../../mysql/sql/client-text.ts';
 import { CLIENT_PREAMBLE } from '../../mysql/sql/preamble.ts';
@@ -37,9 +37,11 @@ export const toText = (binary: string): string => Buffer.from(binary, 'latin1').
 
 export function primaryOf(kubectl: Kubectl, { metadata: { name }, status }: Mysql): string {
   if (status?.primary) return status.primary;
-  throw new CommandError(
-    `${name} has no primary. To see why: ${kubectl.typed(`kubectl mysql status ${name}`)}`,
-  );
+  const isUnknown = conditionOf(status, 'Available')?.status === 'Unknown';
+  const finding = isUnknown
+    ? `The operator cannot tell which member of ${name} is the primary`
+    : `${name} has no primary`;
+  throw new CommandError(`${finding}. To see why: ${kubectl.typed(`kubectl mysql status ${name}`)}`);
 }
 
 interface Pending {

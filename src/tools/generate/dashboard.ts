@@ -95,7 +95,7 @@ export const dashboard: Dashboard = new DashboardBuilder('MySQL clusters')
         ),
         '{{namespace}}/{{name}}',
       ),
-    ).mappings(words('no', 'yes')),
+    ).mappings(words('no or unknown', 'yes')),
   )
   .withPanel(
     bars(

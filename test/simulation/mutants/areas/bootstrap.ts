@@ -173,6 +173,22 @@ export const bootstrap: readonly Guard[] = [
     killers: ['src/mysql/client/client.test.ts'],
   },
   {
+    name: 'unknown-counts',
+    against: 'the recovery from lost nodes waits longer because their pods looked Ready',
+    file: 'src/controller/facts/outage.ts',
+    find: " || available?.reason === 'NoPrimary'",
+    replace: '',
+    killers: ['src/controller/facts/unanswered.test.ts'],
+  },
+  {
+    name: 'ready-is-not-lost',
+    against: 'the status offers the loss of members that may be serving',
+    file: 'src/controller/decide/awaiting.ts',
+    find: 'perhapsGone.some(hasReadyPod)',
+    replace: 'false',
+    killers: ['src/controller/facts/unanswered.test.ts'],
+  },
+  {
     name: 'outage-goes-on',
     against: 'a server without a majority that lets the function in every other time is never stopped',
     file: 'src/controller/report/conditions.ts',

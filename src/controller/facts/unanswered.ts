@@ -1,0 +1,34 @@
+/**
+ * Evidence that members which do not answer the operator are still serving. It can be out of date, so it only
+ * chooses what the status says. No recovery step rests on it.
+ */
+import { isReady } from '../../api/ready.ts';
+import { seesMajority } from '../../mysql/group/group.ts';
+import type { Facts } from './facts.ts';
+import type { MemberView } from './member-view.ts';
+
+/**
+ * Whether the member's pod is Ready. The probe passes only if the agent has just seen its server ONLINE with
+ * a majority. But it runs every 30 s, and a pod stays Ready until Kubernetes notices that its node is lost.
+ */
+export const hasReadyPod = ({ pod }: MemberView): boolean => pod !== undefined && isReady(pod);
+
+/** Whether another member, which reaches a majority, reports this one as ONLINE. */
+export const isOnlineForPeer = ({ name }: MemberView, { sayInGroup }: Facts): boolean =>
+  sayInGroup.some(
+    ({ answer }) =>
+      answer &&
+      seesMajority(answer) &&
+      answer.peers.some(({ host, state }) => host.split('.')[0] === name && state === 'ONLINE'),
+  );
+
+/**
+ * The silent members that may be serving in a group which the operator cannot see. A member that refuses
+ * connections, is leaving its group or cannot run is known to be down, whatever others last saw of it.
+ */
+export function possiblyServing(facts: Facts): readonly MemberView[] {
+  if (facts.group) return [];
+  return facts.silent
+    .filter(({ member, busy, stuck }) => member && !busy && !stuck)
+    .filter((view) => hasReadyPod(view) || isOnlineForPeer(view, facts));
+}
