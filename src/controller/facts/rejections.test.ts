@@ -31,7 +31,7 @@ test('a rejection is announced once, outlasts a rescan and a silent agent, and c
     incompatible_tables: '7 key:61.62,engine:61.1B60',
   });
   assert.equal(events, 1);
-  assert.match(condition?.message ?? '', /^Writes to b \(no primary key\).*161 MB.*150000000 bytes/);
+  assert.match(condition?.message ?? '', /^Writes that use b \(no primary key\).*161 MB.*150000000 bytes/);
   assert.ok(condition?.message.endsWith('a.b (no primary key), a.`?``` (not InnoDB) and 5 more.'));
   for (const agent of [{ rejected }, {}])
     assert.deepEqual(reconcile(cluster, agent), { condition, events: 0 });

@@ -35,7 +35,8 @@ const ofTables = ({ tables }: RejectedWrites): readonly string[] =>
   tables.length === 0
     ? []
     : [
-        `Writes to ${tables.join(', ')} failed with error 3098: a group needs InnoDB tables with a primary key.`,
+        `Writes that use ${tables.join(', ')} failed with error 3098: a group needs InnoDB tables with a primary key.`,
+        'That includes tables which a write only reads, as in INSERT … SELECT.',
         'Use ALTER TABLE … ADD PRIMARY KEY or ENGINE = InnoDB, and declare the key in CREATE TABLE … SELECT.',
         'Dump and reload a MEMORY table instead, as some members may lack its rows.',
       ];

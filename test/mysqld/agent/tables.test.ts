@@ -65,12 +65,23 @@ describe('the tables of a group', { skip: noMysqld || without('generated primary
     for (const name of [...Object.keys(taken), 'hidden']) await insert(name);
     for (const name of names) await assert.rejects(insert(name), { errno: 3098 });
     await rejection(
-      /^Writes to `a'\\ \$\(é\) does not b` .*csv \(not InnoDB\).*prefix \(no primary key\) failed.*k\.nullable/,
+      /^Writes that use `a'\\ \$\(é\) does not b` .*csv \(not InnoDB\).*prefix \(no primary key\) failed.*k\.nullable/,
     );
     await primary.sql("PREPARE s FROM 'ALTER TABLE k.nullable ADD PRIMARY KEY (v)'", 'EXECUTE s');
     await rejection(/^Writes(?!.*nullable)/);
     await primary.sql('DROP DATABASE k');
     await incompatible(0, '');
+    await rejection(/^none$/);
+  });
+
+  test('a table without a key is named when a write only reads it', async () => {
+    await primary.sql('CREATE TABLE shop.keyless (v INT)', 'CREATE TABLE shop.keyed (v INT PRIMARY KEY)');
+    await primary.sql('SELECT * FROM shop.keyless');
+    const copy = () => primary.sql('INSERT INTO shop.keyed SELECT v FROM shop.keyless');
+    await rejection(/^Writes that use keyless \(no primary key\).*only reads/, () =>
+      assert.rejects(copy(), { errno: 3098 }),
+    );
+    await primary.sql('DROP TABLE shop.keyless, shop.keyed');
     await rejection(/^none$/);
   });
 
@@ -96,7 +107,7 @@ describe('the tables of a group', { skip: noMysqld || without('generated primary
   test('CREATE TABLE … SELECT is reported for a while, although it leaves no table', async () => {
     const fail = () =>
       assert.rejects(primary.sql('CREATE TABLE shop.copy SELECT id FROM shop.orders'), { errno: 3098 });
-    await rejection(/^Writes to copy \(no primary key\)/, fail);
+    await rejection(/^Writes that use copy \(no primary key\)/, fail);
     await rejection(/^none$/);
     await primary.sql('CREATE TABLE shop.copy (PRIMARY KEY (id)) SELECT id FROM shop.orders');
   });

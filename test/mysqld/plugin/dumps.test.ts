@@ -159,7 +159,7 @@ describe('dumps', { skip: noMysqld || requiresKubectl() || without('backup lock'
     );
     assert.deepEqual(await replicated('SELECT id FROM stops.t'), [[1]]);
     const lax = Buffer.from("SET sql_mode = '';\nINSERT INTO t VALUES (4, ''), (5, '\xe9');", 'latin1');
-    await exits(1, load('stops', lax), /line 2: .*did not store.*encoding/s);
+    await exits(1, load('stops', lax), /line 2: .*did not store.*column's type or character set.*encoding/s);
     await exits(1, load('stops', "BEGIN; INSERT INTO t VALUES (6, 'a');"), /ends inside a transaction/);
   });
 

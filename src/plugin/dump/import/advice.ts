@@ -37,7 +37,7 @@ export const ADVICE: Readonly<Record<string, string>> = {
   1286: 'Change it to InnoDB.',
   1290: PRIMARY_ADVICE,
   1300: ENCODING_ADVICE,
-  1366: ENCODING_ADVICE,
+  1366: `The value does not fit the column's type or character set: an emoji, for example, needs utf8mb4. A table that names no character set gets that of its database, so check SHOW CREATE TABLE. ${ENCODING_ADVICE}`,
   1709: 'Use ROW_FORMAT=DYNAMIC, or index a shorter prefix.',
   1818: 'Change the column to YEAR on the source, and dump again: two digits do not tell the century.',
   2006: `The statement may be larger than max_allowed_packet. ${PRIMARY_ADVICE}`,
