@@ -108,6 +108,24 @@ describe('a write that is refused for good', () => {
     assert.equal(Degraded?.message, 'PATCH /x: 403 exceeded quota; PATCH /y: 422 invalid');
   });
 
+  test('begins the message of Ready', () => {
+    assert.equal(
+      reported(aCluster().online(), refused).Ready?.message,
+      'A change was refused: PATCH /x: 403 exceeded quota. 3 members are ONLINE; db-0 accepts writes.',
+    );
+  });
+
+  test('is neither doubled nor kept when a rule repeats the last message of Ready', () => {
+    const before = reported(aCluster().online(), refused);
+    const { facts, decision } = aCluster()
+      .online()
+      .status({ conditions: Object.values(before) })
+      .decide();
+    const repeating = { ...decision, message: before.Ready?.message ?? '' };
+    assert.equal(conditions(facts, repeating, [refused])[0]?.message, repeating.message);
+    assert.equal(conditions(facts, repeating, [])[0]?.message, decision.message);
+  });
+
   test('is no conflict or timeout: these may pass and are not reported', () => {
     assert.deepEqual(inWords(aCluster().online(), new Retryable('409')), inWords(aCluster().online()));
   });

@@ -14,6 +14,7 @@ import { isCatchingUp, isTakingOver } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
 import { countsAsUnavailable, hasBlockedPrimary } from '../facts/outage.ts';
 import { rejectionOf } from '../facts/rejections.ts';
+import { sentence } from '../facts/sentence.ts';
 import { lagMessage } from '../features/lag/decide.ts';
 
 /** Only failures that trying again does not mend are told on the resource: the others come and go. */
@@ -40,7 +41,7 @@ export function conditions(
     (isToServe && missesMembers(facts)) ||
     (decision.state === 'LockedOut' && stood(facts, 'Degraded') === 'True');
   const drafts: readonly Draft[] = [
-    ['Ready', health === 'ready' && !refused, decision.state, decision.message],
+    ['Ready', health === 'ready' && !refused, decision.state, readyMessage(facts, decision, refused)],
     availability(facts, decision),
     progress(decision),
     refused ? ['Degraded', true, 'Refused', refused] : degradation(facts, decision, broken),
@@ -49,6 +50,19 @@ export function conditions(
     ...(rejection ? [['WritesRejected', true, rejection.reason, rejection.message] as const] : []),
   ];
   return drafts.map((draft) => toCondition(draft, facts));
+}
+
+const refusalPrefix = (refused: string): string =>
+  refused ? `A change was refused: ${sentence(refused)} ` : '';
+
+/**
+ * The message of Ready begins with a refusal, which makes it False even in the state Healthy. A follower's rule
+ * may repeat the last message, so the last refusal is taken out first.
+ */
+function readyMessage({ observed }: Facts, { message }: Decision, refused: string): string {
+  const degraded = conditionOf(observed.mysql.status, 'Degraded');
+  const earlier = degraded?.reason === 'Refused' ? degraded.message : '';
+  return refusalPrefix(refused) + message.replace(refusalPrefix(earlier), '');
 }
 
 /** Lag also counts beside a state that is no trouble, as on a follower. */
