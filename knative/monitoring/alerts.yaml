@@ -105,8 +105,8 @@ spec:
           for: 5m
           labels: { severity: warning }
           annotations:
-            summary: A secondary of the Mysql {{ $labels.namespace }}/{{ $labels.name }} is too far behind to serve reads
-            description: For five minutes, a secondary has been out of the read Service for its lag
+            summary: A secondary of the Mysql {{ $labels.namespace }}/{{ $labels.name }} lags, and reads are stale if no other secondary serves
+            description: For five minutes, a secondary has been too far behind. It is out of the read Service only while another secondary serves. If all secondaries lag, they stay in it and reads are stale
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlreplicalagging
         - alert: MysqlFollowerLagging
           expr: |

@@ -48,7 +48,7 @@ export const summaryOf = (mysql: Mysql, next: string) => ({
 });
 
 const lagText = (seconds: number | undefined, isLagging: boolean | undefined): string =>
-  `${seconds ? `${seconds}s+` : '-'}${isLagging ? ' (no reads)' : ''}`;
+  `${seconds ? `${seconds}s+` : '-'}${isLagging ? ' (lagging)' : ''}`;
 
 /** `isEverywhere`: they are those of all namespaces. */
 export function overview(all: readonly Mysql[], isEverywhere: boolean, paint: Paint): string {
