@@ -25,7 +25,7 @@ rules:
     verbs: [get, create, patch, delete] # the doorbell of spec.sleep, and spec.pooler
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
-    verbs: [get, list, create, patch, delete] # spec.networkPolicy; whether members reach each other's port 33062
+    verbs: [get, list, create, patch, delete] # spec.networkPolicy; whether members reach each other's port 33062; why no member answers
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, create, patch]
