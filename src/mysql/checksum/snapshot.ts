@@ -3,7 +3,8 @@
  * another session locks all tables for a moment.
  */
 
-import { describeHolder, readLastingLocks } from '../locks/holders.ts';
+import { describeHolder } from '../locks/holders.ts';
+import { readLastingLocks } from '../locks/lasting.ts';
 import { listTables, quoteTable, type Selection, type TableName } from '../sql/catalog.ts';
 import { serverError } from '../sql/failure.ts';
 import { lockTimeoutFor, SHORT_LOCK_TIMEOUT } from '../sql/lock-timeouts.ts';

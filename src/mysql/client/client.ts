@@ -17,7 +17,7 @@ import { killSession, readActivities, serverSessions } from '../group/server-ses
 import { currentStack, newestStack, type Stack } from '../group/stack.ts';
 import { isStandalone, startStandalone, stopStandalone } from '../group/standalone.ts';
 import { JOIN_OR_LEAVE, START, STOP } from '../group/start-stop.ts';
-import { readLastingLocks } from '../locks/holders.ts';
+import { readLastingLocks } from '../locks/lasting.ts';
 import type {
   Access,
   BeginningData,

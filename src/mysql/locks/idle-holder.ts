@@ -2,13 +2,8 @@
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { IS_CONFLICTING, LOCKED_OBJECT, WANTED_AND_HELD } from '../group/lock-waits.ts';
 import type { Sql } from '../sql/queryable.ts';
-import { type Holder, IS_XA_LOCK } from './holders.ts';
-
-export interface IdleHolder {
-  readonly holder: Holder;
-  /** What is locked, for a person, such as `table shop.orders`. */
-  readonly object: string;
-}
+import type { IdleHolder } from './holders.ts';
+import { IS_XA_LOCK } from './lasting.ts';
 
 /** Statements count as queued, and a holder as idle, after this many seconds. */
 const LASTING_SECONDS = 5;
