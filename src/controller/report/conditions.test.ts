@@ -111,7 +111,7 @@ describe('a write that is refused for good', () => {
   test('begins the message of Ready', () => {
     assert.equal(
       reported(aCluster().online(), refused).Ready?.message,
-      'A change was refused: PATCH /x: 403 exceeded quota. 3 members are ONLINE; db-0 accepts writes.',
+      'A change is not applied: PATCH /x: 403 exceeded quota. 3 members are ONLINE; db-0 accepts writes.',
     );
   });
 

@@ -53,7 +53,7 @@ export function conditions(
 }
 
 const refusalPrefix = (refused: string): string =>
-  refused ? `A change was refused: ${sentence(refused)} ` : '';
+  refused ? `A change is not applied: ${sentence(refused)} ` : '';
 
 /**
  * The message of Ready begins with a refusal, which makes it False even in the state Healthy. A follower's rule
