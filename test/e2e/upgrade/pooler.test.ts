@@ -1,6 +1,7 @@
 /** A pooler of MySQL Router with clients, across the upgrade that replaces it. */
 import assert from 'node:assert/strict';
 import { POOLER_CONTAINER } from '../../../src/api/names.ts';
+import { FIRST_RELEASE_OF } from '../../support/release.ts';
 import { loadsOn, pooledMysql, untilPooled } from '../faults/pooler/burst.ts';
 import { startWriters, writesGoOn } from '../faults/pooler/writers.ts';
 import { e2eTest } from '../support/e2e.ts';
@@ -16,7 +17,7 @@ const CLIENTS = 6;
 e2eTest(
   "Router's pods drain, new clients are served throughout, and the old members then hide a switchover",
   async (at) => {
-    await installReleased();
+    await installReleased(FIRST_RELEASE_OF.tenants);
     await at.apply(pooledMysql('m', { size: 3, pooler: { image: suite().poolerImage } }));
     const load = await loadsOn(at);
     const uri = await untilPooled(at, 'm');
