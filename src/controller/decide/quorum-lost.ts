@@ -1,5 +1,6 @@
 import { seesMajority } from '../../mysql/group/group.ts';
 import type { MemberView } from '../facts/member-view.ts';
+import { mayHaveServedUnseen } from '../facts/unanswered.ts';
 import { awaiting } from './awaiting.ts';
 import type { Rule } from './conclusion.ts';
 import { names, troubles } from './sentences.ts';
@@ -15,7 +16,7 @@ export const quorumLost: Rule = (facts) => {
   const { group, sayInGroup, silent, isLongOutage } = facts;
   if (group || sayInGroup.length === 0) return undefined;
   const who = `${names(sayInGroup)} cannot form a majority`;
-  const unsure = mayReform(sayInGroup) && !isLongOutage;
+  const unsure = (mayReform(sayInGroup) && !isLongOutage) || mayHaveServedUnseen(facts);
   if (silent.length > 0) {
     const { transitional, wayOut } = awaiting(facts, silent);
     const finding = unknownAvailability(facts) ?? `${who}.`;

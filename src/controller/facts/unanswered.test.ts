@@ -65,6 +65,19 @@ test('the 30 s of a long outage count from the first silence, whatever is known 
     }
 });
 
+test('a group that changes its view just as it answers again is not stopped for the time of the silence', () => {
+  const changing = () =>
+    aCluster()
+      .inView('view:1', [0], { primary: 0, sees: { 1: 'ONLINE' } })
+      .inView('view:2', [1], { primary: 0, sees: { 0: 'ONLINE', 2: 'RECOVERING' } })
+      .offline(2);
+  const isStoppedAt = (second: number) =>
+    after({ 0: healthy(), 10: unanswered(), 100: changing(), [second]: changing() }).decision.actions.some(
+      (action) => action.do === 'leave',
+    );
+  assert.deepEqual([100, 129, 131].map(isStoppedAt), [false, false, true]);
+});
+
 test('neither an earlier silence nor a refused login counts towards an outage', () => {
   const { available } = after({ 0: unanswered(), 50: healthy(), 60: lockedOut(), 100: unanswered() });
   assert.equal(available?.lastTransitionTime, timestamp(timeAt(100)));

@@ -1,7 +1,9 @@
 /**
  * Evidence that members which do not answer the operator are still serving. It can be out of date, so it only
- * chooses what the status says. No recovery step rests on it.
+ * chooses what the status says, and can delay a recovery step. It never causes one.
  */
+
+import { conditionOf } from '../../api/mysql.ts';
 import { isReady } from '../../api/ready.ts';
 import { seesMajority } from '../../mysql/group/group.ts';
 import type { Facts } from './facts.ts';
@@ -32,3 +34,12 @@ export function possiblyServing(facts: Facts): readonly MemberView[] {
     .filter(({ member, busy, stuck }) => member && !busy && !stuck)
     .filter((view) => hasReadyPod(view) || isOnlineForPeer(view, facts));
 }
+
+/**
+ * Whether all members answer again after a time in which Available was Unknown, and one reaches a majority. The
+ * group may have served all along, so that time must not count as an outage for which the group is stopped.
+ */
+export const mayHaveServedUnseen = ({ observed, silent, sayInGroup }: Facts): boolean =>
+  conditionOf(observed.mysql.status, 'Available')?.status === 'Unknown' &&
+  silent.length === 0 &&
+  sayInGroup.some(({ answer }) => answer && seesMajority(answer));

@@ -15,6 +15,7 @@ import type { Facts } from '../facts/facts.ts';
 import { countsAsUnavailable, hasBlockedPrimary } from '../facts/outage.ts';
 import { rejectionOf } from '../facts/rejections.ts';
 import { sentence } from '../facts/sentence.ts';
+import { mayHaveServedUnseen } from '../facts/unanswered.ts';
 import { lagMessage } from '../features/lag/decide.ts';
 
 /** Only failures that trying again does not mend are told on the resource: the others come and go. */
@@ -163,11 +164,12 @@ const missesMembers = (facts: Facts): boolean =>
  * blocked is a transition too: the guards of an outage count from it.
  * For the same guards, the time stays when one outage changes between Unknown and False.
  */
-function toCondition([type, holds, reason, message]: Draft, { observed }: Facts): Condition {
+function toCondition([type, holds, reason, message]: Draft, facts: Facts): Condition {
+  const { observed } = facts;
   const status = holds === undefined ? 'Unknown' : holds ? 'True' : 'False';
   const before = conditionOf(observed.mysql.status, type);
   const isGroupLost = hasBlockedPrimary(before?.reason) && !hasBlockedPrimary(reason);
-  const wasUnavailable = type === 'Available' && countsAsUnavailable(before);
+  const wasUnavailable = type === 'Available' && countsAsUnavailable(before) && !mayHaveServedUnseen(facts);
   const isUnavailable = type === 'Available' && countsAsUnavailable({ status, reason });
   const isSame = wasUnavailable === isUnavailable && (isUnavailable || before?.status === status);
   return {
