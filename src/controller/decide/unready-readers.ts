@@ -1,18 +1,38 @@
 /**
- * A pod is not Ready while its agent does not run, although its server serves. For that time the read Service goes by the labels alone. Not for
- * longer: readiness takes a member out of it when nobody can write the labels.
+ * When the read Service goes by the labels alone, and ignores readiness. It does so while an agent does not
+ * run, and while no secondary's pod is Ready, because their servers still serve. It does not do so always,
+ * because readiness takes a member out of the Service when nobody can write the labels.
  */
 import { LABEL } from '../../api/names.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
 import type { Action } from '../actions/action.ts';
 import { isOurs } from '../desired/owner.ts';
 import type { Facts } from '../facts/facts.ts';
+import type { MemberView } from '../facts/member-view.ts';
 
 export const publishesUnready = ({ observed }: Facts): boolean =>
   observed.children.readService?.spec?.publishNotReadyAddresses === true;
 
-export const needsUnreadyReaders = ({ members }: Facts): boolean =>
-  members.some(
+export const isUnready = ({ pod }: MemberView): boolean =>
+  pod?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'False') ?? false;
+
+/**
+ * True if all secondaries fail their probes, as under overload. They keep their readers, which would otherwise
+ * overload the primary next. A primary that serves reads already goes on until a secondary's pod is Ready.
+ */
+function hasOnlyUnreadySecondaries({ online, primary }: Facts): boolean {
+  const secondaries = online.filter((view) => view !== primary && !view.deleting);
+  return secondaries.length > 0 && secondaries.every(isUnready) && !servesReadsAsPrimary(primary);
+}
+
+function servesReadsAsPrimary(primary: MemberView | undefined): boolean {
+  const labels = primary?.pod?.metadata.labels ?? {};
+  return labels[LABEL.role] === 'primary' && labels[LABEL.reads] !== undefined;
+}
+
+export const needsUnreadyReaders = (facts: Facts): boolean =>
+  hasOnlyUnreadySecondaries(facts) ||
+  facts.members.some(
     ({ agent, steady, deleting, pod }) =>
       agent?.isAway && !deleting && (steady || pod?.metadata.labels?.[LABEL.reads] !== undefined),
   );

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, type ClusterBuilder, gtids, NOW, settings } from '../../../../test/support/cluster.ts';
+import { LABEL } from '../../../api/names.ts';
 import type { MemberReport } from '../../../mysql/members.ts';
 import { decide } from '../../decide/decide.ts';
 import { factsOf } from '../../facts/facts.ts';
@@ -50,15 +51,33 @@ test('the loss of a member that is only busy is never offered', () => {
   }
 });
 
-test('the primary serves reads until the pod of a secondary is ready', () => {
+/** The facts of a healthy group in which only these pods are ready, and the primary has these further labels. */
+function withReady(ready: string[], ofPrimary = {}) {
   const observed = aCluster().online().observed();
-  const readersWith = (...ready: string[]) => {
-    const pods = observed.pods.map((pod) => {
-      const conditions = [{ type: 'Ready', status: ready.includes(pod.metadata.name) ? 'True' : 'False' }];
-      return { ...pod, status: { ...pod.status, conditions } };
-    });
-    return readersOf(factsOf({ ...observed, pods })).map(({ ordinal }) => ordinal);
-  };
+  const pods = observed.pods.map((pod, ordinal) => {
+    const conditions = [{ type: 'Ready', status: ready.includes(pod.metadata.name) ? 'True' : 'False' }];
+    const labels = { ...pod.metadata.labels, ...(ordinal === 0 && ofPrimary) };
+    return { ...pod, metadata: { ...pod.metadata, labels }, status: { ...pod.status, conditions } };
+  });
+  return factsOf({ ...observed, pods });
+}
+
+test('the primary goes on serving reads until the pod of a secondary is ready', () => {
+  const readersWith = (...ready: string[]) =>
+    readersOf(withReady(ready, { [LABEL.role]: 'primary', [LABEL.reads]: 'true' })).map(
+      ({ ordinal }) => ordinal,
+    );
   assert.deepEqual(readersWith('db-0'), [1, 2, 0]);
   assert.deepEqual(readersWith('db-0', 'db-2'), [1, 2]);
+});
+
+test('ONLINE secondaries keep their readers when all of them fail their probes', () => {
+  const facts = withReady(['db-0']);
+  assert.deepEqual(
+    readersOf(facts).map(({ ordinal }) => ordinal),
+    [1, 2],
+  );
+  assert.partialDeepStrictEqual(decide(facts, settings).actions, [
+    { do: 'patchSpec', patch: { spec: { publishNotReadyAddresses: true } } },
+  ]);
 });

@@ -3,14 +3,11 @@
 import { DEFAULT_REPLICATION } from '../../../mysql/protocol/applier.ts';
 import type { Rule } from '../../decide/conclusion.ts';
 import { names } from '../../decide/sentences.ts';
-import { needsUnreadyReaders, publishesUnready } from '../../decide/unready-readers.ts';
+import { isUnready, needsUnreadyReaders, publishesUnready } from '../../decide/unready-readers.ts';
 import { isTakingOver } from '../../facts/blocked.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 import { backlogOf } from './facts.ts';
-
-const isUnready = ({ pod }: MemberView): boolean =>
-  pod?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'False') ?? false;
 
 /**
  * The members behind the read Service. A label decides, and not readiness, so lag never holds up a drain. Lag
