@@ -33,36 +33,39 @@ export class NoSnapshot extends Error {
 const LOCKS = ['READ', 'WRITE', 'READ', 'WRITE', 'READ', 'WRITE'] as const;
 /** Seconds. wait_timeout frees the writers should this program vanish. */
 const LOCK_IDLE = 20;
+/** The time between two attempts, in which the transactions that were in the way can end. */
+const PAUSE_MS = 3_000;
 
 /** The readers stay in their transactions. A snapshot does not cover later DDL, and only InnoDB has one. */
 export async function startSnapshot(request: SnapshotRequest): Promise<Snapshot> {
   let why = '';
   for (const [attempt, lock] of LOCKS.entries()) {
-    if (attempt > 0) await request.sleep(1_000);
+    if (attempt > 0) await request.sleep(PAUSE_MS);
     try {
       const snapshot = await snapshotUnder(lock, request);
-      if (snapshot) return snapshot;
-      why = 'tables are being created';
+      if (typeof snapshot !== 'string') return snapshot;
+      why = snapshot;
     } catch (error) {
       if (serverError(error) === undefined) throw error;
       if (lock === 'READ' || !why) why = (error as Error).message;
     }
     request.say?.(`the tables are not locked yet: ${why}`);
   }
-  const [held] = await readLastingLocks(
-    request.locker,
-    "held.OBJECT_TYPE = 'TABLE' AND held.LOCK_TYPE <> 'SHARED_READ'",
-  );
-  if (held) why += `; ${describeHolder(held.holder)} holds a lock`;
   throw new NoSnapshot(
     `the tables cannot be locked for a moment (${why}): end long transactions, or try at a quieter time`,
   );
 }
 
-async function snapshotUnder(lock: string, request: SnapshotRequest): Promise<Snapshot | undefined> {
+/** Resolves with the snapshot, or with the reason why this attempt has none. */
+async function snapshotUnder(lock: string, request: SnapshotRequest): Promise<Snapshot | string> {
   const { locker, readers } = request;
   const run = (sql: string) => locker.query(sql, QUERY_TIMEOUT);
   const tables = await listTables(locker, request);
+  // LOCK TABLES keeps the tables that it has while it waits for the next, so a hopeless attempt is left out.
+  const conflicts = lock === 'READ' ? "held.LOCK_TYPE NOT IN ('SHARED_READ', 'SHARED_READ_ONLY')" : 'TRUE';
+  const locks = await readLastingLocks(locker, `held.OBJECT_TYPE = 'TABLE' AND ${conflicts}`);
+  const held = locks.find(({ database }) => tables.some(({ schema }) => schema === database));
+  if (held) return `${describeHolder(held.holder)} holds a lock in ${held.database}`;
   let executed: string;
   await run(`SET ${SHORT_LOCK_TIMEOUT}, wait_timeout = ${LOCK_IDLE}`);
   try {
@@ -80,5 +83,5 @@ async function snapshotUnder(lock: string, request: SnapshotRequest): Promise<Sn
   }
   // table locks do not hold up CREATE TABLE
   const isComplete = JSON.stringify(await listTables(locker, request)) === JSON.stringify(tables);
-  return isComplete ? { executed, tables } : undefined;
+  return isComplete ? { executed, tables } : 'tables are being created';
 }

@@ -6,6 +6,7 @@ import { type Connection, createConnection } from 'mysql2/promise';
 import type { Pod as AgentPod } from '../../../src/agent/adapters/pod.ts';
 import { Server } from '../../../src/agent/adapters/server.ts';
 import { staleReadersPort } from '../../../src/agent/adapters/stale-readers.ts';
+import { startSnapshot } from '../../../src/mysql/checksum/snapshot.ts';
 import { ALL_ACCOUNTS, holderIn } from '../../../src/mysql/locks/holders.ts';
 import { readIdleHolder } from '../../../src/mysql/locks/idle-holder.ts';
 import { readLastingLocks } from '../../../src/mysql/locks/lasting.ts';
@@ -37,7 +38,7 @@ describe('beside the locks of applications', { skip: noTenants }, () => {
     eventually(JSON.stringify(expected), 60, async () => assert.deepEqual(await ask(), expected));
   const statementCounts = () =>
     pod.sql(
-      "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_create_db', 'Com_alter_db', 'Com_drop_db', 'Com_grant')",
+      "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_create_db', 'Com_alter_db', 'Com_drop_db', 'Com_grant', 'Com_lock_tables')",
     );
   const collationOf = async (name: string) =>
     (await pod.sql(`USE ${name}`, 'SELECT @@collation_database AS name'))[0]?.name;
@@ -112,6 +113,16 @@ describe('beside the locks of applications', { skip: noTenants }, () => {
   test('a transaction that has only read the accounts holds up no change of them', async () => {
     await session('BEGIN', 'TABLE information_schema.USER_ATTRIBUTES', 'DO SLEEP(1)');
     assert.deepEqual((await apply([live('team/unhindered')])).reasons, ['Ready']);
+  });
+
+  test('a snapshot locks no table beside an open write, and names its session', async () => {
+    const { threadId } = await session('BEGIN', 'INSERT my_app.t VALUES (7)', 'DO SLEEP(1.1)');
+    const counts = await statementCounts();
+    await assert.rejects(
+      own.inSession(signal, (locker) => startSnapshot({ locker, readers: [], sleep: async () => undefined })),
+      new RegExp(`session ${threadId} of root holds a lock in my_app`),
+    );
+    assert.deepEqual(await statementCounts(), counts);
   });
 
   test('a writer that waits for a row shows its idle holder, also as a prepared XA transaction', async () => {
