@@ -9,7 +9,7 @@
 import type { Activity } from './activity/activity.ts';
 import type { Ending } from './activity/ending.ts';
 import type { Change, Wait } from './activity/grace-period.ts';
-import type { HeldLock } from './locks/holders.ts';
+import type { HeldLock } from './activity/lock-holders.ts';
 import type { Blocker } from './protocol/blocker.ts';
 import type { Signs } from './protocol/unlogged.ts';
 import type { ServerSettings } from './server-settings.ts';

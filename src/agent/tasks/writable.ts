@@ -3,7 +3,7 @@
  * and wake the archiver. A check is five ticks from the next.
  */
 
-import type { IdleHolder } from '../../mysql/locks/holders.ts';
+import type { IdleHolder } from '../../mysql/activity/lock-holders.ts';
 import { type Blocker, isOfDisk } from '../../mysql/protocol/blocker.ts';
 import { Background } from './background.ts';
 import { type Context, isPrimary, type Task, type Tick } from './task.ts';

@@ -1,5 +1,5 @@
 /** Names what the statements on the primary queue behind. Only the application knows whether that may be ended. */
-import { describeHolder, howToRelease } from '../../mysql/locks/holders.ts';
+import { describeHolder, howToRelease } from '../../mysql/activity/lock-holders.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
 import type { Facts } from '../facts/facts.ts';
 

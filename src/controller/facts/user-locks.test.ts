@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ALL_ACCOUNTS } from '../../mysql/locks/holders.ts';
+import { ALL_ACCOUNTS } from '../../mysql/activity/lock-holders.ts';
 import type { MemberView } from './member-view.ts';
 import { userLocksOf } from './user-locks.ts';
 

@@ -1,6 +1,6 @@
 /** The locks of applications that keep spec.databases or spec.users from being applied. */
 import { fieldOf } from '../../api/users.ts';
-import { ALL_ACCOUNTS, describeHolder, holderIn, howToRelease } from '../../mysql/locks/holders.ts';
+import { ALL_ACCOUNTS, describeHolder, holderIn, howToRelease } from '../../mysql/activity/lock-holders.ts';
 import type { Refused, WantedUsers } from '../../mysql/members.ts';
 import type { MemberView } from './member-view.ts';
 

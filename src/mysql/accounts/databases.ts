@@ -2,7 +2,7 @@
  * Creates, alters and drops databases. Each such statement needs an exclusive lock on its database, even if
  * it changes nothing, and logins queue behind it. So the catalogue is read first, which takes no such lock.
  */
-import { holderIn } from '../locks/holders.ts';
+import { holderIn } from '../activity/lock-holders.ts';
 import { readLastingLocks } from '../locks/lasting.ts';
 import type { WantedDatabase } from '../members.ts';
 import { isLockTimeout } from '../sql/failure.ts';

@@ -3,7 +3,7 @@
  * another session locks all tables for a moment.
  */
 
-import { describeHolder } from '../locks/holders.ts';
+import { describeHolder } from '../activity/lock-holders.ts';
 import { readLastingLocks } from '../locks/lasting.ts';
 import { listTables, quoteTable, type Selection, type TableName } from '../sql/catalog.ts';
 import { serverError } from '../sql/failure.ts';

@@ -1,9 +1,9 @@
 /** Finds the sessions and prepared XA transactions whose locks are in the way, so that the status can name them. */
 import { OPERATOR_USER } from '../../api/accounts.ts';
+import { ALL_ACCOUNTS, type HeldLock } from '../activity/lock-holders.ts';
 import { serverError } from '../sql/failure.ts';
 import { LOCK_TIMEOUT_SECONDS } from '../sql/lock-timeouts.ts';
 import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
-import { ALL_ACCOUNTS, type HeldLock } from './holders.ts';
 
 /**
  * True if the metadata lock `held`, left-joined with its thread `h`, is that of a prepared XA transaction.

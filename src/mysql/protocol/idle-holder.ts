@@ -1,6 +1,6 @@
 /** The idle session or prepared XA transaction behind which statements queue on a primary. */
 import { isRecord } from '../../util/is-record.ts';
-import type { IdleHolder } from '../locks/holders.ts';
+import type { IdleHolder } from '../activity/lock-holders.ts';
 import { type Codec, json } from './codec.ts';
 
 export const idleHolder: Codec<IdleHolder> = json(

@@ -2,7 +2,7 @@
 
 import { DatabaseLocked, dropDatabase } from '../accounts/databases.ts';
 import { OWNERS } from '../accounts/owners.ts';
-import { ALL_ACCOUNTS, describeHolder, holderIn } from '../locks/holders.ts';
+import { ALL_ACCOUNTS, describeHolder, holderIn } from '../activity/lock-holders.ts';
 import { readLastingLocks } from '../locks/lasting.ts';
 import { committing } from '../report/blocker.ts';
 import type { MemberSession } from '../sql/member.ts';

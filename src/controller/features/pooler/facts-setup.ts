@@ -1,7 +1,7 @@
 /** What the primary lacks for a pooler: the request that mends it, or why it stays missing. */
 import { POOLER_KEY, SECRET_KEY, valueIn } from '../../../api/secrets.ts';
+import { ALL_ACCOUNTS, describeHolder, holderIn } from '../../../mysql/activity/lock-holders.ts';
 import { dialectFor } from '../../../mysql/dialect.ts';
-import { ALL_ACCOUNTS, describeHolder, holderIn } from '../../../mysql/locks/holders.ts';
 import type { PoolerRequest, PoolerSetup } from '../../../mysql/members.ts';
 import { keyedDigest } from '../../desired/digest.ts';
 import type { MemberView } from '../../facts/member-view.ts';
