@@ -788,7 +788,8 @@ spec:
                       type: boolean
                       description: >-
                         Compares this Mysql with the source, waits until the source is read-only, applies its last transactions, and makes
-                        this Mysql writable for good.
+                        this Mysql writable for good. A new Mysql with this field is refused if its bucket holds the later data of one that
+                        was promoted.
                     writersStoppedSeconds:
                       type: integer
                       format: int32

@@ -1,15 +1,21 @@
 /** Entry point of the Job that gives a follower its first data. */
 import { existsSync, writeFileSync } from 'node:fs';
-import { Permanent, Retryable } from '../../src/errors.ts';
+import { isExpected } from '../../src/backup/job/failure.ts';
+import { passedProxy } from '../../src/backup/job/proxy.ts';
+import { readSettings } from '../../src/backup/job/settings.ts';
+import { storeFrom } from '../../src/backup/store/from-env.ts';
+import { Retryable } from '../../src/errors.ts';
 import { parseFollowSettings } from '../../src/mysql/config/follow-settings.ts';
 import { killsSettled } from '../../src/mysql/sql/session.ts';
 import { withPrivateServer } from '../../src/private-server/server.ts';
 import { InvalidConfig } from '../../src/runtime/config.ts';
 import { run } from '../../src/runtime/run.ts';
 import { CopyFailed } from '../../src/seed/copy/failure.ts';
+import type { Bucket } from '../../src/seed/later-history.ts';
 import { seed } from '../../src/seed/seed.ts';
 import { readSourceLogin } from '../../src/seed/source.ts';
 import { ServerSteps } from '../../src/seed/steps.ts';
+import { messageOf } from '../../src/util/message-of.ts';
 
 const HELP = `seed
 
@@ -19,6 +25,7 @@ Environment:
   FOLLOW_SOURCE          seed HOST PORT verify|encrypt
   FOLLOW_GROUP           the follower's group name
   FOLLOW_SECRET          folder with username, password and ca.crt (/etc/mysql-follow)
+  STORE_BUCKET           with the store's variables of backup --help: refuse the copy if this bucket has later data
   CONFIG                 folder with my.cnf (/etc/mysql-operator)
   VOLUME                 (/var/lib/mysql)
   RUN                    folder that both containers share (/var/run/mysqld)
@@ -36,14 +43,19 @@ function end(message: string, exitCode: number): never {
 }
 
 function fail(error: unknown): never {
-  if (error instanceof Permanent || error instanceof Retryable || error instanceof CopyFailed) {
-    say(error.message);
-    return end(error.message, 1);
+  if (isExpected(error) || error instanceof CopyFailed) {
+    say(messageOf(error));
+    return end(messageOf(error), 1);
   }
   // Not the whole error, as the driver's has the statement. And whoever may read the status need not know the data
   console.error(error instanceof Error ? error.stack : error);
   return end('the seed has failed: the log of the Job says why', 1);
 }
+
+const bucketIn = (env: NodeJS.ProcessEnv, signal: AbortSignal): Bucket | undefined =>
+  env.STORE_BUCKET
+    ? { settings: readSettings(env), store: storeFrom({ ...passedProxy(), ...env }), signal }
+    : undefined;
 
 async function main(): Promise<void> {
   const { env, argv } = process;
@@ -65,7 +77,12 @@ async function main(): Promise<void> {
   for (const signal of ['SIGTERM', 'SIGINT'] as const)
     process.once(signal, () => ending.abort(new Retryable(`the seed was ended by ${signal}`)));
   const outcome = await withPrivateServer(env, ending.signal, (server) =>
-    seed({ server, steps: new ServerSteps(server, places, say), readSource, say }),
+    seed({
+      server,
+      steps: new ServerSteps(server, { ...places, bucket: bucketIn(env, server.signal) }, say),
+      readSource,
+      say,
+    }),
   )
     .finally(killsSettled)
     .catch(fail);

@@ -994,7 +994,7 @@ credentialsSecret: string
  */
 caSecret?: string
 /**
- * Compares this Mysql with the source, waits until the source is read-only, applies its last transactions, and makes this Mysql writable for good.
+ * Compares this Mysql with the source, waits until the source is read-only, applies its last transactions, and makes this Mysql writable for good. A new Mysql with this field is refused if its bucket holds the later data of one that was promoted.
  */
 promote?: boolean
 /**

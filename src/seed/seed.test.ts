@@ -6,7 +6,7 @@ import { seed } from './seed.ts';
 const SOURCE = { host: 'old', port: 3306, user: 'u', password: 'p', verifies: false, caFile: undefined };
 
 /** Records what a seed does. */
-function aSeed({ isRestored = false, version = '8.4.6', preflight = {}, failing = '' } = {}) {
+function aSeed({ isRestored = false, version = '8.4.6', preflight = {}, failing = '', byBucket = '' } = {}) {
   const calls: string[] = [];
   const step = (name: string) => async () => void calls.push(name);
   let outcome = '';
@@ -32,6 +32,7 @@ function aSeed({ isRestored = false, version = '8.4.6', preflight = {}, failing 
           ...{ refusal: undefined, obstacles: [], notes: [], canClone: false, excludedSchemas: [] },
           ...preflight,
         }),
+        checkBucket: async () => byBucket || undefined,
         async copy() {
           calls.push('copy');
           return ['A column differs.'];
@@ -65,6 +66,12 @@ test('copies into a new server when the clone fails', async () => {
 test('copies nothing from a source that the preflight refuses', async () => {
   const { run, done } = aSeed({ preflight: { refusal: 'it has no GTIDs', canClone: true } });
   await assert.rejects(run(), /it has no GTIDs/);
+  assert.equal(done(), 'empty discard');
+});
+
+test('copies nothing when the bucket has later data', async () => {
+  const { run, done } = aSeed({ byBucket: 'it has a later backup' });
+  await assert.rejects(run(), /it has a later backup/);
   assert.equal(done(), 'empty discard');
 });
 

@@ -15,6 +15,8 @@ export interface SeedSteps {
   /** Stops that server, and removes its data. */
   discard(): Promise<void>;
   check(source: Source): Promise<Preflight>;
+  /** Resolves with a refusal if the copy would be promoted in place of later data in the bucket. */
+  checkBucket(source: Source): Promise<string | undefined>;
   /** Into the empty server. Resolves with sentences about what differs. */
   copy(source: Source, preflight: Preflight): Promise<readonly string[]>;
   disableEvents(): Promise<void>;
@@ -53,9 +55,10 @@ async function fill(job: Seed): Promise<void> {
   await steps.startEmpty();
   const preflight = await steps.check(source);
   for (const line of [...preflight.obstacles, ...preflight.notes]) say(line);
-  if (preflight.refusal) {
+  const refusal = preflight.refusal ?? (await steps.checkBucket(source));
+  if (refusal) {
     await steps.discard();
-    throw new Permanent(preflight.refusal);
+    throw new Permanent(refusal);
   }
 
   const isCloned = preflight.canClone && (await clone(job, source));

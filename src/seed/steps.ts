@@ -5,6 +5,7 @@ import { SHARED } from '../backup/job/job.ts';
 import type { TerminationMessage } from '../backup/status/termination-message.ts';
 import { Permanent } from '../errors.ts';
 import { prepareSession } from '../mysql/checksum/query.ts';
+import { parseGtidSet } from '../mysql/gtid.ts';
 import { errorNumberOf } from '../mysql/source/client-error.ts';
 import { QUERY_TIMEOUT } from '../mysql/sql/queryable.ts';
 import { quoteText } from '../mysql/sql/quote.ts';
@@ -13,6 +14,7 @@ import type { PrivateServer } from '../private-server/server.ts';
 import { copyAccounts, missingDefiners } from './accounts.ts';
 import { copyDatabases } from './copy/copy.ts';
 import { disableEvents } from './events.ts';
+import { type Bucket, refusalByBucket } from './later-history.ts';
 import { noConnection } from './preflight/no-connection.ts';
 import { readOwnServer } from './preflight/own-server.ts';
 import { checkSource, type Preflight } from './preflight/preflight.ts';
@@ -25,6 +27,8 @@ export interface Places {
   readonly config: string;
   /** The follower's group name. */
   readonly group: string;
+  /** Where its backups go. Undefined if it has none, or if no promotion is asked for yet. */
+  readonly bucket?: Bucket | undefined;
 }
 
 /** Indexes are sorted there, and the node's disk may be too small. */
@@ -72,6 +76,15 @@ export class ServerSteps implements SeedSteps {
       connect: async () => sessions.use(await connectTo(source)),
       own: await readOwnServer(target, readFileSync(join(this.#places.config, 'my.cnf'), 'utf8')),
     });
+  }
+
+  async checkBucket(source: Source): Promise<string | undefined> {
+    const { bucket } = this.#places;
+    if (!bucket) return undefined;
+    this.#say(`checking ${bucket.settings.place} for later data than those of ${source.host}`);
+    using origin = await openSession(() => connectTo(source));
+    const [row] = await origin.query('SELECT @@global.gtid_executed', QUERY_TIMEOUT);
+    return await refusalByBucket(bucket, parseGtidSet(row?.[0] ?? ''));
   }
 
   async copy(source: Source, { excludedSchemas }: Preflight): Promise<readonly string[]> {

@@ -33,7 +33,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
 
   'seed/copy': 'mysql',
   'seed/preflight': 'api mysql',
-  seed: 'mysql private-server backup/status backup/job seed/*',
+  seed: 'mysql private-server backup/store backup/repository backup/status backup/job seed/*',
 
   'controller/desired': 'api kubernetes mysql backup/status backup/repository',
   'controller/observe': 'api kubernetes mysql runtime controller/desired',

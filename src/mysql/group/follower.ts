@@ -20,6 +20,12 @@ export const promotionSource = (groupName: string): string =>
 export const hasPromotion = (data: GtidSet, groupName: string): boolean =>
   has(data, promotionSource(groupName), 1);
 
+const PROMOTION_SOURCE = /^[0-9a-f]{8}-[0-9a-f]{4}-9[0-9a-f]{3}-8[0-9a-f]{3}-[0-9a-f]{12}$/;
+
+/** The transactions that have promoted a follower of any name. A UUID with a second transaction is a group's. */
+export const promotionsIn = (data: GtidSet): GtidSet =>
+  new Map([...data].filter(([source]) => PROMOTION_SOURCE.test(source) && !has(data, source, 2)));
+
 /** The group's name in the shared my.cnf, if the Mysql was created with spec.follow. */
 export function followerGroupIn(myCnf: string): string | undefined {
   const name = /^\w*group_replication_group_name = (\S+)$/m.exec(myCnf)?.[1];

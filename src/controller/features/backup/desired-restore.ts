@@ -123,7 +123,8 @@ function seed(mysql: Mysql, follow: NonNullable<MysqlSpec['follow']>): Work {
   ];
   return {
     steps: [{ name: 'seed', of: 'operator', run: 'seed.cjs', withServer: true, growsWithTables: true, env }],
-    store: undefined,
+    // A seed that gets a store first checks it for later data than the source's (src/seed/later-history.ts).
+    store: follow.promote ? mysql.spec.backup?.store : undefined,
     encryptionSecret: undefined,
     mounted: followParts(mysql.spec),
   };

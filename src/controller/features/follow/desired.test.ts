@@ -9,7 +9,7 @@ import { parseFollowKeys, REPLICAS_KEY } from '../../../mysql/config/follow-sett
 import { isFollowerGroup } from '../../../mysql/group/follower.ts';
 import { changes } from '../../desired/changes.ts';
 import { groupName, groupNameOf } from '../../desired/secret.ts';
-import { restoreId } from '../backup/desired-restore.ts';
+import { restoreId, restoreJob } from '../backup/desired-restore.ts';
 import { followKeys } from './desired.ts';
 
 const follow = { host: 'old', credentialsSecret: 'old' };
@@ -88,4 +88,13 @@ test('only the members of a follower are told the number of pods, which may not 
 test('asking for the promotion does not restart the seed', () => {
   assert.equal(restoreId(mysqlOf({ follow })), restoreId(mysqlOf({ follow: { ...follow, promote: true } })));
   assert.notEqual(restoreId(mysqlOf({ follow })), restoreId(mysqlOf({ follow: { ...follow, port: 7 } })));
+});
+
+test('a seed checks the bucket only if the promotion is already asked for', () => {
+  const bucketOf = (promote: boolean) => {
+    const mysql = mysqlOf({ follow: { ...follow, promote }, backup: { store: { bucket: 'backups' } } });
+    const [seed] = restoreJob(mysql, {}, 'operator:1').spec?.template.spec?.containers ?? [];
+    return seed?.env?.find(({ name }) => name === 'STORE_BUCKET')?.value;
+  };
+  assert.deepEqual([true, false].map(bucketOf), ['backups', undefined]);
 });

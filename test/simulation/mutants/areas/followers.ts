@@ -249,6 +249,22 @@ export const followers: readonly Guard[] = [
     killers: ['src/private-server/server.test.ts'],
   },
   {
+    name: 'seed-later-history',
+    against: 'the manifest of a finished migration makes the old data writable again',
+    file: 'src/seed/later-history.ts',
+    find: 'contains(ofSource, promotionsIn(executed))',
+    replace: 'true',
+    killers: ['src/seed/later-history.test.ts'],
+  },
+  {
+    name: 'seed-unreadable-bucket',
+    against: 'a bucket that cannot be read passes for an empty one',
+    file: 'src/seed/later-history.ts',
+    find: "NO_BUCKET.includes(error.code ?? '')",
+    replace: 'true',
+    killers: ['src/seed/later-history.test.ts'],
+  },
+  {
     name: 'seed-of-earlier-release',
     against: 'an upgrade of the operator throws away a seed that still runs',
     file: 'src/controller/features/backup/facts-restore.ts',
