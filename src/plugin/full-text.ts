@@ -1,4 +1,5 @@
 /** `kubectl mysql rebuild-full-text`: builds the full-text indexes anew on the primary, and through replication on all members. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isFollower, type Mysql } from '../api/mysql.ts';
 import { FULL_TEXT_INDEXES } from '../mysql/full-text/listing.ts';
 import {
@@ -13,12 +14,13 @@ import {
   type Stopwords,
   stopwordsIn,
 } from '../mysql/full-text/stopwords.ts';
-import { fromHex } from '../mysql/protocol/hex.ts';
+import { fromHex, toHex } from '../mysql/protocol/hex.ts';
 import { quoteTable, shownTable, type TableName } from '../mysql/sql/catalog.ts';
 import { prepared } from '../mysql/sql/client-text.ts';
 import { storesBySettings } from '../mysql/sql/create-table.ts';
 import { QUERY_TIMEOUT, type Rows } from '../mysql/sql/queryable.ts';
 import { quoteBytes } from '../mysql/sql/quote.ts';
+import { isRecord } from '../util/is-record.ts';
 import { messageOf } from '../util/message-of.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { counted, withProgress } from './client/progress.ts';
@@ -26,7 +28,12 @@ import { ReopeningSession } from './client/reopening-session.ts';
 import { primaryOf } from './client/sql-session.ts';
 
 /** Seconds. While a rebuild waits for an open transaction, all other statements on its table wait too. */
-const LOCK_WAIT_SECONDS = 10;
+const LOCK_WAIT_SECONDS = 1;
+/** How often, and how far apart, the open transactions on a table are checked before it is left out. */
+const LOCK_CHECKS = 10;
+const LOCK_PAUSE_MS = 500;
+const ER_LOCK_WAIT_TIMEOUT = 1205;
+const ER_SCHEMA_READ_ONLY = 3989;
 const SESSION = `${REBUILD_SESSION}, lock_wait_timeout = ${LOCK_WAIT_SECONDS}`;
 const TABLES = `SELECT DISTINCT HEX(TABLE_SCHEMA), HEX(TABLE_NAME) FROM ${FULL_TEXT_INDEXES} ORDER BY 1, 2`;
 const OBSTACLES = {
@@ -35,6 +42,10 @@ const OBSTACLES = {
   unknownStopwords: 'its stopwords cannot be read: run OPTIMIZE TABLE, which takes those of the servers',
   ownStopwords:
     'it has stopwords of its own, which a secondary or a restore would lose: set them in spec.config, or take those of the servers with OPTIMIZE TABLE',
+  readOnly:
+    'its database is READ ONLY: run ALTER DATABASE with READ ONLY = 0, repeat this command, and set it back to 1',
+  locked:
+    'another session holds a lock on it: end long transactions and queries on it, and repeat this command',
 } as const;
 
 /** Resolves with the rows of all. */
@@ -46,6 +57,33 @@ async function run(db: ReopeningSession, ...statements: readonly string[]): Prom
 
 const differs = (own: Stopwords, server: Stopwords | undefined): boolean =>
   own.isOn !== server?.isOn || (own.isOn && own.list !== '' && own.list !== server.list);
+
+const errnoOf = (error: unknown): unknown => (isRecord(error) ? error.errno : undefined);
+
+const locksOn = ({ schema, name }: TableName): string =>
+  `SELECT CONCAT_WS(' ', OWNER_THREAD_ID, OWNER_EVENT_ID, OBJECT_INSTANCE_BEGIN) FROM performance_schema.metadata_locks
+  WHERE OBJECT_TYPE = 'TABLE' AND HEX(OBJECT_SCHEMA) = '${toHex(schema)}' AND HEX(OBJECT_NAME) = '${toHex(name)}'`;
+
+/**
+ * Waits for the transactions that have the table open now, without a lock behind which others would queue.
+ * Repeating the ALTER instead would block the writers for a whole copy each time, because it waits for an open
+ * reader only at its end.
+ */
+async function awaitOpenTransactions(db: ReopeningSession, table: TableName): Promise<void> {
+  const locks = async () => (await db.query(locksOn(table))).flat();
+  let held = await locks();
+  for (let checks = 0; held.length > 0; checks += 1) {
+    if (checks === LOCK_CHECKS) throw new CommandError(OBSTACLES.locked);
+    await sleep(LOCK_PAUSE_MS);
+    const present = await locks();
+    held = held.filter((lock) => present.includes(lock));
+  }
+}
+
+function reasonFor(error: unknown): string {
+  if (errnoOf(error) === ER_SCHEMA_READ_ONLY) return OBSTACLES.readOnly;
+  return errnoOf(error) === ER_LOCK_WAIT_TIMEOUT ? OBSTACLES.locked : messageOf(error);
+}
 
 /** Resolves with whether it is a table of InnoDB, and throws what keeps it from its rebuild. */
 async function rebuild(
@@ -62,6 +100,7 @@ async function rebuild(
   if (!stopwords) throw new CommandError(OBSTACLES.unknownStopwords);
   // the binary log does not carry those of a session
   if (differs(stopwords, ofServer)) throw new CommandError(OBSTACLES.ownStopwords);
+  await awaitOpenTransactions(db, table);
   await run(db, takingStopwords(stopwords), ...prepared(rebuildingTable(table)));
   return true;
 }
@@ -99,7 +138,7 @@ export async function rebuildFullText(kubectl: Kubectl, mysql: Mysql, database?:
         )
           rebuilt += 1;
       } catch (error) {
-        console.error(`${shownTable(table)} was not rebuilt: ${messageOf(error)}`);
+        console.error(`${shownTable(table)} was not rebuilt: ${reasonFor(error)}`);
         failed += 1;
       }
     }
