@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { BackupBench } from '../../../test/support/backup-job.ts';
-import { toHex } from '../../mysql/protocol/hex.ts';
+import { fromHex, toHex } from '../../mysql/protocol/hex.ts';
 import { SHARED } from '../job/job.ts';
 import { layFullTextRebuild } from './full-text.ts';
 
@@ -28,9 +28,31 @@ test('a table whose definition cannot be read keeps no other from its rebuild', 
   bench.write(SHARED.fullTextTables, `7\n${listed('a')}${unreadable}${listed('c')}`);
   lay(bench);
   assert.deepEqual(
-    statementsIn(bench).flatMap((one) => /^ALTER TABLE (\S+) ADD/.exec(one)?.[1] ?? []),
+    statementsIn(bench).flatMap((one) => /^ALTER TABLE (\S+) ADD FULLTEXT KEY `a`/.exec(one)?.[1] ?? []),
     ['`app`.`a`', '`app`.`c`'],
   );
+});
+
+test('a table is skipped only at its trial build, which comes before its index is dropped', async () => {
+  await using bench = await BackupBench.create();
+  bench.write(SHARED.fullTextTables, `7\n${listed('a')}`);
+  lay(bench);
+  const changes = bench
+    .read(SHARED.fullTextRebuild)
+    .replace(/x'(\w+)'/g, (_, hex: string) => fromHex(hex))
+    .split('\n')
+    .flatMap((line) =>
+      Array.from(
+        line.matchAll(/(?:ADD FULLTEXT KEY|DROP INDEX) [\w`]+/g),
+        ([change]) => `${line.includes('; CALL ') ? 'skip' : 'abort'}: ${change}`,
+      ),
+    );
+  assert.deepEqual(changes, [
+    'skip: ADD FULLTEXT KEY mysql_operator_trial',
+    'abort: DROP INDEX mysql_operator_trial',
+    'abort: DROP INDEX `a`',
+    'abort: ADD FULLTEXT KEY `a`',
+  ]);
 });
 
 test("the token sizes of the backup win over the Mysql's own", async () => {
@@ -39,7 +61,7 @@ test("the token sizes of the backup win over the Mysql's own", async () => {
   bench.write('config/my.cnf', '[mysqld]\nloose_ngram_token_size = "1"\nmax_connections = 9\n');
   bench.write(`${SHARED.settings}/static.cnf`, 'partial_revokes = 1\nngram_token_size = 3\n');
   lay(bench);
-  assert.deepEqual(bench.read(SHARED.fullTextSettings).match(/.*(token|max|partial).*/g), [
+  assert.deepEqual(bench.read(SHARED.fullTextSettings).match(/^\w*(token|max|partial).*/gm), [
     'loose_ngram_token_size = "1"',
     'ngram_token_size = 3',
   ]);

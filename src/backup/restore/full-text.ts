@@ -1,18 +1,11 @@
 /** Lays the rebuild of a restore's full-text indexes on the volume, between the two runs of adopt.sh. A backup is a clone, so they may lack rows. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ListedTable, listingIn } from '../../mysql/full-text/listing.ts';
-import {
-  needsRebuild,
-  REBUILD_SESSION,
-  rebuildingIndexes,
-  takingStopwords,
-} from '../../mysql/full-text/rebuild.ts';
+import { listingIn } from '../../mysql/full-text/listing.ts';
+import { needsRebuild } from '../../mysql/full-text/rebuild.ts';
 import { RECOVERY_FILE, recovery } from '../../mysql/full-text/recovery.ts';
-import { shownTable } from '../../mysql/sql/catalog.ts';
-import { prepared } from '../../mysql/sql/client-text.ts';
-import { quoteBytes } from '../../mysql/sql/quote.ts';
 import { type Job, SHARED } from '../job/job.ts';
+import { scriptFor } from './full-text-script.ts';
 
 export interface Places {
   readonly volume: string;
@@ -22,7 +15,10 @@ export interface Places {
 
 const OF_WORDS =
   /^(?:loose[_-])?(?:(?:innodb_ft_m(?:in|ax)|ngram)_token_size|innodb_ft_\w*stopword\w*)\b.*/gm;
-/** One may end by an eviction. After two, the rebuild is the likely cause, and must not prevent the restore. */
+/**
+ * How many runs may begin the rebuild. Skipping a table does not help when its rebuild ends the server or the
+ * pod, as at a limit on memory or ephemeral storage. After two such runs, the restore goes without a rebuild.
+ */
 const MOST_ATTEMPTS = 2;
 
 const textIn = (path: string): string => (existsSync(path) ? readFileSync(path, 'utf8') : '');
@@ -48,20 +44,11 @@ export function layFullTextRebuild(
   const settings = [join(config, 'my.cnf'), join(at(SHARED.settings), 'static.cnf')].flatMap(
     (file) => textIn(file).match(OF_WORDS) ?? [],
   );
-  writeFileSync(at(SHARED.fullTextSettings), `${settings.join('\n')}\n`);
+  // The script writes the list of skipped tables into the data directory.
+  const fileAccess = `secure_file_priv = "${at(SHARED.copy)}"`;
+  writeFileSync(at(SHARED.fullTextSettings), `${[...settings, fileAccess].join('\n')}\n`);
   writeFileSync(
     at(SHARED.fullTextRebuild),
-    scriptFor(tables.filter(({ definition }) => needsRebuild(definition))),
+    scriptFor(tables.filter(({ definition }) => definition === '' || needsRebuild(definition))),
   );
-}
-
-/** A table whose stopwords cannot be read, as with a very long name, gets those of the server. Such tables come first, while it has them. */
-function scriptFor(tables: readonly ListedTable[]): string {
-  const ordered = tables.toSorted((a, b) => Number(Boolean(a.stopwords)) - Number(Boolean(b.stopwords)));
-  const statements = ordered.flatMap(({ definition, stopwords, ...table }, index) => [
-    `SELECT ${quoteBytes(`rebuilding the full-text indexes of ${shownTable(table)} (${index + 1} of ${tables.length})`)}`,
-    ...(stopwords ? ['SET GLOBAL innodb_ft_server_stopword_table = NULL', takingStopwords(stopwords)] : []),
-    ...rebuildingIndexes(table, definition).flatMap(prepared),
-  ]);
-  return ['SET GLOBAL super_read_only = OFF', REBUILD_SESSION, ...statements, ''].join(';\n');
 }

@@ -6,22 +6,33 @@ import { recoveredTables } from '../../mysql/protocol/full-text.ts';
 import { factsOf } from '../facts/facts.ts';
 import { fullTextWarnings } from './full-text-warnings.ts';
 
-const agent = {
+const afterCrash = {
   recovered_full_text: recoveredTables.write({ count: 3, tables: [{ schema: 'blog', name: 'posts' }] }),
 };
-const warningOf = (spec: Partial<MysqlSpec>) =>
+const warningOf = (spec: Partial<MysqlSpec>, agent = afterCrash) =>
   fullTextWarnings(factsOf(aCluster(spec).online().offline(2, gtids('1-10'), { agent }).observed())).join();
 
 test('the warning names the member, the tables and the command', () => {
   assert.match(
     warningOf({}),
-    /on db-2 may miss rows of .*posts.* and 2 more\. To rebuild the indexes: kubectl mysql rebuild-full-text db\.$/,
+    /on db-2 may miss rows of .*posts.* and 2 more\. To rebuild the indexes: kubectl mysql rebuild-full-text db\. A READ ONLY database must be made writable for that\.$/,
   );
 });
 
 test('a follower, which takes no rebuild, points to its source', () => {
   assert.match(
     warningOf({ follow: { host: 'old', credentialsSecret: 'old' } }),
-    /on the source, or after the promotion with kubectl mysql rebuild-full-text db\.$/,
+    /on the source, or after the promotion with kubectl mysql rebuild-full-text db\. A READ ONLY/,
+  );
+});
+
+test('the warning says why a restore has skipped a table', () => {
+  const tables = [
+    { schema: 'blog', name: 'posts', reason: 'error 1114: it is full' },
+    { schema: 'blog', name: 'tags' },
+  ];
+  assert.match(
+    warningOf({}, { recovered_full_text: recoveredTables.write({ count: 2, tables }) }),
+    /blog\.tags\. The restore could not rebuild blog\.posts \(error 1114: it is full\)\. To rebuild/,
   );
 });

@@ -16,10 +16,16 @@ export function fullTextWarnings({ name, members, observed }: Facts): readonly s
   if (found.length === 0) return [];
   const tables = [...new Set(found.flatMap((one) => one.tables.map(shownTable)))].sort();
   const total = Math.max(tables.length, ...found.map(({ count }) => count));
+  const skipped = found
+    .flatMap((one) => one.tables)
+    .filter(({ reason }) => reason)
+    .slice(0, MOST_NAMED)
+    .map((table) => `${shownTable(table)} (${table.reason})`);
+  const ofRestore = skipped.length > 0 ? ` The restore could not rebuild ${skipped.join(', ')}.` : '';
   const where = isFollower(observed.mysql)
     ? 'Rebuild the indexes on the source, or after the promotion with'
     : 'To rebuild the indexes:';
   return [
-    `After a crash or a clone, full-text searches on ${names(found)} may miss rows of ${andMore(tables.slice(0, MOST_NAMED), total)}. ${where} kubectl mysql rebuild-full-text ${name}.`,
+    `After a crash or a clone, full-text searches on ${names(found)} may miss rows of ${andMore(tables.slice(0, MOST_NAMED), total)}.${ofRestore} ${where} kubectl mysql rebuild-full-text ${name}. A READ ONLY database must be made writable for that.`,
   ];
 }

@@ -20,6 +20,21 @@ export const takingStopwords = ({ isOn, list }: Stopwords): string =>
 /** For a server with clients: searches go on, and a failure changes nothing. Stored columns are computed again. */
 export const rebuildingTable = (table: TableName): string => `ALTER TABLE ${quoteTable(table)} FORCE`;
 
+const inPlace = (table: TableName, change: string): string =>
+  `ALTER TABLE ${quoteTable(table)} ${change}, ALGORITHM = INPLACE`;
+
+const TRIAL_INDEX = 'mysql_operator_trial';
+
+/**
+ * For each full-text index, the statements that add a duplicate of it and drop that again. They show whether
+ * the index can be built while the old one is still there, because MySQL cannot roll back a DROP INDEX.
+ */
+export const trialBuilds = (table: TableName, definition: string): { add: string; drop: string }[] =>
+  fullTextKeysOf(definition).map((key) => ({
+    add: inPlace(table, `ADD ${key.definition.replace(key.name, TRIAL_INDEX)}`),
+    drop: inPlace(table, `DROP INDEX ${TRIAL_INDEX}`),
+  }));
+
 /** For a server without clients: no row is touched, but the indexes are missing until the last statement. */
 export function rebuildingIndexes(table: TableName, definition: string): string[] {
   const keys = fullTextKeysOf(definition);
@@ -28,5 +43,5 @@ export function rebuildingIndexes(table: TableName, definition: string): string[
     ...keys.map(({ name }) => `DROP INDEX ${name}`),
     ...keys.map((key) => `ADD ${key.definition}`),
   ];
-  return changes.map((change) => `ALTER TABLE ${quoteTable(table)} ${change}, ALGORITHM = INPLACE`);
+  return changes.map((change) => inPlace(table, change));
 }

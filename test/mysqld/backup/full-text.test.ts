@@ -30,6 +30,9 @@ const SCHEMA = [
   "SET time_zone = '+05:00'",
   "INSERT INTO zoned.t (id, at) VALUES (1, '2026-07-01 12:00')",
   `CREATE TABLE ${ODD} (id INT PRIMARY KEY, body TEXT, FULLTEXT (body))`,
+  'CREATE DATABASE archive',
+  'CREATE TABLE archive.t (id INT PRIMARY KEY, body TEXT, FULLTEXT (body))',
+  'ALTER DATABASE archive READ ONLY = 1',
   'CREATE DATABASE own',
   'CREATE TABLE own.stopwords (value VARCHAR(30) PRIMARY KEY)',
   "INSERT INTO own.stopwords VALUES ('banana')",
@@ -65,9 +68,10 @@ describe('a full-text search', { skip: noSite }, () => {
   ];
   const definitionsOf = (name: string) =>
     Promise.all(
-      [...TABLES.map((table) => `SHOW CREATE TABLE ${table}`), 'SELECT hour FROM zoned.t'].map((query) =>
-        site.sql(name, [query]),
-      ),
+      [
+        ...[...TABLES, 'archive.t'].map((table) => `SHOW CREATE TABLE ${table}`),
+        'SELECT hour FROM zoned.t',
+      ].map((query) => site.sql(name, [query])),
     );
 
   /** Commits a row only when later ones are in the index on the disk. */
@@ -130,22 +134,28 @@ describe('a full-text search', { skip: noSite }, () => {
     assert.deepEqual(await definitionsOf(name), definitions);
   }
 
+  async function rebuildArchive(name: string): Promise<void> {
+    await site.sql(name, ['ALTER DATABASE archive READ ONLY = 0']);
+    await exits(0, site.plugin('rebuild-full-text', name, '--database', 'archive'), /indexes of 1 table\./);
+  }
+
   test('misses a row after a crash, and the status names the tables until one command has repaired them', async () => {
     await site.until('db', 'Healthy', QUIET);
     process.kill(await site.pidAt('db', await site.port('db')), 'SIGKILL');
     await site.until(
       'db',
       'Healthy',
-      /on db-0 may miss rows of `shöp-1`\.`it's ``\\\?x`, app\.posts, own\.t, zoned\.t\. .*rebuild-full-text db/,
+      /on db-0 may miss rows of `shöp-1`\.`it's ``\\\?x`, app\.posts, archive\.t, own\.t, zoned\.t\. .*rebuild-full-text db/,
     );
     assert.deepEqual(await found('db'), each(1));
     await exits(0, site.plugin('rebuild-full-text', 'db', '--database', 'app'), /indexes of 1 table\./);
     await exits(
       1,
       site.plugin('rebuild-full-text', 'db'),
-      /own\.t was not rebuilt: .*stopwords of its own.*zoned\.t was not rebuilt: .*time zone.*of 2 tables, and left 2/s,
+      /archive\.t was not rebuilt: .*READ ONLY = 0.*own\.t was not rebuilt: .*stopwords of its own.*zoned\.t was not rebuilt: .*time zone.*of 2 tables, and left 3/s,
     );
-    await site.until('db', 'Healthy', /may miss rows of own\.t, zoned\.t\./);
+    await site.until('db', 'Healthy', /may miss rows of archive\.t, own\.t, zoned\.t\./);
+    await rebuildArchive('db');
     await site.sql('db', [
       "SET time_zone = '+05:00', innodb_ft_user_stopword_table = 'own/stopwords'",
       'OPTIMIZE TABLE zoned.t, own.t',
@@ -154,18 +164,48 @@ describe('a full-text search', { skip: noSite }, () => {
     await assertRepaired('db');
   });
 
+  test('is not repaired under an open transaction, and no ALTER makes others wait for that', async () => {
+    const alters = () => site.sql('db', ["SHOW GLOBAL STATUS LIKE 'Com_alter_table'"]);
+    const password = await site.secret('db-credentials', 'root-password');
+    const reader = await connectAs('root', password, await site.port('db'));
+    try {
+      for (const statement of ['BEGIN', 'SELECT id FROM app.posts LIMIT 1']) await reader.query(statement);
+      const earlier = await alters();
+      await exits(
+        1,
+        site.plugin('rebuild-full-text', 'db', '--database', 'app'),
+        /another session holds a lock/,
+      );
+      assert.deepEqual(await alters(), earlier);
+    } finally {
+      reader.destroy();
+    }
+  });
+
   test('has no repair without its tablespace, and the attempt does not crash the server', async () => {
     await site.sql('db', ['ALTER TABLE own.t DISCARD TABLESPACE']);
     await exits(1, site.plugin('rebuild-full-text', 'db', '--database', 'own'), /not rebuilt: ERROR 1814/);
   });
 
-  test('finds all rows after a restore, which computes no column again', async () => {
+  test('finds all rows after a restore, which computes no column again and skips a table that fails', async () => {
     const backup = (await site.mysql('db')).status?.backup?.lastSuccessfulBackup?.name ?? assert.fail();
     await site.apply('copy', { size: 1, config, restore: { name: 'db', store, backup } });
     await site.remove('db');
     await site.until('copy', 'Healthy', /./, 180);
     await assertRepaired('copy');
-    await site.sql('copy', ['DROP DATABASE zoned']);
+    await site.until(
+      'copy',
+      'Healthy',
+      /rows of archive\.t\. The restore could not rebuild archive\.t \(error 3989: .*read only mode\)/,
+    );
+    assert.doesNotMatch(
+      await site.kubectl(['get', 'pods', '-o', 'jsonpath={.items[*].status.phase}']),
+      /Failed/,
+    );
+    assert.deepEqual(await site.sql('copy', ["SHOW PROCEDURE STATUS WHERE Db = 'mysql'"]), []);
+    await rebuildArchive('copy');
+    await site.until('copy', 'Healthy', QUIET);
+    await site.sql('copy', ['DROP DATABASE zoned', 'DROP DATABASE archive']);
   });
 
   test('is in doubt only on a member that was cloned, and a repair takes no stopwords from it', async () => {

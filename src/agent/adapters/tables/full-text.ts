@@ -1,10 +1,12 @@
 /** How the agent dates a member's full-text indexes. INNODB_INDEXES would name them exactly, but loads every table into memory. */
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { FULL_TEXT_INDEXES } from '../../../mysql/full-text/listing.ts';
 import { LAST_SPACE, RECOVERY_FILE, recovery } from '../../../mysql/full-text/recovery.ts';
+import { SKIPPED_FILE, skipReasonsIn, tableKey } from '../../../mysql/full-text/skipped.ts';
 import { recoveredTables } from '../../../mysql/protocol/full-text.ts';
 import { QUERY_TIMEOUT } from '../../../mysql/sql/queryable.ts';
+import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { FullTextPort } from '../../tasks/tables/full-text.ts';
 import type { Pod } from '../pod.ts';
 
@@ -18,23 +20,36 @@ const RECOVERED_AT = `SELECT GREATEST(
 const INDEX_SPACE = `/fts_${'_'.repeat(16)}_${'_'.repeat(16)}_index_1`;
 const MOST_TABLES = 5;
 
-/** In the format of src/mysql/protocol/full-text.ts. */
-const tablesUpTo = (lastSpace: number): string =>
-  `SELECT CONCAT(COUNT(*), ' ', SUBSTRING_INDEX(GROUP_CONCAT(db, '.', name ORDER BY db, name), ',', ${MOST_TABLES}))
+/** In the format of src/mysql/protocol/full-text.ts. The tables with the keys in `first` lead the list. */
+const tablesUpTo = (lastSpace: number, first: readonly string[]): string =>
+  `SELECT CONCAT(COUNT(*), ' ', SUBSTRING_INDEX(GROUP_CONCAT(db, '.', name
+    ORDER BY FIND_IN_SET(CONCAT(db, '.', name), ${quoteText(first.join())}) = 0, db, name), ',', ${MOST_TABLES}))
   FROM (SELECT DISTINCT HEX(TABLE_SCHEMA) AS db, HEX(TABLE_NAME) AS name FROM ${FULL_TEXT_INDEXES}) AS indexed
   JOIN (SELECT DISTINCT HEX(LEFT(NAME, CHAR_LENGTH(NAME) - ${INDEX_SPACE.length})) AS db FROM information_schema.INNODB_TABLESPACES_BRIEF
     WHERE NAME LIKE '%${INDEX_SPACE}' AND SPACE + 0 <= ${lastSpace}) AS recovered USING (db)`;
 
 export function fullTextPort({ server, folders }: Pod): FullTextPort {
   const file = join(folders.data, RECOVERY_FILE);
+  const skippedFile = join(folders.data, SKIPPED_FILE);
   const value = (query: string, signal: AbortSignal) =>
     server.inSession(signal, (sql) => sql.value(query), QUERY_TIMEOUT);
   return {
     recoveredAt: async (signal) => Number(await value(RECOVERED_AT, signal)),
     lastSpace: async (signal) => Number((await value(LAST_SPACE, signal)) ?? 0),
-    tablesUpTo: async (lastSpace, signal) =>
-      recoveredTables.read((await value(tablesUpTo(lastSpace), signal)) ?? ''),
+    async tablesUpTo(lastSpace, signal) {
+      const reasons = skipReasonsIn(await readFile(skippedFile, 'utf8').catch(() => ''));
+      const found = recoveredTables.read(
+        (await value(tablesUpTo(lastSpace, [...reasons.keys()]), signal)) ?? '',
+      );
+      if (!found) return undefined;
+      const tables = found.tables.map((table) => ({ ...table, reason: reasons.get(tableKey(table)) }));
+      return { ...found, tables };
+    },
     noted: () => readFile(file, 'utf8').then(recovery.read, () => undefined),
-    note: (noted) => writeFile(file, recovery.write(noted)),
+    async note(noted) {
+      // The restore's errors are outdated once all is rebuilt, or after another recovery.
+      await rm(skippedFile, { force: true });
+      await writeFile(file, recovery.write(noted));
+    },
   };
 }

@@ -97,6 +97,14 @@ export const pointInTime: readonly Guard[] = [
     testPattern: 'finds all rows after a restore',
   },
   {
+    name: 'full-text-index-kept',
+    against: 'a restore skips a table after dropping its full-text index',
+    file: 'src/backup/restore/full-text-script.ts',
+    find: '.map(orAbort)',
+    replace: '.map(orSkip)',
+    killers: ['src/backup/restore/full-text.test.ts'],
+  },
+  {
     name: 'full-text-stopwords',
     against: "a rebuild takes a table's own stopwords from secondaries and later restores",
     file: 'src/plugin/full-text.ts',
