@@ -27,14 +27,11 @@ import { counted, withProgress } from './client/progress.ts';
 import { ReopeningSession } from './client/reopening-session.ts';
 import { primaryOf } from './client/sql-session.ts';
 
-/** Seconds. While a rebuild waits for an open transaction, all other statements on its table wait too. */
-const LOCK_WAIT_SECONDS = 1;
 /** How often, and how far apart, the open transactions on a table are checked before it is left out. */
 const LOCK_CHECKS = 10;
 const LOCK_PAUSE_MS = 500;
 const ER_LOCK_WAIT_TIMEOUT = 1205;
 const ER_SCHEMA_READ_ONLY = 3989;
-const SESSION = `${REBUILD_SESSION}, lock_wait_timeout = ${LOCK_WAIT_SECONDS}`;
 const TABLES = `SELECT DISTINCT HEX(TABLE_SCHEMA), HEX(TABLE_NAME) FROM ${FULL_TEXT_INDEXES} ORDER BY 1, 2`;
 const OBSTACLES = {
   storedColumn:
@@ -121,7 +118,7 @@ export async function rebuildFullText(kubectl: Kubectl, mysql: Mysql, database?:
       `${mysql.metadata.name} follows a source, and takes no writes: rebuild the indexes there, or promote it first`,
     );
   const db = new ReopeningSession(kubectl, primaryOf(kubectl, mysql), (own) =>
-    own.query(SESSION, QUERY_TIMEOUT),
+    own.query(REBUILD_SESSION, QUERY_TIMEOUT),
   );
   let [rebuilt, failed] = [0, 0];
   try {
