@@ -40,7 +40,7 @@ function filesIn({ script, args = [], needs }: Step): readonly string[] {
 
 const GUARANTEES = readFileSync(join(ROOT, 'docs/design/failure-model.md'), 'utf8')
   .split('\n')
-  .filter((line) => /^\|(?!-| Fault | Request )/.test(line))
+  .filter((line) => /^\|(?!-| Fault | Request | Act )/.test(line))
   .map((line) => line.split('|').map((cell) => cell.trim()))
   .map((cells) => ({ fault: cells[1], tests: cells.at(-2)?.match(/[^`]+\.test\.ts/g) ?? [] }));
 
