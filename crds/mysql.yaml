@@ -528,7 +528,7 @@ spec:
                       description: Limits for the MysqlDatabases of each namespace.
                       properties:
                         maxDatabases: { type: integer, format: int32, minimum: 0, description: 'Those of deleted objects count until they are dropped. Existing ones stay.' }
-                        maxConnections: { type: integer, format: int32, minimum: 1, description: "The sum of its users' maxConnections." }
+                        maxConnections: { type: integer, format: int32, minimum: 1, description: "The sum of its users' maxConnections. Lowering it lowers their limits, and locks no account." }
                     handOver:
                       type: array
                       maxItems: 500

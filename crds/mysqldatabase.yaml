@@ -106,7 +106,7 @@ spec:
                         format: int32
                         minimum: 1
                         maximum: 100000
-                        description: 'The most connections to one member. Default: no limit, or up to 10 where the Mysql limits the namespace.'
+                        description: 'The most connections to one member. Default: no limit. Where the Mysql limits the namespace, a new user gets up to 10, and an existing one keeps its share.'
                       ensure: { <<: *ensure, description: absent drops the account. }
             status:
               type: object

@@ -58,7 +58,7 @@ key?: string
  */
 passwordVersion?: number
 /**
- * The most connections to one member. Default: no limit, or up to 10 where the Mysql limits the namespace.
+ * The most connections to one member. Default: no limit. Where the Mysql limits the namespace, a new user gets up to 10, and an existing one keeps its share.
  */
 maxConnections?: number
 /**

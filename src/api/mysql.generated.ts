@@ -576,7 +576,7 @@ perNamespace?: {
  */
 maxDatabases?: number
 /**
- * The sum of its users' maxConnections.
+ * The sum of its users' maxConnections. Lowering it lowers their limits, and locks no account.
  */
 maxConnections?: number
 }

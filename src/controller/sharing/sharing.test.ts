@@ -70,6 +70,20 @@ async function shared(spec: Partial<MysqlSpec> | 'none' = {}) {
     reason: (path: string) => readyOf(site.object(path))?.reason,
     secret: (path: string, key = 'password') => textIn(find('v1', 'Secret', path), key),
     databases: () => [...states.values()].flatMap(({ databases }) => databases),
+    message: (path: string) => readyOf(site.object(path))?.message ?? '',
+    /** The limits of the accounts that can log in. */
+    limits: () =>
+      Object.fromEntries(
+        [...states.values()]
+          .flatMap(({ accounts }) => accounts.filter(({ isLocked }) => !isLocked))
+          .map(({ name, limit }) => [name, limit]),
+      ),
+    loseStatus(path: string) {
+      const { namespace, name } = refAt(path);
+      const kind = cluster.api.kindOf(API_VERSION, DATABASE_KIND);
+      const patch = [{ op: 'replace', path: '/status', value: {} }];
+      cluster.api.patch(kind, namespace, name, 'json', patch, { manager: 'test', subresource: 'status' });
+    },
     unlocked: () =>
       [...states.values()]
         .flatMap(({ accounts }) => accounts.flatMap(({ name, isLocked }) => (isLocked ? [] : name)))
@@ -349,6 +363,62 @@ test('limits count for each namespace, also the databases of deleted objects', a
   await site.remove('a/one');
   await site.put(aDatabase('a/three'));
   assert.match(readyOf(site.object('a/three'))?.message ?? '', /may have 1 databases, and has one/);
+});
+
+const withQuota = (maxConnections: number) => ({
+  sharing: { namespaces: ['a', 'b'], perNamespace: { maxConnections } },
+});
+const prod = aDatabase('a/prod', { users: [{ name: 'prod', maxConnections: 20 }] });
+
+for (const [edit, users, afterwards] of [
+  ['a new user', [{ name: 'billing' }, { name: 'bi' }], { billing: 10, bi: 10 }],
+  ['a raised limit', [{ name: 'billing', maxConnections: 20 }], { billing: 20 }],
+] as const)
+  for (const state of ['Healthy', 'Asleep'])
+    test(`${edit} beyond the quota is refused on the edited object, while the Mysql is ${state}`, async () => {
+      const sleep = state === 'Asleep' ? { sleep: { afterIdle: '1h' } } : {};
+      await using site = await shared({ ...withQuota(30), ...sleep });
+      await site.put(aDatabase('a/billing'), aDatabase('b/other'));
+      await site.put(prod);
+      site.advance(3_600_000);
+      assert.equal((await site.converged()).state, state);
+      site.loseStatus('a/prod');
+      await site.put(aDatabase('a/billing', { users }));
+      assert.deepEqual(['a/billing', 'a/prod'].map(site.reason), ['QuotaExceeded', 'Ready']);
+      assert.deepEqual(site.limits(), { billing: 10, prod: 20, other: 10 });
+      assert.match(site.message('a/billing'), /are taken \(prod has 20, billing has 10\)/);
+      assert.deepEqual([(await site.reconcile()).writes, condition(site, 'Ready')?.reason], [0, state]);
+      await site.change({ ...withQuota(40), ...sleep });
+      assert.deepEqual(site.limits(), { ...afterwards, prod: 20, other: 10 });
+      assert.equal(site.reason('a/billing'), 'Ready');
+    });
+
+test('a quota that is set, lowered and removed locks nobody, and each object states its limit', async () => {
+  await using site = await shared();
+  await site.put(aDatabase('a/billing'), prod);
+  await site.change(withQuota(10));
+  assert.deepEqual(site.unlocked(), ['billing', 'prod']);
+  assert.match(site.message('a/billing'), /billing is limited to 5 of this namespace's 10 connections/);
+  assert.match(site.message('a/prod'), /its limit is 5 instead of 20/);
+  await site.change(withQuota(1));
+  assert.deepEqual(site.limits(), { billing: 1, prod: 1 });
+  await site.change();
+  assert.deepEqual(site.limits(), { billing: 0, prod: 20 });
+});
+
+test('an account keeps its share while its password is missing, and across a withdrawn consent', async () => {
+  await using site = await shared(withQuota(30));
+  await site.put(aDatabase('a/billing'), prod);
+  await site.put(
+    aDatabase('a/billing', {
+      users: [{ name: 'bi' }, { name: 'billing', passwordSecret: { name: 'none' } }],
+    }),
+  );
+  assert.deepEqual(site.limits(), { billing: 10, prod: 20 });
+  await site.put(aDatabase('a/billing', { users: [{ name: 'bi' }, { name: 'billing' }] }));
+  await site.change({ sharing: {} });
+  await site.change(withQuota(30));
+  assert.deepEqual(site.limits(), { billing: 10, prod: 20 });
 });
 
 test('a passwordSecret is followed, and its loss changes no account', async () => {

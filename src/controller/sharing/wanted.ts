@@ -13,6 +13,7 @@ import { databasesOf, type GivenPassword } from '../../api/users.ts';
 import type { WantedUser } from '../../mysql/members.ts';
 import { NOT_DROPPED } from '../../mysql/tenants/plan.ts';
 import type { TenantProblem, TenantRequest, WantedTenants } from '../../mysql/tenants/port.ts';
+import { DEFAULT_CONNECTIONS } from '../../mysql/tenants/shares.ts';
 import { keyedDigest } from '../desired/digest.ts';
 import { grantsOf } from '../desired/users.ts';
 
@@ -23,9 +24,6 @@ export interface Tenant {
   /** What was left out of it. */
   readonly trouble?: TenantProblem | undefined;
 }
-
-/** Of a user that names none, where the namespace has a limit. */
-const CONNECTIONS = 10;
 
 export const DROPPED: TenantProblem = {
   reason: 'Dropped',
@@ -58,21 +56,13 @@ export function tenantsOf(
   given: ReadonlyMap<DatabaseUser, GivenPassword>,
   key: string,
 ): readonly Tenant[] {
-  const quota = sharing?.perNamespace?.maxConnections;
-  const left = new Map<string, number>();
+  const defaultLimit = sharing?.perNamespace?.maxConnections && DEFAULT_CONNECTIONS;
   const limits = new Map<string, number | undefined>();
-  /** What the namespace has left goes to the users in their order. One of several objects has the limit of the oldest. */
-  function takeConnections(
-    namespace: string,
-    { name, maxConnections: asked }: DatabaseUser,
-  ): number | undefined {
+  /** A user of several objects asks for the limit that the oldest of them names. */
+  function askedLimit(namespace: string, { name, maxConnections }: DatabaseUser): number | undefined {
     const key = `${namespace} ${name}`;
-    if (limits.has(key)) return limits.get(key);
-    const rest = left.get(namespace) ?? quota;
-    const taken = rest === undefined ? asked : Math.min(asked ?? CONNECTIONS, rest);
-    if (rest !== undefined) left.set(namespace, rest - (taken ?? 0));
-    limits.set(key, taken);
-    return taken;
+    if (!limits.has(key)) limits.set(key, maxConnections);
+    return limits.get(key);
   }
 
   function usersOf(object: MysqlDatabase, database: string) {
@@ -90,14 +80,7 @@ export function tenantsOf(
         leaveOut('SecretFailed', 'another user has a Secret of the same name: rename one');
         continue;
       }
-      const isShared = limits.has(`${namespace} ${name}`);
-      const maxConnections = takeConnections(namespace, user);
-      if (maxConnections !== undefined && maxConnections < ((!isShared && user.maxConnections) || 1))
-        leaveOut(
-          'QuotaExceeded',
-          `${maxConnections} of this namespace's ${quota} connections are left for it: lower the users' maxConnections`,
-        );
-      if (maxConnections === 0) continue;
+      const maxConnections = askedLimit(namespace, user);
       const { password, fault } = given.get(user) ?? { password: generatedPassword(key, namespace, user) };
       if (fault) leaveOut('PasswordMissing', `${fault}, so its account and access stay as they are`);
       const wanted = {
@@ -106,7 +89,8 @@ export function tenantsOf(
         grants: grantsOf({ name, [access]: [database] }),
         ...(maxConnections && { maxConnections }),
       };
-      if (password) users.push({ ...wanted, digest: keyedDigest(key, wanted) });
+      const digest = keyedDigest(key, { ...wanted, maxConnections: maxConnections ?? defaultLimit });
+      if (password) users.push({ ...wanted, digest });
       else untouched.push(name);
     }
     return { users, untouched, troubles };
@@ -157,5 +141,6 @@ export function wantedTenants({ metadata, spec }: Mysql, tenants: readonly Tenan
     },
     handOver: sharing?.handOver ?? [],
     maxDatabases: sharing?.perNamespace?.maxDatabases,
+    maxConnections: sharing?.perNamespace?.maxConnections,
   };
 }

@@ -47,7 +47,7 @@ export function mysqlTenants(reach?: (member: Member) => Pick<Target, 'host' | '
           mayWrite &&
           !(isShort && (await hasStuckCommit(session))) &&
           Number(await value(session, MAY_WRITE)) === 1;
-        const state = await readState(session, access.groupName);
+        const state = await readState(session, access.groupName, wanted);
         const plan = planTenants(wanted, state);
         // awaitRoom needs the table, which comes with the first tenant
         const lacksTable = isShort && state.owners.length === 0;

@@ -7,6 +7,10 @@ import type { TenantOutcome } from './port.ts';
 export interface PlannedAccount extends ServerAccount {
   /** Its record comes from another group. `outdated`: it differs from that, or is missing, as after a promotion. */
   readonly copy?: 'exact' | 'outdated' | undefined;
+  /** Its limit of connections, or 0 if it has none. */
+  readonly limit?: number;
+  /** Its open sessions on the primary. They are counted only if there is a connection quota. */
+  readonly sessions?: number;
 }
 
 export interface ServerState {

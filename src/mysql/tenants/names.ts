@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { OWNERS_SCHEMA } from '../../api/accounts.ts';
 import { type Claim, type Owner, ownerKey, ownersByKey } from '../accounts/owners.ts';
-import type { Step } from './model.ts';
+import type { PlannedAccount, Step } from './model.ts';
 import type { TenantProblem, TenantRequest, WantedTenants } from './port.ts';
 
 export const SYSTEM: Readonly<Record<Owner['kind'], RegExp>> = {
@@ -49,6 +49,16 @@ export class Names {
       mysql: this.#mysql,
       objects: Object.fromEntries(requests.map((one) => [one.id, one.generation])),
     };
+  }
+
+  /** Whether an object listed this account when the data were copied, and has not followed them here yet. */
+  awaitsObject({ name, databases = [] }: PlannedAccount): boolean {
+    const listedBy = Object.entries(this.ownerOf('user', name)?.claim?.objects ?? {});
+    return databases.some(({ database }) => {
+      const claim = this.ownerOf('database', database)?.claim;
+      const isOfSource = claim !== undefined && claim.mysql !== this.#mysql;
+      return isOfSource && listedBy.some(([id, generation]) => claim.objects[id] === generation);
+    });
   }
 
   /** Only the object that had it on this Mysql, by a later edit. */

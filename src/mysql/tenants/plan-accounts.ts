@@ -6,6 +6,7 @@ import type { Grant, WantedUser } from '../members.ts';
 import { each, type PlannedAccount, type RequestPlan, type ServerState, type Step } from './model.ts';
 import { type Names, SYSTEM, taken } from './names.ts';
 import type { TenantProblem, TenantRequest } from './port.ts';
+import { ConnectionQuota } from './quota.ts';
 
 type Part = Partial<RequestPlan>;
 
@@ -21,6 +22,7 @@ const keptFor = (objects: readonly StoredObjects[], name: string): TenantProblem
 
 export class AccountPlanner {
   readonly #names: Names;
+  readonly #quota: ConnectionQuota;
   readonly #tenants: readonly PlannedAccount[];
   readonly #accounts: ReadonlyMap<string, readonly PlannedAccount[]>;
   readonly #byDefiner: ReadonlyMap<string, readonly StoredObjects[]>;
@@ -34,7 +36,12 @@ export class AccountPlanner {
   readonly #owning = new Map<string, readonly Step[]>();
 
   /** `served`: the requests that have their database, oldest first. */
-  constructor(served: readonly TenantRequest[], { accounts, stored = [] }: ServerState, names: Names) {
+  constructor(
+    served: readonly TenantRequest[],
+    { accounts, stored = [] }: ServerState,
+    names: Names,
+    maxConnections: number | undefined,
+  ) {
     this.#names = names;
     this.#byDefiner = Map.groupBy(stored, ({ definer }) => definer);
     this.#byDatabase = Map.groupBy(stored, ({ database }) => ownerKey('database', database));
@@ -45,6 +52,7 @@ export class AccountPlanner {
       for (const name of [...untouched, ...users.flatMap((one) => (one.password ? one.name : []))])
         if (this.#mayHave(name, namespace)) this.#listing.set(name, [...this.#requestsFor(name), request]);
     }
+    this.#quota = new ConnectionQuota(maxConnections, this.#listing, this.#tenants, names);
     for (const account of this.#tenants) if (this.#mayLogIn(account)) this.#dropUnlistedAccess(account);
   }
 
@@ -142,7 +150,6 @@ export class AccountPlanner {
 
   #set(asked: WantedUser, request: TenantRequest): Part {
     const { name } = asked;
-    const { namespace, database } = request;
     const requests = this.#requestsFor(name);
     if (!requests.includes(request)) return { trouble: taken(fieldOf('users', asked), name) };
     const account = this.#accountOf(name);
@@ -151,11 +158,20 @@ export class AccountPlanner {
       const message = `${fieldOf('users', asked)}: the object of the database ${leader.database} has this user with another password: give both the same passwordSecret and passwordVersion, or choose another name.`;
       return { trouble: { reason: 'NameTaken', message } };
     }
+    const { user, ...verdict } = this.#quota.limit(asked, request);
+    if (!user) return verdict;
+    const part = this.#setAccount(user, request);
+    return { ...verdict, ...part, trouble: part.trouble ?? verdict.trouble };
+  }
+
+  #setAccount(asked: WantedUser, { namespace, database }: TenantRequest): Part {
+    const { name } = asked;
+    const account = this.#accountOf(name);
     const access = accessTo(database, account);
     const objects = this.#endangered(name, database, asked.grants);
     const isKept = objects.length > 0;
     const user = isKept ? { ...asked, grants: access?.grants ?? [], digest: `${asked.digest} kept` } : asked;
-    const claim = this.#names.claimOf(requests);
+    const claim = this.#names.claimOf(this.#requestsFor(name));
     const owner: Owner = { kind: 'user', name, namespace, claim };
     // the password of a restored account may have been rotated away since
     const before = this.#names.ownerOf('user', name)?.claim;

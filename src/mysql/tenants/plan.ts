@@ -43,7 +43,7 @@ class Planner {
       requests.toSorted((a, b) => rank(a) - rank(b)).map((one) => [one, this.#planDatabase(one)]),
     );
     const served = requests.filter((one) => !one.absent && !databases.get(one)?.trouble);
-    const accounts = new AccountPlanner(served, this.#state, this.#names);
+    const accounts = new AccountPlanner(served, this.#state, this.#names, this.#wanted.maxConnections);
     return {
       first: [...accounts.restrictions(), ...stale, ...transfers, ...lapsed],
       requests: [...databases].map(([request, database]) => {
@@ -58,10 +58,14 @@ class Planner {
     return this.#names.ownerOf('database', database)?.claim?.objects[id] !== undefined;
   }
 
-  /** An object that has left for another Mysql must not bring its `ensure: absent` back from there. */
+  /**
+   * An object that has left for another Mysql must not bring its `ensure: absent` back from there. Claims that
+   * came with copied data stay: they allow no drop here, and tell which objects are still to come.
+   */
   #lapsedClaims(): Step[] {
     const ids = new Set(this.#wanted.requests.map(({ id }) => id));
     return this.#names.databases
+      .filter(({ claim }) => claim?.mysql === this.#wanted.mysql)
       .filter(({ claim }) => claim && !Object.keys(claim.objects).some((id) => ids.has(id)))
       .flatMap((owner) => this.#names.claim({ ...owner, claim: undefined }));
   }

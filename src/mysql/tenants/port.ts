@@ -26,6 +26,8 @@ export interface WantedTenants {
   readonly handOver: readonly { readonly database: string; readonly namespace: string }[];
   /** For each namespace. */
   readonly maxDatabases: number | undefined;
+  /** The connections that the users of each namespace share. */
+  readonly maxConnections?: number | undefined;
 }
 
 export interface TenantProblem {

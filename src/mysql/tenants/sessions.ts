@@ -14,6 +14,12 @@ const GRANTS = 'SELECT User AS user, Db AS db FROM mysql.db UNION SELECT User, D
 
 const IDLE_LAST = "ORDER BY PROCESSLIST_COMMAND = 'Sleep', PROCESSLIST_TIME";
 
+/** The number of open sessions, by user name. */
+export async function countSessions({ server }: MemberSession): Promise<ReadonlyMap<string, number>> {
+  const rows = await server.rows(`SELECT user, COUNT(*) AS count FROM (${SESSIONS}) s GROUP BY user`);
+  return new Map(rows.map(({ user, count }) => [String(user), Number(count)]));
+}
+
 export async function endSessionsOf(session: MemberSession, user: string): Promise<void> {
   const ask = (query: string) => session.server.rows(query);
   for (const { id } of await ask(`${SESSIONS} AND PROCESSLIST_USER = ${quoteText(user)}`))

@@ -268,6 +268,34 @@ describe('the guards of accounts and databases', { skip: noTenants }, () => {
     assert.equal(await exists('xa'), false);
   });
 
+  const quota = (maxConnections: number) => ({ sharing: { perNamespace: { maxConnections } } });
+
+  test('a first quota leaves room for the open sessions, and a lower one ends none', async () => {
+    const objects = [live('first/quiet'), live('first/pool', {}, 1)];
+    const { logins } = await apply(objects);
+    const clients = await Promise.all(Array.from({ length: 14 }, () => connect(logins[1])));
+    assert.match((await apply(objects, quota(30))).text, /pool is limited to 1[5-9] of/);
+    await connect(logins[1]);
+    assert.deepEqual((await apply(objects, quota(5))).reasons, ['Ready', 'Ready']);
+    for (const client of clients) await client.query('SELECT 1');
+  });
+
+  test('new users take nothing from a working account, nor on a restore that its object reaches last', async () => {
+    const prod = live('quota/prod', { users: [{ name: 'prod', maxConnections: 20 }] }, 1);
+    await apply([live('quota/left')], quota(30));
+    const { logins } = await apply([live('quota/billing'), prod], quota(30));
+    const client = await connect(logins[1]);
+    const billing = live('quota/billing', { users: ['bi1', 'bi2', 'billing'].map((name) => ({ name })) });
+    assert.deepEqual((await apply([billing, prod], quota(30))).reasons, ['QuotaExceeded', 'Ready']);
+    await client.query('SELECT 1');
+
+    const restore = { mysql: 'restore' };
+    await apply([], quota(30), restore);
+    assert.match((await apply([billing], quota(30), restore)).text, /\(prod has 20, billing has 10\)/);
+    const restored = await apply([billing, prod], quota(30), restore);
+    assert.deepEqual([restored.reasons, restored.logins], [['QuotaExceeded', 'Ready'], logins]);
+  });
+
   test('a limit applies to a tenant that has all connections', async () => {
     const objects = [live('a/greedy'), live('b/modest')];
     const {

@@ -46,7 +46,7 @@ function effectOf(step: Step, { owners, databases, accounts }: ServerState): Par
     case 'lock':
       return { accounts: changed(step.name, { isLocked: true }) };
     case 'recreate':
-      return { accounts: changed(step.name, { isLocked: true, copy: undefined }) };
+      return { accounts: changed(step.name, { isLocked: true, copy: undefined, limit: 0 }) };
     case 'revoke':
       return { accounts: changed(step.name, { databases: beside(step.name, step.database) }) };
     case 'dropUser':
@@ -61,6 +61,7 @@ function effectOf(step: Step, { owners, databases, accounts }: ServerState): Par
             name: user.name,
             namespace,
             isLocked: false,
+            limit: user.maxConnections ?? 0,
             databases: [...beside(user.name, database), access],
           },
         ],

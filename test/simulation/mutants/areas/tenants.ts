@@ -142,4 +142,12 @@ export const tenants: readonly Guard[] = [
     replace: '',
     killers: ['src/controller/users.test.ts'],
   },
+  {
+    name: 'tenant-keeps-share',
+    against: "a new user or a raised limit takes a working account's connections",
+    file: 'src/mysql/tenants/shares.ts',
+    find: 'raise(working, heldShare);',
+    replace: '',
+    killers: MODELLED,
+  },
 ];

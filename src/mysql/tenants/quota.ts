@@ -1,0 +1,103 @@
+/** Applies `spec.sharing.perNamespace.maxConnections` to the users of a plan, and explains it. No I/O. */
+import { fieldOf } from '../../api/users.ts';
+import { andMore } from '../../util/and-more.ts';
+import type { WantedUser } from '../members.ts';
+import type { PlannedAccount } from './model.ts';
+import type { Names } from './names.ts';
+import type { TenantProblem, TenantRequest } from './port.ts';
+import { DEFAULT_CONNECTIONS, type Demand, divideQuota } from './shares.ts';
+
+/** The requests that list each user, by the user's name. Both are in the order of the objects' age. */
+type Listing = ReadonlyMap<string, readonly TenantRequest[]>;
+
+interface Limited {
+  /** The user with the limit that it gets. It is absent if nothing is left for the user. */
+  readonly user?: WantedUser;
+  readonly trouble?: TenantProblem | undefined;
+  readonly notes?: readonly string[];
+}
+
+const MOST_NAMED = 10;
+
+export class ConnectionQuota {
+  readonly #quota: number | undefined;
+  readonly #listing: Listing;
+  readonly #names: Names;
+  /** The users' limits, by namespace and user name. */
+  readonly #shares = new Map<string, ReadonlyMap<string, number>>();
+
+  constructor(
+    quota: number | undefined,
+    listing: Listing,
+    accounts: readonly PlannedAccount[],
+    names: Names,
+  ) {
+    this.#quota = quota;
+    this.#listing = listing;
+    this.#names = names;
+    if (quota === undefined) return;
+    const accountsIn = Map.groupBy(accounts, ({ namespace }) => namespace);
+    const usersIn = Map.groupBy(listing.keys(), (name) => listing.get(name)?.[0]?.namespace ?? '');
+    for (const [namespace, users] of usersIn) {
+      const own = new Map(accountsIn.get(namespace)?.map((one) => [one.name, one]));
+      // Objects move to a restore one by one, and the first must not take the shares of the others.
+      const awaited = [...own.values()]
+        .filter((one) => !listing.has(one.name) && names.awaitsObject(one))
+        .map(({ name, limit }) => [name, limit || DEFAULT_CONNECTIONS] as const);
+      const reserved = awaited.reduce((sum, [, limit]) => sum + limit, 0);
+      const demands = users.flatMap((name) => this.#demandOf(name, own.get(name)) ?? []);
+      this.#shares.set(namespace, new Map([...divideQuota(quota, demands, reserved), ...awaited]));
+    }
+  }
+
+  limit(asked: WantedUser, request: TenantRequest): Limited {
+    const { name, maxConnections } = asked;
+    const share = this.#shares.get(request.namespace)?.get(name);
+    if (share === undefined) return { user: asked };
+    if (share === 0) return { trouble: this.#exceeded(asked, request, 'it cannot log in') };
+    // The request's digest covers only the limit that was asked for, or the default one.
+    const isAsAsked = share === (maxConnections ?? DEFAULT_CONNECTIONS);
+    const digest = isAsAsked ? asked.digest : `${asked.digest} ${share}`;
+    const user = { ...asked, maxConnections: share, digest };
+    // A user of several objects has the maxConnections of the oldest, so only that object can change it.
+    if (this.#listing.get(name)?.[0] !== request || share === maxConnections) return { user };
+    if (maxConnections) {
+      const effect = `it can log in, but its limit is ${share} instead of ${maxConnections}`;
+      return { user, trouble: this.#exceeded(asked, request, effect) };
+    }
+    const note = `The user ${name} is limited to ${share} of this namespace's ${this.#quota} connections: set its maxConnections to change that.`;
+    return { user, notes: [note] };
+  }
+
+  #demandOf(name: string, found: PlannedAccount | undefined): Demand | undefined {
+    const account = this.#stateOf(found);
+    // An outdated account has the limit from the time of the standby's seed.
+    const limit = found?.copy === 'outdated' ? 0 : (found?.limit ?? 0);
+    const users = this.#listing.get(name)?.flatMap((request) => request.users);
+    const user = users?.find((one) => one.name === name);
+    if (user) return { name, account, limit, asked: user.maxConnections, sessions: found?.sessions ?? 0 };
+    // The user's password cannot be read, so its account stays as it is.
+    if (account === 'none') return undefined;
+    return { name, account, limit, asked: limit || DEFAULT_CONNECTIONS, sessions: 0 };
+  }
+
+  #stateOf(account: PlannedAccount | undefined): Demand['account'] {
+    // Without a record, the account's creation was cut short, and it has never worked.
+    if (!account?.databases) return 'none';
+    if (!account.isLocked) return 'live';
+    return this.#names.awaitsObject(account) ? 'copied' : 'locked';
+  }
+
+  #exceeded(user: WantedUser, { namespace }: TenantRequest, effect: string): TenantProblem {
+    const holders = [...(this.#shares.get(namespace) ?? [])]
+      .filter(([, share]) => share > 0)
+      .sort(([, a], [, b]) => b - a)
+      .map(([name, share]) => `${name} has ${share}`);
+    return {
+      reason: 'QuotaExceeded',
+      message:
+        `${fieldOf('users', user)}: ${effect}, because this namespace's ${this.#quota} connections are taken (${andMore(holders.slice(0, MOST_NAMED), holders.length)}).` +
+        " Lower a user's maxConnections, or ask the Mysql's owner to raise spec.sharing.perNamespace.maxConnections.",
+    };
+  }
+}

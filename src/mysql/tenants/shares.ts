@@ -1,0 +1,62 @@
+/** Divides one namespace's connection quota among its users, starting from what they have now. No I/O. */
+
+/** The limit of a new user without `maxConnections`, in a namespace that has a quota. */
+export const DEFAULT_CONNECTIONS = 10;
+
+/** The highest `maxConnections` that the CRD admits. */
+const MOST_CONNECTIONS = 100_000;
+
+export interface Demand {
+  readonly name: string;
+  /** The user's `maxConnections`. */
+  readonly asked: number | undefined;
+  /** `copied` is an account that is locked only because it came with a restore or a standby. */
+  readonly account: 'live' | 'copied' | 'locked' | 'none';
+  /** The account's limit on the server, or 0 if it has none. */
+  readonly limit: number;
+  /** The account's open sessions on the primary. */
+  readonly sessions: number;
+}
+
+/** The limit that a user gets if the quota has room for everybody. */
+const fullShare = ({ asked, limit, sessions }: Demand): number =>
+  asked ?? Math.max(DEFAULT_CONNECTIONS, limit || sessions);
+
+/** The part of its full share that an account has already. */
+const heldShare = (demand: Demand): number => Math.min(fullShare(demand), demand.limit || Infinity);
+
+/**
+ * Returns each user's limit by its name, with 0 for a user that is refused. Once the server has these limits,
+ * the result no longer depends on the sessions. `demands` has the users of the oldest object first, and
+ * `reserved` connections are not given to new users or raised limits.
+ */
+export function divideQuota(quota: number, demands: readonly Demand[], reserved = 0): Map<string, number> {
+  const working = demands.filter(({ account }) => account === 'live' || account === 'copied');
+  // A working account keeps one connection even beyond the quota, because anything less is a lock.
+  const shares = new Map(demands.map((one) => [one.name, working.includes(one) ? 1 : 0]));
+  const shareOf = ({ name }: Demand): number => shares.get(name) ?? 0;
+  let left = quota - working.length;
+
+  /** Raises the users towards their targets, in equal parts if there is not enough for all. */
+  function raise(users: readonly Demand[], target: (user: Demand) => number): void {
+    const lack = (user: Demand): number => target(user) - shareOf(user);
+    for (const [index, user] of users.toSorted((a, b) => lack(a) - lack(b)).entries()) {
+      const more = Math.max(0, Math.min(lack(user), Math.ceil(left / (users.length - index))));
+      shares.set(user.name, shareOf(user) + more);
+      left -= more;
+    }
+  }
+
+  raise(working, (one) => Math.min(heldShare(one), one.sessions));
+  raise(working, heldShare);
+  left -= reserved;
+  for (const user of demands) if (user.account === 'locked') raise([user], heldShare);
+  for (const user of [...working, ...demands]) raise([user], fullShare);
+
+  // An account that had no limit may need more than the primary shows: at a peak, on a secondary or after a
+  // wake. Such accounts get half of the rest, and the other half stays free for new users.
+  const unlimited = working.filter(({ account, asked, limit }) => account === 'live' && !asked && !limit);
+  left = Math.floor(left / 2);
+  raise(unlimited, () => MOST_CONNECTIONS);
+  return shares;
+}
