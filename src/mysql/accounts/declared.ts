@@ -8,6 +8,7 @@ import { jsonIn } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
 import { endangered, inWords, REDEFINE, type StoredObjects } from './definers.ts';
 import { type Account, grantsWith, setGrants, setLimit } from './grants.ts';
+import { readMentions } from './mentions.ts';
 import { setPassword } from './password.ts';
 
 /** Whether the server lets a user in with this password. */
@@ -79,11 +80,13 @@ export async function dropUser(
 }
 
 /** Keeps the grants that its stored objects may need. Without its digest, the next order looks at it again. */
-export function keepingDefiner(
+export async function keepingDefiner(
   user: WantedUser,
-  given: Given | undefined,
-  defined: readonly StoredObjects[],
-): { readonly allowed: AllowedUser; readonly why?: string } {
+  { session, given }: DeclaredAccount,
+  own: readonly StoredObjects[],
+): Promise<{ readonly allowed: AllowedUser; readonly why?: string }> {
+  const change = { defined: own, before: given?.grants ?? [], after: user.grants };
+  const defined = [...own, ...(await readMentions(session.server, [change]))];
   const kept = given?.grants.filter((grant) => endangered(defined, [grant], user.grants).length > 0) ?? [];
   if (kept.length === 0) return { allowed: user };
   return {

@@ -17,14 +17,42 @@ export interface StoredObjects {
   readonly runsAsDefiner: boolean;
   /** `privilege`: on the database as a whole; roles and grants on tables are not counted. */
   readonly lacks?: 'account' | 'privilege' | undefined;
+  /** Another database that their text mentions. If it is set, they are judged by the grants on that one. */
+  readonly uses?: string | undefined;
+  /** Their text could not be searched, so `uses` is only a possibility. */
+  readonly isPresumed?: boolean;
 }
 
 /** `needs`: the privilege without which none of them runs. */
-const KINDS = {
-  trigger: { table: 'TRIGGERS', prefix: 'TRIGGER', security: "'DEFINER'", needs: 'TRIGGER' },
-  view: { table: 'VIEWS', prefix: 'TABLE', security: 'SECURITY_TYPE', needs: 'SELECT' },
-  routine: { table: 'ROUTINES', prefix: 'ROUTINE', security: 'SECURITY_TYPE', needs: 'EXECUTE' },
-  event: { table: 'EVENTS', prefix: 'EVENT', security: "'DEFINER'", needs: 'EVENT' },
+export const KINDS = {
+  trigger: {
+    table: 'TRIGGERS',
+    prefix: 'TRIGGER',
+    security: "'DEFINER'",
+    needs: 'TRIGGER',
+    text: 'ACTION_STATEMENT',
+  },
+  view: {
+    table: 'VIEWS',
+    prefix: 'TABLE',
+    security: 'SECURITY_TYPE',
+    needs: 'SELECT',
+    text: 'VIEW_DEFINITION',
+  },
+  routine: {
+    table: 'ROUTINES',
+    prefix: 'ROUTINE',
+    security: 'SECURITY_TYPE',
+    needs: 'EXECUTE',
+    text: 'ROUTINE_DEFINITION',
+  },
+  event: {
+    table: 'EVENTS',
+    prefix: 'EVENT',
+    security: "'DEFINER'",
+    needs: 'EVENT',
+    text: 'EVENT_DEFINITION',
+  },
 } as const;
 
 /** In another character set than the column's, the server would scan all accounts for each definer. */
@@ -59,7 +87,7 @@ export const definedBy = (user: string, all: readonly StoredObjects[]): StoredOb
   all.filter(({ definer }) => definer === `${user}@%`);
 
 /** With lower_case_table_names, the server spells it in lower case. */
-export const isIn = (database: string, objects: StoredObjects): boolean =>
+export const isIn = (database: string, objects: Pick<StoredObjects, 'database'>): boolean =>
   objects.database === database || objects.database === database.toLowerCase();
 
 export const mayRun = ({ kind }: StoredObjects, grants: readonly Grant[]): boolean =>
@@ -67,12 +95,12 @@ export const mayRun = ({ kind }: StoredObjects, grants: readonly Grant[]): boole
 
 const DML = ['SELECT', 'INSERT', 'UPDATE', 'DELETE', 'EXECUTE'];
 const DDL = ['CREATE', 'ALTER', 'DROP', 'INDEX', 'CREATE VIEW', 'CREATE TEMPORARY TABLES'];
-/** Their text is not read. */
+/** The privileges that each kind may use in any database. Their text is not parsed for the ones that it does use. */
 const MAY_USE: Readonly<Record<StoredObjects['kind'], readonly string[]>> = {
   view: DML,
-  trigger: [...DML, 'TRIGGER'],
+  trigger: DML,
   routine: [...DML, ...DDL],
-  event: [...DML, ...DDL, 'EVENT'],
+  event: [...DML, ...DDL],
 };
 
 /** Those of one definer that may fail once it has only the grants `after`. */
@@ -82,10 +110,13 @@ export const endangered = (
   after: readonly Grant[],
 ): StoredObjects[] =>
   defined.filter((objects) => {
-    const applies = ({ on }: Grant) => on === '*.*' || isIn(on.replace(/\..*/, ''), objects);
+    const { kind, uses } = objects;
+    const database = uses ?? objects.database;
+    const needed = uses ? MAY_USE[kind] : [...MAY_USE[kind], KINDS[kind].needs];
+    const applies = ({ on }: Grant) => on === '*.*' || isIn(on.replace(/\..*/, ''), { database });
     const losesAny = ({ on, privileges }: Grant) => {
       const kept = after.filter((one) => one.on === on || (applies(one) && one.on.endsWith('.*')));
-      return MAY_USE[objects.kind].some(
+      return needed.some(
         (used) => privileges.includes(used) && !kept.some((one) => one.privileges.includes(used)),
       );
     };
@@ -94,8 +125,16 @@ export const endangered = (
 
 const MOST_NAMED = 4;
 
+function nameOf({ kind, database, name, uses, isPresumed }: StoredObjects): string {
+  const object = `the ${kind} ${database}.${name}`;
+  if (!uses) return object;
+  return isPresumed
+    ? `${object} (which could not be searched for ${uses})`
+    : `${object} (which mentions ${uses})`;
+}
+
 export function inWords(all: readonly StoredObjects[]): string {
-  const named = all.slice(0, MOST_NAMED).map(({ kind, database, name }) => `the ${kind} ${database}.${name}`);
+  const named = all.slice(0, MOST_NAMED).map(nameOf);
   const total = all.reduce((sum, { count }) => sum + count, 0);
   return andMore(named, total);
 }

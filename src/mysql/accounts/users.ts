@@ -95,7 +95,7 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
       await guard('user', name, false, () => lockIfDeclared(account));
       await drop('user', name, given !== undefined, () => dropUser(account, defined));
     } else if (given?.digest !== digest) {
-      const { allowed, why } = keepingDefiner(user, given, defined);
+      const { allowed, why } = await keepingDefiner(user, account, defined);
       // not under the user's own field, which would keep a new password from its Secret
       if (why) refused[`${fieldOf('users', user)}.grants`] = why;
       await set('user', name, () => setUser(allowed, account, wanted));

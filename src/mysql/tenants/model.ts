@@ -18,6 +18,8 @@ export interface ServerState {
   readonly databases: readonly string[];
   readonly accounts: readonly PlannedAccount[];
   readonly stored?: readonly StoredObjects[];
+  /** The stored objects that mention another database, on which their definer is to lose a privilege. */
+  readonly mentions?: readonly StoredObjects[];
 }
 
 type OnName = 'createDatabase' | 'dropDatabase' | 'lock' | 'recreate' | 'dropUser';

@@ -15,10 +15,6 @@ const ADMINISTRATOR = /^(root|mysql)@/;
 
 const accessTo = (database: string, account: PlannedAccount | undefined) =>
   account?.databases?.find((one) => one.database === database);
-const keptFor = (objects: readonly StoredObjects[], name: string): TenantProblem => ({
-  reason: 'Refused',
-  message: `The user ${name} keeps its privileges, as it is the definer of ${inWords(objects)}: ${REDEFINE}.`,
-});
 
 export class AccountPlanner {
   readonly #names: Names;
@@ -26,6 +22,8 @@ export class AccountPlanner {
   readonly #tenants: readonly PlannedAccount[];
   readonly #accounts: ReadonlyMap<string, readonly PlannedAccount[]>;
   readonly #byDefiner: ReadonlyMap<string, readonly StoredObjects[]>;
+  /** By definer. */
+  readonly #mentions: ReadonlyMap<string, readonly StoredObjects[]>;
   readonly #byDatabase: ReadonlyMap<string, readonly StoredObjects[]>;
   /** By the users that may log in: the requests that list each, oldest first. */
   readonly #listing = new Map<string, readonly TenantRequest[]>();
@@ -38,12 +36,13 @@ export class AccountPlanner {
   /** `served`: the requests that have their database, oldest first. */
   constructor(
     served: readonly TenantRequest[],
-    { accounts, stored = [] }: ServerState,
+    { accounts, stored = [], mentions = [] }: ServerState,
     names: Names,
     maxConnections: number | undefined,
   ) {
     this.#names = names;
     this.#byDefiner = Map.groupBy(stored, ({ definer }) => definer);
+    this.#mentions = Map.groupBy(mentions, ({ definer }) => definer);
     this.#byDatabase = Map.groupBy(stored, ({ database }) => ownerKey('database', database));
     this.#tenants = accounts.filter(({ namespace }) => namespace);
     this.#accounts = Map.groupBy(accounts, ({ name }) => ownerKey('user', name));
@@ -127,7 +126,28 @@ export class AccountPlanner {
 
   #endangered(name: string, database: string, after: readonly Grant[]): StoredObjects[] {
     const before = accessTo(database, this.#accountOf(name))?.grants ?? [];
-    return endangered(this.#definedBy(name), before, after);
+    // What the user has left in a database that was handed over fails already, and its team cannot drop it.
+    const elsewhere = (this.#mentions.get(`${name}@%`) ?? []).filter(
+      (one) => this.#isOfTeam(name, one) || !one.lacks,
+    );
+    return endangered([...this.#definedBy(name), ...elsewhere], before, after);
+  }
+
+  /** Whether the objects are in a database of this user's namespace. No others are named to it. */
+  #isOfTeam(name: string, objects: StoredObjects): boolean {
+    const owner = this.#names.ownerOf('database', objects.database);
+    return (
+      owner !== undefined && owner.namespace === this.#accountOf(name)?.namespace && isIn(owner.name, objects)
+    );
+  }
+
+  #keptFor(objects: readonly StoredObjects[], name: string): TenantProblem {
+    const own = objects.filter((one) => this.#isOfTeam(name, one));
+    const why =
+      own.length > 0
+        ? `it is the definer of ${inWords(own)}: ${REDEFINE}`
+        : "objects that it has defined in somebody else's database may need them: ask the Mysql's owner to drop these";
+    return { reason: 'Refused', message: `The user ${name} keeps its privileges, as ${why}.` };
   }
 
   #dropUnlistedAccess({ name, namespace, databases = [] }: PlannedAccount): void {
@@ -142,7 +162,7 @@ export class AccountPlanner {
   /** The database's own object may be gone, so those that list the user tell of it too. */
   #keptAccess(request: TenantRequest): Part[] {
     return this.#kept.map(({ name, database, objects }): Part => {
-      const trouble = keptFor(objects, name);
+      const trouble = this.#keptFor(objects, name);
       if (database === request.database) return { trouble };
       return this.#requestsFor(name).includes(request) ? { notes: [trouble.message] } : {};
     });
@@ -189,7 +209,7 @@ export class AccountPlanner {
         isRetry: access?.digest === user.digest,
       });
     steps.push(...this.#names.claim(owner));
-    return { steps, users: [name], trouble: isKept ? keptFor(objects, name) : undefined };
+    return { steps, users: [name], trouble: isKept ? this.#keptFor(objects, name) : undefined };
   }
 
   #drop(name: string, request: TenantRequest): Part {

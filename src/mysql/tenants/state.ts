@@ -1,9 +1,10 @@
 /** Reads what a plan is made from. */
-import { readStoredObjects } from '../accounts/definers.ts';
+import { readStoredObjects, type StoredObjects } from '../accounts/definers.ts';
+import { type GrantChange, readMentions } from '../accounts/mentions.ts';
 import { readAccounts, readOwners } from '../accounts/owners.ts';
 import type { MemberSession } from '../sql/member.ts';
 import type { PlannedAccount, ServerState } from './model.ts';
-import type { WantedTenants } from './port.ts';
+import type { TenantRequest, WantedTenants } from './port.ts';
 import { countSessions } from './sessions.ts';
 
 export async function readState(
@@ -24,10 +25,36 @@ export async function readState(
   for (const { name, namespace, record } of owners)
     if (record && record.group !== group && !existing.has(name))
       accounts.push({ name, namespace, isLocked: true, databases: record.databases, copy: 'outdated' });
+  const stored = await readStoredObjects(session);
   return {
     owners,
     accounts,
     databases: (await session.server.rows('SHOW DATABASES')).map((row) => String(row.Database)),
-    stored: await readStoredObjects(session),
+    stored,
+    mentions: await readMentions(session.server, grantChanges(wanted, accounts, stored)),
   };
+}
+
+/** What the requests may leave of each account's grants. An account that none lists is locked, and loses none. */
+function grantChanges(
+  { requests }: WantedTenants,
+  accounts: readonly PlannedAccount[],
+  stored: readonly StoredObjects[],
+): GrantChange[] {
+  const byDefiner = Map.groupBy(stored, ({ definer }) => definer);
+  const byNamespace = Map.groupBy(requests, ({ namespace }) => namespace);
+  return accounts.flatMap(({ name, namespace = '', databases = [] }) => {
+    const defined = byDefiner.get(`${name}@%`);
+    if (!defined) return [];
+    const own = byNamespace.get(namespace) ?? [];
+    const userIn = ({ users }: TenantRequest) => users.find((one) => one.name === name && one.password);
+    if (!own.some((one) => userIn(one) || one.untouched.includes(name))) return [];
+    const after = databases.flatMap(({ database, grants }) => {
+      const [request, rival] = own.filter((one) => one.database === database);
+      // Only the plan decides which of two objects gets the database, so the account may lose all of it.
+      if (!request || rival) return [];
+      return request.untouched.includes(name) ? grants : (userIn(request)?.grants ?? []);
+    });
+    return { defined, before: databases.flatMap(({ grants }) => grants), after };
+  });
 }

@@ -18,7 +18,7 @@ const define = (database: string) => [
 
 describe('the guards of accounts and databases', { skip: noTenants }, () => {
   let pod: Pod;
-  const { apply, connect, refusedOfSpec, restart } = withTenants((its) => {
+  const { apply, connect, refusals, refusedOfSpec, restart } = withTenants((its) => {
     pod = its;
   });
   const exists = async (name: string) => (await pod.sql(`SHOW DATABASES LIKE '${name}'`)).length > 0;
@@ -175,6 +175,80 @@ describe('the guards of accounts and databases', { skip: noTenants }, () => {
     await pod.sql('DROP TRIGGER own.b');
     assert.deepEqual(await user({ readWrite: ['own'] }), []);
     await assert.rejects(sqlAs('own', 'made', pod.port, ['DROP TABLE own.t']), { errno: 1142 });
+  });
+
+  const audited = (database: string, log: string) => [
+    `CREATE TABLE ${log}.audit (n INT)`,
+    ...define(database),
+    `CREATE TRIGGER logs AFTER INSERT ON t FOR EACH ROW INSERT ${log}.audit VALUES (1)`,
+  ];
+
+  test('a definer of the spec keeps a database that its objects elsewhere mention, until that is gone', async () => {
+    const user = (more: object) => refusedOfSpec({ users: [{ name: 'app', owner: ['orders'], ...more }] });
+    await pod.sql('CREATE DATABASE orders', 'CREATE DATABASE cms');
+    await user({ owner: ['orders', 'cms'] });
+    await sqlAs('app', 'made', pod.port, [
+      ...audited('orders', 'cms'),
+      'CREATE VIEW report AS SELECT n FROM cms.audit',
+      `CREATE PROCEDURE tidy() BEGIN DO '${'x '.repeat(300_000)}'; DELETE FROM\`cms\` . audit; END`,
+      'CREATE EVENT nightly ON SCHEDULE EVERY 1 DAY DISABLE DO DELETE FROM cms.audit',
+      // None of these needs its definer's privileges on cms.
+      'CREATE TABLE cms (n INT)',
+      'CREATE VIEW a_table AS SELECT n FROM cms',
+      'CREATE PROCEDURE a_longer_name() SELECT 1 FROM old_cms.a, `old-cms`.b, cms2.c',
+      'CREATE SQL SECURITY INVOKER VIEW an_invoker AS SELECT n FROM cms.audit',
+    ]);
+    const holder = await connect({ name: 'app', password: 'made' } as never);
+    await holder.query('LOCK TABLES orders.t WRITE, orders.report WRITE');
+    assert.deepEqual(await user({ readOnly: ['cms'] }), ['spec.users[app].grants']);
+    const named = [
+      'trigger orders.logs',
+      'view orders.report',
+      'routine orders.tidy',
+      'event orders.nightly',
+    ];
+    assert.equal(
+      (await refusals()).match(/definer of (.*?):/)?.[1],
+      named.map((one) => `the ${one} (which mentions cms)`).join(', '),
+    );
+    await holder.query('UNLOCK TABLES');
+    await assertWorks('orders');
+    await pod.sql('DROP DATABASE cms');
+    assert.deepEqual(await user({}), []);
+  });
+
+  test('a global privilege is kept for a mention too, and so is any if the search fails', async () => {
+    const user = (more: object) => refusedOfSpec({ users: [{ name: 'wide', owner: ['wide'], ...more }] });
+    await pod.sql('CREATE DATABASE wide', 'CREATE DATABASE far');
+    await user({ grants: [{ privileges: ['SELECT'], level: '*.*' }] });
+    await sqlAs('wide', 'made', pod.port, ['CREATE PROCEDURE wide.p() TABLE far.t']);
+    await user({});
+    assert.match(await refusals(), /the routine wide\.p \(which mentions far\):/);
+    await pod.sql('DROP PROCEDURE wide.p', 'SET GLOBAL regexp_time_limit = 1');
+    await sqlAs('wide', 'made', pod.port, [`CREATE PROCEDURE wide.p() DO '${'far '.repeat(50_000)}'`]);
+    await user({ maxConnections: 5 });
+    await pod.sql('SET GLOBAL regexp_time_limit = DEFAULT');
+    assert.match(await refusals(), /could not be searched/);
+  });
+
+  test("a tenant keeps a database that its objects elsewhere mention, and learns no other team's names", async () => {
+    const of = (name: string, access = 'owner') => live(`a/${name}`, { users: [{ name: 'across', access }] });
+    const login = await loginOf([of('shop'), of('trail')]);
+    await run(login, ...audited('shop', 'trail'));
+    assert.deepEqual((await apply([of('shop'), of('trail', 'readWrite')])).reasons, ['Ready', 'Ready']);
+    const lowered = () => of('trail', 'readOnly');
+    assert.deepEqual((await apply([of('shop'), lowered()])).reasons, ['Ready', 'Refused']);
+    assert.match((await apply([of('shop')])).text, /the trigger shop\.logs \(which mentions trail\)/);
+    await assertWorks('shop');
+
+    await apply([of('trail')], { sharing: { handOver: [{ database: 'shop', namespace: 'b' }] } });
+    await pod.sql('GRANT ALL ON shop.* TO across');
+    const { reasons, text } = await apply([lowered()]);
+    assert.deepEqual(reasons, ['Refused']);
+    assert.doesNotMatch(text, /shop|logs/);
+    await pod.sql('REVOKE ALL ON shop.* FROM across');
+    assert.deepEqual((await apply([lowered()])).reasons, ['Ready']);
+    await assert.rejects(run(login, 'INSERT trail.audit VALUES (1)'), { errno: 1142 });
   });
 
   test('a definer that only the source had is created, locked', async () => {

@@ -131,5 +131,8 @@ export function withTenants(beforeStart: (pod: Pod) => void) {
     });
   };
 
-  return { apply, connect, refusedOfSpec, restart: () => pod.kill().then(start) };
+  /** The text of the last refusals of the spec. */
+  const refusals = async () => Object.values((await answerOf(pod)).users?.refused ?? {}).join(' ');
+
+  return { refusals, apply, connect, refusedOfSpec, restart: () => pod.kill().then(start) };
 }

@@ -150,4 +150,22 @@ export const tenants: readonly Guard[] = [
     replace: '',
     killers: MODELLED,
   },
+  {
+    name: 'definer-elsewhere',
+    against: 'a definer loses a database that its trigger in another one writes to',
+    file: 'src/mysql/accounts/mentions.ts',
+    find: 'return found.flat();',
+    replace: 'return [];',
+    killers: GUARDS,
+    testPattern: 'its objects elsewhere mention',
+  },
+  {
+    name: 'definer-names-of-others',
+    against: "a team reads the names of stored objects in another's database",
+    file: 'src/mysql/tenants/plan-accounts.ts',
+    find: 'objects.filter((one) => this.#isOfTeam(name, one))',
+    replace: 'objects',
+    killers: GUARDS,
+    testPattern: 'its objects elsewhere mention',
+  },
 ];

@@ -1,0 +1,112 @@
+/**
+ * Finds a definer's stored objects that use a database other than their own. The server searches their text
+ * in its data dictionary, so no table is opened or locked, and no text leaves the server.
+ */
+import type { Grant } from '../members.ts';
+import { serverError } from '../sql/failure.ts';
+import type { Sql } from '../sql/queryable.ts';
+import { quoteText } from '../sql/quote.ts';
+import { endangered, KINDS, type StoredObjects } from './definers.ts';
+
+/** A change of one account's grants. */
+export interface GrantChange {
+  /** The account's stored objects. */
+  readonly defined: readonly StoredObjects[];
+  readonly before: readonly Grant[];
+  readonly after: readonly Grant[];
+}
+
+type Server = Pick<Sql, 'rows'>;
+
+/** The time for all searches of one call. It leaves most of the session's deadline to the other work. */
+const BUDGET_MS = 2_000;
+
+/**
+ * Returns the objects that mention a database on which their definer is about to lose a privilege, with
+ * `uses` set to that database. Nothing is read unless a definer loses a privilege.
+ */
+export async function readMentions(
+  server: Server,
+  changes: readonly GrantChange[],
+): Promise<StoredObjects[]> {
+  const losses = changes.filter((change) => change.defined.length > 0 && losesAny(change));
+  if (losses.length === 0) return [];
+  const end = performance.now() + BUDGET_MS;
+  const databases = (await server.rows('SHOW DATABASES'))
+    .map((row) => String(row.Database))
+    .filter((name) => name !== 'information_schema');
+  const found: StoredObjects[][] = [];
+  // A definer with very many objects comes last, so that it cannot use up the time of the others.
+  for (const { defined, before, after } of losses.toSorted((a, b) => sizeOf(a) - sizeOf(b))) {
+    const running = defined.filter(({ runsAsDefiner }) => runsAsDefiner);
+    for (const ofKind of Map.groupBy(running, ({ kind }) => kind).values()) {
+      const lost = databases.filter((uses) => {
+        const outside = ofKind.find(({ database }) => database !== uses);
+        return outside && endangered([{ ...outside, uses }], before, after).length > 0;
+      });
+      found.push((await search(server, ofKind, lost, end)) ?? presumed(ofKind, lost));
+    }
+  }
+  return found.flat();
+}
+
+const sizeOf = ({ defined }: GrantChange): number => defined.reduce((sum, { count }) => sum + count, 0);
+
+const losesAny = ({ before, after }: GrantChange): boolean =>
+  before.some(({ on, privileges }) => {
+    const kept = after.filter((one) => one.on === on).flatMap((one) => one.privileges);
+    return privileges.some((one) => !kept.includes(one));
+  });
+
+/** Objects whose text could not be searched count as using each of the databases. */
+const presumed = (defined: readonly StoredObjects[], databases: readonly string[]): StoredObjects[] =>
+  databases.flatMap((uses) =>
+    defined.filter(({ database }) => database !== uses).map((one) => ({ ...one, uses, isPresumed: true })),
+  );
+
+/**
+ * Matches the name, quoted or not, as the first part of a qualified name. The pattern begins with the name
+ * itself, because the server can then skip to it instead of spending regexp_time_limit on the text between.
+ */
+function qualifierPattern(database: string): string {
+  const name = database.toLowerCase().replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+  const quoted = `(?<=[\`"]${name})(?<!\\.[\`"]${name})[\`"]`;
+  const bare = `(?<![\\w$.]${name})`;
+  return `${name}(${quoted}|${bare})\\s*\\.`;
+}
+
+/** `defined` has one definer and one kind. Resolves with undefined if the server could not finish. */
+async function search(
+  server: Server,
+  defined: readonly StoredObjects[],
+  databases: readonly string[],
+  end: number,
+): Promise<StoredObjects[] | undefined> {
+  const [first] = defined;
+  if (!first || databases.length === 0) return [];
+  const leftMs = Math.floor(end - performance.now());
+  if (leftMs <= 0) return undefined;
+  const { table, prefix, security, text } = KINDS[first.kind];
+  const sought = databases.map(
+    (name, index) => `ROW(${index}, ${[name.toLowerCase(), qualifierPattern(name)].map(quoteText)})`,
+  );
+  const body = `LOWER(CONVERT(${text} USING utf8mb4)) COLLATE utf8mb4_bin`;
+  try {
+    const rows =
+      await server.rows(`SELECT /*+ MAX_EXECUTION_TIME(${leftMs}) NO_MERGE(o) */ db, place, MIN(name) AS name, COUNT(*) AS count
+      FROM (SELECT ${prefix}_SCHEMA AS db, ${prefix}_NAME AS name, ${body} AS body FROM information_schema.${table}
+        WHERE DEFINER = ${quoteText(first.definer)} AND ${security} <> 'INVOKER') o
+      JOIN (VALUES ${sought}) s (place, word, pattern) ON IF(LOCATE(CAST(word AS BINARY), CAST(body AS BINARY)), body REGEXP pattern, FALSE)
+      GROUP BY db, place ORDER BY db, place`);
+    return rows.flatMap(({ db, place, name, count }) => {
+      const uses = databases[Number(place)];
+      const group = defined.find(({ database }) => database === db) ?? first;
+      return uses === db
+        ? []
+        : { ...group, database: String(db), name: String(name), count: Number(count), uses };
+    });
+  } catch (error) {
+    if (serverError(error) === undefined) throw error;
+    return undefined;
+  }
+}
