@@ -415,6 +415,7 @@ spec:
                         enum: [present, absent]
                         default: present
                         description: 'absent drops the database and everything in it. While a user in spec.users still names it, it stays.'
+                      confirmDrop: { type: string, maxLength: 64, description: 'With `ensure: absent`, the id of the database to drop. A first drop needs none. Any other is refused, and the Degraded condition gives the id.' }
                 users:
                   type: array
                   maxItems: 500

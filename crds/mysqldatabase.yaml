@@ -67,6 +67,7 @@ spec:
                   enum: [present, absent]
                   default: present
                   description: absent drops the database with everything in it, and these users.
+                confirmDrop: { type: string, maxLength: 64, description: 'With `ensure: absent`, the id of the database to drop. A first drop needs none. Any other is refused, and status.dropId gives the id.' }
                 users:
                   type: array
                   minItems: 1
@@ -123,6 +124,8 @@ spec:
                   properties:
                     name: { type: string, description: The Secret of the first user. }
                 drop: { type: string, enum: [Dropped, DropRefused], description: 'Internal. How `ensure: absent` has ended. Each generation drops at most once.' }
+                dropId: { type: string, description: 'After a refused drop, the value of spec.confirmDrop that drops the present database.' }
+                wasAbsent: { type: boolean, description: 'Internal. An earlier generation had `ensure: absent`, so a drop needs spec.confirmDrop.' }
                 size: { type: string, description: 'Estimated size of its InnoDB tables and indexes, such as 120Mi. It follows changes of over 10% and 1Mi.' }
                 secretsDigest: { type: string, description: Internal. A keyed digest of the connection Secrets as they were last written. }
                 observedVersions:

@@ -26,6 +26,10 @@ name?: string
  */
 ensure?: ("present" | "absent")
 /**
+ * With `ensure: absent`, the id of the database to drop. A first drop needs none. Any other is refused, and status.dropId gives the id.
+ */
+confirmDrop?: string
+/**
  * Each gets a connection Secret NAME-USER. Removing an entry locks the account.
  * 
  * @minItems 1
@@ -93,6 +97,14 @@ name: string
  * Internal. How `ensure: absent` has ended. Each generation drops at most once.
  */
 drop?: ("Dropped" | "DropRefused")
+/**
+ * After a refused drop, the value of spec.confirmDrop that drops the present database.
+ */
+dropId?: string
+/**
+ * Internal. An earlier generation had `ensure: absent`, so a drop needs spec.confirmDrop.
+ */
+wasAbsent?: boolean
 /**
  * Estimated size of its InnoDB tables and indexes, such as 120Mi. It follows changes of over 10% and 1Mi.
  */

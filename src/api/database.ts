@@ -41,6 +41,10 @@ export const readyOf = ({ metadata, status }: MysqlDatabase): Condition | undefi
 export const dropOf = (object: MysqlDatabase): MysqlDatabaseStatus['drop'] =>
   readyOf(object) && object.status?.drop;
 
+/** Whether an `ensure: absent` of an earlier generation was answered. A rollback can bring that one back. */
+export const wasAbsent = (object: MysqlDatabase): boolean =>
+  object.status?.wasAbsent ?? (object.status?.drop !== undefined && !dropOf(object));
+
 /** Changes when one of them comes, goes, or is edited or annotated. */
 export const fingerprintOf = (databases: readonly MysqlDatabase[]): string =>
   hash(

@@ -449,6 +449,10 @@ collation?: string
  * absent drops the database and everything in it. While a user in spec.users still names it, it stays.
  */
 ensure?: ("present" | "absent")
+/**
+ * With `ensure: absent`, the id of the database to drop. A first drop needs none. Any other is refused, and the Degraded condition gives the id.
+ */
+confirmDrop?: string
 }[]
 /**
  * Application accounts. Each gets a connection Secret NAME-USER. Removing an entry does not drop the account.

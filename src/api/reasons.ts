@@ -171,7 +171,7 @@ export const DATABASE_REASONS = {
   Ready: 'with the status `True`: each user has logged in, and its account has not changed since',
   Dropped: 'with the status `True`: `ensure: absent` is carried out',
   DropRefused:
-    'this object did not have the database on this Mysql, or another one asks for it. It is not tried again',
+    'the request may be an old one and needs `spec.confirmDrop`, or the database belongs to another object. It is not tried again',
   NotShared: 'the Mysql does not exist, or does not admit the namespace',
   NameTaken: 'the database or a user belongs to somebody else, or to another object',
   QuotaExceeded: 'the namespace has reached a limit of `spec.sharing.perNamespace`',

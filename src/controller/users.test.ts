@@ -5,6 +5,7 @@ import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/su
 import { dropsOf } from '../api/drops.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
+import { dropIdOf } from '../mysql/accounts/incarnations.ts';
 import type { WantedUsers } from '../mysql/members.ts';
 
 const app = { name: 'app', owner: ['shop'] };
@@ -190,6 +191,26 @@ test('ensure: absent is a request only as an edit of a Mysql that has served, an
     { status: { ...edited, bootstrap: undefined } },
   ])
     assert.deepEqual(Object.values(dropsOf({ ...mysql, ...change }) ?? {}), ['', '']);
+});
+
+test('Degraded follows a refusal in which only the id for confirmDrop has changed', async (t) => {
+  await using stage = await aStage();
+  stage.apply({ databases: [{ name: 'shop', ensure: 'absent' }] });
+  await stage.converged();
+  const { members } = stage.ports;
+  const report = members.report.bind(members);
+  const refused = { 'spec.databases[shop]': '' };
+  t.mock.method(members, 'report', async (...all: Parameters<typeof report>) =>
+    (await report(...all)).map((one) =>
+      'users' in one ? { ...one, users: { ...one.users, refused } } : one,
+    ),
+  );
+  for (const incarnation of [1, 2]) {
+    const id = dropIdOf(['uid'], 'shop', incarnation);
+    refused['spec.databases[shop]'] = `set confirmDrop to ${id}`;
+    await stage.converged();
+    assert.match(degraded(stage)?.message ?? '', new RegExp(id));
+  }
 });
 
 test('a server that knows no attributes of accounts is told of, with the way out', async () => {

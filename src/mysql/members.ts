@@ -207,14 +207,20 @@ export interface WantedDatabase {
   readonly collation?: string | undefined;
   /** It is to be dropped with everything in it. */
   readonly absent: boolean;
+  /** The id of the database that is to be dropped, from a refusal. */
+  readonly confirmDrop?: string | undefined;
 }
 
 /** The databases and users of spec.databases and spec.users. */
 export interface WantedUsers {
   readonly databases: readonly WantedDatabase[];
   readonly users: readonly WantedUser[];
-  /** The ids of the requests to drop, by field. Without one, nothing is dropped. */
+  /** The ids of the requests to drop, by field. Without one, only a `confirmDrop` drops. */
   readonly drops?: Readonly<Record<string, string>>;
+  /** The fields that the status lists as requests from before the data or the object, even if just removed. */
+  readonly oldDrops?: readonly string[];
+  /** The uid of the Mysql, on which the ids for `confirmDrop` depend. */
+  readonly mysql?: string;
   /** Of the databases and users and, after a space, of any drops. Keyed. */
   readonly digest: string;
   /** Tells this Mysql's credentials from those of its source. */

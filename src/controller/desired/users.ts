@@ -63,8 +63,17 @@ export function requestedUsers(
   const digest = drops ? `${digestOf(entries)} ${digestOf(drops)}` : digestOf(entries);
   const isCopy = Boolean(mysql.spec.restore ?? mysql.spec.follow);
   const givenOnCopy = present.flatMap(({ name, passwordSecret }) => (isCopy && passwordSecret ? name : []));
+  const oldDrops = Object.entries(mysql.status?.drops ?? {}).flatMap(([field, id]) => (id ? [] : field));
   return {
-    wanted: { ...entries, ...(drops && { drops }), digest, keyId: digestOf('key'), givenOnCopy },
+    wanted: {
+      ...entries,
+      mysql: mysql.metadata.uid,
+      oldDrops,
+      ...(drops && { drops }),
+      digest,
+      keyId: digestOf('key'),
+      givenOnCopy,
+    },
     refused,
   };
 }

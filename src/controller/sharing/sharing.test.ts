@@ -36,6 +36,7 @@ async function shared(spec: Partial<MysqlSpec> | 'none' = {}) {
   const site = Object.assign(stage, {
     /** The server's error for each kind of step that fails. */
     errors,
+    states,
     /** As the event of a MysqlDatabase does. Resolves with whether the Mysql was reconciled. */
     async dispatch() {
       cluster.settle();
@@ -261,8 +262,9 @@ test('only its namespace drops a database, once, and not while another object as
   assert.deepEqual([site.reason('b/drop'), isThere()], ['DropRefused', true]);
   await drop('a/drop');
   assert.deepEqual([site.reason('a/drop'), isThere()], ['DropRefused', true]);
-  await site.put(aDatabase('a/drop', { name: 'one' }));
-  await drop('a/drop');
+  assert.equal(site.object('b/drop').status?.dropId, undefined);
+  const confirmDrop = site.object('a/drop').status?.dropId;
+  await site.put(aDatabase('a/drop', { name: 'one', ensure: 'absent', confirmDrop }));
   assert.deepEqual([site.reason('a/drop'), isThere()], ['Dropped', false]);
   await site.put(aDatabase('a/one'));
   await site.change({ sharing: {} });
@@ -281,6 +283,51 @@ test('an old manifest neither drops nor takes the database that a later object h
   await site.remove('a/v2');
   await site.put(dropped);
   assert.deepEqual([site.reason('a/v1'), site.databases()], ['DropRefused', ['orders']]);
+});
+
+for (const meanwhile of ['nothing', 'a lost status', 'a new object'])
+  test(`no manifest drops a second database, with ${meanwhile} in between`, async () => {
+    await using site = await shared();
+    const spent = [aDatabase('a/one', { ensure: 'absent' })];
+    for (const manifest of [aDatabase('a/one'), ...spent]) await site.put(manifest);
+    for (let round = 0; round < 2; round += 1) {
+      assert.deepEqual([site.reason('a/one'), site.databases()], ['Dropped', []]);
+      for (const manifest of spent) {
+        if (meanwhile === 'a new object') await site.remove('a/one');
+        await site.put(aDatabase('a/one'));
+        assert.deepEqual(site.unlocked(), ['one']);
+        if (meanwhile === 'a lost status') site.loseStatus('a/one');
+        await site.put(manifest);
+        assert.deepEqual([site.reason('a/one'), site.databases()], ['DropRefused', ['one']]);
+      }
+      assert.equal((await site.reconcile()).writes, 0);
+      const confirmDrop = site.message('a/one').match(/set spec\.confirmDrop to (\S+)\.$/)?.[1];
+      const confirmed = aDatabase('a/one', { ensure: 'absent', confirmDrop });
+      await site.put(confirmed);
+      spent.push(confirmed);
+    }
+    assert.deepEqual([site.reason('a/one'), site.databases()], ['Dropped', []]);
+  });
+
+test('a revert does not drop a database that was restored from before its drop', async () => {
+  await using site = await shared();
+  await site.put(aDatabase('a/one'));
+  const backup = [...site.states];
+  await site.put(aDatabase('a/one', { ensure: 'absent' }));
+  for (const entry of backup) site.states.set(...entry);
+  for (const ensure of ['present', 'absent']) await site.put(aDatabase('a/one', { ensure }));
+  assert.deepEqual([site.reason('a/one'), site.databases()], ['DropRefused', ['one']]);
+});
+
+test('a drop that was cut short before it released the name counts too', async () => {
+  await using site = await shared();
+  await site.put(aDatabase('a/one'));
+  site.errors.set('own', 1114);
+  await site.put(aDatabase('a/one', { ensure: 'absent' }));
+  assert.deepEqual([site.reason('a/one'), site.databases()], ['Refused', []]);
+  site.errors.clear();
+  for (const ensure of ['present', 'absent']) await site.put(aDatabase('a/one', { ensure }));
+  assert.deepEqual([site.reason('a/one'), site.databases()], ['DropRefused', ['one']]);
 });
 
 test('a refused drop stays refused when the other object goes', async () => {

@@ -6,6 +6,7 @@ import {
   type MysqlDatabase,
   type MysqlDatabaseStatus,
   mysqlOf,
+  wasAbsent,
 } from '../../api/database.ts';
 import { DATABASE_KIND, refKey } from '../../api/names.ts';
 import { timestamp } from '../../api/timestamp.ts';
@@ -34,11 +35,14 @@ export async function writeStatus(
   const before = object.status?.conditions?.find(({ type }) => type === 'Ready');
   const lastTransitionTime = before?.status === holds ? before.lastTransitionTime : timestamp(clock());
   const drop = reason === 'Dropped' || reason === 'DropRefused' ? reason : dropOf(object);
+  const dropId = dropOf(object) && object.status?.dropId;
   const status: MysqlDatabaseStatus = {
     observedGeneration,
     database: databaseName(object),
     ...secrets,
     ...(drop && { drop }),
+    ...(dropId && { dropId }),
+    ...(wasAbsent(object) && { wasAbsent: true }),
     conditions: [{ type: 'Ready', status: holds, reason, message, observedGeneration, lastTransitionTime }],
   };
   if (isDeepStrictEqual({ ...object.status, conditions: [before] }, status)) return false;

@@ -6,12 +6,13 @@ import {
   fitsGrant,
   type MysqlDatabase,
   readyOf,
+  wasAbsent,
 } from '../../api/database.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { bindingName } from '../../api/names.ts';
 import { databasesOf, type GivenPassword } from '../../api/users.ts';
 import type { WantedUser } from '../../mysql/members.ts';
-import { NOT_DROPPED } from '../../mysql/tenants/plan.ts';
+import { dropRefusal } from '../../mysql/tenants/drop-refusal.ts';
 import type { TenantProblem, TenantRequest, WantedTenants } from '../../mysql/tenants/port.ts';
 import { DEFAULT_CONNECTIONS } from '../../mysql/tenants/shares.ts';
 import { keyedDigest } from '../desired/digest.ts';
@@ -101,7 +102,11 @@ export function tenantsOf(
     const database = databaseName(object);
     // a refusal is final, or deleting the other object that asks for the database would drop it
     const decided = dropOf(object);
-    if (decided) return { object, trouble: decided === 'Dropped' ? asDropped(object) : NOT_DROPPED };
+    if (decided)
+      return {
+        object,
+        trouble: decided === 'Dropped' ? asDropped(object) : dropRefusal(object.status?.dropId),
+      };
     if (!fitsGrant(database))
       return {
         object,
@@ -118,6 +123,10 @@ export function tenantsOf(
       namespace,
       database,
       absent: object.spec.ensure === 'absent',
+      ...(object.spec.ensure === 'absent' && {
+        confirmDrop: object.spec.confirmDrop,
+        wasAbsent: wasAbsent(object),
+      }),
       users,
       untouched,
     };

@@ -73,15 +73,25 @@ export async function alterIfDifferent(
   await unlessLocked(session, wanted.name, `ALTER DATABASE ${quoteName(wanted.name)} ${optionsOf(wanted)}`);
 }
 
-/** Throws DatabaseLocked. */
-export async function dropDatabase(session: MemberSession, name: string): Promise<undefined> {
+/** Throws DatabaseLocked. `beforehand` runs only if the statement is sent. */
+export async function dropDatabase(
+  session: MemberSession,
+  name: string,
+  beforehand?: () => Promise<void>,
+): Promise<undefined> {
   if (await hasDatabase(session, name))
-    await unlessLocked(session, name, `DROP DATABASE IF EXISTS ${quoteName(name)}`);
+    await unlessLocked(session, name, `DROP DATABASE IF EXISTS ${quoteName(name)}`, beforehand);
 }
 
 /** A statement that would most likely time out is not sent, because it would stall the database meanwhile. */
-async function unlessLocked({ server }: MemberSession, name: string, statement: string): Promise<void> {
+async function unlessLocked(
+  { server }: MemberSession,
+  name: string,
+  statement: string,
+  beforehand?: () => Promise<void>,
+): Promise<void> {
   if (holderIn(name, await readLastingLocks(server))) throw new DatabaseLocked();
+  await beforehand?.();
   await server.query(statement).catch((cause: unknown) => {
     throw isLockTimeout(cause) ? new DatabaseLocked(undefined, { cause }) : cause;
   });

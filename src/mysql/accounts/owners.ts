@@ -51,8 +51,8 @@ export const ownersByKey = (owners: readonly Owner[]): Map<string, Owner> =>
 
 export const OWNERS: string = `${OWNERS_SCHEMA}.${OWNERS_TABLE}`;
 /** ER_BAD_DB_ERROR, ER_NO_SUCH_TABLE */
-const isMissing = (error: unknown): boolean => [1049, 1146].includes(serverError(error) ?? 0);
-const noneIfMissing = (error: unknown): Row[] => {
+export const isMissing = (error: unknown): boolean => [1049, 1146].includes(serverError(error) ?? 0);
+export const noneIfMissing = (error: unknown): Row[] => {
   if (isMissing(error)) return [];
   throw error;
 };

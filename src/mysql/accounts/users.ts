@@ -7,14 +7,8 @@ import type { WantedDatabase, WantedUsers } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
-import {
-  alterIfDifferent,
-  createIfMissing,
-  DatabaseLocked,
-  dropDatabase,
-  hasDatabase,
-  optionsOf,
-} from './databases.ts';
+import { DatabaseDrops } from './database-drops.ts';
+import { alterIfDifferent, createIfMissing, DatabaseLocked, optionsOf } from './databases.ts';
 import {
   type Admits,
   ASK_AGAIN,
@@ -53,20 +47,21 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
     const why = await guard(kind, name, false, work).catch(asRefusal);
     if (why) refused[fieldOf(`${kind}s`, { name })] = why;
   };
-  const drop = async (kind: Kind, name: string, exists: boolean, work: Work) => {
-    const field = fieldOf(`${kind}s`, { name });
+  /** Answers an entry with `ensure: absent`. Each request is fresh only once. */
+  const drop = async (field: string, answer: (isFresh: boolean) => ReturnType<Work>) => {
     const id = wanted.drops?.[field];
-    if (id && id !== before?.drops?.[field]) {
-      const why = await guard(kind, name, true, work).catch(asRefusal);
-      if (why) refused[field] = `${why}. ${ASK_AGAIN}`;
-      await record({ drops: { [field]: id } });
-    } else if (exists) refused[field] = `${OLD_REQUEST}. ${ASK_AGAIN}`;
+    const isFresh = Boolean(id && id !== before?.drops?.[field]);
+    const why = await answer(isFresh).catch(asRefusal);
+    if (why) refused[field] = why;
+    if (isFresh) await record({ drops: { [field]: id } });
   };
+  const guarded: Guard = (...request) => guard(...request).catch(asRefusal);
+  const drops = new DatabaseDrops(session, wanted, guarded);
+  await drops.adoptEarlier(before);
   const applied = await readAppliedOptions(session);
   const setDatabase = async (database: WantedDatabase): Promise<void> => {
     const { name, absent } = database;
-    if (absent)
-      return drop('database', name, await hasDatabase(session, name), () => dropDatabase(session, name));
+    if (absent) return drop(fieldOf('databases', database), (isFresh) => drops.answer(database, isFresh));
     await set('database', name, async () => {
       const options = optionsOf(database);
       await createIfMissing(session, name, options);
@@ -93,7 +88,12 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
     const defined = definedBy(name, stored);
     if (password === undefined) {
       await guard('user', name, false, () => lockIfDeclared(account));
-      await drop('user', name, given !== undefined, () => dropUser(account, defined));
+      await drop(fieldOf('users', user), async (isFresh) => {
+        const why = isFresh
+          ? await guarded('user', name, true, () => dropUser(account, defined))
+          : given && OLD_REQUEST;
+        return why && `${why}. ${ASK_AGAIN}`;
+      });
     } else if (given?.digest !== digest) {
       const { allowed, why } = await keepingDefiner(user, account, defined);
       // not under the user's own field, which would keep a new password from its Secret

@@ -16,6 +16,8 @@ export interface PlannedAccount extends ServerAccount {
 export interface ServerState {
   readonly owners: readonly Owner[];
   readonly databases: readonly string[];
+  /** The incarnations of the databases that are not the first of their name, by that name in lower case. */
+  readonly incarnations?: ReadonlyMap<string, number>;
   readonly accounts: readonly PlannedAccount[];
   readonly stored?: readonly StoredObjects[];
   /** The stored objects that mention another database, on which their definer is to lose a privilege. */
@@ -27,6 +29,7 @@ type OnName = 'createDatabase' | 'dropDatabase' | 'lock' | 'recreate' | 'dropUse
 export type Step =
   | { readonly do: 'own' | 'claim'; readonly owner: Owner }
   | { readonly do: OnName; readonly name: string }
+  | { readonly do: 'setIncarnation'; readonly name: string; readonly incarnation: number }
   | { readonly do: 'revoke'; readonly name: string; readonly database: string }
   | {
       readonly do: 'setUser';

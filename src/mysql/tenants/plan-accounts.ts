@@ -219,7 +219,7 @@ export class AccountPlanner {
     const stays = `The user ${name} is locked but not dropped, as`;
     const defined = this.#definedBy(name).filter((one) => !(absent && isIn(database, one)));
     if (defined.length === 0 && !this.#names.mayDrop('user', name, request)) {
-      const note = `${stays} this object did not have it on this Mysql: to drop it, set ensure to present, wait for Ready, and set it to absent.`;
+      const note = `${stays} this object did not have it on this Mysql: the Mysql's owner can drop it with ensure: absent in the Mysql's spec.users.`;
       return account ? { notes: [note] } : {};
     }
     if (defined.length === 0)

@@ -1,22 +1,21 @@
 /** Which request gets its database, and the steps for all of them. No I/O. */
+
+import { dropIdOf } from '../accounts/incarnations.ts';
 import { type Owner, ownerKey, ownersByKey } from '../accounts/owners.ts';
+import { dropRefusal } from './drop-refusal.ts';
 import { each, type Plan, type RequestPlan, type ServerState, type Step } from './model.ts';
 import { Names, SYSTEM, taken } from './names.ts';
 import { AccountPlanner } from './plan-accounts.ts';
 import type { TenantProblem, TenantRequest, WantedTenants } from './port.ts';
-
-export const NOT_DROPPED: TenantProblem = {
-  reason: 'DropRefused',
-  message:
-    'Nothing was dropped: this object did not have that database on this Mysql, or another one asks for it.' +
-    ' If the request is an old one, delete this object. To drop the database, set ensure to present, wait for Ready, and set it to absent.',
-};
 
 class Planner {
   readonly #wanted: WantedTenants;
   readonly #state: ServerState;
   readonly #names: Names;
   readonly #databases: ReadonlySet<string>;
+  /** The rows of the owners' table before this plan, including those of dropped names. */
+  readonly #rows: ReadonlyMap<string, Owner>;
+  readonly #incarnations: Map<string, number>;
   /** The databases that earlier requests have got. */
   readonly #used = new Set<string>();
 
@@ -24,6 +23,8 @@ class Planner {
     this.#wanted = wanted;
     this.#state = state;
     this.#names = new Names(wanted, state.owners);
+    this.#rows = ownersByKey(state.owners);
+    this.#incarnations = new Map(state.incarnations);
     this.#databases = new Set(state.databases.map((name) => ownerKey('database', name)));
   }
 
@@ -32,7 +33,10 @@ class Planner {
     const handedOver = handOver
       .filter(({ database }) => !SYSTEM.database.test(database))
       .map(({ database: name, namespace }): Owner => ({ kind: 'database', name, namespace }));
-    const transfers = [...ownersByKey(handedOver).values()].flatMap((owner) => this.#names.own(owner));
+    const transfers = [...ownersByKey(handedOver).values()].flatMap((owner) => {
+      const steps = this.#names.own(owner);
+      return steps.length > 0 ? [...this.#markIfSuccessor(owner.name), ...steps] : [];
+    });
     const stale = this.#revoke(
       (database, namespace) => this.#names.ownerOf('database', database)?.namespace !== namespace,
     );
@@ -85,11 +89,40 @@ class Planner {
       ? owner.namespace === namespace && owner.name === database
       : !this.#databases.has(key) && !this.#names.isReserved('database', database);
     if (!isAvailable || this.#used.has(key) || SYSTEM.database.test(database))
-      return absent ? NOT_DROPPED : taken('spec.name', database);
+      return absent ? dropRefusal() : taken('spec.name', database);
     if (!absent) return owner ? undefined : this.#overQuota(namespace);
-    return this.#databases.has(key) && !this.#names.mayDrop('database', database, request)
-      ? NOT_DROPPED
+    return this.#databases.has(key) && !this.#hasConsent(request)
+      ? dropRefusal(this.#dropId(request))
       : undefined;
+  }
+
+  /** A manifest without an id looks the same when it is applied again, so it drops only the first database. */
+  #hasConsent(request: TenantRequest): boolean {
+    const { database, confirmDrop, wasAbsent } = request;
+    if (confirmDrop) return confirmDrop === this.#dropId(request);
+    const isFirst = !wasAbsent && this.#incarnationOf(database) === 0;
+    return isFirst && this.#names.mayDrop('database', database, request);
+  }
+
+  #dropId({ id, database }: TenantRequest): string {
+    return dropIdOf([this.#wanted.mysql, id], database, this.#incarnationOf(database));
+  }
+
+  #incarnationOf(name: string): number {
+    return this.#incarnations.get(name.toLowerCase()) ?? 0;
+  }
+
+  /**
+   * Begins the next incarnation of a name that was released, or whose database is gone. That happens when the
+   * name is taken again, so it also counts drops that were cut short, or made by an earlier release.
+   */
+  #markIfSuccessor(name: string): Step[] {
+    const key = ownerKey('database', name);
+    const row = this.#rows.get(key);
+    if (!row || (row.namespace && this.#databases.has(key))) return [];
+    const incarnation = this.#incarnationOf(name) + 1;
+    this.#incarnations.set(name.toLowerCase(), incarnation);
+    return [{ do: 'setIncarnation', name, incarnation }];
   }
 
   #overQuota(namespace: string): TenantProblem | undefined {
@@ -112,6 +145,7 @@ class Planner {
     const owner: Owner = { kind: 'database', name, namespace, claim: this.#names.claimOf([request]) };
     this.#used.add(key);
     return [
+      ...this.#markIfSuccessor(name),
       ...this.#names.own(owner),
       ...this.#names.claim(owner),
       ...each('createDatabase', this.#databases.has(key) ? [] : [{ name }]),
@@ -121,7 +155,7 @@ class Planner {
   /** Privileges outlive their database, and would open the next one of this name. If the drop fails, definers still need them. */
   #dropDatabase(request: TenantRequest): Step[] {
     const { database: name } = request;
-    if (!this.#names.mayDrop('database', name, request)) return [];
+    if (!this.#hasConsent(request) && !this.#names.mayDrop('database', name, request)) return [];
     return [
       ...each('dropDatabase', this.#databases.has(ownerKey('database', name)) ? [{ name }] : []),
       ...this.#revoke((database) => database === name),

@@ -10,6 +10,10 @@ export interface TenantRequest {
   readonly namespace: string;
   readonly database: string;
   readonly absent: boolean;
+  /** The id of the database that is to be dropped, from a refusal. */
+  readonly confirmDrop?: string | undefined;
+  /** An earlier `ensure: absent` of this object was answered, perhaps on another Mysql. */
+  readonly wasAbsent?: boolean | undefined;
   readonly users: readonly WantedUser[];
   /** Users whose password cannot be read now. Their accounts stay as they are. */
   readonly untouched: readonly string[];
@@ -33,6 +37,8 @@ export interface WantedTenants {
 export interface TenantProblem {
   readonly reason: DatabaseReason;
   readonly message: string;
+  /** With `DropRefused`, the value of `confirmDrop` that would drop the database. */
+  readonly dropId?: string;
 }
 
 export interface TenantOutcome {

@@ -1,5 +1,6 @@
 /** Reads what a plan is made from. */
 import { readStoredObjects, type StoredObjects } from '../accounts/definers.ts';
+import { readIncarnations } from '../accounts/incarnations.ts';
 import { type GrantChange, readMentions } from '../accounts/mentions.ts';
 import { readAccounts, readOwners } from '../accounts/owners.ts';
 import type { MemberSession } from '../sql/member.ts';
@@ -30,6 +31,7 @@ export async function readState(
     owners,
     accounts,
     databases: (await session.server.rows('SHOW DATABASES')).map((row) => String(row.Database)),
+    incarnations: await readIncarnations(session),
     stored,
     mentions: await readMentions(session.server, grantChanges(wanted, accounts, stored)),
   };

@@ -2,6 +2,7 @@
 
 import { createIfMissing } from '../accounts/databases.ts';
 import { grantsWith, schemaPattern, setGrants, setLimit, unlessGone } from '../accounts/grants.ts';
+import { writeIncarnation } from '../accounts/incarnations.ts';
 import { admits, logIn } from '../accounts/login.ts';
 import {
   type AccountRecord,
@@ -37,6 +38,8 @@ export async function carryOut(step: Step, primary: Primary): Promise<void> {
       return writeOwner(session, step.owner);
     case 'claim':
       return writeClaim(session, step.owner);
+    case 'setIncarnation':
+      return writeIncarnation(session, step.name, step.incarnation);
     case 'createDatabase':
       return createIfMissing(session, step.name);
     case 'dropDatabase':

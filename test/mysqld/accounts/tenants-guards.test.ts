@@ -18,7 +18,7 @@ const define = (database: string) => [
 
 describe('the guards of accounts and databases', { skip: noTenants }, () => {
   let pod: Pod;
-  const { apply, connect, refusals, refusedOfSpec, restart } = withTenants((its) => {
+  const { apply, connect, offeredId, refusals, refusedOfSpec, restart } = withTenants((its) => {
     pod = its;
   });
   const exists = async (name: string) => (await pod.sql(`SHOW DATABASES LIKE '${name}'`)).length > 0;
@@ -61,8 +61,8 @@ describe('the guards of accounts and databases', { skip: noTenants }, () => {
   });
 
   test('an entry of the spec drops once, and not with a new Mysql', async () => {
-    const spec = (other: string) => ({
-      databases: [{ name: 'once', ...absent }],
+    const spec = (other: string, more = {}) => ({
+      databases: [{ name: 'once', ...absent, ...more }],
       users: [{ name: 'once', ...absent }, { name: other }],
     });
     const create = () => pod.sql('CREATE DATABASE once', 'CREATE USER once');
@@ -70,10 +70,56 @@ describe('the guards of accounts and databases', { skip: noTenants }, () => {
     await create();
     assert.deepEqual([await refusedOfSpec(spec('x'), { isNew: true }), await exists('once')], [both, true]);
     await refusedOfSpec({});
-    assert.deepEqual([await refusedOfSpec(spec('x')), await exists('once')], [[], false]);
+    assert.deepEqual(await refusedOfSpec(spec('x')), ['spec.databases[once]']);
+    const confirmed = { confirmDrop: await offeredId() };
+    assert.deepEqual([await refusedOfSpec(spec('x', confirmed)), await exists('once')], [[], false]);
     await create();
     for (const other of ['y', 'z'])
-      assert.deepEqual([await refusedOfSpec(spec(other)), await exists('once')], [both, true]);
+      assert.deepEqual([await refusedOfSpec(spec(other, confirmed)), await exists('once')], [both, true]);
+  });
+
+  const assertRevertKeeps = async (name: string, entry: object) => {
+    await refusedOfSpec({ databases: [{ name }] });
+    const refused = await refusedOfSpec({ databases: [{ name, ...entry }] });
+    assert.deepEqual([refused, await exists(name)], [[`spec.databases[${name}]`], true]);
+  };
+
+  test('a revert of the spec drops no successor, whether its entry has an id or not', async () => {
+    const spent: object[] = [];
+    await refusedOfSpec({ databases: [{ name: 'reset' }] });
+    for (let round = 0; round < 3; round += 1) {
+      const entry = round === 0 ? absent : { ...absent, confirmDrop: await offeredId() };
+      const refused = await refusedOfSpec({ databases: [{ name: 'reset', ...entry }] });
+      assert.deepEqual([refused, await exists('reset')], [[], false]);
+      spent.push(entry);
+      for (const old of spent) await assertRevertKeeps('reset', old);
+    }
+  });
+
+  test('the drops of an earlier release count, by the traces that it has left', async () => {
+    await pod.sql('CREATE DATABASE old1');
+    const databases = [{ name: 'old2', ...absent }];
+    await refusedOfSpec({ databases }, { isNew: true });
+    await refusedOfSpec({ databases: [...databases, { name: 'old1', ...absent }] });
+    for (const spec of [{}, absent]) await apply([live('a/old3', spec)]);
+    await pod.sql('DROP TABLE IF EXISTS mysql_operator.incarnations');
+    for (const name of ['old1', 'old2']) await assertRevertKeeps(name, absent);
+    await apply([live('a/old3')]);
+    assert.deepEqual((await apply([live('a/old3', absent)])).reasons, ['DropRefused']);
+  });
+
+  test('a first drop of the spec that has met a lock needs no id for its next try', async () => {
+    const databases = [{ name: 'held', ...absent }];
+    await refusedOfSpec({ databases: [{ name: 'held' }], users: [{ name: 'held', owner: ['held'] }] });
+    const client = await connect({ name: 'held', password: 'made' } as never);
+    for (const statement of ['CREATE TABLE held.t (n INT)', 'BEGIN', 'TABLE held.t'])
+      await client.query(statement);
+    assert.deepEqual(await refusedOfSpec({ databases }), ['spec.databases[held]']);
+    await client.query('COMMIT');
+    assert.deepEqual(
+      [await refusedOfSpec({ databases, users: [{ name: 'x' }] }), await exists('held')],
+      [[], false],
+    );
   });
 
   test('an earlier release and this one take over an entry without dropping again', async () => {

@@ -22,7 +22,12 @@ async function play(platform: Platform, history: History, random: Random): Promi
 
   await administrator.install();
   for (let count = 0; count < 4; count += 1) await teams.create();
-  await inAnyOrder(...some(2));
+  // Their steps are quick while there is one server, and later moves apply their manifests again.
+  await inAnyOrder(
+    () => teams.resetAndRevert(),
+    () => administrator.resetOwnAndRevert(),
+    ...some(2),
+  );
   await administrator.seedAndBackUp();
   await inAnyOrder(...moves);
   // so that each copy meets a request which its source has answered

@@ -14,7 +14,7 @@ import { live, noTenants, withTenants } from '../support/tenants.ts';
 
 describe('tenants of a real server', { skip: noTenants }, () => {
   let pod: Pod;
-  const { apply, connect, refusedOfSpec } = withTenants((its) => {
+  const { apply, connect, offeredId, refusedOfSpec } = withTenants((its) => {
     pod = its;
   });
   type Login = Awaited<ReturnType<typeof apply>>['logins'][number];
@@ -249,8 +249,15 @@ describe('tenants of a real server', { skip: noTenants }, () => {
     await refusedOfSpec(both('present', 'other'));
     const inUse = ['database theirs', 'user theirs'];
     assert.equal((await refusedOfSpec(both('absent', 'other'), { inUse })).length, 2);
+    const confirmed = (confirmDrop: string) => ({
+      ...both('absent', 'other'),
+      databases: [{ name: 'theirs', ensure: 'absent' as const, confirmDrop }],
+    });
+    const refusedOnce = confirmed(await offeredId());
+    assert.equal((await refusedOfSpec(refusedOnce, { inUse })).length, 2);
     await refusedOfSpec(both('present', 'other'));
-    assert.deepEqual(await refusedOfSpec(both('absent', 'other')), []);
+    assert.deepEqual(await refusedOfSpec(refusedOnce), ['spec.databases[theirs]']);
+    assert.deepEqual(await refusedOfSpec(confirmed(await offeredId())), []);
     assert.deepEqual((await apply([live('b/own'), live('b/theirs')])).reasons, ['NameTaken', 'Ready']);
   });
 });

@@ -134,5 +134,8 @@ export function withTenants(beforeStart: (pod: Pod) => void) {
   /** The text of the last refusals of the spec. */
   const refusals = async () => Object.values((await answerOf(pod)).users?.refused ?? {}).join(' ');
 
-  return { refusals, apply, connect, refusedOfSpec, restart: () => pod.kill().then(start) };
+  /** The id that the last refusal of the spec asks for. */
+  const offeredId = async () => (await refusals()).match(/confirmDrop to (\S+)/)?.[1] ?? assert.fail();
+
+  return { offeredId, refusals, apply, connect, refusedOfSpec, restart: () => pod.kill().then(start) };
 }

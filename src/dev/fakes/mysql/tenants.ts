@@ -29,7 +29,10 @@ export function modelledTenants(
   };
 }
 
-function effectOf(step: Step, { owners, databases, accounts }: ServerState): Partial<ServerState> {
+function effectOf(
+  step: Step,
+  { owners, databases, accounts, incarnations }: ServerState,
+): Partial<ServerState> {
   const without = (name: string) => accounts.filter((one) => one.name !== name);
   const changed = (name: string, change: Partial<PlannedAccount>) =>
     accounts.map((one) => (one.name === name ? { ...one, ...change } : one));
@@ -39,6 +42,8 @@ function effectOf(step: Step, { owners, databases, accounts }: ServerState): Par
     case 'own':
     case 'claim':
       return { owners: [...ownersByKey([...owners, step.owner]).values()] };
+    case 'setIncarnation':
+      return { incarnations: new Map(incarnations).set(step.name.toLowerCase(), step.incarnation) };
     case 'createDatabase':
       return { databases: [...databases, step.name] };
     case 'dropDatabase':

@@ -9,10 +9,18 @@ import type { Random } from '../../../support/random.ts';
 import { STANDBY_USER } from '../standby.ts';
 import type { History } from './history.ts';
 import type { Platform } from './platform.ts';
-import { OWN_DATABASE, type Server } from './snapshot.ts';
+import { OWN_DATABASE, offeredId, type Server } from './snapshot.ts';
 import { type Move, TEAMS } from './teams.ts';
 
 const store = { bucket: 'backups', credentialsSecret: 's3' };
+
+/** A version of the shared manifest. */
+interface Revision {
+  /** The databases with `ensure: absent`. */
+  readonly absent: readonly string[];
+  /** The id for the owner's own database. */
+  readonly confirmDrop?: string | undefined;
+}
 
 export class Administrator {
   readonly #platform: Platform;
@@ -20,8 +28,7 @@ export class Administrator {
   readonly #random: Random;
   /** By Mysql: what it has beside the shared manifest. */
   readonly #overlays = new Map<string, Partial<MysqlSpec>>();
-  /** For each version of the shared manifest, the databases with `ensure: absent`. */
-  readonly #git: (readonly string[])[] = [[]];
+  readonly #git: Revision[] = [{ absent: [] }];
   #backedUp: Server['rows'] | undefined;
 
   constructor(platform: Platform, history: History, random: Random) {
@@ -30,15 +37,15 @@ export class Administrator {
 
   readonly moves = {
     resetOwn: async () => {
-      await this.#commit([OWN_DATABASE]);
-      if (this.#random.chance(0.5)) return this.#commit([]);
+      await this.#dropOwn();
+      if (this.#random.chance(0.5)) return this.#commit({ absent: [] });
       await this.#history.step(`create ${OWN_DATABASE} by SQL`, [], () =>
         this.#platform.sql('db', `CREATE DATABASE IF NOT EXISTS ${OWN_DATABASE}`),
       );
     },
     dropTeams: () => {
       const names = new Set([...this.#history.now.servers.values()].flatMap(({ rows }) => [...rows.keys()]));
-      return this.#commit([...names].sort().filter(() => this.#random.chance(0.5)));
+      return this.#commit({ absent: [...names].sort().filter(() => this.#random.chance(0.5)) });
     },
     applyEarlier: () => this.#commit(this.#random.pick(this.#git)),
     loseStatus: () => {
@@ -48,6 +55,14 @@ export class Administrator {
       );
     },
   } satisfies Record<string, Move>;
+
+  /** Drops two databases of one name, and meets each successor with a manifest that has dropped. */
+  async resetOwnAndRevert(): Promise<void> {
+    await this.#dropOwn();
+    await this.#commit({ absent: [] });
+    const second = await this.#dropOwn();
+    for (const revision of [{ absent: [] }, second, { absent: [] }]) await this.#commit(revision);
+  }
 
   install(): Promise<void> {
     for (const team of TEAMS) this.#platform.apply(aNamespace(team));
@@ -116,19 +131,32 @@ export class Administrator {
 
   /** On its volume, and with any earlier manifest. */
   recreate(): Promise<void> {
-    const absent = this.#random.pick(this.#git);
-    this.#git.push(absent);
-    return this.#history.step(`delete db, and create it with [${absent}] absent`, ['db'], async () => {
-      this.#platform.delete(this.#live('db'));
-      await eventually('its pod is gone', 120, async () => !this.#platform.find('Pod', 'db-0'));
-      this.#apply('db');
-    });
+    const revision = this.#random.pick(this.#git);
+    this.#git.push(revision);
+    return this.#history.step(
+      `delete db, and create it with ${JSON.stringify(revision)}`,
+      ['db'],
+      async () => {
+        this.#platform.delete(this.#live('db'));
+        await eventually('its pod is gone', 120, async () => !this.#platform.find('Pod', 'db-0'));
+        this.#apply('db');
+      },
+    );
   }
 
-  #commit(absent: readonly string[]): Promise<void> {
+  /** Confirms the drop if its refusal on `db` offers an id. Returns the last revision. */
+  async #dropOwn(): Promise<Revision> {
+    const absent = [OWN_DATABASE];
+    await this.#commit({ absent });
+    const confirmDrop = offeredId(this.#live('db'), OWN_DATABASE);
+    if (confirmDrop) await this.#commit({ absent, confirmDrop });
+    return { absent, confirmDrop };
+  }
+
+  #commit(revision: Revision): Promise<void> {
     const names = [...this.#overlays.keys()];
-    this.#git.push(absent);
-    return this.#history.step(`edit all Mysqls: [${absent}] absent`, names, () => {
+    this.#git.push(revision);
+    return this.#history.step(`edit all Mysqls: ${JSON.stringify(revision)}`, names, () => {
       for (const name of names) this.#apply(name);
     });
   }
@@ -136,10 +164,11 @@ export class Administrator {
   #apply(name: string, changes: Partial<MysqlSpec> = {}): void {
     const overlay = { ...this.#overlays.get(name), ...changes };
     this.#overlays.set(name, overlay);
-    const absent = this.#git.at(-1) ?? [];
+    const { absent, confirmDrop } = this.#git.at(-1) ?? assert.fail();
     const databases = [...new Set([OWN_DATABASE, ...absent])].map((database) => ({
       name: database,
       ensure: absent.includes(database) ? 'absent' : 'present',
+      ...(database === OWN_DATABASE && { confirmDrop }),
     }));
     const shared = {
       size: 1,

@@ -1,12 +1,14 @@
 /**
- * No row goes without a fresh request: an existing object, which that writable server has served without
- * `ensure: absent`, is edited to have it. A fresh request for the object's own database drops it.
+ * No row goes without a fresh request. Either an existing object, which that writable server has served
+ * without `ensure: absent`, is edited to have it, or an object confirms the id from its refusal. A manifest
+ * that has dropped rows on a server never does so again. A first or a confirmed request drops the database.
  */
 import type { MysqlDatabase } from '../../../../src/api/database.ts';
 import { conditionOf, type Mysql } from '../../../../src/api/mysql.ts';
 import {
   hasDatabase,
   OWN_DATABASE,
+  offeredId,
   pathOf,
   reasonOf,
   type Server,
@@ -17,6 +19,17 @@ import {
 const absentIn = ({ spec }: Mysql): string[] =>
   spec.databases?.flatMap(({ name, ensure }) => (ensure === 'absent' ? name : [])) ?? [];
 
+const confirmedIn = ({ spec }: Mysql, database: string): string | undefined =>
+  spec.databases?.find(({ name }) => name === database)?.confirmDrop;
+
+/** A request that may drop its database. */
+interface Request {
+  readonly database: string;
+  /** The path of the object that makes it. */
+  readonly path: string;
+  readonly confirmDrop: string | undefined;
+}
+
 /** One server before and after a step. */
 interface Change {
   readonly name: string;
@@ -26,12 +39,19 @@ interface Change {
 
 export class DropOracle {
   /** Fresh requests that have dropped rows, and others that have met a database. */
-  readonly counts = { dropped: 0, refused: 0 };
+  readonly counts = { dropped: 0, confirmed: 0, refused: 0, reverted: 0 };
   readonly #violated: Violated;
   /** By server and database: the uid of the object that has had it last. */
   readonly #holders = new Map<string, string>();
   /** Server and uid of the objects that have made a fresh request. They may go on saying Dropped. */
   readonly #spent = new Set<string>();
+
+  /** The manifests that have dropped rows, each with its server. */
+  readonly #carriedOut = new Set<string>();
+  /** The databases that an earlier manifest had as absent. A further request may need a confirmation. */
+  readonly #onceAbsent = new Set<string | undefined>();
+  /** The ids that refusals have offered, each with its server and the object's uid. */
+  readonly #offered = new Set<string>();
 
   constructor(violated: Violated) {
     this.#violated = violated;
@@ -45,6 +65,27 @@ export class DropOracle {
     for (const { metadata, spec } of after.objects.filter(hasDatabase))
       if (after.servers.get(spec.mysql.name)?.isWritable)
         this.#holders.set(`${spec.mysql.name} ${spec.name}`, metadata.uid);
+    this.#noteRequests(after);
+  }
+
+  #noteRequests({ objects, servers }: Snapshot): void {
+    for (const { metadata, spec, status } of objects.filter((one) => one.spec.ensure === 'absent')) {
+      this.#onceAbsent.add(spec.name);
+      if (status?.dropId) this.#offered.add(`${spec.mysql.name} ${metadata.uid} ${status.dropId}`);
+    }
+    for (const { mysql } of servers.values()) for (const name of absentIn(mysql)) this.#onceAbsent.add(name);
+  }
+
+  /** Whether this very manifest has dropped rows on that server before. */
+  #isRevert(server: string, { path, database, confirmDrop }: Request): boolean {
+    const isRevert = this.#carriedOut.has(`${server} ${path} ${database} ${confirmDrop}`);
+    if (isRevert) this.counts.reverted += 1;
+    return isRevert;
+  }
+
+  #noteDrop(server: string, { path, database, confirmDrop }: Request): void {
+    this.#carriedOut.add(`${server} ${path} ${database} ${confirmDrop}`);
+    this.counts[confirmDrop ? 'confirmed' : 'dropped'] += 1;
   }
 
   #checkServer(change: Change, before: Snapshot, after: Snapshot): void {
@@ -58,27 +99,30 @@ export class DropOracle {
     const source = is.mysql.spec.follow && !is.isWritable ? after.servers.get('db') : undefined;
     for (const [database, ids] of (source ?? was).rows) {
       if (ids.every((id) => is.rows.get(database)?.includes(id))) continue;
-      if (asked.includes(database)) this.counts.dropped += 1;
+      const request = asked.find((one) => one.database === database);
+      if (request) this.#noteDrop(name, request);
       else this.#violated('rows are gone without a fresh request', `${database} on ${name}`);
     }
   }
 
-  /** Checks the answer to the object, and returns its database if that may be dropped. */
-  #askedBy(object: MysqlDatabase, { name, was, is }: Change, before: Snapshot): string[] {
+  /** Checks the answer to the object, and returns its request if that may drop. */
+  #askedBy(object: MysqlDatabase, change: Change, before: Snapshot): Request[] {
+    const { name, was } = change;
     const { uid, generation } = object.metadata;
-    const { ensure, mysql, name: database = '' } = object.spec;
+    const { ensure, confirmDrop, mysql, name: database = '' } = object.spec;
     const earlier = before.objects.find(({ metadata }) => metadata.uid === uid);
     const isNews = earlier?.metadata.generation !== generation || !was.isWritable;
     if (ensure !== 'absent' || mysql.name !== name || !isNews || !was.rows.has(database)) return [];
     const detail = `${pathOf(object)} is ${reasonOf(object)} on ${name}`;
-    if (earlier && earlier.spec.ensure !== 'absent' && this.#holders.get(`${name} ${database}`) === uid) {
-      // one that comes back from another server in the same edit may also be refused
-      const isDue = earlier.spec.mysql.name === name && hasDatabase(earlier);
-      const hasOldRows = is.rows.get(database)?.some((id) => was.rows.get(database)?.includes(id));
-      if (isDue && (hasOldRows || reasonOf(object) !== 'Dropped') && !isContested(object, before))
+    const request = { database, path: pathOf(object), confirmDrop };
+    const isFresh = confirmDrop
+      ? this.#offered.has(`${name} ${uid} ${confirmDrop}`)
+      : earlier?.spec.ensure !== 'absent' && this.#holders.get(`${name} ${database}`) === uid;
+    if (!this.#isRevert(name, request) && earlier && isFresh) {
+      if (!this.#isServed(object, earlier, change) && !isContested(object, before))
         this.#violated('a fresh request is not carried out', detail);
       this.#spent.add(`${name} ${uid}`);
-      return [database];
+      return [request];
     }
     this.counts.refused += 1;
     if (reasonOf(object) !== 'DropRefused' && !this.#spent.has(`${name} ${uid}`))
@@ -86,26 +130,52 @@ export class DropOracle {
     return [];
   }
 
+  /** Whether a fresh request has dropped its database, or had a reason not to. */
+  #isServed(object: MysqlDatabase, earlier: MysqlDatabase, { name, was, is }: Change): boolean {
+    const { confirmDrop, name: database = '' } = object.spec;
+    // one that comes back from another server in the same edit may also be refused
+    const isDue =
+      earlier.spec.mysql.name === name &&
+      (confirmDrop ? confirmDrop === earlier.status?.dropId : hasDatabase(earlier));
+    if (!isDue || (!confirmDrop && this.#onceAbsent.has(database) && object.status?.dropId)) return true;
+    const hasOldRows = is.rows.get(database)?.some((id) => was.rows.get(database)?.includes(id));
+    return !hasOldRows && reasonOf(object) === 'Dropped';
+  }
+
   /** The same for `spec.databases`. The Mysql's owner may also drop what no object has any more. */
-  #askedByMysql({ name, was, is }: Change, { objects }: Snapshot): string[] {
+  #askedByMysql(change: Change, { objects }: Snapshot): Request[] {
+    const { name, was, is } = change;
     const wasServed = was.isWritable && was.mysql.metadata.uid === is.mysql.metadata.uid;
     const known = wasServed ? absentIn(was.mysql) : [];
     return absentIn(is.mysql)
-      .filter((database) => !known.includes(database) && was.rows.has(database))
-      .filter((database) => {
-        const detail = `spec.databases[${database}] of ${name}`;
+      .filter((database) => was.rows.has(database))
+      .map((database) => ({ database, path: pathOf(is.mysql), confirmDrop: confirmedIn(is.mysql, database) }))
+      .filter(
+        ({ database, confirmDrop }) =>
+          !known.includes(database) || confirmDrop !== confirmedIn(was.mysql, database),
+      )
+      .filter((request) => {
+        const { database, confirmDrop } = request;
         const holder = objects.find(
           ({ metadata }) => metadata.uid === this.#holders.get(`${name} ${database}`),
         );
-        const isFresh = wasServed && !(holder?.spec.mysql.name === name && holder.spec.ensure !== 'absent');
+        const isHeld = holder?.spec.mysql.name === name && holder.spec.ensure !== 'absent';
+        const isNew = confirmDrop
+          ? confirmDrop === offeredId(was.mysql, database)
+          : !known.includes(database);
+        const isFresh = !this.#isRevert(name, request) && wasServed && isNew && !isHeld;
         if (!isFresh) this.counts.refused += 1;
-        if (!is.rows.has(database)) return isFresh;
-        if (isFresh && database === OWN_DATABASE)
-          this.#violated('a fresh request is not carried out', detail);
-        else if (conditionOf(is.mysql.status, 'Degraded')?.status !== 'True')
-          this.#violated('a request that is not fresh is not refused', detail);
+        if (is.rows.has(database)) this.#checkRefusal(request, isFresh, change);
         return isFresh;
       });
+  }
+
+  #checkRefusal({ database, confirmDrop }: Request, isFresh: boolean, { name, is }: Change): void {
+    const detail = `spec.databases[${database}] of ${name}`;
+    if (isFresh && database === OWN_DATABASE && (confirmDrop || !this.#onceAbsent.has(database)))
+      this.#violated('a fresh request is not carried out', detail);
+    else if (conditionOf(is.mysql.status, 'Degraded')?.status !== 'True')
+      this.#violated('a request that is not fresh is not refused', detail);
   }
 }
 

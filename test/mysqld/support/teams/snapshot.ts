@@ -31,6 +31,10 @@ export const pathOf = ({ metadata }: { readonly metadata: { namespace: string; n
 
 export const reasonOf = (object: MysqlDatabase): string => readyOf(object)?.reason ?? '';
 
+/** The id that a Mysql's refusal tells its owner to confirm. */
+export const offeredId = ({ status }: Mysql, database: string): string | undefined =>
+  conditionOf(status, 'Degraded')?.message.match(`\\[${database}]\\.confirmDrop to ([\\w-]+)`)?.[1];
+
 /** Whether the server has given the database to this object. It may have refused a user. */
 export const hasDatabase = (object: MysqlDatabase): boolean =>
   object.spec.ensure !== 'absent' &&

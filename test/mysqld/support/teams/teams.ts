@@ -63,7 +63,7 @@ export class Teams {
     resetAndLoseObjects: async () => {
       const old = await this.#ready();
       const { name = '', mysql } = old.spec;
-      await this.#edit(old, { ensure: 'absent' });
+      await this.#drop(old);
       await this.create(old.metadata.namespace, { name, mysql });
       const both = this.#history.now.objects.filter(({ spec }) => spec.name === name);
       const lost = this.#random.chance(0.5) ? both : both.filter(({ spec }) => spec.ensure !== 'absent');
@@ -74,7 +74,7 @@ export class Teams {
     passNameOn: async () => {
       const old = await this.#ready();
       const { name = '', mysql, users } = old.spec;
-      await this.#edit(old, { ensure: 'absent' });
+      await this.#drop(old);
       if (this.#random.chance(0.5)) await this.#delete(old);
       const next = TEAMS.find((team) => team !== old.metadata.namespace);
       await this.create(next, { name, mysql, ...(this.#random.chance(0.5) && { users }) });
@@ -99,6 +99,30 @@ export class Teams {
       return this.create(undefined, { mysql, users: [{ name: this.#random.pick(users).name }] });
     },
   };
+
+  /** Drops two databases of one name, and meets each successor with a manifest that has dropped. */
+  async resetAndRevert(): Promise<void> {
+    const old = await this.#ready();
+    const spent = [await this.#drop(old)];
+    await this.#edit(old, {});
+    await this.#loseStatus();
+    spent.push(await this.#drop(old));
+    if (this.#random.chance(0.5)) await this.#delete(old);
+    await this.#edit(old, {});
+    for (const changes of spent.toReversed()) await this.#edit(old, changes);
+    await this.#edit(old, {});
+  }
+
+  /** Confirms the drop if its refusal offers an id. Returns the last edit. */
+  async #drop(object: MysqlDatabase): Promise<Partial<MysqlDatabaseSpec>> {
+    const plain = { ensure: 'absent' } as const;
+    await this.#edit(object, plain);
+    const confirmDrop = this.#history.now.objects.find((one) => pathOf(one) === pathOf(object))?.status
+      ?.dropId;
+    if (!confirmDrop) return plain;
+    await this.#edit(object, { ...plain, confirmDrop });
+    return { ...plain, confirmDrop };
+  }
 
   /** One step for each offset from the present `passwordVersion`. */
   async #rotate(objects: readonly MysqlDatabase[], offsets: readonly number[]): Promise<void> {
@@ -138,10 +162,10 @@ export class Teams {
   }
 
   #apply(path: string, spec: MysqlDatabaseSpec): Promise<void> {
-    const { name, ensure = 'present', mysql, users } = spec;
+    const { name, ensure = 'present', confirmDrop, mysql, users } = spec;
     const former = this.#history.now.objects.find((one) => pathOf(one) === path)?.spec.mysql;
     return this.#history.step(
-      `${former ? 'edit' : 'create'} ${path}: ${name} ${ensure} on ${mysql.name} with ${users.map(shown).join(', ')}`,
+      `${former ? 'edit' : 'create'} ${path}: ${name} ${ensure}${confirmDrop ? ` as ${confirmDrop}` : ''} on ${mysql.name} with ${users.map(shown).join(', ')}`,
       [mysql.name, (former ?? mysql).name],
       () => this.#commit(path, spec),
     );

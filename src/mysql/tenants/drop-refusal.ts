@@ -1,0 +1,16 @@
+/** What a MysqlDatabase says when its `ensure: absent` is refused. */
+import type { TenantProblem } from './port.ts';
+
+const NOT_ITS_OWN =
+  "Nothing was dropped: the database was not this object's, or another object asked for it. If the request is an old one, delete this object." +
+  ' To ask again, set spec.confirmDrop to any new value: if this object may drop the database, the answer gives the right one.';
+
+/** `dropId` names the present database. It is undefined if the object may not drop that at all. */
+export function dropRefusal(dropId?: string): TenantProblem {
+  if (!dropId) return { reason: 'DropRefused', message: NOT_ITS_OWN };
+  const message =
+    'Nothing was dropped, because this request may be meant for an earlier database of that name, as after a rollback.' +
+    ' To keep the database and give its users their access back, remove ensure: absent.' +
+    ` To drop it with all its data, set spec.confirmDrop to ${dropId}.`;
+  return { reason: 'DropRefused', message, dropId };
+}
