@@ -5,6 +5,7 @@ import { dialectFor } from '../../mysql/dialect.ts';
 import type { Blocker } from '../../mysql/protocol/blocker.ts';
 import type {
   MayWrite,
+  Relief,
   TenantOutcome,
   TenantProblem,
   Tenants,
@@ -99,13 +100,19 @@ export async function onServer(
     signal,
   );
   const hasChanged = isNew || hasWritten;
-  const relief = blocker && !facts.spec.paused ? { unwanted, surplus: blocker === 'TooManyConnections' } : {};
+  // Surplus sessions end only on the primary, because those on a secondary take nothing from the writers.
+  const reliefOn = (name: string): Relief =>
+    blocker && !facts.spec.paused
+      ? { unwanted, surplus: blocker === 'TooManyConnections' && name === primary.name }
+      : {};
   const ended = await Promise.all(
     online.map(
       ({ member, answer }) =>
         member &&
         answer &&
-        tenants.endSessions(member, access, hasChanged ? executed : '', signal, relief).catch(() => false),
+        tenants
+          .endSessions(member, access, hasChanged ? executed : '', signal, reliefOn(member.name))
+          .catch(() => false),
     ),
   );
   const isBlocked = mayWrite !== true && !hasWritten && !decision.transitional;

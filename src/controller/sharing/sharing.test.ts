@@ -662,6 +662,22 @@ for (const [blocker, unlocked] of [
     assert.deepEqual([site.unlocked(), ending.mock.calls[0]?.arguments[4]?.unwanted], [unlocked, unlocked]);
   });
 
+test('a full primary ends no surplus session on a secondary', async (t) => {
+  await using site = await shared({ size: 3 });
+  await site.put(aDatabase('a/x'));
+  const { members, tenants = assert.fail() } = site.ports;
+  const report = members.report.bind(members);
+  t.mock.method(members, 'report', async (...all: Parameters<typeof report>) =>
+    (await report(...all)).map((one) => ({ ...one, agent: {}, blocker: 'TooManyConnections' })),
+  );
+  const ending = t.mock.method(tenants, 'endSessions');
+  await site.reconcile();
+  assert.deepEqual(
+    ending.mock.calls.map((call) => call.arguments[4]?.surplus),
+    [true, false, false],
+  );
+});
+
 test('long default names fit a grant and stay apart', () => {
   const names = ['x', 'y'].map((end) =>
     databaseName(aDatabase(`a${'-'.repeat(60)}a/${end}`, { name: undefined }) as never),
