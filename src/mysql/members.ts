@@ -139,7 +139,7 @@ export interface MemberAnswer {
   readonly isBrief?: true;
   /** What a planned change would wait for. Undefined: it is not ONLINE, or that was not read in time. */
   readonly activities?: readonly Activity[];
-  /** The locks that a change of databases or accounts would wait for. They are read with the activities. */
+  /** The locks that a change of databases or accounts would wait for. Undefined if they were not read. */
   readonly lastingLocks?: readonly HeldLock[];
   /** Those of `ReportOptions.expectedDatabases` that do not exist. Only a primary reports them. */
   readonly missingDatabases?: readonly string[];
@@ -243,8 +243,8 @@ export interface SetUsers {
   readonly refused: Refused;
   /** The requests to drop that were carried out or refused. */
   readonly drops?: WantedUsers['drops'];
-  /** The databases that a lock kept from being altered or dropped, and when, in milliseconds since the epoch. */
-  readonly postponed?: { readonly databases: readonly string[]; readonly at: number };
+  /** The entries that a lock kept from being applied, and when, in milliseconds since the epoch. */
+  readonly postponed?: { readonly fields: readonly string[]; readonly at: number };
 }
 
 export interface AccountName {
@@ -287,7 +287,6 @@ export interface ReportOptions {
   /** Does not wait for the end of a bootstrap whose member is ONLINE already. No join may rest on such reports. */
   readonly duringBootstrap?: boolean;
   readonly withPoolerSetup?: boolean;
-  readonly withLastingLocks?: boolean;
   /** The databases on which users have privileges, and that the operator does not create. */
   readonly expectedDatabases?: readonly string[];
 }

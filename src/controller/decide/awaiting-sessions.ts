@@ -109,7 +109,9 @@ function awaiting({ view, awaited, blocking }: Judged, { gracePeriod }: Wait): s
   const behind = blockers.length > 0 ? `, which waits for ${describeActivities(blockers)}` : '';
   const waiting = `Waiting on ${view.name} for ${describeActivities(named)}${behind}.`;
   const causes = (blockers.length > 0 ? blockers : named).filter(({ isOwn }) => !isOwn);
-  if (causes.length === 0) return waiting;
+  // DDL that waits for a prepared XA transaction is not the cause, and queued-writers.ts gives the remedy.
+  const waitsForXa = ddl.length > 0 && readValue(view.answer.agent, 'idle_holder')?.holder === 'xa';
+  if (causes.length === 0 || waitsForXa) return waiting;
   return causes.some(({ kind }) => kind === 'ddl')
     ? `${waiting} This DDL is not ended: to go on without it, KILL its session.`
     : `${waiting} Sessions are ended after ${gracePeriod} s (spec.transactionGracePeriodSeconds).`;

@@ -37,6 +37,7 @@ import { requestsOf, withDone, withOpenRequests } from './requests.ts';
 import { type SettingsFacts, settingsOf } from './settings.ts';
 import { storageOf } from './storage.ts';
 import { type Tables, tablesOf } from './tables.ts';
+import { accountsLockOn } from './user-locks.ts';
 import { type Users, usersOf } from './users.ts';
 import { writtenOf } from './written.ts';
 
@@ -229,7 +230,12 @@ function factsWith(live: Observed, requests: Requests): Facts {
     sharing: status?.sharing,
     observedVersions: status?.observedVersions,
     mayHavePolicies: mayHavePolicies(mysql, children),
-    pooler: poolerOf(observed, { primary, readOnly, mayDiffer: unlogged.isSuspected }),
+    pooler: poolerOf(observed, {
+      accountsLock: accountsLockOn(online),
+      primary,
+      readOnly,
+      mayDiffer: unlogged.isSuspected,
+    }),
     users: usersOf(observed, primary, online),
     initSql: initSqlOf(observed, primary, readOnly),
     follow,

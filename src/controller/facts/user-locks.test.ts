@@ -12,11 +12,18 @@ const DATABASES = [
 /** The last `setUsers` has postponed these databases, `seconds` ago. */
 function judge(
   postponed: string[],
-  { onPrimary = [] as string[], onSecondary = [] as string[], seconds = 60, digest = 'set' },
+  { onPrimary = [] as string[], onSecondary = [] as string[], seconds = 60, digest = 'set', age = 10 },
 ) {
-  const users = { digest: 'set', postponed: { databases: postponed, at: 0 } };
+  const users = {
+    digest: 'set',
+    postponed: { fields: postponed.map((name) => `spec.databases[${name}]`), at: 0 },
+  };
   const members = [onPrimary, onSecondary].map((locked, ordinal) => {
-    const lastingLocks = locked.map((database) => ({ database, holder: { session: 7, user: 'app' } }));
+    const lastingLocks = locked.map((database) => ({
+      database,
+      seconds: age,
+      holder: { session: 7, user: 'app' },
+    }));
     return { name: `db-${ordinal}`, answer: { users, lastingLocks } } as unknown as MemberView;
   });
   return userLocksOf(
@@ -53,4 +60,10 @@ test('a new edit goes ahead beside a locked database, but not while the accounts
     locked: ['shop'],
   });
   assert.equal(judge([], { digest: 'new', onPrimary: [ALL_ACCOUNTS] }).isDue, false);
+});
+
+test('a short transaction holds up an ALTER without being named, and holds up no drop', () => {
+  const { isDue, waits } = judge(['shop'], { onSecondary: ['shop'], age: 0 });
+  assert.deepEqual([isDue, waits], [false, {}]);
+  assert.equal(judge(['old'], { onPrimary: ['old'], age: 0 }).isDue, true);
 });

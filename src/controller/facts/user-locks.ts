@@ -1,7 +1,15 @@
 /** The locks of applications that keep spec.databases or spec.users from being applied. */
 import { fieldOf } from '../../api/users.ts';
-import { ALL_ACCOUNTS, describeHolder, holderIn, howToRelease } from '../../mysql/activity/lock-holders.ts';
+import {
+  ALL_ACCOUNTS,
+  describeHolder,
+  type Holder,
+  holderIn,
+  howToRelease,
+  LONG_HELD_SECONDS,
+} from '../../mysql/activity/lock-holders.ts';
 import type { Refused, WantedUsers } from '../../mysql/members.ts';
+import { LOCK_TIMEOUT_SECONDS } from '../../mysql/sql/lock-timeouts.ts';
 import type { MemberView } from './member-view.ts';
 
 /** The least time between two tries. One that meets a new lock stalls its database for a second. */
@@ -18,15 +26,28 @@ export interface UserLocks {
   readonly waits: Refused;
 }
 
-/** Names the first holder of a lasting lock in this database on one of these members. */
-function waitOn(members: readonly MemberView[], database: string): string | undefined {
+export interface MemberLock {
+  readonly member: string;
+  readonly holder: Holder;
+}
+
+function lockOn(members: readonly MemberView[], database: string, leastSeconds = 0): MemberLock | undefined {
   for (const { name, answer } of members) {
-    const holder = holderIn(database, answer?.lastingLocks);
-    if (holder)
-      return `the change waits for ${describeHolder(holder)} on ${name}, which holds a lock, and is tried again. ${howToRelease(holder)}`;
+    const holder = holderIn(database, answer?.lastingLocks, leastSeconds);
+    if (holder) return { member: name, holder };
   }
   return undefined;
 }
+
+/**
+ * A lock that holds up all statements about accounts. One on a secondary counts too, because replication would
+ * wait for it, and the agent would then end its holder, which is usually a backup tool.
+ */
+export const accountsLockOn = (online: readonly MemberView[]): MemberLock | undefined =>
+  lockOn(online, ALL_ACCOUNTS);
+
+const describeWait = ({ member, holder }: MemberLock): string =>
+  `the change waits for ${describeHolder(holder)} on ${member}, which holds a lock, and is tried again. ${howToRelease(holder)}`;
 
 export function userLocksOf(
   { databases, digest }: WantedUsers,
@@ -34,27 +55,33 @@ export function userLocksOf(
   online: readonly MemberView[],
   now: Date,
 ): UserLocks {
-  const primaries = primary ? [primary] : [];
   const last = primary?.answer?.users;
   const isNew = last?.digest !== digest;
-  const { databases: postponed = [], at = 0 } = (!isNew && last?.postponed) || {};
-  // A drop does not wait for readers on a secondary, because they lose their database in any case.
-  const waits = databases.flatMap(({ name, absent }) => {
-    const wait = waitOn(absent ? primaries : [...primaries, ...online], name);
-    return wait ? [{ name, wait }] : [];
+  const { fields: postponed = [], at = 0 } = (!isNew && last?.postponed) || {};
+  const accountsLock = (isNew || postponed.length > 0) && accountsLockOn(online);
+  if (accountsLock)
+    return {
+      isDue: false,
+      isPostponed: true,
+      locked: [],
+      waits: { 'spec.users': describeWait(accountsLock) },
+    };
+
+  // A drop waits neither for short transactions nor for a secondary's readers, who lose their database anyway.
+  const primaries = online.filter((view) => view === primary);
+  const isUnknown = online.some(({ answer }) => !answer?.lastingLocks);
+  const locked = databases.filter(({ name, absent }) =>
+    absent ? lockOn(primaries, name, LOCK_TIMEOUT_SECONDS) : isUnknown || lockOn(online, name),
+  );
+  const waiting = locked.filter((database) => postponed.includes(fieldOf('databases', database)));
+  const waits = waiting.flatMap((database) => {
+    const lock = lockOn(database.absent ? primaries : online, database.name, LONG_HELD_SECONDS);
+    return lock ? [[fieldOf('databases', database), describeWait(lock)]] : [];
   });
-  const locked = waits.map(({ name }) => name);
-  const forAccounts = (isNew || postponed.length > 0) && waitOn(primaries, ALL_ACCOUNTS);
-  if (forAccounts) return { isDue: false, isPostponed: true, locked, waits: { 'spec.users': forAccounts } };
-  const mayRetry = now.getTime() - at >= RETRY_PAUSE_MS && postponed.some((name) => !locked.includes(name));
   return {
-    isDue: isNew || mayRetry,
+    isDue: isNew || (waiting.length < postponed.length && now.getTime() - at >= RETRY_PAUSE_MS),
     isPostponed: postponed.length > 0,
-    locked,
-    waits: Object.fromEntries(
-      waits
-        .filter(({ name }) => postponed.includes(name))
-        .map((one) => [fieldOf('databases', one), one.wait]),
-    ),
+    locked: locked.map(({ name }) => name),
+    waits: Object.fromEntries(waits),
   };
 }

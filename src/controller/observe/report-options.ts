@@ -8,7 +8,6 @@ export function reportOptionsFor({ spec }: Mysql): ReportOptions {
   const granted = new Set(presentUsers({ spec }).flatMap(grantedDatabasesOf));
   return {
     withPoolerSetup: !!spec.pooler,
-    withLastingLocks: !!(spec.users ?? spec.databases ?? spec.pooler),
     expectedDatabases: [...granted.difference(declared)],
   };
 }

@@ -14,6 +14,7 @@ import type {
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
 import { possiblyServing } from '../facts/unanswered.ts';
+import { accountsLockOn, type MemberLock } from '../facts/user-locks.ts';
 import type { Tenant } from './wanted.ts';
 
 export interface OnServer {
@@ -34,6 +35,15 @@ export const NO_CHANGES = failed(
   'Unavailable',
   'The Mysql takes no changes now: it is read-only, full, paused or not initialized.',
 );
+
+/** The outcome of a change that waits for this lock. The holder's user is no business of a tenant. */
+function waitingFor(lock: MemberLock | undefined): TenantOutcome | undefined {
+  if (!lock || lock.holder === 'xa') return undefined;
+  return failed(
+    'Pending',
+    `The change waits for session ${lock.holder.session} on ${lock.member}, whose lock holds up all changes of accounts. It is tried again.`,
+  );
+}
 
 /** The others keep what was last found: most failures pass with the next reconcile. */
 export const afterFailure = (failure: unknown): OnServer => ({
@@ -92,11 +102,12 @@ export async function onServer(
   if (!dialectFor(primary.answer.version).users)
     return blocked(failed('Refused', 'The Mysql needs MySQL 8.0.21 or later.'));
 
+  const lock = accountsLockOn(online);
   const { outcomes, hasWritten, isComplete, executed, unwanted } = await tenants.apply(
     primary.member,
     access,
     wanted,
-    mayWrite,
+    !lock && mayWrite,
     signal,
   );
   const hasChanged = isNew || hasWritten;
@@ -117,7 +128,8 @@ export async function onServer(
   );
   const isBlocked = mayWrite !== true && !hasWritten && !decision.transitional;
   return {
-    outcomeOf: ({ request }) => outcomes.get(request?.id ?? '') ?? (isBlocked ? NO_CHANGES : undefined),
+    outcomeOf: ({ request }) =>
+      outcomes.get(request?.id ?? '') ?? (isBlocked ? NO_CHANGES : waitingFor(lock)),
     // a write may have freed a name for another request
     progress:
       isComplete && !hasWritten && (!isNew || ended.every(Boolean))

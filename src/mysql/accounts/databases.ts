@@ -6,6 +6,7 @@ import { holderIn } from '../activity/lock-holders.ts';
 import { readLastingLocks } from '../locks/lasting.ts';
 import type { WantedDatabase } from '../members.ts';
 import { isLockTimeout } from '../sql/failure.ts';
+import { LOCK_TIMEOUT_SECONDS } from '../sql/lock-timeouts.ts';
 import type { MemberSession } from '../sql/member.ts';
 import type { Row } from '../sql/queryable.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
@@ -69,8 +70,10 @@ export async function alterIfDifferent(
     (key) => wanted[key] && canonical(wanted[key]) !== canonical(live?.[key] ?? ''),
   );
   if (!differs) return;
-  if (isLockedElsewhere) throw new DatabaseLocked();
-  await unlessLocked(session, wanted.name, `ALTER DATABASE ${quoteName(wanted.name)} ${optionsOf(wanted)}`);
+  // The statement locks the tables one by one, so even short transactions would stall or deadlock with it.
+  if (isLockedElsewhere || holderIn(wanted.name, await readLastingLocks(session.server)))
+    throw new DatabaseLocked();
+  await send(session, `ALTER DATABASE ${quoteName(wanted.name)} ${optionsOf(wanted)}`);
 }
 
 /** Throws DatabaseLocked. `beforehand` runs only if the statement is sent. */
@@ -79,19 +82,15 @@ export async function dropDatabase(
   name: string,
   beforehand?: () => Promise<void>,
 ): Promise<undefined> {
-  if (await hasDatabase(session, name))
-    await unlessLocked(session, name, `DROP DATABASE IF EXISTS ${quoteName(name)}`, beforehand);
+  if (!(await hasDatabase(session, name))) return;
+  // A statement that would most likely time out is not sent, because it would stall the database meanwhile.
+  if (holderIn(name, await readLastingLocks(session.server), LOCK_TIMEOUT_SECONDS))
+    throw new DatabaseLocked();
+  await beforehand?.();
+  await send(session, `DROP DATABASE IF EXISTS ${quoteName(name)}`);
 }
 
-/** A statement that would most likely time out is not sent, because it would stall the database meanwhile. */
-async function unlessLocked(
-  { server }: MemberSession,
-  name: string,
-  statement: string,
-  beforehand?: () => Promise<void>,
-): Promise<void> {
-  if (holderIn(name, await readLastingLocks(server))) throw new DatabaseLocked();
-  await beforehand?.();
+async function send({ server }: MemberSession, statement: string): Promise<void> {
   await server.query(statement).catch((cause: unknown) => {
     throw isLockTimeout(cause) ? new DatabaseLocked(undefined, { cause }) : cause;
   });

@@ -4,7 +4,7 @@ import { fieldOf } from '../../api/users.ts';
 import { Permanent } from '../../errors.ts';
 import { messageOf } from '../../util/message-of.ts';
 import type { WantedDatabase, WantedUsers } from '../members.ts';
-import { serverError } from '../sql/failure.ts';
+import { isLockTimeout, serverError } from '../sql/failure.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
 import { DatabaseDrops } from './database-drops.ts';
@@ -29,6 +29,9 @@ export const ACCOUNTS_LIMIT: number = 8 * 1024 * 1024;
 
 const OLD_REQUEST =
   'it is not dropped, as this request was answered before, or came with the object or before its data';
+const DATABASE_IN_USE =
+  'the change waits for a moment without open transactions in that database, and is tried again';
+const TABLE_LOCKED = 'the change has met a lock, as of DDL on a table in its grants, and is tried again';
 
 export async function setUsers(session: MemberSession, wanted: WantedUsers, admits: Admits): Promise<void> {
   const { server, dialect } = session;
@@ -72,12 +75,14 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
     });
   };
   const postponed: string[] = [];
+  /** Handles an entry's error, so that a lock in the way of one entry holds up no other. */
+  const postponing = (field: string, why: string) => (error: unknown) => {
+    if (!(error instanceof DatabaseLocked || isLockTimeout(error))) throw error;
+    postponed.push(field);
+    refused[field] = why;
+  };
   for (const database of wanted.databases)
-    await setDatabase(database).catch((error: unknown) => {
-      if (!(error instanceof DatabaseLocked)) throw error;
-      postponed.push(database.name);
-      refused[fieldOf('databases', database)] = 'a lock was in the way, so the change is tried again';
-    });
+    await setDatabase(database).catch(postponing(fieldOf('databases', database), DATABASE_IN_USE));
   const accounts = await accountsOf(session, wanted.users);
   const grantSchema = await schemaPattern(session);
   const stored = await readStoredObjects(session);
@@ -98,7 +103,9 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
       const { allowed, why } = await keepingDefiner(user, account, defined);
       // not under the user's own field, which would keep a new password from its Secret
       if (why) refused[`${fieldOf('users', user)}.grants`] = why;
-      await set('user', name, () => setUser(allowed, account, wanted));
+      await set('user', name, () => setUser(allowed, account, wanted)).catch(
+        postponing(fieldOf('users', user), TABLE_LOCKED),
+      );
     }
   }
   await record(
@@ -106,7 +113,7 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
       ...digests,
       refused: { ...removed(before?.refused), ...refused },
       ...(before?.drops && { drops: removed(before.drops, wanted.drops) }),
-      postponed: postponed.length > 0 ? { databases: postponed, at: Date.now() } : null,
+      postponed: postponed.length > 0 ? { fields: postponed, at: Date.now() } : null,
     },
     { databaseOptions: [...applied].filter(([name]) => wanted.databases.some((one) => one.name === name)) },
   );

@@ -7,7 +7,12 @@ export interface HeldLock {
   /** The database that has the locked object, or `ALL_ACCOUNTS`. */
   readonly database: string;
   readonly holder: Holder;
+  /** Its age in whole seconds, up to `LONG_HELD_SECONDS`. A lock whose age is unknown counts as that old. */
+  readonly seconds: number;
 }
+
+/** A holder is worth naming after this time. Younger ones change too fast for the status or a KILL. */
+export const LONG_HELD_SECONDS = 10;
 
 /** Stands in place of a database for the locks that hold up every statement about accounts. */
 export const ALL_ACCOUNTS = '';
@@ -18,12 +23,18 @@ export const describeHolder = (holder: Holder): string =>
 /** A sentence, without its full stop, that tells an administrator how to release the holder's locks. */
 export const howToRelease = (holder: Holder): string =>
   holder === 'xa'
-    ? 'As root, find it with XA RECOVER, and end it with XA COMMIT or XA ROLLBACK'
+    ? 'If XA RECOVER keeps listing it, end it as root with XA COMMIT or XA ROLLBACK'
     : `Let its client finish, or run KILL ${holder.session} on that member`;
 
 /** The holder of a lock in this database. With lower_case_table_names, the server lists it in lower case. */
-export const holderIn = (database: string, locks: readonly HeldLock[] = []): Holder | undefined =>
-  locks.find((lock) => lock.database === database || lock.database === database.toLowerCase())?.holder;
+export const holderIn = (
+  database: string,
+  locks: readonly HeldLock[] = [],
+  leastSeconds = 0,
+): Holder | undefined =>
+  locks.find(
+    (lock) => lock.seconds >= leastSeconds && [database, database.toLowerCase()].includes(lock.database),
+  )?.holder;
 
 /** A holder that does nothing while statements queue behind it. */
 export interface IdleHolder {

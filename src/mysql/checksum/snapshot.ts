@@ -3,11 +3,12 @@
  * another session locks all tables for a moment.
  */
 
-import { describeHolder } from '../activity/lock-holders.ts';
+import { describeHolder, LONG_HELD_SECONDS } from '../activity/lock-holders.ts';
+import { lockWithDeadline } from '../locks/deadline.ts';
 import { readLastingLocks } from '../locks/lasting.ts';
 import { listTables, quoteTable, type Selection, type TableName } from '../sql/catalog.ts';
 import { serverError } from '../sql/failure.ts';
-import { lockTimeoutFor, SHORT_LOCK_TIMEOUT } from '../sql/lock-timeouts.ts';
+import { lockTimeoutFor } from '../sql/lock-timeouts.ts';
 import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
 import { executedOf } from './query.ts';
 
@@ -35,6 +36,7 @@ const LOCKS = ['READ', 'WRITE', 'READ', 'WRITE', 'READ', 'WRITE'] as const;
 const LOCK_IDLE = 20;
 /** The time between two attempts, in which the transactions that were in the way can end. */
 const PAUSE_MS = 3_000;
+const ER_QUERY_INTERRUPTED = 1317;
 
 /** The readers stay in their transactions. A snapshot does not cover later DDL, and only InnoDB has one. */
 export async function startSnapshot(request: SnapshotRequest): Promise<Snapshot> {
@@ -47,7 +49,7 @@ export async function startSnapshot(request: SnapshotRequest): Promise<Snapshot>
       why = snapshot;
     } catch (error) {
       if (serverError(error) === undefined) throw error;
-      if (lock === 'READ' || !why) why = (error as Error).message;
+      if (lock === 'READ' || !why) why = reasonOf(error);
     }
     request.say?.(`the tables are not locked yet: ${why}`);
   }
@@ -55,6 +57,11 @@ export async function startSnapshot(request: SnapshotRequest): Promise<Snapshot>
     `the tables cannot be locked for a moment (${why}): end long transactions, or try at a quieter time`,
   );
 }
+
+const reasonOf = (error: unknown): string =>
+  serverError(error) === ER_QUERY_INTERRUPTED
+    ? 'open transactions have not ended in time'
+    : (error as Error).message;
 
 /** Resolves with the snapshot, or with the reason why this attempt has none. */
 async function snapshotUnder(lock: string, request: SnapshotRequest): Promise<Snapshot | string> {
@@ -64,12 +71,20 @@ async function snapshotUnder(lock: string, request: SnapshotRequest): Promise<Sn
   // LOCK TABLES keeps the tables that it has while it waits for the next, so a hopeless attempt is left out.
   const conflicts = lock === 'READ' ? "held.LOCK_TYPE NOT IN ('SHARED_READ', 'SHARED_READ_ONLY')" : 'TRUE';
   const locks = await readLastingLocks(locker, `held.OBJECT_TYPE = 'TABLE' AND ${conflicts}`);
-  const held = locks.find(({ database }) => tables.some(({ schema }) => schema === database));
+  const held = locks.find(
+    ({ database, seconds }) =>
+      seconds >= LONG_HELD_SECONDS && tables.some(({ schema }) => schema === database),
+  );
   if (held) return `${describeHolder(held.holder)} holds a lock in ${held.database}`;
   let executed: string;
-  await run(`SET ${SHORT_LOCK_TIMEOUT}, wait_timeout = ${LOCK_IDLE}`);
+  await run(`SET ${lockTimeoutFor('lockTables')}, wait_timeout = ${LOCK_IDLE}`);
   try {
-    if (tables.length > 0) await run(`LOCK TABLES ${tables.map((table) => `${quoteTable(table)} ${lock}`)}`);
+    if (tables.length > 0)
+      await lockWithDeadline(
+        locker,
+        readers[0] ?? locker,
+        `LOCK TABLES ${tables.map((table) => `${quoteTable(table)} ${lock}`)}`,
+      );
     executed = await executedOf(locker);
     await Promise.all(
       readers.map((reader) =>

@@ -103,7 +103,7 @@ export class MysqlMembers implements Members {
     member: Member,
     access: Access,
     signal: AbortSignal,
-    { withoutSigns, mayBeBrief, duringBootstrap, withLastingLocks, ...details }: ReportOptions,
+    { withoutSigns, mayBeBrief, duringBootstrap, ...details }: ReportOptions,
   ): Promise<MemberReport> {
     let answer: MemberAnswer | undefined;
     let login: { slow: true } | undefined;
@@ -119,12 +119,12 @@ export class MysqlMembers implements Members {
         if (isBusy || answer.peers.some(({ state }) => state === 'UNREACHABLE'))
           return { ...answer, unlogged: 'late' };
         answer = await withPrimaryDetails(answer, session, details);
+        answer = { ...answer, lastingLocks: await readLastingLocks(session.server) };
         if (mayBeBrief && answer.agent?.unlogged) return { ...answer, isBrief: true };
         const ask = (query: string) => session.server.rows(query);
         answer = { ...answer, unlogged: (await readSigns(ask)).signs };
         if (answer.applierError) return answer;
-        answer = { ...answer, activities: await readActivities(ask) };
-        return withLocks(answer, session, withLastingLocks);
+        return { ...answer, activities: await readActivities(ask) };
       });
     } catch (error) {
       if (!answer) return { ...silenceOf(member.name, error), ...(error instanceof Retryable && login) };
@@ -464,12 +464,6 @@ export class MysqlMembers implements Members {
     }
   }
 }
-
-const withLocks = async (
-  answer: MemberAnswer,
-  { server }: MemberSession,
-  isAsked = false,
-): Promise<MemberAnswer> => (isAsked ? { ...answer, lastingLocks: await readLastingLocks(server) } : answer);
 
 /** In this order: a start that ends between the two questions is not missed. */
 const hasStarted = async (session: MemberSession): Promise<boolean> =>

@@ -1,6 +1,7 @@
 /** Finds the sessions and prepared XA transactions whose locks are in the way, so that the status can name them. */
 import { OPERATOR_USER } from '../../api/accounts.ts';
-import { ALL_ACCOUNTS, type HeldLock } from '../activity/lock-holders.ts';
+import { ALL_ACCOUNTS, type HeldLock, LONG_HELD_SECONDS } from '../activity/lock-holders.ts';
+import { isClient } from '../group/lock-waits.ts';
 import { serverError } from '../sql/failure.ts';
 import { LOCK_TIMEOUT_SECONDS } from '../sql/lock-timeouts.ts';
 import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
@@ -13,31 +14,39 @@ import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
 export const IS_XA_LOCK = `(h.THREAD_ID IS NULL OR h.NAME = 'thread/sql/main'
   OR held.SOURCE LIKE 'mdl.cc:%' AND held.LOCK_DURATION = 'TRANSACTION' AND held.LOCK_TYPE = 'SHARED_WRITE')`;
 
-/** The locks of FLUSH TABLES WITH READ LOCK, of LOCK INSTANCE, and of LOCK TABLES on the table of accounts. */
+/** The locks of FLUSH TABLES WITH READ LOCK, of LOCK INSTANCE, and of LOCK TABLES on the grant tables. */
 const BLOCKS_ACCOUNTS = `(held.OBJECT_TYPE IN ('GLOBAL', 'BACKUP LOCK') AND held.LOCK_TYPE = 'SHARED'
-  OR (held.OBJECT_SCHEMA, held.OBJECT_NAME, held.LOCK_TYPE) = ('mysql', 'user', 'SHARED_READ_ONLY'))`;
+  OR held.OBJECT_SCHEMA = 'mysql' AND held.LOCK_TYPE = 'SHARED_READ_ONLY' AND held.OBJECT_NAME IN
+    ('user', 'db', 'tables_priv', 'columns_priv', 'procs_priv', 'proxies_priv', 'role_edges', 'default_roles', 'global_grants'))`;
+/** The server does not tell the age of an explicit lock, nor of an XA transaction whose client has gone. */
+const HAS_NO_AGE = `(h.PROCESSLIST_USER IS NULL OR ${BLOCKS_ACCOUNTS} OR held.LOCK_TYPE IN ('SHARED_READ_ONLY', 'SHARED_NO_READ_WRITE'))`;
 /** PROCESSLIST_TIME counts whole seconds of the clock, so it can be 1 for a statement that has just begun. */
-const IS_LASTING = `(h.PROCESSLIST_TIME > ${LOCK_TIMEOUT_SECONDS} OR held.LOCK_DURATION = 'EXPLICIT' AND held.OBJECT_SCHEMA IS NULL
-  OR h.THREAD_ID IN (SELECT THREAD_ID FROM performance_schema.events_transactions_current
-    WHERE STATE = 'ACTIVE' AND TIMER_WAIT >= ${LOCK_TIMEOUT_SECONDS}e12))`;
+const SECONDS = `IF(${HAS_NO_AGE}, ${LONG_HELD_SECONDS}, LEAST(${LONG_HELD_SECONDS},
+  GREATEST(IFNULL(h.PROCESSLIST_TIME, 0) - 1, IFNULL(trx.TIMER_WAIT DIV 1000000000000, 0))))`;
 /** The limit keeps a member's report small. A statement on a further database runs into its timeout. */
 const MOST_DATABASES = 200;
 
-/** The holder is its padded id and its user, so the minimum is an XA transaction (0) or the oldest session. */
+/**
+ * The second column is the lock's age, the holder's id or `xa`, and its user. Its maximum is
+ * the oldest lock, and among the long-held ones always the same, so that the status does not change.
+ */
 const lastingLocks = (condition: string): string => `SELECT
     IF(${BLOCKS_ACCOUNTS}, '${ALL_ACCOUNTS}', held.OBJECT_SCHEMA),
-    MIN(IF(${IS_XA_LOCK}, '0', CONCAT(LPAD(h.PROCESSLIST_ID, 20, '0'), ' ', h.PROCESSLIST_USER)))
+    MAX(CONCAT_WS(' ', LPAD(${SECONDS}, 2, '0'), IF(${IS_XA_LOCK}, 'xa', h.PROCESSLIST_ID), h.PROCESSLIST_USER))
   FROM performance_schema.metadata_locks held
   LEFT JOIN performance_schema.threads h ON h.THREAD_ID = held.OWNER_THREAD_ID
+  LEFT JOIN performance_schema.events_transactions_current trx ON trx.THREAD_ID = h.THREAD_ID AND trx.STATE = 'ACTIVE'
   WHERE held.LOCK_STATUS = 'GRANTED' AND (${condition})
     AND (${BLOCKS_ACCOUNTS} OR held.OBJECT_SCHEMA NOT IN ('mysql', 'information_schema', 'performance_schema'))
     AND (${IS_XA_LOCK} AND held.LOCK_TYPE = 'SHARED_WRITE'
-      OR ${IS_LASTING} AND h.PROCESSLIST_USER NOT IN ('${OPERATOR_USER}', 'system user'))
+      OR ${isClient('h')} AND h.PROCESSLIST_USER <> '${OPERATOR_USER}'
+        AND (trx.AUTOCOMMIT = 'NO' OR ${SECONDS} >= ${LOCK_TIMEOUT_SECONDS}))
   GROUP BY 1 ORDER BY 1 LIMIT ${MOST_DATABASES}`;
 
 /**
- * One lock for each database, of those that have lasted longer than our statements wait. `condition` selects
- * among the rows `held` of performance_schema.metadata_locks. The list is empty if the server does not tell.
+ * The oldest lock in each database, of those that may last: the locks of open transactions, explicit ones, and
+ * those of statements that have run longer than ours wait. `condition` selects among the rows `held` of
+ * performance_schema.metadata_locks. The list is empty if the server does not tell.
  */
 export async function readLastingLocks(server: Queryable, condition = 'TRUE'): Promise<HeldLock[]> {
   const rows = await server.query(lastingLocks(condition), QUERY_TIMEOUT).catch((error: unknown) => {
@@ -45,9 +54,10 @@ export async function readLastingLocks(server: Queryable, condition = 'TRUE'): P
     return [];
   });
   return rows.map(([database, holder]) => {
-    const [session, ...user] = String(holder).split(' ');
+    const [seconds, session, ...user] = String(holder).split(' ');
     return {
       database: String(database),
+      seconds: Number(seconds),
       holder: Number(session) > 0 ? { session: Number(session), user: user.join(' ') } : 'xa',
     };
   });

@@ -15,6 +15,8 @@ const LONGER_TIMEOUTS = {
    * its way is ended after one second, and needs time to roll back.
    */
   fencePrimary: 2,
+  /** Locking all tables for a snapshot, which a busy server must get too. locks/deadline.ts ends it sooner. */
+  lockTables: 2,
   /** Bootstrapping or joining a group. No Service leads to the member yet, and a failure delays its return. */
   startMember: 5,
   /** Reading tables for a comparison or a copy. A waiting read blocks nobody, and a failure wastes the scan. */

@@ -9,7 +9,7 @@ import { type MemberSession, onMember } from '../sql/member.ts';
 import { getLock } from '../sql/named-lock.ts';
 import { quoteText } from '../sql/quote.ts';
 import { withContents } from './contents.ts';
-import { awaitRoom, hasStuckCommit, refuseIfAccountsLocked } from './obstacles.ts';
+import { awaitRoom, hasStuckCommit } from './obstacles.ts';
 import { planTenants } from './plan.ts';
 import type { Tenants } from './port.ts';
 import { runPlan, withoutClaims } from './run.ts';
@@ -52,12 +52,9 @@ export function mysqlTenants(reach?: (member: Member) => Pick<Target, 'host' | '
         // awaitRoom needs the table, which comes with the first tenant
         const lacksTable = isShort && state.owners.length === 0;
         const end = performance.now() + BUDGET;
-        let lockCheck: Promise<void> | undefined;
         const result = await runPlan(
           mayWrite === true ? plan : withoutClaims(plan),
           async (step) => {
-            lockCheck ??= refuseIfAccountsLocked(session);
-            await lockCheck;
             if (isShort) await awaitRoom(session);
             await carryOut(step, { session, target, group: access.groupName });
           },

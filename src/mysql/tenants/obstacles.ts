@@ -2,12 +2,12 @@
 
 import { DatabaseLocked, dropDatabase } from '../accounts/databases.ts';
 import { OWNERS } from '../accounts/owners.ts';
-import { ALL_ACCOUNTS, describeHolder, holderIn } from '../activity/lock-holders.ts';
+import { describeHolder, holderIn } from '../activity/lock-holders.ts';
 import { readLastingLocks } from '../locks/lasting.ts';
 import { committing } from '../report/blocker.ts';
 import type { MemberSession } from '../sql/member.ts';
 
-/** A step cannot go on until somebody else releases a lock. The message is for the tenant. */
+/** A drop cannot go on until somebody else releases a lock. The message is for the tenant. */
 export class InUse extends Error {}
 
 export async function dropUnlessInUse(session: MemberSession, database: string): Promise<void> {
@@ -23,16 +23,6 @@ export async function dropUnlessInUse(session: MemberSession, database: string):
         : `The drop waits for the ${describeHolder(holder)}, which has a lock in ${database}: end it.`,
     );
   }
-}
-
-/** Throws InUse while statements about accounts would wait. It omits the holder's user, who may be another tenant. */
-export async function refuseIfAccountsLocked({ server }: MemberSession): Promise<void> {
-  const holder = holderIn(ALL_ACCOUNTS, await readLastingLocks(server));
-  if (!holder) return;
-  const named = holder === 'xa' ? describeHolder(holder) : `session ${holder.session}`;
-  throw new InUse(
-    `The change waits for ${named}, whose lock holds up all changes of accounts: ask the Mysql's owner to end it.`,
-  );
 }
 
 const STUCK_COMMIT_SECONDS = 2;

@@ -8,11 +8,13 @@ import { Server } from '../../../src/agent/adapters/server.ts';
 import { staleReadersPort } from '../../../src/agent/adapters/stale-readers.ts';
 import { ALL_ACCOUNTS, holderIn } from '../../../src/mysql/activity/lock-holders.ts';
 import { startSnapshot } from '../../../src/mysql/checksum/snapshot.ts';
+import { lockWithDeadline } from '../../../src/mysql/locks/deadline.ts';
 import { readIdleHolder } from '../../../src/mysql/locks/idle-holder.ts';
 import { readLastingLocks } from '../../../src/mysql/locks/lasting.ts';
 import { CLIENT_ATTRIBUTE } from '../../../src/mysql/pooler/routines.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ACCESS, membersOf } from '../support/group.ts';
+import { finds } from '../support/group-of-two.ts';
 import type { Pod } from '../support/pod.ts';
 import { live, noTenants, withTenants } from '../support/tenants.ts';
 
@@ -83,7 +85,7 @@ describe('beside the locks of applications', { skip: noTenants }, () => {
 
   test('a drop is not sent while a transaction is in its way, and passes afterwards without a new request', async () => {
     await refusedOfSpec({ databases: [{ name: 'old' }] });
-    const reader = await session('CREATE TABLE old.t (id INT)', 'BEGIN', 'TABLE old.t');
+    const reader = await session('CREATE TABLE old.t (id INT)', 'BEGIN', 'TABLE old.t', 'DO SLEEP(1.1)');
     await until(() => holderOf('old'), { session: reader.threadId, user: 'root' });
     const counts = await statementCounts();
     const drop = () => refusedOfSpec({ databases: [{ name: 'old', ensure: 'absent' }] });
@@ -93,36 +95,59 @@ describe('beside the locks of applications', { skip: noTenants }, () => {
     await assert.rejects(collationOf('old'), { errno: 1049 });
   });
 
-  for (const [index, lock] of [
-    'FLUSH TABLES WITH READ LOCK',
-    'LOCK INSTANCE FOR BACKUP',
-    'LOCK TABLES mysql.user READ',
-  ].entries())
-    test(`a MysqlDatabase waits for ${lock}, and names its session`, async () => {
-      const objects = [0, 1, 2].slice(0, index + 1).map((one) => live(`team/waits${one}`));
+  for (const lock of ['FLUSH TABLES WITH READ LOCK', 'LOCK INSTANCE FOR BACKUP', 'LOCK TABLES mysql.db READ'])
+    test(`${lock} holds up changes of accounts, and its session is found`, async () => {
       const holder = await session(lock);
       await assert.rejects(pod.sql('SET lock_wait_timeout = 1', 'CREATE USER blocked'), { errno: 1205 });
-      await until(() => holderOf(ALL_ACCOUNTS), { session: holder.threadId, user: 'root' });
-      const { reasons, text } = await apply(objects);
-      assert.equal(reasons.at(-1), 'Pending');
-      assert.match(text, new RegExp(`session ${holder.threadId}, `));
-      await holder.end();
-      await until(async () => (await apply(objects)).reasons.at(-1), 'Ready');
+      assert.deepEqual(await holderOf(ALL_ACCOUNTS), { session: holder.threadId, user: 'root' });
     });
 
   test('a transaction that has only read the accounts holds up no change of them', async () => {
-    await session('BEGIN', 'TABLE information_schema.USER_ATTRIBUTES', 'DO SLEEP(1)');
+    await session('BEGIN', 'TABLE information_schema.USER_ATTRIBUTES');
     assert.deepEqual((await apply([live('team/unhindered')])).reasons, ['Ready']);
+    assert.equal(await holderOf(ALL_ACCOUNTS), undefined);
   });
 
-  test('a snapshot locks no table beside an open write, and names its session', async () => {
-    const { threadId } = await session('BEGIN', 'INSERT my_app.t VALUES (7)', 'DO SLEEP(1.1)');
+  test('a database is not altered beside a transaction that has only just begun', async () => {
+    const counts = await statementCounts();
+    await session('BEGIN', 'TABLE my_app.t');
+    const refused = await refusedOfSpec({ databases: [{ name: 'my_app', characterSet: 'latin1' }] });
+    assert.deepEqual([refused, await statementCounts()], [['spec.databases[my_app]'], counts]);
+  });
+
+  test('a grant on a table whose DDL waits holds up no other user', async () => {
+    const reader = await session('BEGIN', 'TABLE my_app.t');
+    const altering = session('ALTER TABLE my_app.t FORCE');
+    await finds(pod, "metadata_locks WHERE LOCK_STATUS = 'PENDING'");
+    const users = [
+      { name: 'first', grants: [{ privileges: ['SELECT'], level: 'my_app.t' }] },
+      { name: 'second' },
+    ];
+    assert.deepEqual(await refusedOfSpec({ users }), ['spec.users[first]']);
+    await pod.sql('SHOW GRANTS FOR second');
+    await reader.query('COMMIT');
+    await altering;
+    await until(() => refusedOfSpec({ users }), []);
+  });
+
+  test('a snapshot locks no table beside a lock that will not go, and names its session', async () => {
+    const { threadId } = await session('LOCK TABLES my_app.t WRITE');
     const counts = await statementCounts();
     await assert.rejects(
       own.inSession(signal, (locker) => startSnapshot({ locker, readers: [], sleep: async () => undefined })),
       new RegExp(`session ${threadId} of root holds a lock in my_app`),
     );
     assert.deepEqual(await statementCounts(), counts);
+  });
+
+  test('the deadline interrupts a statement that waits for a lock, and not one that is only slow', async () => {
+    await session('BEGIN', 'TABLE my_app.t');
+    using locker = await own.open();
+    using watcher = await own.open();
+    await locker.query('SET lock_wait_timeout = 60');
+    await assert.rejects(lockWithDeadline(locker, watcher, 'LOCK TABLES my_app.t WRITE'), { errno: 1317 });
+    await lockWithDeadline(locker, watcher, 'SET @interrupted = SLEEP(2.5)');
+    assert.equal(await locker.value('SELECT @interrupted'), '0');
   });
 
   test('a writer that waits for a row shows its idle holder, also as a prepared XA transaction', async () => {

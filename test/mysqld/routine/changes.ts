@@ -81,16 +81,19 @@ export const CHANGES: Record<string, Change> = {
     return ['database app', 'user batch'];
   },
 
-  async 'a new user while a backup tool locks the instance'(db, round, application) {
-    // LOCK INSTANCE would wait for the long ALTER.
-    await application.releaseLocks();
-    const tool = await run(await db.asRoot(db.ports.primary), 'LOCK INSTANCE FOR BACKUP');
-    db.declare('users', { name: `late${round}` });
-    await db
-      .says('Degraded', new RegExp(`spec.users: .*session ${tool.threadId} of root`))
-      .finally(() => tool.end());
+  async 'changes of accounts while a backup tool locks a secondary'(db, round) {
+    const tool = await run(await db.asRoot(db.ports.secondaries[0] ?? 0), 'LOCK INSTANCE FOR BACKUP');
+    const rotated = [{ name: 'prod', maxConnections: 20, passwordVersion: round + 1 }];
+    try {
+      db.declare('users', { name: `late${round}` });
+      await db.says('Degraded', new RegExp(`spec.users: .*session ${tool.threadId} of root`));
+      await db.applyTenant('prod', rotated, new RegExp(`^Pending: .*session ${tool.threadId} on`));
+    } finally {
+      await tool.end();
+    }
     await logsIn(db, `late${round}`);
-    return [`user late${round}`];
+    assert.equal(await db.applyTenant('prod', rotated), 'Ready');
+    return [`user late${round}`, 'user prod'];
   },
 
   async 'a larger quota and a MysqlDatabase that fills it'(db, round) {

@@ -72,12 +72,12 @@ export async function install(operator: Released) {
         assert.match(`${status} ${reason}: ${message}`, expected);
       }),
     /** Applies a MysqlDatabase, and returns the reason with which the operator answers. */
-    applyTenant(name: string, users: object[]) {
+    applyTenant(name: string, users: object[], answer = /^(Ready|QuotaExceeded):/) {
       cluster.applyYaml(JSON.stringify(aDatabase(`default/${name}`, { users })));
       return eventually(`${name} is answered`, 90, async () => {
         const object = cluster.api.get(cluster.api.kindOf(API_VERSION, DATABASE_KIND), 'default', name);
-        const reason = readyOf(object as unknown as MysqlDatabase)?.reason;
-        return (reason === 'Ready' || reason === 'QuotaExceeded') && reason;
+        const { reason, message } = readyOf(object as unknown as MysqlDatabase) ?? {};
+        return answer.test(`${reason}: ${message}`) && reason;
       });
     },
     [Symbol.dispose]: () => root.destroy(),

@@ -1,10 +1,11 @@
 /** What the primary lacks for a pooler: the request that mends it, or why it stays missing. */
 import { POOLER_KEY, SECRET_KEY, valueIn } from '../../../api/secrets.ts';
-import { ALL_ACCOUNTS, describeHolder, holderIn } from '../../../mysql/activity/lock-holders.ts';
+import { describeHolder } from '../../../mysql/activity/lock-holders.ts';
 import { dialectFor } from '../../../mysql/dialect.ts';
 import type { PoolerRequest, PoolerSetup } from '../../../mysql/members.ts';
 import { keyedDigest } from '../../desired/digest.ts';
 import type { MemberView } from '../../facts/member-view.ts';
+import type { MemberLock } from '../../facts/user-locks.ts';
 import type { Observed } from '../../observe/observed.ts';
 
 export interface PoolerServer {
@@ -13,6 +14,8 @@ export interface PoolerServer {
   readonly readOnly: boolean;
   /** The members may have different accounts. */
   readonly mayDiffer: boolean;
+  /** The lock that holds up all statements about accounts, if there is one. */
+  readonly accountsLock?: MemberLock | undefined;
 }
 
 export interface SetupNeed {
@@ -26,7 +29,10 @@ export interface SetupNeed {
 const OLD_SERVER =
   'Nothing is shared and a switchover is not hidden, because that needs MySQL 8.0.21 or later.';
 
-export function setupNeedOf(observed: Observed, { primary, readOnly, mayDiffer }: PoolerServer): SetupNeed {
+export function setupNeedOf(
+  observed: Observed,
+  { primary, readOnly, mayDiffer, accountsLock }: PoolerServer,
+): SetupNeed {
   const { mysql, children } = observed;
   const answer = primary?.answer;
   if (answer && !dialectFor(answer.version).users) return { notes: [OLD_SERVER] };
@@ -49,9 +55,13 @@ export function setupNeedOf(observed: Observed, { primary, readOnly, mayDiffer }
   const lacks = [setup.probe, setup.hasGate, account?.digest, grantTo];
   const id = keyedDigest(key, [lacks, mysql.metadata.generation, answer.version, primary?.pod?.metadata.uid]);
   if (setup.refusal?.requestId === id) return because(`the server refuses: ${setup.refusal.why}`);
-  const holder = holderIn(ALL_ACCOUNTS, answer.lastingLocks);
-  if (holder)
-    return { ...because(`the setup waits for a lock of ${describeHolder(holder)}`), awaitsLock: true };
+  if (accountsLock)
+    return {
+      ...because(
+        `the setup waits for a lock of ${describeHolder(accountsLock.holder)} on ${accountsLock.member}`,
+      ),
+      awaitsLock: true,
+    };
   return { request: { id, account, grantTo }, notes: [] };
 }
 

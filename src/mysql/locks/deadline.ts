@@ -1,0 +1,38 @@
+/**
+ * A deadline for a statement that locks many tables. lock_wait_timeout begins anew for each table, while the
+ * statement keeps the tables that it has, so their writers would wait for the sum.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
+
+const DEADLINE_MS = 1_800;
+const POLL_MS = 50;
+
+/**
+ * Runs the statement, and interrupts it with error 1317 if it waits for a lock after the deadline. One that is
+ * only slow goes on. `watcher` is an idle session of the same account, which needs no privilege for that.
+ */
+export async function lockWithDeadline(
+  locker: Queryable,
+  watcher: Queryable,
+  statement: string,
+): Promise<void> {
+  const [[id] = []] = await locker.query('SELECT CONNECTION_ID()', QUERY_TIMEOUT);
+  const waits = `SELECT 1 FROM information_schema.PROCESSLIST WHERE ID = ${Number(id)} AND STATE LIKE 'Waiting for %lock'`;
+  const ended = new AbortController();
+  async function watch(): Promise<void> {
+    const { signal } = ended;
+    await sleep(DEADLINE_MS, undefined, { signal });
+    while ((await watcher.query(waits, QUERY_TIMEOUT)).length === 0)
+      await sleep(POLL_MS, undefined, { signal });
+    if (!signal.aborted) await watcher.query(`KILL QUERY ${Number(id)}`, QUERY_TIMEOUT);
+  }
+  // If the watcher fails, the timeout for each table still holds.
+  const watching = watch().catch(() => undefined);
+  try {
+    await locker.query(statement, QUERY_TIMEOUT);
+  } finally {
+    ended.abort();
+    await watching;
+  }
+}
