@@ -40,7 +40,10 @@ test('a backup of a promoted Mysql refuses the copy, also behind a newer one, un
   await using bench = await BackupBench.create();
   await backUp(bench, PROMOTED, 15);
   await backUp(bench, FOLLOWING, 16);
-  assert.match(await refusal(bench), /holds backup 20261215.*restore: \{\}.*spec\.backup\.store\.prefix$/);
+  assert.match(
+    await refusal(bench),
+    /holds backup 20261215.*restore: \{\}.*spec\.backup\.store\.prefix\. Do not just remove promote/,
+  );
   assert.equal(await refusal(bench, SOURCE, { STORE_PREFIX: 'second' }), 'none');
 });
 

@@ -50,7 +50,8 @@ export async function refusalByBucket(bucket: Bucket, ofSource: GtidSet): Promis
       return (
         `spec.follow.promote is refused: ${place} holds ${description} of an earlier Mysql that was promoted, and the source lacks what was written there since. ` +
         'To get those data back, replace spec.follow with restore: {}. ' +
-        'To promote a new copy of the source without them, as after a rehearsal, set another spec.backup.store.prefix'
+        'To promote a new copy of the source without them, as after a rehearsal, set another spec.backup.store.prefix. ' +
+        'Do not just remove promote: a later restore would then pick the backups of the outdated copy'
       );
     }
     return undefined;

@@ -135,4 +135,10 @@ test('the seed of an earlier release may finish, and is replaced when its pod ha
   assert.deepEqual(doneWith(withJob(claimed, { spec }), failed, running), []);
   assert.deepEqual(doneWith(withJob(claimed, { spec }), failed), ['delete']);
   assert.deepEqual(doneWith(withJob(claimed), failed), []);
+  // An edit, as of the bucket's prefix, replaces any seed that is between two tries.
+  const edited = {
+    ...withJob(claimed),
+    mysql: { ...claimed.mysql, metadata: { ...claimed.mysql.metadata, generation: 9 } },
+  };
+  assert.deepEqual([doneWith(edited, failed), doneWith(edited, failed, running)], [['delete'], []]);
 });

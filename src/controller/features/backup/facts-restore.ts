@@ -65,9 +65,10 @@ export function restoreOf(
   const running = pods.find(({ status }) => status?.phase === 'Pending' || status?.phase === 'Running');
   const pending = pendingJobs.find(({ name }) => name === job.metadata.name);
   // Any other change, as of spec.resources, may be the cure. It replaces only a Job that has no work to lose
-  const hasNoWork = end || (pending && !(running && hasNode(running)));
+  const isSeedBetweenTries = mysql.spec.follow && failures.length > 0 && !running;
+  const hasNoWork = end || isSeedBetweenTries || (pending && !(running && hasNode(running)));
   const madeFrom = Number(job.metadata.annotations?.[ANNOTATION.generation] ?? 0);
-  const cannotRetry = isScriptedSeed(job) && (hasNoWork || (failures.length > 0 && !running));
+  const cannotRetry = isScriptedSeed(job) && hasNoWork;
   if (cannotRetry || (hasNoWork && madeFrom < mysql.metadata.generation))
     return { is: 'outdated', job: identityOf('Job', job) };
   if (end) return { is: 'failed', why: why ?? end.message ?? 'its Job has failed' };

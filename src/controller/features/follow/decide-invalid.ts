@@ -26,7 +26,7 @@ export function refusedFollow({ spec, follow, bootstrapRecord, observed }: Facts
   if (follow?.isPromoted && !bootstrapRecord && !wasCreatedPromoted)
     return [
       'spec.follow: the volumes hold an earlier Mysql that was promoted, and cannot follow again. To start with their data, remove spec.follow. ' +
-        'Only if that was a rehearsal, delete this Mysql and its volume claims and apply it again: that loses every write since the promotion',
+        'Only if that was a rehearsal, delete this Mysql and its volume claims and apply it again, with another prefix for any backups: that loses every write since the promotion',
     ];
   return follow?.isPromoted
     ? []

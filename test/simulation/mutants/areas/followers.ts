@@ -268,7 +268,7 @@ export const followers: readonly Guard[] = [
     name: 'seed-of-earlier-release',
     against: 'an upgrade of the operator throws away a seed that still runs',
     file: 'src/controller/features/backup/facts-restore.ts',
-    find: '(failures.length > 0 && !running)',
+    find: 'failures.length > 0 && !running',
     replace: 'true',
     killers: ['src/controller/features/backup/decide-restoring.test.ts'],
   },
