@@ -299,6 +299,7 @@ for (const meanwhile of ['nothing', 'a lost status', 'a new object'])
         if (meanwhile === 'a lost status') site.loseStatus('a/one');
         await site.put(manifest);
         assert.deepEqual([site.reason('a/one'), site.databases()], ['DropRefused', ['one']]);
+        assert.deepEqual(site.unlocked(), ['one']);
       }
       assert.equal((await site.reconcile()).writes, 0);
       const confirmDrop = site.message('a/one').match(/set spec\.confirmDrop to (\S+)\.$/)?.[1];
@@ -317,6 +318,37 @@ test('a revert does not drop a database that was restored from before its drop',
   for (const entry of backup) site.states.set(...entry);
   for (const ensure of ['present', 'absent']) await site.put(aDatabase('a/one', { ensure }));
   assert.deepEqual([site.reason('a/one'), site.databases()], ['DropRefused', ['one']]);
+});
+
+test('the users of a refused drop are locked once its object is deleted, and a lost status drops nothing', async () => {
+  await using site = await shared();
+  await site.put(aDatabase('a/one'));
+  await site.put(aDatabase('a/one', { ensure: 'absent', confirmDrop: 'wrong' }));
+  await site.put(aDatabase('a/one', { ensure: 'absent' }));
+  site.loseStatus('a/one');
+  await site.converged();
+  assert.deepEqual(
+    [site.reason('a/one'), site.databases(), site.unlocked()],
+    ['DropRefused', ['one'], ['one']],
+  );
+  await site.remove('a/one');
+  assert.deepEqual(site.unlocked(), []);
+});
+
+test('a database that cannot be created causes no further writes', async () => {
+  await using site = await shared();
+  site.errors.set('createDatabase', 3678);
+  await site.put(aDatabase('a/one'));
+  assert.deepEqual([site.reason('a/one'), (await site.reconcile()).writes], ['Refused', 0]);
+});
+
+test('the first drop of a name that was handed over before it existed needs no id', async () => {
+  await using site = await shared({
+    sharing: { namespaces: ['a'], handOver: [{ database: 'one', namespace: 'a' }] },
+  });
+  await site.put(aDatabase('a/other'));
+  for (const ensure of ['present', 'absent']) await site.put(aDatabase('a/one', { ensure }));
+  assert.equal(site.reason('a/one'), 'Dropped');
 });
 
 test('a drop that was cut short before it released the name counts too', async () => {

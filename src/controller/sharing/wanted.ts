@@ -22,6 +22,8 @@ export interface Tenant {
   readonly object: MysqlDatabase;
   /** Undefined: nothing of it is to be done. */
   readonly request?: TenantRequest;
+  /** In place of `request` after a refused drop, so that the accounts go on working. Nobody awaits its outcome. */
+  readonly remainder?: TenantRequest;
   /** What was left out of it. */
   readonly trouble?: TenantProblem | undefined;
 }
@@ -35,6 +37,26 @@ export const DROPPED: TenantProblem = {
 function asDropped(object: MysqlDatabase): TenantProblem {
   const ready = readyOf(object);
   return ready?.reason === 'Dropped' ? { ...DROPPED, message: ready.message } : DROPPED;
+}
+
+const keptUsersOf = ({ spec }: MysqlDatabase): readonly string[] =>
+  spec.users.filter(({ ensure }) => ensure !== 'absent').map(({ name }) => name);
+
+function refusedDrop(object: MysqlDatabase): Tenant {
+  const { namespace, uid: id, generation } = object.metadata;
+  const dropId = object.status?.dropId;
+  const remainder = {
+    id,
+    generation,
+    namespace,
+    database: databaseName(object),
+    absent: true,
+    isRefused: true,
+    keptUsers: keptUsersOf(object),
+    users: [],
+    untouched: [],
+  };
+  return { object, trouble: dropRefusal(dropId), ...(dropId && { remainder }) };
 }
 
 export const isPresent = ({ spec }: MysqlDatabase, { ensure }: DatabaseUser): boolean =>
@@ -102,11 +124,8 @@ export function tenantsOf(
     const database = databaseName(object);
     // a refusal is final, or deleting the other object that asks for the database would drop it
     const decided = dropOf(object);
-    if (decided)
-      return {
-        object,
-        trouble: decided === 'Dropped' ? asDropped(object) : dropRefusal(object.status?.dropId),
-      };
+    if (decided === 'Dropped') return { object, trouble: asDropped(object) };
+    if (decided) return refusedDrop(object);
     if (!fitsGrant(database))
       return {
         object,
@@ -126,6 +145,7 @@ export function tenantsOf(
       ...(object.spec.ensure === 'absent' && {
         confirmDrop: object.spec.confirmDrop,
         wasAbsent: wasAbsent(object),
+        keptUsers: keptUsersOf(object),
       }),
       users,
       untouched,
@@ -139,7 +159,7 @@ export function wantedTenants({ metadata, spec }: Mysql, tenants: readonly Tenan
   const { users = [], databases = [], sharing, sleep } = spec;
   return {
     mysql: metadata.uid,
-    requests: tenants.flatMap(({ request }) => request ?? []),
+    requests: tenants.flatMap(({ request, remainder }) => request ?? remainder ?? []),
     reserved: {
       database: [
         ...databases.map(({ name }) => name),

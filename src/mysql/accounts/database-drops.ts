@@ -1,13 +1,13 @@
 /** Answers the entries of spec.databases that have `ensure: absent`. */
 import { fieldOf } from '../../api/users.ts';
-import type { SetUsers, WantedDatabase, WantedUsers } from '../members.ts';
+import type { Grant, SetUsers, WantedDatabase, WantedUsers } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { DatabaseLocked, dropDatabase, hasDatabase } from './databases.ts';
 import { dropIdOf, readIncarnations, writeIncarnation } from './incarnations.ts';
 import type { Guard } from './owners-guard.ts';
 
 const MAY_BE_OLD =
-  'it is not dropped, because this entry may be meant for an earlier database of that name, as after a rollback. To keep the database, remove ensure: absent';
+  'it is not dropped, because this entry was tried before or may be meant for an earlier database of that name, as after a rollback. To keep the database, remove ensure: absent';
 
 const databaseIn = (field: string): string | undefined => /^spec\.databases\[(.+)]$/.exec(field)?.[1];
 
@@ -15,6 +15,7 @@ export class DatabaseDrops {
   readonly #session: MemberSession;
   readonly #wanted: WantedUsers;
   readonly #guard: Guard;
+  readonly #kept = new Set<string>();
   #incarnations: Map<string, number> | undefined;
 
   /** `guard` must turn the server's lasting errors into refusals. */
@@ -55,7 +56,16 @@ export class DatabaseDrops {
     // A confirmation holds once even if it was refused, or an unrelated edit would carry it out later.
     if (isConfirmed) await this.#raise(name, incarnation + 1);
     const field = `${fieldOf('databases', database)}.confirmDrop`;
-    return why && `${why}. To drop it with all its data, set ${field} to ${await this.#idOf(name)}`;
+    if (why === MAY_BE_OLD) this.#kept.add(name);
+    const lead = why === MAY_BE_OLD ? 'To drop it' : 'Once that is resolved, to drop it';
+    return (
+      why && `${why.replace(/\.$/, '')}. ${lead} with all its data, set ${field} to ${await this.#idOf(name)}`
+    );
+  }
+
+  /** A database in these grants that `answer` has kept because its entry may be an old one. */
+  keptAmong(grants: readonly Grant[] = []): string | undefined {
+    return [...this.#kept].find((name) => grants.some(({ on }) => on.startsWith(`${name}.`)));
   }
 
   /** The number is raised first, so that a drop that outlives this process has left its trace. */

@@ -91,7 +91,12 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
     const given = accounts.get(name);
     const account = { session, name: quoteText(name), given, admits, grantSchema };
     const defined = definedBy(name, stored);
-    if (password === undefined) {
+    // The edit that has brought back an old drop of a database has most likely brought back that of its user.
+    const kept = wanted.drops?.[fieldOf('users', user)] && drops.keptAmong(given?.grants);
+    if (kept) {
+      refused[fieldOf('users', user)] =
+        `it stays as it is while the drop of its database ${kept} is refused. To keep it, remove ensure: absent`;
+    } else if (password === undefined) {
       await guard('user', name, false, () => lockIfDeclared(account));
       await drop(fieldOf('users', user), async (isFresh) => {
         const why = isFresh

@@ -10,7 +10,7 @@ export function dropRefusal(dropId?: string): TenantProblem {
   if (!dropId) return { reason: 'DropRefused', message: NOT_ITS_OWN };
   const message =
     'Nothing was dropped, because this request may be meant for an earlier database of that name, as after a rollback.' +
-    ' To keep the database and give its users their access back, remove ensure: absent.' +
+    ' To keep the database, remove ensure: absent.' +
     ` To drop it with all its data, set spec.confirmDrop to ${dropId}.`;
   return { reason: 'DropRefused', message, dropId };
 }

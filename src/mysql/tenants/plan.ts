@@ -47,7 +47,15 @@ class Planner {
       requests.toSorted((a, b) => rank(a) - rank(b)).map((one) => [one, this.#planDatabase(one)]),
     );
     const served = requests.filter((one) => !one.absent && !databases.get(one)?.trouble);
-    const accounts = new AccountPlanner(served, this.#state, this.#names, this.#wanted.maxConnections);
+    const kept = requests
+      .filter((one) => databases.get(one)?.trouble?.dropId)
+      .map((one) => this.#keepingUsers(one));
+    const accounts = new AccountPlanner(
+      [...served, ...kept],
+      this.#state,
+      this.#names,
+      this.#wanted.maxConnections,
+    );
     return {
       first: [...accounts.restrictions(), ...stale, ...transfers, ...lapsed],
       requests: [...databases].map(([request, database]) => {
@@ -56,6 +64,15 @@ class Planner {
         return { ...users, steps: [...database.steps, ...users.steps] };
       }),
     };
+  }
+
+  /** A request that leaves the working accounts as they are, because a refused rollback must be no outage. */
+  #keepingUsers(request: TenantRequest): TenantRequest {
+    const untouched = this.#state.accounts
+      .filter(({ name, isLocked }) => !isLocked && request.keptUsers?.includes(name))
+      .filter(({ databases }) => databases?.some(({ database }) => database === request.database))
+      .map(({ name }) => name);
+    return { ...request, users: [], untouched };
   }
 
   #hasClaim({ id, database }: TenantRequest): boolean {
@@ -67,7 +84,7 @@ class Planner {
    * came with copied data stay: they allow no drop here, and tell which objects are still to come.
    */
   #lapsedClaims(): Step[] {
-    const ids = new Set(this.#wanted.requests.map(({ id }) => id));
+    const ids = new Set(this.#wanted.requests.filter(({ isRefused }) => !isRefused).map(({ id }) => id));
     return this.#names.databases
       .filter(({ claim }) => claim?.mysql === this.#wanted.mysql)
       .filter(({ claim }) => claim && !Object.keys(claim.objects).some((id) => ids.has(id)))
@@ -91,6 +108,7 @@ class Planner {
     if (!isAvailable || this.#used.has(key) || SYSTEM.database.test(database))
       return absent ? dropRefusal() : taken('spec.name', database);
     if (!absent) return owner ? undefined : this.#overQuota(namespace);
+    if (request.isRefused) return dropRefusal(this.#dropId(request));
     return this.#databases.has(key) && !this.#hasConsent(request)
       ? dropRefusal(this.#dropId(request))
       : undefined;
@@ -144,11 +162,15 @@ class Planner {
     const key = ownerKey('database', name);
     const owner: Owner = { kind: 'database', name, namespace, claim: this.#names.claimOf([request]) };
     this.#used.add(key);
+    // An owned name is counted only once its database is back, or a creation that keeps failing would keep writing.
+    const row = this.#rows.get(key);
+    const isNewlyHandedOver = !row?.claim && this.#wanted.handOver.some(({ database }) => database === name);
     return [
-      ...this.#markIfSuccessor(name),
+      ...(row?.namespace ? [] : this.#markIfSuccessor(name)),
       ...this.#names.own(owner),
       ...this.#names.claim(owner),
       ...each('createDatabase', this.#databases.has(key) ? [] : [{ name }]),
+      ...(row?.namespace && !isNewlyHandedOver ? this.#markIfSuccessor(name) : []),
     ];
   }
 

@@ -14,6 +14,10 @@ export interface TenantRequest {
   readonly confirmDrop?: string | undefined;
   /** An earlier `ensure: absent` of this object was answered, perhaps on another Mysql. */
   readonly wasAbsent?: boolean | undefined;
+  /** The users that are absent only because the database is. They keep their access if its drop needs an id. */
+  readonly keptUsers?: readonly string[];
+  /** The drop has been refused for good. The request remains only for `keptUsers`. */
+  readonly isRefused?: boolean;
   readonly users: readonly WantedUser[];
   /** Users whose password cannot be read now. Their accounts stay as they are. */
   readonly untouched: readonly string[];

@@ -96,6 +96,17 @@ describe('the guards of accounts and databases', { skip: noTenants }, () => {
     }
   });
 
+  test('a revert of the spec leaves the user of the kept database working', async () => {
+    const present = { databases: [{ name: 'again' }], users: [{ name: 'again', owner: ['again'] }] };
+    const gone = { databases: [{ name: 'again', ...absent }], users: [{ name: 'again', ...absent }] };
+    for (const spec of [present, gone, present]) assert.deepEqual(await refusedOfSpec(spec), []);
+    assert.deepEqual(await refusedOfSpec(gone), ['spec.databases[again]', 'spec.users[again]']);
+    const account = () => pod.sql("SELECT account_locked FROM mysql.user WHERE User = 'again'");
+    assert.deepEqual(await account(), [{ account_locked: 'N' }]);
+    const databases = [{ name: 'again', ...absent, confirmDrop: await offeredId() }];
+    assert.deepEqual([await refusedOfSpec({ ...gone, databases }), await account()], [[], []]);
+  });
+
   test('the drops of an earlier release count, by the traces that it has left', async () => {
     await pod.sql('CREATE DATABASE old1');
     const databases = [{ name: 'old2', ...absent }];
