@@ -22,12 +22,8 @@ export const isUnready = ({ pod }: MemberView): boolean =>
  */
 function hasOnlyUnreadySecondaries({ online, primary }: Facts): boolean {
   const secondaries = online.filter((view) => view !== primary && !view.deleting);
-  return secondaries.length > 0 && secondaries.every(isUnready) && !servesReadsAsPrimary(primary);
-}
-
-function servesReadsAsPrimary(primary: MemberView | undefined): boolean {
-  const labels = primary?.pod?.metadata.labels ?? {};
-  return labels[LABEL.role] === 'primary' && labels[LABEL.reads] !== undefined;
+  const primaryServesReads = primary?.pod?.metadata.labels?.[LABEL.reads] !== undefined;
+  return secondaries.length > 0 && secondaries.every(isUnready) && !primaryServesReads;
 }
 
 export const needsUnreadyReaders = (facts: Facts): boolean =>

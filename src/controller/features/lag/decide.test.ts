@@ -64,9 +64,7 @@ function withReady(ready: string[], ofPrimary = {}) {
 
 test('the primary goes on serving reads until the pod of a secondary is ready', () => {
   const readersWith = (...ready: string[]) =>
-    readersOf(withReady(ready, { [LABEL.role]: 'primary', [LABEL.reads]: 'true' })).map(
-      ({ ordinal }) => ordinal,
-    );
+    readersOf(withReady(ready, { [LABEL.reads]: 'true' })).map(({ ordinal }) => ordinal);
   assert.deepEqual(readersWith('db-0'), [1, 2, 0]);
   assert.deepEqual(readersWith('db-0', 'db-2'), [1, 2]);
 });
