@@ -10,6 +10,7 @@ export const LIMIT_ADVICE =
   'raise spec.resources.limits.memory or group_replication_transaction_size_limit in spec.config.';
 const ENCODING_ADVICE =
   'If the file was saved by an editor, its encoding may differ from that in its SET NAMES (utf8mb4 without one).';
+const VALUE_ADVICE = `The value does not fit the column's type or character set: an emoji, for example, needs utf8mb4. A table that names no character set gets that of its database, so check SHOW CREATE TABLE. ${ENCODING_ADVICE}`;
 const PRIMARY_ADVICE = 'The primary may have changed. Import again when the Mysql is Healthy.';
 const LONG_INDEX_ADVICE =
   'Index a prefix, as in KEY (url(255)). For UNIQUE, a prefix also refuses values that only begin alike; UNIQUE ((SHA2(url, 256))) covers the whole value, but tells upper from lower case.';
@@ -32,12 +33,12 @@ export const ADVICE: Readonly<Record<string, string>> = {
   1166: 'Give the column a name of at most 64 characters.',
   1170: LONG_INDEX_ADVICE,
   1193: 'Remove that variable from the dump.',
-  1265: ENCODING_ADVICE,
+  1265: VALUE_ADVICE,
   1273: 'Replace it in the dump with one that SHOW COLLATION lists.',
   1286: 'Change it to InnoDB.',
   1290: PRIMARY_ADVICE,
   1300: ENCODING_ADVICE,
-  1366: `The value does not fit the column's type or character set: an emoji, for example, needs utf8mb4. A table that names no character set gets that of its database, so check SHOW CREATE TABLE. ${ENCODING_ADVICE}`,
+  1366: VALUE_ADVICE,
   1709: 'Use ROW_FORMAT=DYNAMIC, or index a shorter prefix.',
   1818: 'Change the column to YEAR on the source, and dump again: two digits do not tell the century.',
   2006: `The statement may be larger than max_allowed_packet. ${PRIMARY_ADVICE}`,
