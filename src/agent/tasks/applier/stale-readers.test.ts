@@ -79,3 +79,12 @@ test('a primary that cannot read its label gives the reconciler time to move it'
   assert.deepEqual(await asPrimary(20, true), [1, 2]);
   assert.deepEqual(await asPrimary(5, true), [2]);
 });
+
+test('a primary to which no reader came while it was alone closes no later one', async () => {
+  const { world, asPrimary } = aMember(undefined);
+  world.open.clear();
+  await asPrimary(5, false);
+  await asPrimary(1, true);
+  world.open.set(3, 'idle');
+  assert.deepEqual(await asPrimary(60, true), [3]);
+});

@@ -103,6 +103,9 @@ function onPrimary(context: Context, port: StaleReadersPort): Task {
   let graceEndsAt = 0;
 
   async function findReaders(after: number, signal: AbortSignal): Promise<readonly number[]> {
+    const readers = async () => (await port.readOnlySessions(signal)).filter((id) => id > after);
+    // A primary to which no reader has come, as in most new groups, need not ask the API server.
+    if ((await readers()).length === 0) return [];
     const until = clock.now() + LABEL_TIMEOUT_MS;
     let isRouted: boolean | undefined;
     do {
@@ -110,7 +113,7 @@ function onPrimary(context: Context, port: StaleReadersPort): Task {
       isRouted = (await port.isInReadService(signal)) ?? isRouted;
     } while (isRouted ?? clock.now() < until);
     await clock.sleep(port.routeLag, signal);
-    return (await port.readOnlySessions(signal)).filter((id) => id > after);
+    return readers();
   }
 
   async function moveReadersBack({ now }: Tick): Promise<void> {
