@@ -91,7 +91,7 @@ describe('the bundles', () => {
     const loading = bundles.filter(({ file }) => /\.\/(aws|azure)\.cjs/.test(readFileSync(file, 'utf8')));
     assert.deepEqual(
       loading.map(({ name }) => name),
-      ['archive', 'backup'],
+      ['archive', 'backup', 'seed'],
     );
   });
 
