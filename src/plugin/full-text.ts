@@ -18,9 +18,9 @@ import { fromHex, toHex } from '../mysql/protocol/hex.ts';
 import { quoteTable, shownTable, type TableName } from '../mysql/sql/catalog.ts';
 import { prepared } from '../mysql/sql/client-text.ts';
 import { storesBySettings } from '../mysql/sql/create-table.ts';
+import { isLockTimeout, serverError } from '../mysql/sql/failure.ts';
 import { QUERY_TIMEOUT, type Rows } from '../mysql/sql/queryable.ts';
 import { quoteBytes } from '../mysql/sql/quote.ts';
-import { isRecord } from '../util/is-record.ts';
 import { messageOf } from '../util/message-of.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { counted, withProgress } from './client/progress.ts';
@@ -30,7 +30,6 @@ import { primaryOf } from './client/sql-session.ts';
 /** How often, and how far apart, the open transactions on a table are checked before it is left out. */
 const LOCK_CHECKS = 10;
 const LOCK_PAUSE_MS = 500;
-const ER_LOCK_WAIT_TIMEOUT = 1205;
 const ER_SCHEMA_READ_ONLY = 3989;
 const TABLES = `SELECT DISTINCT HEX(TABLE_SCHEMA), HEX(TABLE_NAME) FROM ${FULL_TEXT_INDEXES} ORDER BY 1, 2`;
 const OBSTACLES = {
@@ -55,8 +54,6 @@ async function run(db: ReopeningSession, ...statements: readonly string[]): Prom
 const differs = (own: Stopwords, server: Stopwords | undefined): boolean =>
   own.isOn !== server?.isOn || (own.isOn && own.list !== '' && own.list !== server.list);
 
-const errnoOf = (error: unknown): unknown => (isRecord(error) ? error.errno : undefined);
-
 const locksOn = ({ schema, name }: TableName): string =>
   `SELECT CONCAT_WS(' ', OWNER_THREAD_ID, OWNER_EVENT_ID, OBJECT_INSTANCE_BEGIN) FROM performance_schema.metadata_locks
   WHERE OBJECT_TYPE = 'TABLE' AND HEX(OBJECT_SCHEMA) = '${toHex(schema)}' AND HEX(OBJECT_NAME) = '${toHex(name)}'`;
@@ -78,8 +75,8 @@ async function awaitOpenTransactions(db: ReopeningSession, table: TableName): Pr
 }
 
 function reasonFor(error: unknown): string {
-  if (errnoOf(error) === ER_SCHEMA_READ_ONLY) return OBSTACLES.readOnly;
-  return errnoOf(error) === ER_LOCK_WAIT_TIMEOUT ? OBSTACLES.locked : messageOf(error);
+  if (serverError(error) === ER_SCHEMA_READ_ONLY) return OBSTACLES.readOnly;
+  return isLockTimeout(error) ? OBSTACLES.locked : messageOf(error);
 }
 
 /** Resolves with whether it is a table of InnoDB, and throws what keeps it from its rebuild. */

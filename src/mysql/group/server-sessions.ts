@@ -5,7 +5,7 @@ import type { Activity } from '../activity/activity.ts';
 import type { ServerSessions } from '../activity/ending.ts';
 import { SHORT } from '../activity/grace-period.ts';
 import { v84 } from '../dialects/v84.ts';
-import { serverError } from '../sql/failure.ts';
+import { noneIfRefused, serverError } from '../sql/failure.ts';
 import { IS_LOCAL_ACCOUNT } from '../sql/local-account.ts';
 import { IS_PRIMARY } from './fence.ts';
 import {
@@ -127,11 +127,6 @@ function activityOf(row: Row, waits: readonly LockWait[]): Activity | [] {
     ...(blocks.length > 0 && { blocks }),
   };
 }
-
-const noneIfRefused = (error: unknown): [] => {
-  if (serverError(error) === undefined) throw error;
-  return [];
-};
 
 /** For a client's DDL only metadata locks count: it gives up on a row lock by itself. */
 async function waitsAmong(rows: Rows, sessions: readonly Row[]): Promise<LockWait[]> {

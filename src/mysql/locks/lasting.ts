@@ -2,7 +2,7 @@
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { ALL_ACCOUNTS, type HeldLock, LONG_HELD_SECONDS } from '../activity/lock-holders.ts';
 import { isClient } from '../group/lock-waits.ts';
-import { serverError } from '../sql/failure.ts';
+import { noneIfRefused } from '../sql/failure.ts';
 import { LOCK_TIMEOUT_SECONDS } from '../sql/lock-timeouts.ts';
 import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
 
@@ -49,10 +49,7 @@ const lastingLocks = (condition: string): string => `SELECT
  * performance_schema.metadata_locks. The list is empty if the server does not tell.
  */
 export async function readLastingLocks(server: Queryable, condition = 'TRUE'): Promise<HeldLock[]> {
-  const rows = await server.query(lastingLocks(condition), QUERY_TIMEOUT).catch((error: unknown) => {
-    if (serverError(error) === undefined) throw error;
-    return [];
-  });
+  const rows = await server.query(lastingLocks(condition), QUERY_TIMEOUT).catch(noneIfRefused);
   return rows.map(([database, holder]) => {
     const [seconds, session, ...user] = String(holder).split(' ');
     return {

@@ -24,6 +24,12 @@ export const serverError = (error: unknown): number | undefined =>
   // error numbers of the operating system are negative
   error instanceof Error && 'errno' in error && Number(error.errno) > 0 ? Number(error.errno) : undefined;
 
+/** Handles the error of a query whose rows are optional. A refusal gives no rows, and a lost connection throws. */
+export const noneIfRefused = (error: unknown): [] => {
+  if (serverError(error) === undefined) throw error;
+  return [];
+};
+
 /** Characters of an error. MySQL's own have at most 512. */
 const MOST_ERROR_CHARS = 1_000;
 
