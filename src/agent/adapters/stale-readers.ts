@@ -18,7 +18,10 @@ const SESSIONS = `SELECT PROCESSLIST_ID AS id, CASE WHEN PROCESSLIST_COMMAND <> 
 const DIRECT_SESSIONS = `SELECT PROCESSLIST_ID, PROCESSLIST_USER ${FROM_APPLICATIONS} AND PROCESSLIST_ID NOT IN
   (SELECT PROCESSLIST_ID FROM performance_schema.session_connect_attrs WHERE ATTR_NAME = '${CLIENT_ATTRIBUTE}')`;
 
-/** The accounts, as 'user'@'host', that may do more than read. Any role or routine counts, but a pooler's probe. */
+/**
+ * The accounts, as 'user'@'host', that may do more than read. An account with a role or with a grant on a
+ * routine counts as one, unless that routine is the pooler's probe.
+ */
 const WRITERS = [
   ...['USER', 'SCHEMA', 'TABLE', 'COLUMN'].map(
     (level) => `SELECT DISTINCT GRANTEE AS account FROM information_schema.${level}_PRIVILEGES

@@ -21,7 +21,7 @@ export interface PrimaryCheck {
 
 export interface WritablePort {
   checkPrimary(): Promise<PrimaryCheck>;
-  /** Finds what those statements wait for. It may take seconds on a server with many locks. */
+  /** Finds the idle session or XA transaction that blocks waiting statements. Many locks make this slow. */
   findIdleHolder(signal: AbortSignal): Promise<IdleHolder | undefined>;
   /** Writes a small file. Resolves with the fault, or with the bytes that are free. It may hang. */
   probeVolume(): Promise<'DiskFull' | 'DiskError' | number>;

@@ -41,7 +41,10 @@ function rebuilding({ definition, stopwords, ...table }: ListedTable): string[] 
   ];
 }
 
-/** A table whose stopwords cannot be read, as with a very long name, gets those of the server. Such tables come first, while it has them. */
+/**
+ * The script for these tables. A table whose own stopword list cannot be read, as with a very long name, gets
+ * the server's list. Such tables come first, because rebuilding the others clears the server's setting.
+ */
 export function scriptFor(tables: readonly ListedTable[]): string {
   const ordered = tables.toSorted((a, b) => Number(Boolean(a.stopwords)) - Number(Boolean(b.stopwords)));
   const statements = ordered.flatMap((table, index) => [

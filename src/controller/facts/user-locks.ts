@@ -20,7 +20,7 @@ export interface UserLocks {
   readonly isDue: boolean;
   /** True if a lock holds up some of the work, or did so at the last try. */
   readonly isPostponed: boolean;
-  /** For `WantedUsers.locked`. */
+  /** The databases that must not be altered or dropped now, because a lock is or may be in the way. */
   readonly locked: readonly string[];
   /** For each field that waits for a known holder, a text that names the holder. */
   readonly waits: Refused;

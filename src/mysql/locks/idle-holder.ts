@@ -7,7 +7,7 @@ import { IS_XA_LOCK } from './lasting.ts';
 
 /** Statements count as queued, and a holder as idle, after this many seconds. */
 const LASTING_SECONDS = 5;
-/** Comparing the locks of all waiters would be expensive. DDL and the oldest ones head their queues. */
+/** How many waiting statements are examined. DDL and the oldest come first, because they head the queues. */
 const MOST_WAITERS = 3;
 const WANTS_EXCLUSIVE = `THREAD_ID IN (SELECT OWNER_THREAD_ID FROM performance_schema.metadata_locks
   WHERE LOCK_STATUS = 'PENDING' AND LOCK_TYPE IN ('EXCLUSIVE', 'SHARED_NO_WRITE', 'SHARED_NO_READ_WRITE'))`;

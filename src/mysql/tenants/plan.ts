@@ -114,7 +114,10 @@ class Planner {
       : undefined;
   }
 
-  /** A manifest without an id looks the same when it is applied again, so it drops only the first database. */
+  /**
+   * Whether the request may drop the present database. Without confirmDrop, a rollback looks like a new
+   * request, so such a request drops only the first database of its name.
+   */
   #hasConsent(request: TenantRequest): boolean {
     const { database, confirmDrop, wasAbsent } = request;
     if (confirmDrop) return confirmDrop === this.#dropId(request);

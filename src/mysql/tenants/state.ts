@@ -37,7 +37,10 @@ export async function readState(
   };
 }
 
-/** What the requests may leave of each account's grants. An account that none lists is locked, and loses none. */
+/**
+ * Each definer's grants before and after the requests. An account that no request lists is left out, because
+ * it is only locked and keeps its grants.
+ */
 function grantChanges(
   { requests }: WantedTenants,
   accounts: readonly PlannedAccount[],
