@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { withTimeout } from './with-timeout.ts';
+
+const countTimers = () => process.getActiveResourcesInfo().filter((type) => type === 'Timeout').length;
+
+test('work that settles in time passes on its value or error, and leaves no timer', async () => {
+  const before = countTimers();
+  assert.equal(await withTimeout(Promise.resolve('done'), 60_000, 'late'), 'done');
+  await assert.rejects(withTimeout(Promise.reject(new Error('failed')), 60_000, 'late'), /failed/);
+  assert.equal(countTimers(), before);
+});
+
+test('a timeout returns the fallback, and a later rejection is ignored', async () => {
+  const work = Promise.withResolvers<string>();
+  assert.equal(await withTimeout(work.promise, 1, 'late'), 'late');
+  work.reject(new Error('failed'));
+  await setImmediate();
+});
+
+test("the caller's clock measures the timeout", async () => {
+  const sleeps: number[] = [];
+  const clock = { sleep: async (milliseconds: number) => void sleeps.push(milliseconds) };
+  assert.equal(await withTimeout(Promise.withResolvers().promise, 60_000, 'late', clock), 'late');
+  assert.deepEqual(sleeps, [60_000]);
+});
