@@ -1,11 +1,17 @@
-/** Kubernetes Events of backups and restores. */
+/** Reports backups and restores in the status and in Kubernetes Events. */
 
 import { conditionOf } from '../../../api/mysql.ts';
 import type { ProtectionReason, State } from '../../../api/reasons.ts';
 import type { Announcement } from '../../../kubernetes/cluster.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { runOf } from '../../facts/runs.ts';
+import type { StatusFragment } from '../../report/fragment.ts';
 import { reasonOf } from './facts-protection.ts';
+
+export const backupStatus: StatusFragment = ({ protection, pendingJobs }) => ({
+  backup: protection.status,
+  pendingJobs: pendingJobs.length > 0 ? [...pendingJobs] : undefined,
+});
 
 /** A run that failed is told each time, as the next one may succeed before anybody looks. */
 export function ofBackups({ observed: { mysql }, protection }: Facts): readonly Announcement[] {

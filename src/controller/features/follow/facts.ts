@@ -46,7 +46,7 @@ export function followOf(
   };
 }
 
-export function followStatus(
+export function followProgress(
   follow: Follow | undefined,
   { mysql, access, at }: Observed,
 ): Pick<MysqlStatus, 'follow' | 'groupName'> {

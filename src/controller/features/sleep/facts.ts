@@ -149,7 +149,7 @@ const inWords = (use: Use): string =>
   typeof use === 'string' ? NAMELESS[use] : `user ${use.user.slice(0, 128)}`;
 
 /** It stays until the doorbell is gone: the next reconcile must ask for that. */
-export function sleepStatus(facts: Facts, state: State): MysqlStatus['sleep'] {
+export function sleepProgress(facts: Facts, state: State): MysqlStatus['sleep'] {
   const {
     spec,
     observed: { sleepNote: note, children },
