@@ -15,9 +15,9 @@ async function main(): Promise<void> {
   const settings = settingsFrom(process.env);
   await afterFirstStart(clock, firstStartPort(settings), ending.signal);
   const { runAgent } = await import('../../src/agent/agent.ts');
-  // no server has served yet, so there is nothing to hand over
+  // After a signal during mysqld's first start, skip the agent: the server has no role to hand over yet.
   if (!ending.signal.aborted) await runAgent(settings, log, ending.signal);
-  // work in the background may still wait for a server
+  // Exit explicitly, because background work may still be waiting for a server.
   process.exit(0);
 }
 

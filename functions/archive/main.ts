@@ -1,4 +1,7 @@
-/** Entry point of the archive function: environment → ports → server, and a clean end on SIGTERM. */
+/**
+ * Entry point of the archiver. It reads its configuration from the environment, creates the Kubernetes and
+ * MySQL clients, and serves events until SIGTERM.
+ */
 import { startArchive } from '../../src/backup/archiver/function.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { credentialsFor } from '../../src/kubernetes/credentials.ts';
@@ -18,7 +21,10 @@ Options:
 Environment:
 ${help(archiveVariables())}`;
 
-/** Milliseconds. Nobody waits for this function as for a failover, and while it compresses the logs of other clusters, it reads answers late. */
+/**
+ * The timeout for a query to a member. It is generous, because archiving is less urgent than a failover, and
+ * the archiver reads responses late while it compresses the binary logs of other Mysqls.
+ */
 const MEMBER_DEADLINE = 3_000;
 
 async function main(): Promise<void> {

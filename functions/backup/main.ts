@@ -1,4 +1,7 @@
-/** Entry point of the containers that bring a backup to the store, or back. Each command is one container of a Job's pod. */
+/**
+ * Entry point of the `backup` program, which the backup, verification and restore Jobs run. Each command runs
+ * as one container of the Job's pod.
+ */
 import { existsSync, writeFileSync } from 'node:fs';
 import { checksum } from '../../src/backup/compare/checksum.ts';
 import { compare } from '../../src/backup/compare/compare.ts';
@@ -49,7 +52,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   fetch: withStore(fetchBackup),
   checksum: withStore(checksum),
   compare: withStore(compare),
-  // a restore from a server has no store
+  // This command must work without an object store, because a restore from a running server has none.
   'full-text': async (env, run) =>
     void layFullTextRebuild({ volume: volumeIn(env), config: env.CONFIG || '/etc/mysql-operator' }, run),
 };
@@ -76,10 +79,10 @@ async function main(): Promise<void> {
   const say = (text: string) => console.log(`${clock().toISOString().replace(/\.\d+/, '')} ${text}`);
   const end = (outcome: TerminationMessage | undefined, code: number): never => {
     const log = env.TERMINATION_LOG || '/dev/termination-log';
-    // the kubelet has made it; there is none when a person runs this
+    // The kubelet creates the termination log, so the file is missing outside a pod.
     if (outcome && existsSync(log)) writeFileSync(log, formatTerminationMessage(outcome));
     emptyScratch(env, code, say);
-    // open connections would keep the process alive
+    // Exit explicitly, because open connections would keep the process alive.
     process.exit(code);
   };
   const ending = new AbortController();

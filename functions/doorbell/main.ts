@@ -1,4 +1,4 @@
-/** Entry point of the doorbell of a Mysql with spec.sleep. */
+/** Entry point of the doorbell, the proxy that holds client connections while a sleeping Mysql wakes. */
 import { startDoorbell } from '../../src/doorbell/doorbell.ts';
 import { settingsFrom } from '../../src/doorbell/settings.ts';
 import { log } from '../../src/runtime/plain-log.ts';
@@ -6,14 +6,14 @@ import { log } from '../../src/runtime/plain-log.ts';
 const HELP = `The doorbell of mysql-operator: holds connections to a sleeping Mysql, asks the function to wake it, and relays them to its primary.
 The operator runs it for each Mysql with spec.sleep, and sets DATABASE, PRIMARY and NUDGE_URL.`;
 
-/** Milliseconds that kube-proxy may still send clients here. */
+/** How long kube-proxy may keep routing new clients to this pod after SIGTERM. */
 const ROUTE_LAG = 2_000;
 
 async function main(): Promise<void> {
   if (process.argv.includes('--help')) return console.log(HELP);
   const doorbell = await startDoorbell(settingsFrom(process.env), log);
   log(`listening on port ${doorbell.sqlPort}`);
-  // its clients have the pod's grace period
+  // After SIGTERM, exit only when no client is left. Clients have the pod's grace period to finish.
   process.once('SIGTERM', () => setInterval(() => doorbell.clients === 0 && process.exit(0), ROUTE_LAG));
 }
 

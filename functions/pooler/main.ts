@@ -1,4 +1,4 @@
-/** Entry point of the pooler of a Mysql with spec.pooler. */
+/** Entry point of the connection pooler, which runs for each Mysql that sets spec.pooler. */
 import { startPooler } from '../../src/pooler/pooler.ts';
 import { settingsFrom, statusPortFrom } from '../../src/pooler/settings.ts';
 import { send } from '../../src/runtime/http/send.ts';

@@ -1,4 +1,7 @@
-/** Entry point of the Knative function: environment → ports → server, and a clean end on SIGTERM. */
+/**
+ * Entry point of the reconciler. It reads its configuration from the environment, creates the Kubernetes and
+ * MySQL clients, and serves events until SIGTERM.
+ */
 
 import { startFunction } from '../../src/controller/function.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';

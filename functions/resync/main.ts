@@ -1,4 +1,7 @@
-/** Entry point of the CronJob: one run over all Mysqls, and one log line about it. The exit code says whether every list was read and every event was delivered. */
+/**
+ * Entry point of the resync CronJob. It goes through all Mysqls once, posts an event for those that may need
+ * work, and logs a summary. It exits with 0 only if every list was read and every event was delivered.
+ */
 
 import { refKey } from '../../src/api/names.ts';
 import { resync } from '../../src/controller/resync/resync.ts';
@@ -67,7 +70,7 @@ async function main(): Promise<void> {
   const seconds = Math.round(performance.now() - started) / 1_000;
   const peakMiB = Math.round(process.resourceUsage().maxRSS / 1_024);
   log[result.failure ? 'error' : 'info']({ ...result, seconds, peakMiB }, 'resync ended');
-  // open connections would keep the process alive
+  // Exit explicitly, because open connections would keep the process alive.
   process.exit(result.undelivered > 0 || result.failure ? 1 : 0);
 }
 

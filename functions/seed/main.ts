@@ -1,4 +1,4 @@
-/** Entry point of the Job that gives a follower its first data. */
+/** Entry point of the seed Job, which makes a follower's first copy of its replication source. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { isExpected } from '../../src/backup/job/failure.ts';
 import { passedProxy } from '../../src/backup/job/proxy.ts';
@@ -36,9 +36,9 @@ const say = (text: string): void => console.log(`${new Date().toISOString().repl
 
 function end(message: string, exitCode: number): never {
   const log = process.env.TERMINATION_LOG || '/dev/termination-log';
-  // the kubelet has made it; there is none when a person runs this
+  // The kubelet creates the termination log, so the file is missing outside a pod.
   if (existsSync(log)) writeFileSync(log, message);
-  // open connections would keep the process alive
+  // Exit explicitly, because open connections would keep the process alive.
   process.exit(exitCode);
 }
 
@@ -47,7 +47,8 @@ function fail(error: unknown): never {
     say(messageOf(error));
     return end(messageOf(error), 1);
   }
-  // Not the whole error, as the driver's has the statement. And whoever may read the status need not know the data
+  // Log only the stack, because a driver error also carries the SQL statement with its data. The termination
+  // message is generic, since it goes into the status, whose readers may have no right to see the data.
   console.error(error instanceof Error ? error.stack : error);
   return end('the seed has failed: the log of the Job says why', 1);
 }
