@@ -1,4 +1,4 @@
-/** The columns of an export, and which of them hold values that would not come back as they are. */
+/** Lists the columns to export, and finds those with values that a dump cannot reproduce exactly. */
 
 import { type Column, listColumns, quoteTable, type TableName } from '../../../mysql/sql/catalog.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
@@ -6,7 +6,7 @@ import { CommandError } from '../../client/kubectl.ts';
 import { type SqlSession, toBinary, toText } from '../../client/sql-session.ts';
 import type { RowOptions } from './options.ts';
 
-/** Its names are binary strings, like all that comes from a SqlSession. */
+/** A table with its columns. The names are binary strings (latin1), like all results of a SqlSession. */
 export type Table = TableName & { readonly columns: readonly Column[] };
 
 export const tablesOf = (
@@ -15,24 +15,30 @@ export const tablesOf = (
   names: readonly string[],
 ): Promise<readonly Table[]> => listColumns({ query: (sql) => session.rows(sql) }, database, names);
 
-/** In the others, some bytes have no character in Unicode, or share one. */
+/**
+ * The character sets that convert to UTF-8 and back without loss. In others, some byte sequences have no
+ * Unicode character, or share one.
+ */
 const CONVERTIBLE = [undefined, 'utf8mb4', 'utf8mb3', 'latin1'];
 export const mayLoseBytes = ({ charset, type }: Column): boolean =>
   !CONVERTIBLE.includes(charset) && type !== 'enum' && type !== 'set';
 
-/** SQL: the value is another after a conversion to UTF-8 and back. */
+/** Returns an SQL condition that is true if converting the column's value to UTF-8 and back changes it. */
 export const losesBytes = ({ name, charset }: Column): string =>
   `NOT CAST(CONVERT(CONVERT(${quoteName(name)} USING utf8mb4) USING ${charset}) AS BINARY) <=> CAST(${quoteName(name)} AS BINARY)`;
 
-/** mysqldump prints six digits of a FLOAT, and converts text to UTF-8. */
+/**
+ * True if the plugin must write the table's rows itself, because mysqldump could change values: it rounds a
+ * FLOAT to six digits, and converts text to UTF-8.
+ */
 export const needsOwnRows = ({ columns }: Table): boolean =>
   columns.some((column) => !column.generated && (column.type === 'float' || mayLoseBytes(column)));
 
 interface Loss {
-  /** SQL. */
+  /** An SQL condition that is true for the rows whose value the dump would change. */
   readonly condition: string;
   readonly what: string;
-  /** The dump could not be loaded. */
+  /** True if such a value would make the dump impossible to load, so that the export must fail. */
   readonly isFatal?: boolean;
 }
 
@@ -76,7 +82,10 @@ function lossesOf(column: Column, { foreign, charset }: RowOptions): readonly Lo
   return [];
 }
 
-/** The server converts text to the character set of the dump, without a warning. */
+/**
+ * Returns the check for characters that the dump's character set lacks. The server replaces them with '?'
+ * without a warning.
+ */
 function missingCharacters(column: Column, { charset }: RowOptions): readonly Loss[] {
   const isText = column.charset !== undefined || column.type === 'json';
   if (!isText || column.generated || ['utf8mb4', 'binary', 'auto'].includes(charset)) return [];
@@ -89,7 +98,10 @@ function missingCharacters(column: Column, { charset }: RowOptions): readonly Lo
   ];
 }
 
-/** A line for each column that has such a value. It reads the tables that may have one. Throws CommandError for a value that would be missing. */
+/**
+ * Scans the tables for values that the dump would change, and returns a warning for each affected column.
+ * Only tables with a column at risk are read. Throws CommandError if a value would be missing from the dump.
+ */
 export async function inexactColumns(
   session: SqlSession,
   tables: readonly Table[],
@@ -104,7 +116,7 @@ export async function inexactColumns(
       })),
     );
     if (losses.length === 0) continue;
-    // a condition may name other tables of the database
+    // Select the database, because the user's --where condition may refer to its other tables.
     if (options.where) await session.run(`USE ${quoteName(table.schema)}`);
     const [counts = []] = await session.rows(`SELECT ${losses.map((_, at) => `SUM(c${at})`)} FROM
       (SELECT ${losses.map(({ condition }, at) => `${condition} AS c${at}`)} FROM ${quoteTable(table)} ${whereOf(options)}) AS found`);
@@ -117,5 +129,8 @@ export async function inexactColumns(
   return lines;
 }
 
-/** It may end with LIMIT, or with a comment. */
+/**
+ * Returns the WHERE clause for the user's --where option. The condition is not put in parentheses and is
+ * followed by a newline, because it may end with LIMIT or a comment.
+ */
 export const whereOf = ({ where }: RowOptions): string => (where ? `WHERE ${toBinary(where)}\n` : '');

@@ -1,4 +1,7 @@
-/** `kubectl mysql export`: mysqldump on the primary, because a secondary has all scheduled events disabled. */
+/**
+ * `kubectl mysql export`: dumps databases with mysqldump. It runs on the primary, because a secondary's dump
+ * would show all scheduled events as disabled.
+ */
 import { createWriteStream, existsSync, renameSync, rmSync } from 'node:fs';
 import type { Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -25,12 +28,12 @@ export interface Selection {
   readonly options: readonly string[];
 }
 
-/** Bytes that cover the last line of a dump. */
+/** The number of bytes at the end of a dump that is sure to include its "Dump completed" line. */
 const TAIL = 100;
 
 class Export {
   bytes = 0;
-  /** A line for each column whose values will not all come back as they are. */
+  /** A warning for each column with values that the dump does not reproduce exactly. */
   inexact: readonly string[] = [];
   readonly #kubectl: Kubectl;
   #session: SqlSession;
@@ -45,7 +48,10 @@ class Export {
     this.#rowOptions = rowOptions;
   }
 
-  /** The last line comes only when all is well: a program behind a pipe sees no exit code. */
+  /**
+   * Yields the dump, but holds back its "Dump completed" line until all checks have passed. A program that
+   * reads the dump from a pipe sees no exit code, so it relies on that line.
+   */
   async *chunks(): AsyncIterable<Buffer> {
     let held = Buffer.alloc(0);
     for await (const chunk of this.#dump()) {
@@ -82,7 +88,7 @@ class Export {
   }
 
   async #demandSameTables(tables: readonly Table[], before: Tablespaces): Promise<void> {
-    // a connection that was idle for hours may be gone
+    // Reconnect, because the session may have been dropped while it was idle during a long dump.
     await this.#session.close();
     this.#session = new SqlSession(this.#kubectl, this.#session.pod);
     const replaced = replacedTable(tables, before, await tablespacesOf(this.#session));
@@ -101,7 +107,7 @@ class Export {
       ...(tables.length > 0 ? [] : ['--routines', '--events']),
       ...(await this.#withoutLimits()),
       ...options,
-      // for the last line, which shows that nothing is missing
+      // Comments must stay on, because the final "Dump completed" comment proves that the dump is complete.
       '--comments',
       ...(database ? ['--', database, ...tables] : ['--databases', '--', ...(await this.#databases())]),
     ]);
@@ -112,12 +118,15 @@ class Export {
     }
     const trouble = await dump.ended;
     if (trouble) throw trouble;
-    // kubectl can end with 0 when its connection is closed
+    // Check the last line, because kubectl can exit with 0 after its connection was cut.
     if (!/\n(-- Dump completed.*|<\/mysqldump>)\n$/.test(tail))
       throw new CommandError(`the output of mysqldump on ${this.#session.pod} ended early`);
   }
 
-  /** Options for mysqldump, which under sql_select_limit omits rows and tables without a word. */
+  /**
+   * Returns the options that free mysqldump from sql_select_limit, under which it silently omits rows and
+   * tables. Before 8.4 there is no such option, so this throws CommandError if the limit is set.
+   */
   async #withoutLimits(): Promise<readonly string[]> {
     const [[version = '', isLimited] = []] = await this.#session.rows(
       'SELECT @@version, @@global.sql_select_limit < @@session.sql_select_limit',
@@ -144,7 +153,7 @@ class Export {
   }
 }
 
-/** The file gets its name only when it is complete. */
+/** Writes to a temporary file and renames it to `path`, so that `path` never holds a partial dump. */
 async function writeWhole(path: string, write: (file: Writable) => Promise<void>): Promise<void> {
   const partial = `${path}.${process.pid}.partial`;
   const interrupted = (signal: NodeJS.Signals): void => {
@@ -161,7 +170,7 @@ async function writeWhole(path: string, write: (file: Writable) => Promise<void>
   }
 }
 
-/** `-` is standard output. Resolves with the report for the user. */
+/** Exports to the file `path`, or to standard output if `path` is `-`. Resolves with a summary to print. */
 export async function exportDump(
   kubectl: Kubectl,
   mysql: Mysql,

@@ -1,21 +1,26 @@
-/** What the user's options for mysqldump mean for the rows of an export. */
+/**
+ * Interprets the user's mysqldump options, so that the plugin can honour them when it writes the rows itself.
+ */
 
 export interface RowOptions {
   hasRows: boolean;
   verb: 'INSERT' | 'INSERT IGNORE' | 'REPLACE';
   namesColumns: boolean;
-  /** Several rows in a statement. */
+  /** True if an INSERT may hold several rows (--extended-insert). */
   isExtended: boolean;
   where: string | undefined;
-  /** As database.table. */
+  /** The tables excluded with --ignore-table, each as `database.table`. */
   readonly ignored: string[];
-  /** Of the dump. */
+  /** The character set of the dump (--default-character-set). */
   charset: string;
-  /** Those that only mysqldump can carry out. */
+  /** The options that the plugin does not implement. If there are any, mysqldump must write the rows. */
   readonly foreign: string[];
 }
 
-/** They leave the rows, and the statements around them, as they are. */
+/**
+ * Matches the mysqldump options that do not affect how or where the rows are written, so the plugin can still
+ * write them itself.
+ */
 const OF_DEFINITIONS =
   /^(-[tnREq]|--no-(create-(info|db)|tablespaces)|--(single-transaction|hex-blob|set-gtid-purged=OFF|default-character-set=utf8mb4|max-allowed-packet=.*)|--(skip-)?(triggers|routines|events|add-drop-(table|database|trigger)|add-locks|lock-tables|dump-date|comments|quick|column-statistics)(=\w+)?)$/;
 const SHORT: Readonly<Record<string, string>> = {
@@ -24,7 +29,10 @@ const SHORT: Readonly<Record<string, string>> = {
   '-e': '--extended-insert',
 };
 
-/** Why an export cannot succeed with these options: only the last line of mysqldump's output shows that it is complete. */
+/**
+ * Returns why the export refuses these options, or undefined if it accepts them. mysqldump must write to
+ * standard output and end with its closing line, which is the only proof that the dump is complete.
+ */
 export function refusalOf({ foreign }: RowOptions): string | undefined {
   const elsewhere = foreign.find((word) => /^(-[rTV?]|--(result[-_]file|tab|help|version)(=|$))/.test(word));
   if (elsewhere) return `with ${elsewhere}, mysqldump sends no dump: export without it`;

@@ -1,4 +1,7 @@
-/** Writes the rows of an export where mysqldump would change values: it then gives only the statements around them. */
+/**
+ * Writes the INSERT statements of an export when mysqldump would change values. mysqldump then produces only
+ * the rest of the dump, and the rows are spliced into its output.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { type Column, exactFloat, isFloat, quoteTable } from '../../../mysql/sql/catalog.ts';
@@ -12,9 +15,15 @@ import { losesBytes, mayLoseBytes, type Table, whereOf } from './columns.ts';
 import type { RowOptions } from './options.ts';
 
 const NO_ROWS = '0 AND 0x726f7773';
-/** For mysqldump. Unlike `--no-data`, it leaves the statements around the rows. */
+/**
+ * A mysqldump option that selects no rows. Unlike `--no-data`, it keeps the statements that surround each
+ * table's rows.
+ */
 export const WITHOUT_ROWS = `--where=${NO_ROWS}`;
-/** It prints a row as a line, and escapes tabs, line feeds, NUL and backslashes as SQL does. */
+/**
+ * The mysql command that reads the rows. It prints one row per line, and escapes tabs, line feeds, NUL and
+ * backslashes as an SQL string does.
+ */
 export const ROW_CLIENT: readonly string[] = [
   'mysql',
   ...LOGIN,
@@ -32,10 +41,13 @@ export const ROW_CLIENT: readonly string[] = [
 const SNAPSHOT = `${CLIENT_PREAMBLE}, ${lockTimeoutFor('exportTables')}, net_write_timeout = 86400, wait_timeout = 86400;
 START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY;
 SAVEPOINT unlocked;`;
-/** Bytes, as mysqldump has it. */
+/** The size at which a multi-row INSERT ends and a new one begins, as in mysqldump. */
 const STATEMENT = 1_000_000;
 
-/** What is selected for a column, and how the client's fields for that are written in SQL. */
+/**
+ * How to export a column: the expressions to select, and a function that turns their values into an SQL
+ * literal.
+ */
 interface Form {
   readonly selected: readonly string[];
   readonly literal: (fields: readonly string[]) => string;
@@ -48,7 +60,7 @@ const quoted = (field = ''): string => `'${field.replace(SPECIAL, (char) => ESCA
 function formOf(column: Column): Form {
   const name = quoteName(column.name);
   const { type } = column;
-  // without an exponent, -0 would be an integer
+  // Negative zero needs an exponent, or the server would read it as the integer 0.
   if (isFloat(type))
     return { selected: [exactFloat(name)], literal: ([value = '']) => (value === '-0' ? '-0e0' : value) };
   if (/^(\w*int|decimal)$/.test(type) && !type.endsWith('point'))
@@ -58,7 +70,7 @@ function formOf(column: Column): Form {
       selected: [/binary|blob/.test(type) ? name : `CAST(${name} AS BINARY)`],
       literal: ([value = '']) => (value === '0x' ? "''" : value),
     };
-  // the client prints NULL as it prints the text 'NULL'
+  // Select ISNULL() too, because the client prints NULL and the string 'NULL' alike.
   return {
     selected: [
       `ISNULL(${name})`,
@@ -72,13 +84,13 @@ function formOf(column: Column): Form {
   };
 }
 
-/** Turns the client's lines for one table into statements. */
+/** Converts the mysql client's output lines for one table into INSERT statements. */
 export class RowWriter {
   readonly select: string;
   readonly #head: string;
   readonly #forms: readonly Form[];
   readonly #longest: number;
-  /** Of the open statement. */
+  /** The length in bytes of the INSERT that is being written, or 0 if none is open. */
   #length = 0;
 
   constructor(table: Table, options: RowOptions) {
@@ -90,7 +102,7 @@ export class RowWriter {
     this.#forms = stored.map(formOf);
     this.#longest = options.isExtended ? STATEMENT : 0;
     const selected = this.#forms.flatMap((form) => form.selected).join() || '0';
-    // a condition may name other tables of the database
+    // Select the database, because the user's --where condition may refer to its other tables.
     this.select = `USE ${quoteName(table.schema)};\nSELECT ${selected} FROM ${quoteTable(table)} ${whereOf(options)}`;
   }
 
@@ -110,7 +122,10 @@ export class RowWriter {
   }
 }
 
-/** mysqldump's text, cut where the rows of each table belong: there is one text more than tables. */
+/**
+ * Splits a dump without rows at the places where each table's rows belong. The rows of `tables[i]` go between
+ * `texts[i]` and `texts[i + 1]`.
+ */
 export async function cutAtRows(
   frame: Buffer,
   database: string | undefined,
@@ -136,7 +151,10 @@ export async function cutAtRows(
   return { texts, tables };
 }
 
-/** The whole dump, with all rows from one snapshot. `client` runs ROW_CLIENT. */
+/**
+ * Yields the complete dump: the parts from mysqldump, with each table's rows between them. All rows come from
+ * one snapshot. `client` must be running ROW_CLIENT.
+ */
 export async function* withRows(
   client: Running,
   { texts, tables }: Awaited<ReturnType<typeof cutAtRows>>,
@@ -144,7 +162,7 @@ export async function* withRows(
 ): AsyncIterable<Buffer> {
   const end = randomBytes(8).toString('hex');
   const writers = tables.map((table) => new RowWriter(table, options));
-  // DDL on a table waits only while that one is read
+  // Rolling back to the savepoint releases the metadata lock, so DDL on a table waits only while it is read.
   const script = writers.map(
     ({ select }) => `${select};\nROLLBACK TO SAVEPOINT unlocked;\nSELECT '${end}';\n`,
   );

@@ -1,4 +1,4 @@
-/** The way out of an error that the server gives for a statement of a dump. */
+/** Advice on how to fix the errors that the server returns for statements of a dump. */
 
 export const KEY_ADVICE =
   'A group needs a primary key in every table. Add one in the dump, set sql_generate_invisible_primary_key in spec.config, or import into a new Mysql of size 1.';
@@ -17,7 +17,7 @@ const LONG_INDEX_ADVICE =
 const EXPRESSION_ADVICE = 'Make it a plain column that a trigger fills, or move it into a view.';
 const CHECK_ADVICE = 'Write the CHECK as a comparison of plain columns, or replace it by a trigger.';
 
-/** By MySQL's error number. */
+/** The advice to show with a server error, keyed by MySQL error number. */
 export const ADVICE: Readonly<Record<string, string>> = {
   1046: NO_DATABASE_ADVICE,
   1050: EXISTS_ADVICE,

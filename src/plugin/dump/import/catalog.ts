@@ -1,4 +1,7 @@
-/** The tables and functions that the server will have at each statement of a dump, as far as the text tells. */
+/**
+ * Tracks which databases, tables and functions will exist at each statement of a dump, judging by the SQL
+ * text alone. This finds missing and duplicate objects before anything is imported.
+ */
 
 import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { unquoted } from '../../../mysql/sql/lexer.ts';
@@ -9,26 +12,28 @@ import { programKind } from './programs.ts';
 import { PROGRAM } from './targets.ts';
 
 export interface Contents {
-  /** The collation of each database. That of the server has the empty name. */
+  /** The default collation of each database. The entry with an empty name is the server's default. */
   readonly collations: readonly (readonly [database: string, collation: string])[];
-  /** As database.name, with the views. */
+  /** The server's tables and views, each as `database.name`. */
   readonly tables: readonly string[];
   readonly functions: readonly string[];
-  /** Of --database. The import creates it. */
+  /** The database given with --database. The import creates it if it is missing. */
   readonly database?: string | undefined;
 }
 
 const QUALIFIED = String.raw`(?:(${IDENTIFIER})\s*\.\s*)?(${IDENTIFIER})`;
 const OBJECT = pattern`^\s*(?:IF (?:NOT )?EXISTS\b\s*)?${QUALIFIED}`;
 const DROP = pattern`^\s*DROP (?:TABLES?|VIEW)\b`;
-/** What may create or drop a table without showing it. */
+/** Matches statements that may create or drop tables in ways that the catalog cannot track. */
 const OPAQUE = /^\s*(CALL|EXECUTE|IMPORT|BINLOG)\b|\bRENAME\b|;\s*\S/i;
 export const CHARACTER_OPTION: RegExp = pattern`\b(?:CHARACTER SET|CHARSET|COLLATE)\b\s*=?\s*${NAME}`;
 
-/** As a server prints the definition of a view: every name of an object is in backquotes. */
+/**
+ * A pattern for an object name with an optional database, in backquotes as the server prints it in a view.
+ */
 const QUOTED = String.raw`(?:(\x60_*\x60)\.)?(\x60_*\x60)`;
 const READ = pattern`\b(?:from|join|straight_join) \(*${QUOTED}(?![.(])`;
-/** In their parentheses, FROM is before a column. */
+/** Matches calls of functions such as EXTRACT and TRIM, in which FROM precedes a value and not a table. */
 const TAKES_FROM = pattern`\b(?:extract|trim|substr|substring)\s*\(`;
 const CALLED = pattern`${QUOTED}\(`;
 const COMMON_TABLE = pattern`(${IDENTIFIER})\s*(?:\([^()]*\))? as \(`;
@@ -36,7 +41,10 @@ const COMMON_TABLE = pattern`(${IDENTIFIER})\s*(?:\([^()]*\))? as \(`;
 export class Catalog {
   readonly #defaults: Map<string, string>;
   readonly #tables: Set<string>;
-  /** In lower case, which a server may ignore. Nothing is taken out: a name in doubt is no obstacle. */
+  /**
+   * All tables and views seen so far, in lower case because the server may ignore case. Dropped ones stay in
+   * the set, so that a doubtful name never blocks the import.
+   */
   readonly #known: Set<string>;
   readonly #functions: Set<string>;
   readonly #chosen: string | undefined;
@@ -50,7 +58,7 @@ export class Catalog {
     this.#functions = new Set(functions.map((name) => name.toLowerCase()));
   }
 
-  /** The table options that stand for the character set of a database. */
+  /** Returns the database's default character set or collation, written as table options. */
   defaultsOf(database: string): string {
     return this.#defaults.get(database) ?? this.#defaults.get('') ?? '';
   }
@@ -59,7 +67,7 @@ export class Catalog {
     return !this.#isCertain || this.#functions.has(`${database}.${name}`.toLowerCase());
   }
 
-  /** Follows a statement, and returns why it would fail. */
+  /** Applies a statement to the catalog, and returns the reasons why it would fail on the server. */
   see(statement: Statement): readonly string[] {
     const { kind, sql, database, table, isInDump } = statement;
     const program = kind === 'other' ? programKind(sql) : undefined;
@@ -87,7 +95,8 @@ export class Catalog {
     const name = tableOf(statement);
     this.#known.add(name.toLowerCase());
     if (sql.is(/^\s*CREATE\s+TEMPORARY\b/i)) {
-      // DROP TABLE would take this one first
+      // Stop tracking this name, because a later DROP TABLE would drop the temporary table and not the
+      // permanent one.
       this.#tables.delete(name);
       return [];
     }
@@ -157,13 +166,18 @@ export class Catalog {
     return this.#isComparable(database) && !names.includes(database.toLowerCase());
   }
 
-  /** The dump and the server may encode other characters than ASCII differently. */
+  /**
+   * True if the catalog can reliably say whether `name` exists. The name must be ASCII, because the dump and
+   * the server may encode other characters differently.
+   */
   #isComparable(name: string): boolean {
     return this.#isCertain && /^[ -~]+$/.test(name);
   }
 }
 
-/** `start` matches up to the opening parenthesis. */
+/**
+ * Blanks out the arguments of some function calls. `start` matches such a call up to its opening parenthesis.
+ */
 function withoutCalls(sql: Sql, start: RegExp): Sql {
   let { text } = sql;
   for (const { index, 0: head } of sql.mask.matchAll(start)) {

@@ -1,4 +1,7 @@
-/** What an import adapts and refuses before it writes. The server's verdicts: test/mysqld/plugin/dumps-exact.test.ts. */
+/**
+ * Tests what an import adapts and refuses before it writes. test/mysqld/plugin/dumps-exact.test.ts covers the
+ * trial run on a real server.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
@@ -30,7 +33,7 @@ const SERVER = {
 const fixture = (name: string): string => readFileSync(dumpFixture(name), 'latin1');
 const dumped = (sql: string): string => `-- MySQL dump 10\n${sql};\n-- Dump completed\n`;
 
-/** With a server that accepts everything. */
+/** Does the dry run of an import against a fake server that accepts every statement. */
 async function checked(dump: string, database = 'shop') {
   const statements = () => new DumpReader(database).statements([Buffer.from(dump, 'latin1')]);
   const [keys, notes, obstacles] = [new LateKeys(), new Notes(), new Notes()];

@@ -1,4 +1,7 @@
-/** Goes through a dump as the import would, without writing, and collects all that would stop it. */
+/**
+ * The dry run of an import. It goes through the dump without writing, and collects every problem that would
+ * stop the import.
+ */
 
 import { CommandError } from '../../client/kubectl.ts';
 import { size } from '../../client/progress.ts';
@@ -16,19 +19,28 @@ import { refusalsOf } from './refusals.ts';
 import { isSystemSchema, type Rewriter } from './rewrite.ts';
 
 export interface Server extends Contents, Setup {
-  /** Bytes: max_allowed_packet. */
+  /** The server's max_allowed_packet in bytes, which limits the length of a statement. */
   readonly longest: number;
-  /** Infinity outside of a group. */
+  /**
+   * The value of group_replication_transaction_size_limit, or Infinity if no limit applies, as outside a
+   * group.
+   */
   readonly transactionLimitBytes: number;
-  /** In lower case. */
+  /** The server's SQL keywords, in lower case. */
   readonly keywords: ReadonlySet<string>;
 }
 
-/** Statements whose verdict may be outstanding, so that a slow connection is not waited for each time. */
+/** The maximum number of statements whose trial run is in flight. Pipelining saves a round trip for each. */
 const WINDOW = 32;
-/** Milliseconds. With `--force`, a client that has lost its server goes on without a word. */
+/**
+ * How long to wait for the result of a trial run. A timeout is needed because with `--force`, the mysql
+ * client silently continues after it has lost its connection.
+ */
 const TIMEOUT = 120_000;
-/** Bytes. What is longer holds data, and is not sent twice. */
+/**
+ * The size of the largest statement that gets a trial run. Longer ones hold data, which is not worth sending
+ * twice.
+ */
 const LONGEST_JUDGED = 1e6;
 const BUILT_IN = pattern`(?<![\w$.@])([a-z]\w*)\(`;
 
@@ -76,7 +88,7 @@ export class Check {
     if (!sent || !isJudged) return;
     const verdict = this.#probe.judge(own, statement, this.#catalog.defaultsOf(database));
     const judged = verdict.then((error) => error && this.#obstacles.add(described(error, statement), line));
-    // a failure is thrown when its turn comes
+    // Keep a rejection as a value. #drain throws it when it reaches this entry.
     this.#outstanding.push(
       Promise.all([judged, ...this.#unknownFunctions(statement)]).catch((error) => error),
     );
@@ -94,7 +106,10 @@ export class Check {
     return found;
   }
 
-  /** What would be sent for it. */
+  /**
+   * Returns the statements that the import would send for `statement`. Adds the reason for a refusal to
+   * `found`.
+   */
   #rewritten(statement: Statement, found: string[]): readonly string[] {
     try {
       return this.#rewriter.rewrite(statement);
@@ -105,7 +120,11 @@ export class Check {
     }
   }
 
-  /** The server would take a function of MariaDB for a stored one, and finds that out only when the view's tables exist. */
+  /**
+   * Reports the calls in a view to built-in functions that MySQL lacks, such as MariaDB's. The trial run
+   * misses them: the server takes an unknown name for a stored function, and looks it up only once the view's
+   * tables exist.
+   */
   #unknownFunctions({ sql, line, database, isInDump }: Statement): readonly Promise<void>[] {
     if (!isInDump || programKind(sql) !== 'VIEW') return [];
     return sql

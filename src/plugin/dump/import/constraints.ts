@@ -1,4 +1,7 @@
-/** Rewrites indexes and constraints that MariaDB or MyISAM allow, and InnoDB in MySQL does not. None becomes weaker. */
+/**
+ * Rewrites indexes and constraints that MariaDB or MyISAM allow but MySQL's InnoDB does not. No rewrite
+ * weakens a constraint.
+ */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
@@ -25,7 +28,10 @@ export function withMysqlConstraints(create: Sql, note: Note): Sql {
   return withCounterIndex(adapted, note);
 }
 
-/** MySQL lets only a constraint of the table name other columns. */
+/**
+ * Turns a column's CHECK into a table constraint if it refers to other columns, which MySQL allows only
+ * there.
+ */
 function withOwnCheck(column: Sql, isOther: (name: string) => boolean, note: Note): Sql {
   const at = column.mask.search(CHECK);
   if (at < 0) return column;
@@ -38,7 +44,11 @@ function withOwnCheck(column: Sql, isOther: (name: string) => boolean, note: Not
   return column.with(`${column.text.slice(0, at)}, ${check.text}`);
 }
 
-/** MyISAM can count within each group of a key's first columns. InnoDB needs an index that begins with the counter. */
+/**
+ * Adds an index on an AUTO_INCREMENT column that is only a later part of a composite key. MyISAM allows such
+ * a key, and numbers the rows separately for each key prefix. InnoDB needs an index that begins with the
+ * column.
+ */
 function withCounterIndex(create: Sql, note: Note): Sql {
   const counter = columnsOf(create).find(({ definition }) => definition.is(/\bAUTO_INCREMENT\b/i));
   if (!counter) return create;
@@ -60,20 +70,25 @@ export interface Constraint {
 
 const NAMED = pattern`(\bCONSTRAINT\s*)(${IDENTIFIER})(?=\s*\b(CHECK|FOREIGN)\b)`;
 const DROPPED = pattern`\bDROP (?:CHECK|CONSTRAINT|FOREIGN KEY)\s*(${IDENTIFIER})`;
-/** Characters in a name. */
+/** The maximum length of a MySQL identifier. */
 const MOST_NAME_CHARS = 64;
 
-/** The name of a check or a foreign key is unique in its database in MySQL, and may be only in its table in MariaDB. */
+/**
+ * Tracks the names of CHECK and foreign key constraints, and renames duplicates. MySQL requires a name to be
+ * unique in its database, while in MariaDB it may be unique only in its table.
+ */
 export class ConstraintNames {
   readonly #taken = new Set<string>();
-  /** By database.table. */
+  /** The entries of #taken that belong to each table, keyed by `database.table`. */
   readonly #ofTable = new Map<string, string[]>();
 
   constructor(existing: readonly Constraint[]) {
     for (const constraint of existing) this.#take(constraint);
   }
 
-  /** Frees the names of what a statement drops. */
+  /**
+   * Releases the names of the constraints that a statement drops, directly or with their table or database.
+   */
   see(statement: Statement): void {
     const { kind, sql, database } = statement;
     if (kind === 'database' && sql.is(/^\s*DROP\b/i))

@@ -1,4 +1,4 @@
-/** On a real server: test/mysqld/plugin/dumps-exact.test.ts. */
+/** Tests the choice of definers. test/mysqld/plugin/dumps-exact.test.ts covers it on a real server. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DumpReader } from '../parse/read.ts';

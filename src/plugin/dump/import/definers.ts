@@ -1,6 +1,7 @@
 /**
- * Chooses the account as which a view, trigger, routine or event runs. It fails in use if that account is missing
- * or lacks rights. Without a DEFINER it would run as the operator's own account.
+ * Chooses the DEFINER of each imported view, trigger, routine and event. Such an object fails at run time if
+ * its definer is missing or lacks privileges. Without a DEFINER clause, it would run as the operator's own
+ * account.
  */
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
@@ -11,27 +12,35 @@ import type { Note } from './definitions.ts';
 import type { Privilege, Rights } from './rights.ts';
 
 export interface Accounts {
-  /** As user@host. */
+  /** The accounts that exist on the server, each as `user@host`. */
   readonly accounts: readonly string[];
-  /** Of the spec. */
+  /** The users in the Mysql's spec.users, with the databases that each owns. */
   readonly users: readonly { readonly name: string; readonly owner?: readonly string[] }[];
-  /** Absent: every account is taken to have those that it needs. */
+  /**
+   * The privileges of the server's accounts. If absent, every account is assumed to have those that it needs.
+   */
   readonly rights?: Rights;
-  /** Those that the server has, as database.name. */
+  /** The tables that exist on the server, each as `database.name`. */
   readonly tables?: readonly string[];
   readonly functions?: readonly string[];
-  /** --keep-definers */
+  /** True with --keep-definers, which keeps every DEFINER whose account exists on the server. */
   readonly keepsDefiners?: boolean;
 }
 
-/** ALTER EVENT sets the definer too. With another DELIMITER, other statements may come first. */
+/**
+ * A pattern for the start of a CREATE or ALTER that sets a definer, which ALTER EVENT also does. It may
+ * follow a semicolon, because with a custom DELIMITER several statements arrive as one.
+ */
 const START = String.raw`(?:^|;)\s*(?:CREATE (?:OR REPLACE )?|ALTER (?!\s*(?:PROCEDURE|FUNCTION)\b))(?:ALGORITHM\s*=\s*\w+ )?`;
 const OBJECT = String.raw`(VIEW|TRIGGER|PROCEDURE|FUNCTION|EVENT)\b\s*(?:IF NOT EXISTS\b\s*)?(?:(${IDENTIFIER})\s*\.)?`;
-/** The groups are all before the definer, its user and host, and the object's kind and database. */
+/**
+ * Matches the definition of a view or stored program up to the end of its optional DEFINER clause. It
+ * captures the text before the clause, the definer's user and host, and the object's kind and database.
+ */
 const HEAD = pattern`(${START})(?:DEFINER\s*=\s*${ACCOUNT}(?:\s*\(\s*\))?)?(?=\s*(?:SQL SECURITY \w+ )?${OBJECT})(?![^(]*\bRETURNS \w+ SONAME\b)`;
 const QUALIFIED = pattern`(?<![\w$@.])(${IDENTIFIER})\s*\.\s*(${IDENTIFIER})`;
 const AS_INVOKER = pattern`\bSQL SECURITY INVOKER\b`;
-/** Every account may read these, or a part of them. */
+/** Matches the system tables that every account may read, at least in part. */
 const PUBLIC_TABLE = /^(information_schema\.|performance_schema\.(global|session)_)/i;
 const NEEDED: Readonly<Record<string, Privilege>> = { view: 'Select', trigger: 'Trigger', event: 'Event' };
 const ROOT = 'root@%';
@@ -39,7 +48,9 @@ const ROOT = 'root@%';
 export const accountName = (user: string, host: string): string =>
   `${unquoted(user)}@${unquoted(host).toLowerCase() || '%'}`;
 
-/** mysqldump replaces it by the real view. */
+/**
+ * True for the stand-in view that mysqldump creates first, and replaces with the real view later in the dump.
+ */
 const isPlaceholder = (sql: Sql): boolean =>
   sql.text.startsWith('/*!50001 CREATE VIEW') && !sql.is(/\b(FROM|TABLE)\b|[(;]/i);
 
@@ -51,7 +62,7 @@ function changeInWords(named: string | undefined, exists: boolean, chosen: strin
 interface Program {
   readonly sql: Sql;
   readonly line: number;
-  /** In lower case. */
+  /** The kind of object in lower case, such as `view` or `trigger`. */
   readonly kind: string;
   readonly database: string;
 }
@@ -59,7 +70,7 @@ interface Program {
 export class Definers {
   readonly #server: Accounts;
   readonly #accounts: Set<string>;
-  /** The dump itself looks after their rights. */
+  /** The accounts that the dump creates or grants privileges to. Their privileges are assumed to suffice. */
   readonly #ofDump = new Set<string>();
   readonly #objects: Set<string>;
 
@@ -69,7 +80,7 @@ export class Definers {
     this.#objects = new Set([...(server.tables ?? []), ...(server.functions ?? [])]);
   }
 
-  /** The dump creates the account, or grants something to it. */
+  /** Records that the dump creates the account or grants privileges to it. */
   seeAccount(account: string): void {
     this.#accounts.add(account);
     this.#ofDump.add(account);
@@ -79,7 +90,10 @@ export class Definers {
     this.#objects.add(tableOf(statement));
   }
 
-  /** Throws CommandError if the object would not work, or would run as root for a team. */
+  /**
+   * Returns the statement with the chosen DEFINER. Throws CommandError if the definer would lack privileges,
+   * or if an object in a tenant's database would run as root.
+   */
   rewrite({ sql, line, database: current }: Statement, note: Note): Sql {
     if (isPlaceholder(sql)) return sql;
     let isInBody = false;
@@ -96,7 +110,7 @@ export class Definers {
     });
   }
 
-  /** `known`: the dump's definer, if it exists here. */
+  /** Returns the account to use as DEFINER. `known` is the definer in the dump, if that account exists. */
   #choose(known: string | undefined, program: Program): string {
     const { users, rights, keepsDefiners } = this.#server;
     const { line, kind, database } = program;
@@ -131,7 +145,10 @@ export class Definers {
     return this.#ofDump.has(account) || (this.#server.rights?.mayHave(account, database, privilege) ?? true);
   }
 
-  /** The first table or function of another database. A name with a dot that is neither is a column. */
+  /**
+   * Returns the first table or function in another database that the program uses but `account` cannot
+   * access. A qualified name that is no known table or function is taken to be a column.
+   */
   #outOfReach(account: string, { sql, database }: Program): string | undefined {
     if (sql.is(AS_INVOKER)) return undefined;
     return sql

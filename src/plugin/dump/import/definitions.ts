@@ -1,27 +1,34 @@
-/** Rewrites what MySQL, or a group, refuses in the definitions of tables and stored programs. */
+/**
+ * Rewrites the engines, table options, types, defaults and collations in a dump that MySQL or Group
+ * Replication would reject.
+ */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { columnsAt } from '../parse/read.ts';
 import { NAME, pattern, type Sql } from '../parse/sql.ts';
 import { COLUMN, columnOf } from '../parse/table.ts';
 
-/** Tells the user of a change. */
+/** A callback that reports to the user a change that the import made to the dump. */
 export type Note = (change: string) => void;
 
 const ENGINE = pattern`\b(ENGINE\b\s*=?\s*)(MyISAM|Aria|MEMORY|HEAP|ARCHIVE|CSV|TokuDB|RocksDB)\b`;
 const OPTION = pattern`(?<![\w$])(${NAME})\s*=\s*('_*'|\w+)|\b(?:DATA|INDEX) DIRECTORY\s*=?\s*'_*'`;
-/** How MariaDB and other engines store a table. An encrypted one is refused before. */
+/**
+ * Matches the storage options of MariaDB and of other engines that can be removed from a table. ENCRYPTED=YES
+ * is not among them, because an encrypted table is refused earlier.
+ */
 const STORAGE =
   /^((PAGE_CHECKSUM|TRANSACTIONAL|PAGE_COMPRESSED|PAGE_COMPRESSION_LEVEL|ENCRYPTION_KEY_ID|IETF_QUOTES)=.*|ROW_FORMAT=(FIXED|PAGE)|ENCRYPTED=(NO|DEFAULT))$/i;
 
 export function withInnoDb(sql: Sql, note: Note): Sql {
-  // among the columns and in a SELECT, these words are names
+  // Search only the table options. In the column list or a SELECT, words such as ENGINE are column names.
   const columns = columnsAt(sql);
   const [from, end] = columns
     ? [sql.list(columns).end, sql.text.length]
     : [0, sql.mask.search(/\b(SELECT|CHECK)\b|$/i)];
   const own = sql.with(sql.text.slice(from, end));
-  // MyISAM has it in bytes, and InnoDB would take it for a wish for compression
+  // Remove KEY_BLOCK_SIZE when the engine changes. MyISAM gives it in bytes, and in InnoDB it turns on
+  // compression.
   const isForeign = (name: string): boolean => /^KEY_BLOCK_SIZE$/i.test(name) && own.is(ENGINE);
   const options = own
     .replace(ENGINE, ([, keyword, engine]) => {
@@ -36,7 +43,10 @@ export function withInnoDb(sql: Sql, note: Note): Sql {
   return sql.with(sql.text.slice(0, from) + options.text + sql.text.slice(end));
 }
 
-/** MariaDB dumps their values as text. */
+/**
+ * The MySQL replacements for types that only MariaDB has. String types fit, because MariaDB dumps the values
+ * as text.
+ */
 const TYPES: ReadonlyMap<string, string> = new Map([
   ['uuid', 'char(36)'],
   ['inet4', 'varchar(15)'],
@@ -60,12 +70,18 @@ export function withMysqlColumns(create: Sql, note: Note): Sql {
   });
 }
 
-/** The groups are all before the value, and then a function's name, a column's, or a literal. */
+/**
+ * Matches the DEFAULT clause of a column. It captures the text before the value, and then one of a function
+ * name, a column name or a literal.
+ */
 const DEFAULT = pattern`^([^]*?(?<![\w$])(?<!\bSET )DEFAULT\b\s*)(?:(\w+)\(|(\x60_*\x60)|((?:\w+\s*)?'_*'|[-+]?[\d.][\w.]*(?:(?<=e)[-+]\d+)?))`;
 const WITHOUT_LITERAL = /(text|blob|json|geometry|point|linestring|polygon|collection)$/;
 const NOW = /^(current_timestamp|now|localtime(stamp)?)$/i;
 
-/** MySQL wants an expression in parentheses, and any default of a TEXT too. */
+/**
+ * Puts a column's default in parentheses where MySQL requires them: around an expression, and around any
+ * default of a TEXT, BLOB, JSON or spatial column.
+ */
 function withMysqlDefault(column: Sql, type: string, note: Note): Sql {
   const [all, before = '', called, , literal] = column.match(DEFAULT);
   if (!all || (literal && !WITHOUT_LITERAL.test(type))) return column;
@@ -79,7 +95,10 @@ function withMysqlDefault(column: Sql, type: string, note: Note): Sql {
 }
 
 const COLLATION = pattern`(\b(?:COLLATE|collation_\w+)\b\s*=?\s*)(${NAME})`;
-/** MariaDB's, and the nearest of MySQL with the same character set and the same sensitivity to case and accents. */
+/**
+ * Maps MariaDB's collations to the closest MySQL collation with the same character set, and the same
+ * sensitivity to case and accents.
+ */
 const COLLATIONS: readonly (readonly [RegExp, string])[] = [
   [/^utf8mb4_uca1400_(?:nopad_)?(ai_ci|as_ci|as_cs)$/, 'utf8mb4_0900_$1'],
   [/^(utf8|utf8mb3|ucs2|utf16|utf32)_uca1400_ai_ci$/, '$1_unicode_520_ci'],

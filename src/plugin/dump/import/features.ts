@@ -1,11 +1,14 @@
-/** What a definition needs of the server's setup. A temporary table cannot show that. */
+/**
+ * Checks that the server has the plugins, tablespaces and keyring that a dump needs. The trial run on
+ * temporary tables cannot detect that one is missing.
+ */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import type { Statement } from '../parse/read.ts';
 import { NAME, pattern } from '../parse/sql.ts';
 
 export interface Setup {
-  /** The active ones, in lower case. */
+  /** The names of the server's active plugins, in lower case. */
   readonly plugins: readonly string[];
   readonly tablespaces: readonly string[];
   readonly hasKeyring: boolean;
@@ -15,7 +18,10 @@ const PLUGIN = pattern`\b(?:IDENTIFIED WITH|WITH PARSER)\b\s*(${NAME})`;
 const TABLESPACE = pattern`\)[^()]*?\bTABLESPACE\b\s*=?\s*(${NAME})(?=[^()]*(?:$|\bPARTITION\b))`;
 const ENCRYPTION = pattern`\bENCRYPTION\b\s*=?\s*('_')(?=[^()]*(?:$|\bPARTITION\b))`;
 
-/** Each with its remedy. A script may set up what it needs, so only a dump tool's output is judged. */
+/**
+ * Returns a message with a remedy for each feature that the statement needs and the server lacks. Only the
+ * output of dump tools is checked, because a handwritten script may install what it needs.
+ */
 export function missingFeatures({ kind, sql, isInDump }: Statement, setup: Setup): readonly string[] {
   if (!isInDump || kind === 'rows') return [];
   const found = sql

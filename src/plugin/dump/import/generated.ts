@@ -1,4 +1,4 @@
-/** MariaDB dumps the values of generated columns, for which MySQL accepts only DEFAULT. */
+/** Replaces the values of generated columns with DEFAULT. MariaDB dumps them, but MySQL rejects them. */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { type Statement, tableOf } from '../parse/read.ts';
@@ -10,7 +10,7 @@ import type { Note } from './definitions.ts';
 const isGenerated = ({ definition }: Column): boolean => definition.is(/\bAS\s*\(/i);
 
 export class GeneratedColumns {
-  /** All columns of the tables that have one. */
+  /** The full column list of each table that has a generated column, keyed by `database.table`. */
   readonly #tables = new Map<string, readonly Column[]>();
 
   see(statement: Statement): void {
@@ -20,7 +20,7 @@ export class GeneratedColumns {
       if (columns.some(isGenerated)) this.#tables.set(tableOf(statement), columns);
       else this.#tables.delete(tableOf(statement));
     }
-    // a value may be dropped only if it is certain which column it is for
+    // Forget renamed or altered tables, because a value may be dropped only if its column is certain.
     else if (sql.is(/\bRENAME\b/i)) this.#tables.clear();
     else if (kind === 'alter table' && !sql.is(/\b(DIS|EN)ABLE\s+KEYS\s*$/i))
       this.#tables.delete(tableOf(statement));

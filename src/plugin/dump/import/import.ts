@@ -16,11 +16,17 @@ import { Probe } from './probe.ts';
 import { type Destination, isSystemSchema, Rewriter, refuseUnreadable } from './rewrite.ts';
 import { describeTarget, type Target } from './server.ts';
 
-/** MySQL 8.4 refuses new foreign keys to a part of a key, which it still enforces as older servers do. */
+/**
+ * The session settings of an import. The last one allows foreign keys that refer to part of a key. MySQL 8.4
+ * refuses to create them by default, but still enforces them as older versions do.
+ */
 const SETTINGS = `SET sql_mode = REPLACE(@@sql_mode, 'NO_BACKSLASH_ESCAPES', ''), sql_safe_updates = OFF, max_error_count = 65535
   /*!80400 , restrict_fk_on_non_standard_key = OFF */`;
 
-/** These may bypass the binary log, which the operator learns from the statement digests. */
+/**
+ * True if the statement may write without going through the binary log. The operator detects such writes in
+ * performance_schema's statement digests, so the import's session must then be recorded there.
+ */
 const mayBeUnlogged = ({ kind, sql }: Statement): boolean =>
   (kind === 'other' || kind === 'alter table') &&
   sql.is(/^\s*(CALL|EXECUTE)\b|\bIMPORT\b[^;]*\bTABLESPACE\b/i);
@@ -31,9 +37,12 @@ class Import {
   readonly notes = new Notes();
   bytes = 0;
   statements = 0;
-  /** Known after the survey. */
+  /**
+   * True if the dump may bypass the binary log, so its statements must appear in the statement digests.
+   * `survey` sets it.
+   */
   needsDigests = false;
-  /** Set once the server may have been changed. */
+  /** The loader, which exists once loading has begun. Until then, the server is unchanged. */
   loader: Loader | undefined;
   readonly #keys = new LateKeys();
   readonly #database: string | undefined;
@@ -51,7 +60,10 @@ class Import {
     return `Importing: ${size(this.bytes)}${share}, line ${this.loader.line}`;
   }
 
-  /** Finds out whether it is complete, and where its keys are. */
+  /**
+   * Reads the dump once without the server, to verify that it is complete and to find keys that it adds after
+   * the rows.
+   */
   async survey(source: Source): Promise<void> {
     for await (const statement of new DumpReader(this.#database).statements(this.#counting(source))) {
       refuseUnreadable(statement);
@@ -61,7 +73,10 @@ class Import {
     this.#total = this.bytes;
   }
 
-  /** A dump drops tables before it fills them, so what can be known is found out first. `session` must outlive errors. */
+  /**
+   * Does a dry run, and throws a CommandError that lists all problems. A dump drops tables before it refills
+   * them, so problems must be found before loading. `session` needs `--force`, so that it survives errors.
+   */
   async check(source: Source, session: SqlSession, target: Target, wanted: Wanted): Promise<void> {
     const database = this.#database;
     const obstacles = new Notes();
@@ -92,7 +107,8 @@ class Import {
     try {
       for await (const statement of statements) {
         const sent = [...rewriter.rewrite(statement)];
-        // not earlier: the dump may create the database itself, with its character set
+        // Create the --database as late as possible, because the dump may create it with its own character
+        // set.
         if (unselected && statement.kind !== 'set' && statement.kind !== 'database' && sent.length > 0) {
           sent.unshift(`CREATE DATABASE IF NOT EXISTS ${unselected}`, `USE ${unselected}`);
           unselected = undefined;
@@ -101,7 +117,7 @@ class Import {
         if (sent.length > 0) this.statements += 1;
       }
     } finally {
-      // an error of the server is earlier in the file than one of the reader
+      // A pending server error takes precedence over a parse error, because it comes from an earlier line.
       await loader.drain();
     }
     await loader.requireCommitted();
@@ -116,7 +132,7 @@ class Import {
   }
 }
 
-/** Resolves with the report for the user. */
+/** Imports the file `path`, or standard input if `path` is `-`. Resolves with a summary to print. */
 export async function importDump(
   kubectl: Kubectl,
   mysql: Mysql,

@@ -1,4 +1,7 @@
-/** A group takes no rows into a table without a key, and phpMyAdmin adds all keys after the rows. A first reading of the file finds them. */
+/**
+ * Finds the keys that a dump adds after a table's rows, as phpMyAdmin does, so that they can be moved into
+ * CREATE TABLE. Group Replication rejects rows for a table without a primary key.
+ */
 
 import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { ALTER_TABLE, columnsAt, type Statement, tableOf } from '../parse/read.ts';
@@ -9,11 +12,14 @@ const KEY = /\b(PRIMARY\s+KEY|UNIQUE|SERIAL)\b|\bKEY\s*[,)]/i;
 const ADDS_INDEX = /^\s*ADD\s+(CONSTRAINT\s+(\S+\s+)?)?(PRIMARY|UNIQUE|KEY|INDEX|FULLTEXT|SPATIAL)\b/i;
 
 export class LateKeys {
-  /** Index definitions, by the number of the CREATE TABLE that gets them. */
+  /** The index definitions to add to each CREATE TABLE, keyed by its statement number. */
   readonly definitions = new Map<number, string>();
-  /** The numbers of the ALTER TABLE statements that they come from. */
+  /** The numbers of the ALTER TABLE statements to skip, because their keys move into CREATE TABLE. */
   readonly moved = new Set<number>();
-  /** Tables that get rows while they have no key, by the number of their CREATE TABLE. */
+  /**
+   * The tables that would receive rows without having a primary key, keyed by their CREATE TABLE's statement
+   * number.
+   */
   readonly keyless = new Map<number, { readonly table: string; readonly line: number }>();
   readonly #waiting = new Map<
     string,
@@ -34,7 +40,7 @@ export class LateKeys {
     if (!created) return;
     if (kind === 'rows') return void this.keyless.set(created.number, { table, line: created.line });
     if (sql.is(/^\s*(LOCK|TRUNCATE)\b|\b(DIS|EN)ABLE\s+KEYS\b|\bTRIGGER\b/i)) return;
-    // after any other statement on the table, an earlier key could change the result
+    // Keys cannot move past any other statement on the table, because they could change its result.
     this.#waiting.delete(table);
     if (kind !== 'alter table' || !sql.is(KEY)) return;
     const { items } = sql.list(sql.match(ALTER_TABLE)[0]?.length ?? 0);

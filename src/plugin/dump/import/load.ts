@@ -1,4 +1,7 @@
-/** Sends statements to the server, and knows the line of the first one that it has not confirmed. */
+/**
+ * Sends a dump's statements to the server in a pipeline, checks their warnings, and tracks the line that was
+ * reached.
+ */
 
 import { quoteName } from '../../../mysql/sql/quote.ts';
 import { CommandError } from '../../client/kubectl.ts';
@@ -9,25 +12,35 @@ import { ADVICE } from './advice.ts';
 import type { Notes } from './notes.ts';
 
 /**
- * Bytes that may be sent ahead of the server. They fit into the pipe of the client in the pod, so that a slow statement does not block the connection
- * and with it kubectl's keepalives. A larger statement is sent alone.
+ * The maximum size of the statements that are sent but not yet executed. This much fits into the mysql
+ * client's input pipe in the pod, so a slow statement does not block the connection and kubectl's keepalives.
+ * A larger statement is sent alone.
  */
 const WINDOW = 60_000;
-/** What the session adds to a statement. */
+/** The size of the delimiters and the marker query that SqlSession sends after each statement. */
 const OVERHEAD = 140;
 
-/** Warnings of a value that was stored differently. */
+/** Matches the warnings that the server stored a different value than the dump has. */
 const ALTERED = /^Warning \(Code (1048|1263|1264|1366|1406)\)/;
-/** Also how the error value of an ENUM is reported, which is stored as it is. */
+/**
+ * Matches a "Data truncated" warning, and captures the column. The server also gives this warning for an
+ * ENUM's error value '', although it stores that value unchanged.
+ */
 const TRUNCATED = /^Warning \(Code 1265\).*?'(.*)'/;
-/** Warnings of a row that IGNORE has left out (a duplicate, an orphan, without a partition, against a CHECK), and of a substituted engine. */
+/**
+ * Matches the warnings that are reported without failing the import: a substituted engine, or a row that
+ * IGNORE skipped (for a duplicate key, a missing parent row, a missing partition or a failed CHECK).
+ */
 const NOTABLE = /^Warning \(Code (1062|1452|1526|3819|1266)\)/;
-/** It would make a note of each row. */
+/**
+ * Matches the row's value in a warning. It is removed, so that the warnings for many rows merge into one
+ * message.
+ */
 const VALUE = / '.*'(?= for key)|(?<=no partition) for value.*/;
 const NON_STANDARD_KEY = /^Warning \(Code 6124\).*?'(.*?)'/;
 
 export class Loader {
-  /** Of the last confirmed statement, or of the one that failed. */
+  /** The line in the dump of the last statement that succeeded, or of the one that failed. */
   line = 0;
   readonly #session: SqlSession;
   readonly #notes: Notes;
@@ -41,7 +54,7 @@ export class Loader {
     this.#notes = notes;
   }
 
-  /** Resolves when it is on its way. Throws the error of an earlier statement. */
+  /** Sends a statement without waiting for its result. Throws if an earlier statement has failed. */
   async send(sql: string, statement: Statement): Promise<void> {
     const { line } = statement;
     const bytes = sql.length + OVERHEAD;
@@ -63,7 +76,9 @@ export class Loader {
     this.#unconfirmed.push({ bytes, settled });
   }
 
-  /** Waits until at most so many bytes are unconfirmed. */
+  /**
+   * Waits until at most `bytes` bytes of statements are still in flight. Throws if a statement has failed.
+   */
   async drain(bytes = 0): Promise<void> {
     while (this.#bytes > Math.max(bytes, 0)) {
       const oldest = this.#unconfirmed.shift();
@@ -73,7 +88,7 @@ export class Loader {
     if (this.#failure) throw this.#failure;
   }
 
-  /** The server would roll back an open transaction without a word. */
+  /** Throws CommandError if the dump left a transaction open, which the server would roll back silently. */
   async requireCommitted(): Promise<void> {
     await this.#session.run('SET TRANSACTION READ WRITE').catch((error: CommandError) => {
       if (!error.message.startsWith('ERROR 1568')) throw error;

@@ -1,4 +1,7 @@
-/** What an import tells the user besides its result: each message once, with its first line and a count. */
+/**
+ * Collects the messages of an import. Each distinct message is listed once, with the line where it first
+ * arose and a count.
+ */
 import { toText } from '../../client/sql-session.ts';
 
 export class Notes {

@@ -1,6 +1,7 @@
 /**
- * Lets the server judge the statements of a dump without writing, so that differences that nobody has listed are found too.
- * It parses each statement, and builds each table as an empty temporary one, which reaches neither the binary log nor other sessions.
+ * Gives a dump's statements a trial run on the server without changing data, to find incompatibilities that
+ * the plugin has no rule for. The server parses each statement, and creates each table as an empty temporary
+ * table, which neither the binary log nor other sessions see.
  */
 import { randomBytes } from 'node:crypto';
 import { quoteBytes } from '../../../mysql/sql/quote.ts';
@@ -17,48 +18,72 @@ export interface ServerError {
 export type ProbeResult = Promise<ServerError | undefined>;
 
 const [PARSE_ERROR, NOT_PREPARABLE, NO_SUCH_FUNCTION] = [1064, 1295, 1305];
-/** Errors that do not depend on what earlier statements would have created: syntax, and unknown or overlong names. */
+/**
+ * The errors that depend only on a statement's text, and not on objects that earlier statements would have
+ * created: bad syntax, and unknown or overlong names.
+ */
 const OF_THE_TEXT = [PARSE_ERROR, 1059, 1115, 1149, 1166, 1193, 1253, 1273];
-/** A name that the server resolves while it parses, here against another database than the dump's. */
+/**
+ * Matches errors about table names that the server resolves while parsing. They are ignored, because the
+ * trial run has a different default database than the dump.
+ */
 const OF_THE_DATABASE = /in MULTI DELETE|in locking clause/;
 const BOILERPLATE =
   /^\s*((UN)?LOCK\s+TABLES?|COMMIT|USE|DROP\s+(TABLE|VIEW))\b[^;]*$|\b(DIS|EN)ABLE\s+KEYS\s*$/i;
 
 const USER_VARIABLE = String.raw`(?<!@)@(?:[\w$.]+|${NAME})`;
-/** Variables that decide how a definition is read. Others, such as gtid_next, could make the probe write. The group is the name. */
+/**
+ * Matches the assignments that the trial run executes, and captures the variable's name. They set user
+ * variables, or settings that affect how a definition is interpreted. Others, such as gtid_next, could make
+ * the trial run write.
+ */
 const READING = pattern`^\s*(?:(?:NAMES|CHARACTER SET|CHARSET)\b|(?:SESSION |@@(?:SESSION\.)?)?(${USER_VARIABLE}|sql_mode|time_zone|character_set_\w+|collation_\w+|default_collation_for_utf8mb4|innodb_strict_mode|explicit_defaults_for_timestamp|sql_(?:require|generate_invisible)_primary_key)\s*:?=)`;
 const MENTIONED = pattern`${USER_VARIABLE}`;
-/** Anything with other parentheses may call a stored function. */
+/**
+ * Matches any parenthesis except that of CONCAT or REPLACE. It may call a stored function, which could write.
+ */
 const MAY_WRITE = /(?<![=,(]\s*(?:CONCAT|REPLACE))\(/i;
 
 const TABLE_OPTION = pattern`\b(?:ENGINE\b\s*=?\s*${NAME}|ROW_FORMAT\b\s*=?\s*(?!COMPRESSED)\w+)`;
 const FOREIGN_KEY = pattern`^(\s*(?:ADD )?)(?:CONSTRAINT\b[^(]*?)?\bFOREIGN KEY\b[^(]*(\([^)]*\))`;
-/** What a temporary table takes as any other would. phpMyAdmin writes these. */
+/** Matches the ALTER TABLE clauses that can be tried on a temporary table. phpMyAdmin's dumps use them. */
 const REPEATABLE_CHANGE =
   /^\s*(ADD\s+(CONSTRAINT|PRIMARY|UNIQUE|KEY|INDEX|FULLTEXT|SPATIAL|FOREIGN)|MODIFY|AUTO_INCREMENT)\b/i;
-/** A table is built anew for each change, with all earlier ones. */
+/**
+ * The maximum number of ALTER TABLE statements to try for one table. Each trial creates the table again and
+ * repeats all earlier changes.
+ */
 const MOST_CHANGES = 8;
 
 export class Probe {
   readonly #session: Pick<SqlSession, 'errorOf'>;
   readonly #scratch = `mysql.import_${randomBytes(6).toString('hex')}`;
-  /** The statements that build each table whose definition is known. */
+  /** For each table whose definition is known, the statements that create its temporary copy. */
   readonly #tables = new Map<string, readonly string[]>();
-  /** Variables whose value only the import itself will know. */
+  /**
+   * The variables whose values the trial run does not know, because it did not execute the statements that
+   * set them.
+   */
   readonly #unknown = new Set<string>();
 
-  /** The session needs `--force`, and performance_schema as its database, in which nothing can be written. */
+  /**
+   * The session needs `--force` to survive errors. Its default database must be performance_schema, where
+   * nothing can be written.
+   */
   constructor(session: Pick<SqlSession, 'errorOf'>) {
     this.#session = session;
   }
 
-  /** `sql` is what would be sent for the statement. `defaults`: the character set of its database. Calls may overlap. */
+  /**
+   * Tries a statement on the server, and resolves with its error, if any. `sql` is the statement after
+   * rewriting, and `defaults` is its database's character set, as table options. Calls may overlap.
+   */
   judge(sql: Sql, statement: Statement, defaults: string): ProbeResult {
     const { kind, isInDump } = statement;
     if (kind === 'set' && !sql.is(/;/)) return first([this.#parse(sql, isInDump), this.#set(sql)]);
     if (sql.is(BOILERPLATE) && isInDump) return Promise.resolve(undefined);
     if (!isInDump && !programKind(sql)) for (const name of variablesIn(sql)) this.#unknown.add(name);
-    // under another SQL mode or character set, the verdict could be wrong
+    // Skip the trial while a setting such as the SQL mode is unknown, because the result could be wrong.
     if ([...this.#unknown].some((name) => !name.startsWith('@'))) {
       this.#tables.clear();
       return Promise.resolve(undefined);
@@ -83,9 +108,10 @@ export class Probe {
     const error = await this.#prepare(sql.text);
     if (!error || error.errno === NOT_PREPARABLE || OF_THE_DATABASE.test(error.message)) return undefined;
     const kind = programKind(sql);
-    // with another DELIMITER, a script can send several statements at once, and PREPARE takes one
+    // Ignore a syntax error right after a semicolon. With a custom DELIMITER, a script can send several
+    // statements at once, but PREPARE accepts only one.
     if (error.errno === PARSE_ERROR && !(kind && isInDump) && isAfterStatement(sql, error)) return undefined;
-    // of a stored program, the server reads only the text
+    // Every error in a stored program counts, because the server checks only its text and looks up no tables.
     return (kind && kind !== 'VIEW') || OF_THE_TEXT.includes(error.errno) ? error : undefined;
   }
 
@@ -100,11 +126,14 @@ export class Probe {
       return isKnown;
     });
     const error = known.length > 0 ? await this.#execute(`SET ${known.map(({ text }) => text)}`) : undefined;
-    // the syntax was judged on the statement itself
+    // Ignore a syntax error here, because #parse has checked the syntax of the original statement.
     return error?.errno === PARSE_ERROR ? undefined : error;
   }
 
-  /** Undefined: the statement's effect on a table is not known. */
+  /**
+   * Returns the statements that create a temporary copy of the table as this statement leaves it, or
+   * undefined if the statement's effect is unknown.
+   */
   #stepsFor(sql: Sql, statement: Statement, defaults: string): readonly string[] | undefined {
     if (sql.is(/;/)) return undefined;
     const columns = statement.kind === 'create table' && columnsAt(sql);
@@ -123,24 +152,34 @@ export class Probe {
     return [...earlier, `ALTER TABLE ${this.#scratch} ${forTemporary(items)}`];
   }
 
-  /** The verdict is on the last step. The others have had theirs. */
+  /**
+   * Runs `steps` on a temporary table and returns the error of the last one. Errors of earlier steps were
+   * already reported.
+   */
   async #build(steps: readonly string[]): ProbeResult {
     const results = steps.map((step) => this.#execute(step));
     const dropped = this.#session.errorOf(`DROP TEMPORARY TABLE IF EXISTS ${this.#scratch}`);
     const errors = (await Promise.all([dropped, ...results])).slice(1);
     const error = errors.pop();
-    // the syntax was judged on the statement itself
+    // Ignore errors that the trial itself may have caused. #parse has checked the syntax of the original
+    // statement.
     if (!error || errors.some(Boolean) || error.errno === PARSE_ERROR || /temporary/i.test(error.message))
       return undefined;
     return { ...error, message: error.message.replaceAll(/(mysql\.)?import_[\da-f]{12}/g, '...') };
   }
 
-  /** Through PREPARE, which refuses a second statement behind the first. Under its own name, so that no failure makes it run one of the dump's. */
+  /**
+   * Executes `sql` through PREPARE, which rejects a second statement after the first. It uses a different
+   * statement name than #parse, so that a failed PREPARE can never lead to executing a statement of the dump.
+   */
   #execute(sql: string): ProbeResult {
     return first([this.#prepare(sql, 'import_run'), this.#session.errorOf('EXECUTE import_run')]);
   }
 
-  /** In hexadecimal, so that no SQL mode or character set changes the text. */
+  /**
+   * Prepares `sql` without executing it. The text is sent in hexadecimal, so that no SQL mode or character
+   * set changes it.
+   */
   #prepare(sql: string, name = 'import_parse'): ProbeResult {
     return first([
       this.#session.errorOf(`SET @${name} = ${quoteBytes(sql, 'latin1')}`),
@@ -156,7 +195,10 @@ const variableName = (variable: string): string => variable.replace(/['"`]/g, ''
 const variablesIn = (sql: Sql): readonly string[] =>
   sql.matches(MENTIONED).map(([name = '']) => variableName(name));
 
-/** A temporary table can have no full-text index, and of a foreign key only its index. */
+/**
+ * Adapts column and index definitions to the limits of a temporary table: it drops full-text indexes, and
+ * turns foreign keys into plain indexes.
+ */
 const forTemporary = (items: readonly Sql[]): string =>
   items
     .filter((item) => !item.is(/^\s*(ADD\s+)?FULLTEXT\b/i))

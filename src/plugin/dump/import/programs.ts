@@ -1,4 +1,4 @@
-/** Rewrites the types and engines in routines, triggers and events. */
+/** Replaces MariaDB's data types and unavailable storage engines inside routines, triggers and events. */
 
 import { IDENTIFIER, pattern, type Sql } from '../parse/sql.ts';
 import { mysqlType, type Note } from './definitions.ts';
@@ -8,10 +8,13 @@ const TYPE = String.raw`(uuid|inet4|inet6)\b(?!\s*\()`;
 const PARAMETER = pattern`^(\s*(?:(?:IN|OUT|INOUT) )?${IDENTIFIER} )${TYPE}`;
 const DECLARED = pattern`(\bRETURNS |\bDECLARE ${IDENTIFIER}(?:\s*,\s*${IDENTIFIER})* )${TYPE}`;
 const TABLE = pattern`\b(?:CREATE (?:TEMPORARY )?|ALTER )TABLE\b(?:(?!\b(?:SELECT|WHERE)\b)[^;])*`;
-/** Those that a member lacks or has disabled. */
+/** Matches an ENGINE option for a storage engine that the members lack or have disabled. */
 const ENGINE = pattern`\b(ENGINE\b\s*=?\s*)(MyISAM|Aria|ARCHIVE|TokuDB|RocksDB)\b`;
 
-/** The kind in upper case, VIEW too. Undefined: the statement defines none. */
+/**
+ * Returns the kind of view or stored program that the statement defines, such as `TRIGGER`, or undefined if
+ * none.
+ */
 export const programKind = (sql: Sql): string | undefined =>
   /\w+$/.exec(sql.match(PROGRAM)[0] ?? '')?.[0].toUpperCase();
 
@@ -21,7 +24,7 @@ export function withMysqlProgram(sql: Sql, note: Note): Sql {
   const retyped = ([, before, type = '']: readonly string[]): string => `${before}${mysqlType(type, note)}`;
   const parameters = sql.mask.indexOf('(', sql.match(PROGRAM)[0]?.length) + 1;
   const isRoutine = parameters > 0 && (kind === 'PROCEDURE' || kind === 'FUNCTION');
-  // a text may be anything, so it is left alone
+  // Only report an ENGINE option inside a string literal, because the string may be data and not SQL.
   for (const [text = ''] of sql.matches(pattern`'_+'|"_+"`))
     for (const [, , engine] of text.matchAll(ENGINE))
       note(

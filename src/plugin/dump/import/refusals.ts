@@ -1,4 +1,8 @@
-/** What MariaDB and other engines have, and MySQL has nothing equal to, and what needs a file of the client. The server would refuse most of it too, but without a remedy. */
+/**
+ * Lists the statements that an import refuses: features of MariaDB or of other engines that have no MySQL
+ * equivalent, and statements that read a file on the client. The server would reject most of them too, but
+ * without suggesting a remedy.
+ */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import type { Statement } from '../parse/read.ts';
@@ -7,7 +11,7 @@ import { NAME, pattern } from '../parse/sql.ts';
 interface Refusal {
   readonly kind: Statement['kind'];
   readonly what: RegExp;
-  /** Gets the first group of `what`. */
+  /** Returns the message for the user, given the first capture group of the pattern `what`. */
   readonly why: (found: string) => string;
 }
 
@@ -55,10 +59,13 @@ const REFUSALS: readonly Refusal[] = [
 ];
 
 const ENCRYPTED = pattern`(${NAME})\s*=\s*('_*'|\w+)(?=[^()]*(?:$|\bPARTITION\b))`;
-/** Under these, the same text does something else. MariaDB's ORACLE includes the first. */
+/**
+ * Matches MariaDB's SQL modes that change the meaning of statements. Its ORACLE mode includes
+ * SIMULTANEOUS_ASSIGNMENT.
+ */
 const CHANGING_MODE = /\b(SIMULTANEOUS_ASSIGNMENT|EMPTY_STRING_IS_NULL)\b/i;
 
-/** Each with its remedy. */
+/** Returns the reasons why the import refuses the statement, each with a remedy. */
 export function refusalsOf({ kind, sql }: Statement): readonly string[] {
   const found = REFUSALS.filter((refusal) => refusal.kind === kind).flatMap(({ what, why }) => {
     const [all, group = ''] = sql.match(what);

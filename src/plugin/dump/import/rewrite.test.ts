@@ -1,4 +1,6 @@
-/** From the bytes of a dump to what is sent. On real servers: test/mysqld/plugin/dumps.test.ts. */
+/**
+ * Tests which statements an import sends for a dump. test/mysqld/plugin/dumps.test.ts covers real servers.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';

@@ -1,4 +1,7 @@
-/** Decides what is sent for each statement of a dump. Rows are sent byte for byte, but for the values of generated columns. */
+/**
+ * Turns each statement of a dump into the statements to send to the server. Row values are sent byte for
+ * byte, except those of generated columns.
+ */
 
 import {
   METRICS_USER,
@@ -28,9 +31,9 @@ import { withSafeSettings } from './settings.ts';
 import { HIDDEN, targetsOf } from './targets.ts';
 
 export interface Destination extends Accounts {
-  /** Of --database. */
+  /** The database given with --database. */
   readonly database: string | undefined;
-  /** Those that the server has. */
+  /** The CHECK and foreign key constraints that already exist on the server. */
   readonly constraints?: readonly Constraint[];
   readonly transactionLimitBytes: number;
 }
@@ -44,20 +47,29 @@ const ON_PROCEDURE = pattern`^\s*GRANT EXECUTE ON PROCEDURE (${NAME})\.`;
 const REPLICATION = pattern`^\s*(?:CHANGE|START|STOP|RESET) (?:MASTER|SLAVE|REPLICA|REPLICATION|BINARY LOGS|ALL SLAVES)\b`;
 const SESSION_CONTROL = /^\s*(UNLOCK|COMMIT|ROLLBACK|BEGIN|START|FLUSH)\b/i;
 const CHARACTER_SET = pattern`^\s*SET (?:NAMES|CHARACTER SET|CHARSET) (${NAME})`;
-/** Bytes of SQL. Rows can take several times as much in the binary log, and a group of 1Gi refuses transactions above 16 MiB. */
+/**
+ * The amount of SQL after which the import adds a COMMIT. Rows can take several times as much space in the
+ * binary log, and a group whose members have 1Gi of memory rejects transactions above 16 MiB.
+ */
 const COMMIT_AFTER = 1e6;
-/** Of the transaction limit, for the SQL of one INSERT. Those of mysqldump fit as they are. */
+/**
+ * The size above which an INSERT is split, as a fraction of the transaction size limit. mysqldump's INSERTs
+ * are small enough to stay whole.
+ */
 const BATCH_SHARE = 1 / 16;
 
-/** What is added to the dump's SQL mode. Dumps turn strict mode off, and the server would then cut or replace a value that does not fit. */
+/**
+ * The SQL modes that are added to the dump's own while rows are inserted. Dumps turn strict mode off, and the
+ * server would then truncate or replace a value that does not fit.
+ */
 const STRICT = 'STRICT_ALL_TABLES,ALLOW_INVALID_DATES';
 const LAX = 'ALLOW_INVALID_DATES';
 
 export const isSystemSchema = (database: string): boolean => SYSTEM_SCHEMAS.includes(database.toLowerCase());
 
-/** Throws CommandError for a statement after which the dump cannot be split. */
+/** Throws CommandError if the statement selects a character set in which the dump cannot be parsed safely. */
 export function refuseUnreadable({ kind, sql, line }: Statement): void {
-  // the second byte of a character can be that of a backslash
+  // In these character sets, the second byte of a character can equal a backslash.
   const characterSet = kind === 'set' ? unquoted(sql.match(CHARACTER_SET)[1] ?? '') : '';
   if (/^(big5|cp932|gbk|gb18030|sjis)$/i.test(characterSet))
     throw atLine(
@@ -66,7 +78,10 @@ export function refuseUnreadable({ kind, sql, line }: Statement): void {
     );
 }
 
-/** Throws CommandError for a statement that would do harm, or that cannot be adapted. */
+/**
+ * Throws CommandError if the statement cannot be adapted to MySQL, or would write outside the `chosen`
+ * database.
+ */
 export function refuseUnsafe(statement: Statement, chosen: string | undefined): void {
   refuseUnreadable(statement);
   if (chosen) refuseOthers(statement, chosen);
@@ -76,7 +91,7 @@ export function refuseUnsafe(statement: Statement, chosen: string | undefined): 
 
 function refuseOthers({ kind, sql, line, database }: Statement, chosen: string): void {
   const targets = targetsOf(kind === 'alter database' ? redirected(sql, chosen) : sql);
-  // a statement on a system schema is skipped
+  // A statement on a system schema is no reason to refuse the dump, because the import skips it.
   const other = targets.find(
     (name) => name !== chosen && !(isSystemSchema(name) && isSystemSchema(database)),
   );
@@ -89,7 +104,10 @@ function refuseOthers({ kind, sql, line, database }: Statement, chosen: string):
   );
 }
 
-/** mysqldump names the original database around a stored program that was created under another collation. */
+/**
+ * Points an ALTER DATABASE at the `chosen` database. mysqldump writes such statements, with the original
+ * database's name, around a stored program that was created under another collation.
+ */
 const redirected = (sql: Sql, chosen: string): Sql =>
   sql.replace(ALTER_DATABASE, ([all = '', name = '']) => all.slice(0, -name.length) + quoteName(chosen));
 
@@ -118,7 +136,7 @@ export class Rewriter {
     if (TOOL_WARNING.test(text)) this.#notes.add('skipped a warning of mysqldump', line);
   }
 
-  /** The statements to send in its place. */
+  /** Returns the statements to send in place of `statement`. The list is empty if it is skipped. */
   rewrite(statement: Statement): readonly string[] {
     refuseUnsafe(statement, this.#destination.database);
     const { kind, sql, line, database } = statement;
@@ -128,7 +146,7 @@ export class Rewriter {
       note(
         `skipped the system schema ${database}${database === 'mysql' ? ' with its accounts: declare those in spec.users' : ''}`,
       );
-      // leaves the previous database for one that cannot be written
+      // Switch to a read-only database, so that later statements cannot write to the previously selected one.
       return kind === 'use' ? ['USE information_schema'] : [];
     }
     if (kind === 'rows') return this.#rows(statement, note);
@@ -170,10 +188,10 @@ export class Rewriter {
 
   #rows(statement: Statement, note: Note): readonly string[] {
     const sql = this.#generated.withoutValues(statement, note);
-    // an ENUM can hold the error value '', which strict mode refuses
+    // Do without strict mode if the rows may hold an ENUM's error value '', which strict mode rejects.
     const isStrict = this.#withoutEnum.has(tableOf(statement)) || !sql.text.includes("''");
     const modes = this.#addModes(isStrict ? STRICT : LAX);
-    // the statements and transactions of a handwritten script may be meant to be atomic
+    // Do not split the statements or transactions of a handwritten script, which may rely on their atomicity.
     if (!statement.isInDump) return [...modes, sql.text];
     const batches = inBatches(sql, this.#destination.transactionLimitBytes * BATCH_SHARE);
     if (batches.length > 1) note('split a long INSERT to keep its transactions small');
@@ -182,7 +200,7 @@ export class Rewriter {
 
   #withCommits(rows: string, note: Note): readonly string[] {
     if (!this.#usesTransactions) return [rows];
-    // a large row may need the whole limit
+    // Commit before a large statement, because its row may need the whole transaction size limit.
     const sent = this.#uncommitted > 0 && rows.length >= COMMIT_AFTER ? ['COMMIT', rows] : [rows];
     this.#uncommitted += rows.length;
     if (this.#uncommitted < COMMIT_AFTER) return sent;
@@ -204,7 +222,7 @@ export class Rewriter {
   }
 
   #account(sql: Sql, note: Note): readonly string[] {
-    // only a Mysql with a pooler has the routine
+    // Skip grants on the pooler's stored procedure, which exists only on a Mysql with a pooler.
     if (unquoted(sql.match(ON_PROCEDURE)[1] ?? '') === OWNERS_SCHEMA) {
       note("skipped a grant on the pooler's probe, which the operator manages");
       return [];

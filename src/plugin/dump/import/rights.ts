@@ -1,24 +1,39 @@
-/** Who owns a database on the server, and who may do what in it. The plugin's user may see no MysqlDatabase. */
+/**
+ * Reads from the server which accounts own each database and which privileges they have. It uses SQL, because
+ * the plugin's user may lack the permission to read MysqlDatabases.
+ */
 import { OWNERS_SCHEMA, OWNERS_TABLE } from '../../../api/accounts.ts';
 import type { SqlSession } from '../../client/sql-session.ts';
 
-/** Accounts are user@host. */
+/** Looks up the privileges of the server's accounts. An account is written as `user@host`. */
 export interface Rights {
-  /** Undefined: it is no MysqlDatabase's. Owners that are not locked come first. */
+  /**
+   * Returns the owner accounts of a tenant's database, unlocked ones first, or undefined if the database
+   * belongs to no MysqlDatabase.
+   */
   tenantOwners(database: string): readonly string[] | undefined;
-  /** Also true where a role, or a grant on a single object, may give it. */
+  /**
+   * True if the account has the privilege on the database, or might have it through a role or a grant on a
+   * single object.
+   */
   mayHave(account: string, database: string, privilege?: Privilege): boolean;
   isAdministrator(account: string): boolean;
 }
 
-/** As the grant tables name them. Of a tenant's users, only an owner has Trigger. */
+/**
+ * The privileges that a definer may need, named as in the grant tables. Among a tenant's users, only owners
+ * have Trigger.
+ */
 const PRIVILEGES = ['Select', 'Execute', 'Trigger', 'Event'] as const;
 export type Privilege = (typeof PRIVILEGES)[number];
 
 const held = (names: readonly string[]): string =>
   `CONCAT_WS(',', ${names.map((name) => `IF(${name}_priv = 'Y', '${name}', NULL)`)})`;
 
-/** User, host, database or '' for all, and privileges or '?'. */
+/**
+ * The queries that list all grants. Each row has the user, the host, the database ('' for all) and the
+ * privileges ('?' if unknown).
+ */
 const GRANTS = [
   `SELECT User, Host, Db, ${held(PRIVILEGES)} FROM mysql.db JOIN (SELECT User, Host, account_locked FROM mysql.user) u
     USING (User, Host) ORDER BY account_locked, User`,
@@ -28,7 +43,7 @@ const GRANTS = [
   "SELECT DISTINCT TO_USER, TO_HOST, '', '?' FROM mysql.role_edges",
 ];
 
-/** In a grant, `_` and `%` are wildcards unless they are escaped. */
+/** Converts a grant's database pattern to a regular expression. `_` and `%` are wildcards unless escaped. */
 const asRegExp = (pattern: string): string =>
   pattern.replace(/\\?./gs, (part) =>
     part === '%' ? '.*' : part === '_' ? '.' : part.slice(-1).replace(/\W/, '\\$&'),

@@ -1,4 +1,4 @@
-/** What an import needs to know of the server before it writes. */
+/** Reads the accounts, objects and limits of the server into which a dump is to be imported. */
 
 import type { SqlSession } from '../../client/sql-session.ts';
 import type { Server } from './check.ts';
@@ -6,15 +6,20 @@ import type { Constraint } from './constraints.ts';
 import { type Rights, readRights } from './rights.ts';
 
 export interface Target extends Server {
-  /** As user@host. */
+  /** The accounts that exist on the server, each as `user@host`. */
   readonly accounts: readonly string[];
   readonly rights: Rights;
   readonly constraints: readonly Constraint[];
-  /** It is in a group, and adds no keys itself. */
+  /**
+   * True if the dump's tables need primary keys: the server is in a group, and generates no invisible ones.
+   */
   readonly needsKeys: boolean;
 }
 
-/** A server without the plugin lacks the variable. */
+/**
+ * A subquery for the group's transaction size limit. It avoids the `@@` syntax, because a server without the
+ * Group Replication plugin lacks the variable.
+ */
 const TRANSACTION_LIMIT =
   "(SELECT VARIABLE_VALUE FROM performance_schema.global_variables WHERE VARIABLE_NAME = 'group_replication_transaction_size_limit')";
 const IS_IN_GROUP =

@@ -1,11 +1,14 @@
-/** Rewrites the SET statements of a dump. */
+/** Removes unsafe assignments and unknown SQL modes from the SET statements of a dump. */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { NAME, pattern, type Sql } from '../parse/sql.ts';
 import type { Note } from './definitions.ts';
 
 const VARIABLE = pattern`^\s*(?:@@)?(?:(GLOBAL|PERSIST|PERSIST_ONLY|SESSION|LOCAL)(?:\.| ))?(${NAME}(?:\.\w+)?)\s*:?=`;
-/** Modes of MySQL 5.7 and MariaDB that MySQL 8 does not know. It rounds fractions anyway, and the combined modes are dumped with their parts. */
+/**
+ * Matches the SQL modes of MySQL 5.7 and MariaDB that MySQL 8 lacks. They can be removed: MySQL rounds
+ * fractional seconds by default, and a dump lists the parts of a combination mode too.
+ */
 const UNKNOWN_MODE =
   /^(NO_AUTO_CREATE_USER|NO_(FIELD|KEY|TABLE)_OPTIONS|DB2|MAXDB|MSSQL|MYSQL323|MYSQL40|ORACLE|POSTGRESQL|IGNORE_BAD_TABLE_OPTIONS|TIME_ROUND_FRACTIONAL)$/i;
 
@@ -19,7 +22,7 @@ function removal(name: string, isGlobal: boolean, assignment: Sql): string | und
 }
 
 export function withSafeSettings(set: Sql, note: Note): Sql {
-  // a scope keyword holds for the assignments after it, too
+  // A scope keyword such as GLOBAL also applies to the later assignments of the statement.
   let keyword = '';
   return set.mapList(set.mask.search(/SET/i) + 3, (assignment) => {
     const [, scope = '', quoted] = assignment.match(VARIABLE);

@@ -1,4 +1,7 @@
-/** What `import --database shop` refuses and redirects. On real servers: test/mysqld/plugin/dumps.test.ts. */
+/**
+ * Tests what `import --database shop` refuses and redirects. test/mysqld/plugin/dumps.test.ts covers real
+ * servers.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
@@ -12,7 +15,7 @@ const statementsOf = (dump: string, chosen?: string) =>
   Array.fromAsync(new DumpReader(chosen).statements([Buffer.from(dump, 'latin1')]));
 const script = (sql: string): string => `DELIMITER $$\n${sql} $$`;
 
-/** The message of the first reading. Empty: it has none. */
+/** Returns the message with which the dump is refused, or the empty string if it is accepted. */
 async function refusal(dump: string, chosen: string | undefined): Promise<string> {
   const statements = await statementsOf(dump, chosen);
   try {

@@ -1,4 +1,7 @@
-/** The databases that a statement would change, as far as its text tells. What stored programs do when they run is not among them. */
+/**
+ * Finds the databases that a statement names as targets of its writes, so that `import --database` can refuse
+ * writes elsewhere. The bodies of stored programs are not examined.
+ */
 
 import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { unquoted } from '../../../mysql/sql/lexer.ts';
@@ -6,18 +9,18 @@ import { ALTER_DATABASE } from '../parse/read.ts';
 import { IDENTIFIER, pattern, type Sql } from '../parse/sql.ts';
 import { type Token, tokensOf } from '../parse/tokens.ts';
 
-/** In place of a name: the text does not show it. */
+/** The placeholder for a target database that cannot be determined from the statement's text. */
 export const HIDDEN = '';
 
-/** As dump tools begin rows. The group is the database. */
+/** Matches the start of an INSERT or REPLACE as dump tools write it, and captures the database, if named. */
 const PLAIN_ROWS = /^(?:INSERT|REPLACE)(?: IGNORE)? +INTO (?:`(\w+)`\.)?`[^`]+` (?:\(|VALUES\b)/;
 
 export function targetsOf(sql: Sql): readonly string[] {
-  // rows are nearly all of a dump, and mostly need no mask
+  // Plain INSERTs make up nearly all of a dump, so handle them without computing the costly `sql.mask`.
   const rows = PLAIN_ROWS.exec(sql.text);
   if (rows && sql.isPlainFrom(rows[0].length)) return rows[1] ? [rows[1]] : [];
   const found: (readonly string[])[] = [];
-  // with another DELIMITER, the server gets several statements at once
+  // With a custom DELIMITER, the text may hold several statements, so examine each one.
   for (let from = 0; from < sql.text.length; ) {
     let end = endOf(sql, from);
     const one = sql.slice(from, end);
@@ -32,10 +35,10 @@ export function targetsOf(sql: Sql): readonly string[] {
 const endOf = ({ mask }: Sql, from: number): number => (mask.indexOf(';', from) + 1 || mask.length + 1) - 1;
 
 export const PROGRAM: RegExp = pattern`^\s*(?:CREATE|ALTER)\b(?: OR REPLACE\b)?(?:\s*(?:ALGORITHM|DEFINER|SQL SECURITY|AGGREGATE)\b[^]*?)?\s*(?<![@.$])\b(?:VIEW|PROCEDURE|FUNCTION|TRIGGER|EVENT)\b`;
-/** A body with several statements ends with END. */
+/** Matches the last END in the text, which is taken to close the compound body of a stored program. */
 const LAST_END = /\bEND\b(?!.*?\bEND\b)/is;
 
-/** The names before its body. */
+/** Returns the databases that the definition of a view or stored program names before its body. */
 const inProgram = (sql: Sql, from: number): readonly string[] =>
   qualifiers(until([...tokensOf(sql.slice(from))], bodyOf(sql.mask.slice(0, from))));
 
@@ -84,7 +87,7 @@ function written(sql: Sql): readonly string[] {
       return qualifiers(until([...rest], ['(', 'LIKE', 'AS', 'SELECT', 'WITH']));
     case 'GRANT':
     case 'REVOKE':
-      // there, `_` is a wildcard unless it is escaped
+      // Remove the backslashes with which a grant escapes the wildcard `_` in a database name.
       return qualifiers([...rest]).map((name) => name.replace(/\\(.)/g, '$1'));
     case 'PREPARE': {
       const text = sql.match(PREPARED)[1];
@@ -100,7 +103,10 @@ function written(sql: Sql): readonly string[] {
 
 const PREPARED = pattern`\bFROM\s*('_*'|"_*")`;
 
-/** Outside of parentheses, a name with a dot is that of an object. Within them it is mostly that of a column. */
+/**
+ * Returns the database of each qualified name outside parentheses. Inside them, a qualified name is usually
+ * `table.column`.
+ */
 const qualifiers = (tokens: readonly Token[]): readonly string[] =>
   tokens.flatMap(({ qualifier, depth }) => (depth === 0 && qualifier) || []);
 
@@ -109,10 +115,15 @@ function until(tokens: readonly Token[], words: readonly string[]): readonly Tok
   return end < 0 ? tokens : tokens.slice(0, end);
 }
 
-/** Each table that an UPDATE or DELETE joins: which of them it changes depends on their columns. Subqueries only read. */
+/**
+ * Returns the databases of all tables that an UPDATE or DELETE joins, because the text alone does not show
+ * which of them change. Subqueries are skipped, since they only read.
+ */
 function joined(tokens: readonly Token[]): readonly string[] {
   const found: string[] = [];
-  /** The depths at which a join condition and a subquery began. */
+  /**
+   * The parenthesis depths at which the current join condition and subquery began, or Infinity outside one.
+   */
   let [condition, subquery] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
   for (const [at, { word, qualifier, depth, isAll }] of tokens.entries()) {
     const before = tokens[at - 1]?.word;
@@ -131,7 +142,10 @@ function joined(tokens: readonly Token[]): readonly string[] {
 
 const CALL = pattern`(\bREFERENCES\s*)?(?<![\w$@.])(?!\d+\.)(${IDENTIFIER})\s*\.\s*${IDENTIFIER}\s*\(`;
 
-/** A stored function may write. Those of the system schemas are known not to. */
+/**
+ * Returns the databases of the stored functions that the statement calls, since a function may write. Those
+ * in the system schemas are known not to write, and are left out.
+ */
 const called = (sql: Sql): readonly string[] =>
   sql
     .matches(CALL)

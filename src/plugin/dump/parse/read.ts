@@ -1,4 +1,7 @@
-/** The statements of a dump, each with what it acts on. Throws CommandError if the dump is not complete. */
+/**
+ * Reads a dump as a stream of statements, each classified by kind, database and table. The reader throws
+ * CommandError if the dump is truncated.
+ */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { CommandError } from '../../client/kubectl.ts';
@@ -17,13 +20,13 @@ export interface Statement {
     | 'other';
   readonly sql: Sql;
   readonly line: number;
-  /** Counts from 1. A line may hold several statements. */
+  /** The statement's position in the dump, from 1. Unlike the line number, it is unique. */
   readonly number: number;
-  /** The one that it names, or else the current one. */
+  /** The database that the statement names, or else the current default database. */
   readonly database: string;
-  /** Or the name of another object. Empty if none is known. */
+  /** The name of the table or other object that the statement acts on. Empty if unknown. */
   readonly table: string;
-  /** Between the first and last lines that a dump tool writes. */
+  /** True if the statement is between a dump tool's header and closing line, and so is not handwritten. */
   readonly isInDump: boolean;
 }
 
@@ -35,9 +38,12 @@ const MODIFIERS = String.raw`(?: (?:LOW_PRIORITY|HIGH_PRIORITY|DELAYED|QUICK|IGN
 export const ALTER_TABLE: RegExp = pattern`^\s*ALTER TABLE${OBJECT}`;
 export const CREATE_TABLE: RegExp = pattern`^\s*CREATE (?:OR REPLACE )?(?:TEMPORARY )?TABLE${OBJECT}(\s*\()?`;
 const OPTION = String.raw`(?:DEFAULT|CHARACTER|CHAR|COLLATE|READ)\b`;
-/** The group is the name. That may be left out, and CHARSET and ENCRYPTION may be one. */
+/**
+ * Matches an ALTER DATABASE that names its database, and captures the name. The lookaheads distinguish a name
+ * from an option, since the name is optional and may itself be CHARSET or ENCRYPTION.
+ */
 export const ALTER_DATABASE: RegExp = pattern`^\s*ALTER (?:DATABASE|SCHEMA)\b\s*(?!${OPTION})(${IDENTIFIER})(?![\w$])(?=\s*(?:${OPTION}|CHARSET\b|ENCRYPTION\b))`;
-/** The groups are the database and the object. */
+/** The patterns that classify a statement. The first match wins, and captures the database and the object. */
 const KINDS: readonly (readonly [Statement['kind'], RegExp])[] = [
   ['rows', pattern`^\s*(?:INSERT|REPLACE)${MODIFIERS}${OBJECT}`],
   ['set', pattern`^\s*SET\b(?! (?:PASSWORD|DEFAULT ROLE)\b)`],
@@ -60,7 +66,10 @@ export class DumpReader {
   readonly #savedModes = new Set<string>();
   #database: string;
   #count = 0;
-  /** What has begun and not ended. A dump without comments is known by the settings that it saves first and restores last. */
+  /**
+   * The kind of dump whose header has been read but whose end has not. `settings` is a dump without comments,
+   * which is recognised by the session settings that it saves first and restores last.
+   */
   #open: 'mysqldump' | 'phpMyAdmin' | 'settings' | undefined;
 
   constructor(database = '') {
@@ -105,7 +114,7 @@ export class DumpReader {
 
   #statement({ text, line }: Piece): Statement {
     const sql = new Sql(text, this.#splitter.backslashEscapes);
-    // rows are nearly all of a dump, and need no mask
+    // Classify an INSERT by its start alone. Rows make up nearly all of a dump, and are costly to scan.
     const { kind, database, table } = classify(
       /^(INSERT|REPLACE)\b/i.test(text) ? sql.with(text.slice(0, 512)) : sql,
     );
@@ -155,7 +164,7 @@ function classify(sql: Sql): Pick<Statement, 'kind' | 'database' | 'table'> {
 export const tableOf = ({ database, table }: Statement): string =>
   database ? `${database}.${table}` : table;
 
-/** Where the column definitions of a CREATE TABLE begin. */
+/** Returns the offset of the column definitions in a CREATE TABLE, or undefined if it uses LIKE or SELECT. */
 export function columnsAt(sql: Sql): number | undefined {
   const [head, , , parenthesis] = sql.match(CREATE_TABLE);
   return parenthesis && !sql.is(/\bSELECT\b|\(\s*LIKE\b/i) ? head?.length : undefined;

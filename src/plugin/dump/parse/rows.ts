@@ -1,18 +1,24 @@
-/** The rows of a long INSERT, read without a mask, which would take many times its memory. */
+/**
+ * Splits and measures the rows of a long INSERT. It scans the text directly, because computing `Sql.mask`
+ * would take many times the statement's size in memory.
+ */
 
 import { isQuote } from '../../../mysql/sql/lexer.ts';
 import { pattern, type Sql } from './sql.ts';
 
-/** An INSERT up to its first row. The group is the list of columns. */
+/** Matches an INSERT up to its first row, and captures the column list. */
 export const ROWS_HEAD: RegExp = pattern`^[^(]*?(?:\(([^)]*)\)\s*)?\bVALUES\s*(?=\()`;
 const LONGEST_HEAD_BYTES = 100_000;
-/** A shorter string may be a date, a number or a member of an ENUM, which are stored in less. */
+/**
+ * The minimum length of a literal that counts towards a row's estimated size. A shorter string may be a date,
+ * a number or an ENUM value, which take less space when stored.
+ */
 const LONG_VALUE_BYTES = 1_024;
 
 interface Row {
-  /** After its closing parenthesis. */
+  /** The offset just after the row's closing parenthesis. */
   readonly end: number;
-  /** Of its long strings. */
+  /** The total stored size of the row's long string literals. */
   readonly bytes: number;
 }
 
@@ -23,7 +29,10 @@ function unescapedBytes(content: string, quote: string): number {
   return bytes;
 }
 
-/** `opening`: a quote with its prefix, or a whole `0x` literal. */
+/**
+ * Estimates the stored size of a literal, counting a short one as 0. `opening` is its opening quote with any
+ * `x` or `b` prefix, or the whole literal if it begins with `0x`.
+ */
 function storedBytes(opening: string, literal: string): number {
   if (literal.length < LONG_VALUE_BYTES) return 0;
   if (isQuote(opening)) return unescapedBytes(literal.slice(1, -1), opening);
@@ -33,7 +42,7 @@ function storedBytes(opening: string, literal: string): number {
 const TOKEN = /[()"`]|(?:\b[xb])?'|\b0x[\da-f]+/gi;
 const SEPARATOR = /\s*(?:,\s*(?=\()|$)/y;
 
-/** Undefined: it has a function or a subquery. */
+/** Parses the row that begins at `from`. Returns undefined if it contains a function call or a subquery. */
 function rowAt(sql: Sql, from: number): Row | undefined {
   let bytes = 0;
   TOKEN.lastIndex = from + 1;
@@ -45,7 +54,10 @@ function rowAt(sql: Sql, from: number): Row | undefined {
   return undefined;
 }
 
-/** Returns what precedes the rows. Undefined: the statement has more than plain values, and the visits are void. */
+/**
+ * Calls `visit` for each row of an INSERT, and returns the text before the first row. Returns undefined if
+ * the statement has anything but plain values; the caller must then discard the rows visited so far.
+ */
 function visitRows(sql: Sql, visit: (from: number, row: Row) => void): string | undefined {
   const [head] = sql.with(sql.text.slice(0, LONGEST_HEAD_BYTES)).match(ROWS_HEAD);
   if (!head || !sql.isPlainFrom(head.length)) return undefined;
@@ -59,7 +71,10 @@ function visitRows(sql: Sql, visit: (from: number, row: Row) => void): string | 
   return head;
 }
 
-/** Statements with the same rows, each with one row or at most `mostBytes` of them. Only plain values are split. */
+/**
+ * Splits an INSERT into several, each with at most `maxBytes` of rows or a single row. A statement with
+ * anything but plain values stays whole.
+ */
 export function inBatches(sql: Sql, mostBytes: number): readonly string[] {
   if (sql.text.length <= mostBytes) return [sql.text];
   const batches: { readonly from: number; end: number }[] = [];
@@ -73,7 +88,10 @@ export function inBatches(sql: Sql, mostBytes: number): readonly string[] {
     : [sql.text];
 }
 
-/** A low estimate of what an INSERT stores: its long strings. 0 if that depends on more than plain values. */
+/**
+ * Returns a low estimate of the bytes that an INSERT stores, counting only long strings. Returns 0 if the
+ * statement has anything but plain values.
+ */
 export function longValueBytes(sql: Sql): number {
   let sum = 0;
   const head = visitRows(sql, (_, { bytes }) => {

@@ -1,4 +1,4 @@
-/** The bytes of a dump: from a file or a pipe, plain or gzip. */
+/** Opens a dump from a file or a pipe so that it can be read several times, and decompresses gzip. */
 import { randomUUID } from 'node:crypto';
 import { type FileHandle, open, unlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,7 @@ import { CommandError } from '../../client/kubectl.ts';
 type Chunks = AsyncIterable<Buffer>;
 
 export interface Source {
-  /** From the start, each time. */
+  /** Returns the uncompressed bytes of the dump. Each call starts from the beginning. */
   read(): Chunks;
   close(): Promise<void>;
 }
@@ -29,7 +29,10 @@ const OTHER_FORMATS: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** Errors of files and of zlib are the user's to mend. */
+/**
+ * Converts a file system or zlib error to a CommandError, since the user can fix it. Returns other errors
+ * unchanged.
+ */
 export function asCommandError(error: unknown): unknown {
   if (!(error instanceof Error && 'errno' in error && 'code' in error)) return error;
   const isGzip = String(error.code).startsWith('Z_');
@@ -41,7 +44,7 @@ export function asCommandError(error: unknown): unknown {
   );
 }
 
-/** The first bytes, and all of them. */
+/** Returns the first 512 bytes of a stream, and a stream that still yields all its bytes. */
 async function peek(chunks: Chunks): Promise<readonly [Buffer, Chunks]> {
   const iterator = chunks[Symbol.asyncIterator]();
   let head = Buffer.alloc(0);
@@ -62,7 +65,7 @@ async function* unpacked(chunks: Chunks): Chunks {
   const magic = head.toString('hex');
   const refusal = OTHER_FORMATS.find(([start]) => start.test(magic));
   if (refusal) throw new CommandError(refusal[1]);
-  // errors reach the reader through the last stream
+  // The pipeline's callback can ignore errors, because the gunzip stream passes them on to its reader.
   yield* magic.startsWith('1f8b') ? unpacked(pipeline(all, createGunzip(), () => undefined)) : all;
 }
 
@@ -78,13 +81,16 @@ function fromFile(file: FileHandle): Source {
   return { read: () => unpacked(chunks()), close: () => file.close() };
 }
 
-/** A dump is checked to its end before anything is written, so it goes to a temporary file. Compressed, because that may be in memory. */
+/**
+ * Saves piped input to a temporary file, because the whole dump is checked before it is loaded. The file is
+ * compressed, since the temporary folder may be in memory.
+ */
 async function fromPipe(pipe: Readable): Promise<Source> {
   let file: FileHandle | undefined;
   try {
     const path = join(tmpdir(), `kubectl-mysql-${randomUUID()}`);
     file = await open(path, 'wx+', 0o600);
-    // without a name, it is gone however this program ends
+    // Unlink the open file, so that it disappears however the process ends.
     await unlink(path);
     await writeFile(
       file,
@@ -103,7 +109,7 @@ async function fromPipe(pipe: Readable): Promise<Source> {
   }
 }
 
-/** `-` is standard input. */
+/** Opens the dump at `path`, or standard input if `path` is `-`. */
 export async function openSource(path: string): Promise<Source> {
   if (path === '-') return fromPipe(process.stdin);
   const file = await open(path);

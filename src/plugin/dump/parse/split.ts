@@ -1,14 +1,17 @@
-/** Splits a dump into statements as the mysql client does. It holds one statement at a time, as a binary string. */
+/**
+ * Splits a dump into statements as the mysql client does. Only one statement is in memory at a time, as a
+ * binary (latin1) string.
+ */
 
 import { endOfQuoted, isQuote, LINE_COMMENT, PLAIN_COMMENT } from '../../../mysql/sql/lexer.ts';
 import { CommandError } from '../../client/kubectl.ts';
 
 export interface Piece {
-  /** Only comments between statements are pieces of their own. */
+  /** `comment` is a comment between statements. A comment inside a statement stays part of its text. */
   readonly kind: 'statement' | 'comment';
-  /** Without the delimiter. */
+  /** The text of the statement or comment, without the delimiter. */
   readonly text: string;
-  /** Where it begins, from 1. */
+  /** The line of the dump on which the text begins, counted from 1. */
   readonly line: number;
 }
 
@@ -25,7 +28,7 @@ export const atLine = (line: number, why: string): CommandError => new AtLine(li
 
 const MOST_STATEMENT_BYTES = 256 * 2 ** 20;
 const OPENS_COMMENT = new RegExp(`^${PLAIN_COMMENT}`);
-/** What `2>&1` or `docker exec -t` mixes into a dump. */
+/** Matches mysqldump's warnings, which `2>&1` or `docker exec -t` mixes into a dump. */
 export const TOOL_WARNING =
   /^(mysqldump: (\[Warning\]|Deprecated program)|Warning: (Using a password|A partial dump))/;
 const NOT_BLANK = /[^ \t-\r]/g;
@@ -39,13 +42,16 @@ function find(pattern: RegExp, text: string, from: number): RegExpExecArray | nu
 }
 
 export class Splitter {
-  /** False under NO_BACKSLASH_ESCAPES. It may be changed between two pieces. */
+  /**
+   * True if a backslash escapes in strings, and false under NO_BACKSLASH_ESCAPES. The caller may change it
+   * between statements.
+   */
   backslashEscapes = true;
   line = 0;
   #tokens = tokensFor(';');
   #partialLine = '';
   #piece: { kind: Piece['kind']; text: string; line: number } | undefined;
-  /** What has begun the open quote or comment. */
+  /** The token that opened the current quoted string or block comment, or undefined outside one. */
   #opener: string | undefined;
 
   *push(chunk: Buffer): Generator<Piece> {
@@ -114,7 +120,9 @@ export class Splitter {
     if (this.#piece) this.#piece.text += text.slice(start);
   }
 
-  /** The index after the open quote or comment, or -1 if it goes on in the next line. */
+  /**
+   * Returns the offset after the end of the open quote or comment, or -1 if it continues on the next line.
+   */
   #endOf(opener: string, text: string, from: number): number {
     if (isQuote(opener)) return endOfQuoted(text, from, opener, this.backslashEscapes);
     const closer = text.indexOf('*/', from);

@@ -1,4 +1,8 @@
-/** SQL with a mask of the same length, in which comments are blank and quotes hold only `_`. A pattern on the mask cannot match a user's text. */
+/**
+ * Searches and edits SQL text with regular expressions. Patterns run on a mask: a copy of the same length in
+ * which comments are blank and quoted text is replaced by `_`. A pattern therefore never matches inside the
+ * user's data.
+ */
 import {
   endOfQuoted,
   isQuote,
@@ -7,16 +11,21 @@ import {
   quotedPattern,
 } from '../../../mysql/sql/lexer.ts';
 
-/** An identifier, or a part of an account name, in the mask. */
+/**
+ * A pattern for an identifier, or the user or host of an account. It applies to `Sql.mask`, where quoted text
+ * is all `_`.
+ */
 export const NAME = '(?:`_*`|"_*"|\'_*\'|[\\w$]+)';
-/** The same without strings. */
+/**
+ * A pattern for a bare or quoted identifier in `Sql.mask`. Unlike NAME, it excludes single-quoted strings.
+ */
 export const IDENTIFIER = '(?:`_*`|"_*"|[\\w$]+)';
 
 const COMMENTS = String.raw`${PLAIN_COMMENT}[^]*?(?:\*/|$)|/\*!\d*|\*/|${LINE_COMMENT}[^\n]*`;
 const hidden = (backslashEscapes: boolean): RegExp =>
   new RegExp(`(${quotedPattern(backslashEscapes)})|${COMMENTS}`, 'g');
 const [WITH_ESCAPES, WITHOUT_ESCAPES] = [hidden(true), hidden(false)];
-/** The end of a number in a list of values. */
+/** Matches the fractional part of a number in a list of values, with the comma or parenthesis after it. */
 const FRACTION = /\.\d+(?:e[+-]?\d+)?[,)]/iy;
 
 function isPlainAt(text: string, at: number): boolean {
@@ -27,7 +36,9 @@ function isPlainAt(text: string, at: number): boolean {
   return FRACTION.test(text);
 }
 
-/** The text of a match and of its groups. A group that took no part is empty. */
+/**
+ * The text of a regular expression's match and of its capture groups. An unmatched group is the empty string.
+ */
 type Groups = readonly string[];
 
 export class Sql {
@@ -55,8 +66,8 @@ export class Sql {
   }
 
   /**
-   * Whether the rest has no comment, no name with a dot and no second statement. It needs no mask, which takes many times the memory of long rows.
-   * `from` is outside of quotes.
+   * True if the text after `from` has no comment, no qualified name and no second statement. `from` must be
+   * outside quotes. This avoids computing `mask`, which takes many times the size of a long INSERT in memory.
    */
   isPlainFrom(from: number): boolean {
     const { text } = this;
@@ -67,7 +78,10 @@ export class Sql {
     return true;
   }
 
-  /** After the quote that closes the one at `at`, or else the end of the text. */
+  /**
+   * Returns the offset after the quoted text that begins at `at`, or the end of the text if the quote is not
+   * closed.
+   */
   endOfQuoted(at: number): number {
     const end = endOfQuoted(this.text, at + 1, this.text.charAt(at), this.#backslashEscapes);
     return end < 0 ? this.text.length : end;
@@ -77,7 +91,10 @@ export class Sql {
     return this.mask.search(pattern) >= 0;
   }
 
-  /** `pattern` needs the flags `d` and `g`, here and in `replace`. */
+  /**
+   * Returns all matches outside comments and quoted text. As in `replace`, `pattern` needs the flags `d` and
+   * `g`.
+   */
   matches(pattern: RegExp): readonly Groups[] {
     return [...this.mask.matchAll(pattern)].map((match) => this.#groups(match));
   }
@@ -99,14 +116,19 @@ export class Sql {
     return new Sql(text, this.#backslashEscapes);
   }
 
-  /** Keeps the mask, so the part may begin within a versioned comment. */
+  /**
+   * Returns a part of the SQL. The part reuses the existing mask, so it may begin inside a versioned comment.
+   */
   slice(from: number, end?: number): Sql {
     const part = this.with(this.text.slice(from, end));
     part.#mask = this.mask.slice(from, end);
     return part;
   }
 
-  /** What a string in it stands for. Good enough to read it as SQL. */
+  /**
+   * Returns the value of a string literal. Escapes are decoded only as exactly as parsing the value as SQL
+   * requires.
+   */
   unescaped(literal: string): string {
     const quote = literal.charAt(0);
     const escapes = new RegExp(
@@ -121,7 +143,10 @@ export class Sql {
       );
   }
 
-  /** The comma-separated list that begins at `from`, and where it ends: at its closing parenthesis, or with the last word. */
+  /**
+   * Parses the comma-separated list that begins at `from`. `end` is the offset of its closing parenthesis, or
+   * else of the end of the statement.
+   */
   list(from: number): { readonly items: readonly Sql[]; readonly end: number } {
     const mask = this.mask.trimEnd();
     const items: Sql[] = [];
@@ -137,7 +162,7 @@ export class Sql {
     }
   }
 
-  /** Changes each item of such a list. */
+  /** Applies `change` to each item of the comma-separated list that begins at `from`. */
   mapList(from: number, change: (item: Sql) => Sql): Sql {
     const { items, end } = this.list(from);
     return this.with(
@@ -150,6 +175,9 @@ export class Sql {
   }
 }
 
-/** A pattern for `Sql`, in which a space stands for any white space. */
+/**
+ * A template tag that builds a case-insensitive regular expression for `Sql`. A space matches any run of
+ * white space.
+ */
 export const pattern = (parts: TemplateStringsArray, ...values: readonly string[]): RegExp =>
   new RegExp(String.raw(parts, ...values).replaceAll(' ', '\\s+'), 'dgi');

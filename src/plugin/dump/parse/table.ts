@@ -1,11 +1,11 @@
-/** The columns and indexes in the text of a CREATE TABLE. */
+/** Parses the columns and indexes of a CREATE TABLE statement. */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { columnsAt } from './read.ts';
 import { NAME, pattern, type Sql } from './sql.ts';
 
 export interface Column {
-  /** In lower case, as the type. */
+  /** The column's name. Both the name and the type are in lower case. */
   readonly name: string;
   readonly type: string;
   readonly definition: Sql;
@@ -13,18 +13,26 @@ export interface Column {
 
 export interface Index {
   readonly kind: 'primary' | 'unique' | 'other';
-  /** The name is empty for an expression. */
+  /** The indexed columns, in order. A key part that is an expression has an empty name. */
   readonly parts: readonly { readonly name: string; readonly isPrefix: boolean }[];
 }
 
 const NO_COLUMN = String.raw`(?:PRIMARY|KEY|INDEX|UNIQUE|CONSTRAINT|FULLTEXT|SPATIAL|FOREIGN|CHECK|PERIOD\s+FOR)(?![\w$])`;
-/** The groups are all before the type, the name, and the type. */
+/**
+ * Matches the start of a column definition. It captures the text before the type, the column's name, and the
+ * type.
+ */
 export const COLUMN: RegExp = pattern`^(\s*(?!${NO_COLUMN})(${NAME})(?![\w$])\s*)(\w+)`;
-/** The groups are the kind and the parenthesis before the columns. */
+/**
+ * Matches an index definition up to the parenthesis before its columns, and captures its keyword, such as
+ * UNIQUE.
+ */
 const INDEX = pattern`^\s*(?:CONSTRAINT\b\s*(?:${NAME}\s*)??)?\b(PRIMARY|UNIQUE|KEY|INDEX|FOREIGN)(?![\w$])[^(]*\(`;
 const PART = pattern`^\s*(${NAME})\s*(\()?`;
 
-/** Of a CREATE TABLE that lists all of them. */
+/**
+ * Returns the column, index and constraint definitions of a CREATE TABLE, or none if it uses LIKE or SELECT.
+ */
 export function itemsOf(create: Sql): readonly Sql[] {
   const from = columnsAt(create);
   return from ? create.list(from).items : [];
@@ -45,7 +53,10 @@ export function columnOf(definition: Sql): Column | undefined {
 export const columnsOf = (create: Sql): readonly Column[] =>
   itemsOf(create).flatMap((item) => columnOf(item) ?? []);
 
-/** Also those within a column's definition, and the one that a foreign key brings. */
+/**
+ * Returns a table's indexes, including those declared in a column definition and those implied by foreign
+ * keys.
+ */
 export const indexesOf = (create: Sql): readonly Index[] =>
   itemsOf(create).flatMap((item): Index | never[] => {
     const column = columnOf(item);
@@ -65,7 +76,10 @@ export const indexesOf = (create: Sql): readonly Index[] =>
     return { kind: kind === 'primary' || kind === 'unique' ? kind : 'other', parts };
   });
 
-/** A primary key, or what a group takes for one: a unique index of whole columns that cannot be NULL. */
+/**
+ * True if the table has a primary key, or the equivalent that Group Replication accepts: a unique index on
+ * whole NOT NULL columns.
+ */
 export function hasKey(create: Sql): boolean {
   const required = columnsOf(create)
     .filter(({ definition }) => definition.is(/\b(NOT\s+NULL|SERIAL|AUTO_INCREMENT)\b/i))

@@ -1,20 +1,23 @@
-/** The words and names of a statement, for questions that a pattern cannot answer. */
+/** Splits a statement into tokens, for analysis that a regular expression cannot do. */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { IDENTIFIER, type Sql } from './sql.ts';
 
 export interface Token {
-  /** A keyword or a sign, in upper case. Of anything else, its mask. */
+  /** The token's text in upper case, with quoted content replaced by `_`. */
   readonly word: string;
-  /** What a name with dots begins with. */
+  /** The first part of a qualified name, such as `shop` in `shop.orders`. */
   readonly qualifier: string | undefined;
-  /** It is `name.*`. */
+  /** True if the token has the form `name.*`. */
   readonly isAll: boolean;
-  /** Parentheses around it. */
+  /** The number of parentheses that enclose the token. */
   readonly depth: number;
 }
 
-/** Numbers, variables and the hosts of accounts have dots, too. */
+/**
+ * A pattern for tokens that may contain dots but are not qualified names: strings, numbers, variables and
+ * account hosts.
+ */
 const NO_NAME = String.raw`'_*'|\d*\.\d+|\d+\.|@+[\w$.-]*`;
 const DOT = String.raw`(?:\.|\s+\.(?!\d))\s*`;
 
@@ -26,7 +29,7 @@ export function* tokensOf({ text, mask }: Sql): Generator<Token, undefined> {
   let depth = 0;
   for (let match = next.exec(mask); match; match = next.exec(mask)) {
     const [all, first = '', more = ''] = match;
-    // the mask keeps an optimizer hint, but not its end
+    // Skip an optimizer hint. Search for its end in the original text, because the mask blanks that out.
     if (all === '/*+') {
       next.lastIndex = text.indexOf('*/', match.index) + 1 || mask.length;
       continue;
