@@ -22,7 +22,10 @@ test('the advice for a primary that cannot commit goes by the cause', () => {
   ]);
 });
 
-/** The messages are those of an operator, so that advice which read them would show. */
+/**
+ * Returns the advice for a Mysql in `state`. The conditions have a realistic message, so that a test fails if
+ * the advice depends on parsing it.
+ */
 function adviceIn(state: string, status: MysqlStatus, progressing: 'True' | 'False' = 'False'): string {
   const message = 'annotate with mysql.example.com/rebuild: db-0';
   const conditions = [

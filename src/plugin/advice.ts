@@ -1,4 +1,7 @@
-/** The command that helps next. Where only waiting helps, it is the one that watches. */
+/**
+ * Chooses the command that `kubectl mysql status` suggests as the next step. If the user can only wait, the
+ * suggestion is to watch the Mysql.
+ */
 
 import type { MemberStatus, Mysql } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
@@ -10,8 +13,11 @@ type Advice = (mysql: Mysql, name: string) => string | undefined;
 const isDegraded = ({ status }: Mysql): boolean => conditionOf(status, 'Degraded')?.status === 'True';
 
 /**
- * Where the cause stands: in the Events of what should make the pod, in those of the pod, or in the log of its server. An earlier operator does not
- * report `crashed`; the description of the pod then shows how the server ended.
+ * Returns the command that shows why a member is down. The cause is in the StatefulSet's Events if the pod is
+ * missing, in the pod's Events if it is not ready and has not crashed, and otherwise in mysqld's log.
+ *
+ * Legacy (data of 3b61ee4): Member statuses of that release lack `crashed`, so the plugin suggests `kubectl
+ * describe pod`, which also shows how mysqld exited.
  */
 function whyAway({ name: pod, state, crashed }: MemberStatus, cluster: string): string {
   if (state === 'Missing') return `kubectl describe statefulset ${cluster}`;
@@ -23,14 +29,24 @@ const inspectMember: Advice = ({ status }, name) => {
   return away && whyAway(away, name);
 };
 
-/** An ignored annotation stays. kubectl refuses to replace it unasked, and the same value would ask nothing. */
+/**
+ * Returns the arguments of `kubectl annotate` that request a rebuild of `member`. An earlier request that the
+ * operator ignored is still on the Mysql. Replacing it takes `--overwrite` and an unused value, because the
+ * same value would not count as a new request.
+ */
 function rebuildArguments({ metadata, status }: Mysql, member: string): string {
   const key = ANNOTATION.rebuild;
   if (metadata.annotations?.[key] === undefined) return `${key}=${member}`;
   return `--overwrite ${key}=${unusedValue(key, member, status?.requests?.used)}`;
 }
 
-/** There is no candidate while a rebuild runs, where a clone is no way out, and from an earlier operator. The message then says what to do. */
+/**
+ * Suggests rebuilding the member in `status.rebuildCandidate`. That field is absent while a rebuild runs, and
+ * when a clone would not help. The status message then says what to do.
+ *
+ * Legacy (data of 3b61ee4): Statuses of that release lack `rebuildCandidate`, so the plugin suggests no
+ * rebuild for them.
+ */
 const rebuild: Advice = (mysql, name) => {
   const { status } = mysql;
   const member = status?.rebuildCandidate;
@@ -39,7 +55,7 @@ const rebuild: Advice = (mysql, name) => {
   return conditionOf(status, 'Progressing')?.status === 'True' ? undefined : `kubectl describe mysql ${name}`;
 };
 
-/** By the reason of Ready. Only for those after which a person has something to do. */
+/** The suggested command for each state (the reason of the Ready condition) in which the user can act. */
 const ADVICE: Readonly<Record<string, Advice>> = {
   '': () => 'kubectl mysql check',
   Healthy: (mysql, name) =>
@@ -49,7 +65,7 @@ const ADVICE: Readonly<Record<string, Advice>> = {
       ? `kubectl edit mysql ${name}`
       : `kubectl mysql connect ${name}`,
   Paused: (_, name) => `kubectl patch mysql ${name} --type merge -p '{"spec":{"paused":false}}'`,
-  // more members would turn a standalone one into a group for good
+  // Keep a standalone Mysql at one member, because more would turn it into a group permanently.
   Hibernated: ({ status }, name) =>
     `kubectl scale mysql ${name} --replicas ${status?.bootstrap?.standalone ? 1 : Math.max(3, Object.keys(status?.volumes ?? {}).length)}`,
   Asleep: (_, name) => `kubectl mysql connect ${name}`,
@@ -77,13 +93,13 @@ const ADVICE: Readonly<Record<string, Advice>> = {
       : `kubectl mysql connect ${name}`;
   },
   StorageDegraded: (_, name) => `kubectl describe pvc -l ${LABEL.cluster}=${name}`,
-  // it shows why an image cannot be pulled, and the last lines of an agent that crashed
+  // `kubectl describe pod` shows image pull errors, and the last log lines of an agent that crashed.
   AgentFailing: ({ status }) => {
     const member = status?.members?.find(({ agentFailure }) => agentFailure);
     return member && `kubectl describe pod ${member.name}`;
   },
   FullOutage: inspectMember,
-  // their node may be gone, and with it their logs
+  // Suggest listing the pods, because the logs of the lost members may be gone with their nodes.
   QuorumLost: (_, name) => `kubectl get pods -l ${LABEL.cluster}=${name} -o wide`,
   WaitingForPods: inspectMember,
   Joining: inspectMember,

@@ -1,4 +1,7 @@
-/** `kubectl mysql check`: whether the operator would act. Knative calls a Service Ready that can start no more, so this really starts it. */
+/**
+ * `kubectl mysql check` without a name: checks that the operator is installed and working. Knative can report
+ * a Service as Ready although its pods no longer start, so the check sends the reconciler a real event.
+ */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
@@ -10,9 +13,12 @@ import type { Paint } from './text.ts';
 const NAMESPACE = 'mysql-operator';
 const RESYNC = 'mysql-operator-resync';
 const RESTART_ADAPTER = 'kubectl delete pod -l eventing.knative.dev/sourceName=mysql-operator';
-/** Seconds: an image may have to be pulled first. */
+/** How long to wait for the Job that sends the test event. It allows time to pull an image. */
 const TIMEOUT = 120;
-/** Milliseconds after its time in the schedule. With the default one, that allows for one failed run. */
+/**
+ * How long after its scheduled time a resync counts as overdue. With the default schedule, this tolerates one
+ * failed run.
+ */
 const RESYNC_ENDS_WITHIN = 600_000;
 
 interface Conditioned {
@@ -25,10 +31,10 @@ interface Conditioned {
   };
 }
 
-/** Worth saying, but the operator acts all the same. */
+/** A finding that is printed but does not fail the check, because the operator still works. */
 export class Note extends CommandError {}
 
-/** Prints a line for each thing that is needed. Resolves with whether all are there. */
+/** Checks each component of the operator and prints a line for it. Resolves with true if no check failed. */
 export async function check(kubectl: Kubectl, paint: Paint): Promise<boolean> {
   let isGood = true;
   const look = async (what: string, find: () => Promise<string>): Promise<void> => {
@@ -68,7 +74,10 @@ export async function check(kubectl: Kubectl, paint: Paint): Promise<boolean> {
   return isGood;
 }
 
-/** Throws CommandError when a run is overdue, and a Note before the first one is, or when that is unknown. */
+/**
+ * Returns the time of the last successful resync. Throws CommandError if the CronJob is suspended or a run is
+ * overdue. Throws CheckWarning if the first run is still to come, or the next run cannot be computed.
+ */
 export function lastResync({ metadata, spec, status }: CronJob, kubectl: Kubectl, now: Date): string {
   if (spec?.suspend) throw new CommandError('it is suspended: lost events are never recovered');
   const last = status?.lastSuccessfulTime;
@@ -85,7 +94,10 @@ export function lastResync({ metadata, spec, status }: CronJob, kubectl: Kubectl
   return last;
 }
 
-/** A Job of the resync posts one event about nothing. */
+/**
+ * Tests whether the reconciler starts and responds. It runs a Job from the resync CronJob's template, which
+ * posts one event for a Mysql that does not exist.
+ */
 async function wake({ spec }: CronJob, kubectl: Kubectl): Promise<string> {
   const there = `--namespace=${NAMESPACE}`;
   const template = spec?.jobTemplate;

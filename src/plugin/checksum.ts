@@ -13,7 +13,7 @@ import { ReopeningSession } from './client/reopening-session.ts';
 import { primaryOf } from './client/sql-session.ts';
 import { table as layout } from './text.ts';
 
-/** Without `rows` and `checksum`, the member lacks the table. */
+/** The row count and checksum of one table on one member. Both are absent if the member lacks the table. */
 interface Sum {
   readonly member: string;
   readonly rows?: number;
@@ -28,7 +28,7 @@ export interface Comparison {
     readonly columnsDiffer?: boolean;
     readonly members: readonly Sum[];
   }[];
-  /** Absent when none differs. */
+  /** The accounts that differ from the primary's, each with the member concerned. Absent if none differs. */
   readonly differentAccounts?: readonly { readonly account: string; readonly member: string }[];
   readonly notCompared: readonly { readonly name: string; readonly reason: string }[];
 }

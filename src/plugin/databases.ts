@@ -1,20 +1,26 @@
-/** Finds the MysqlDatabases that name a Mysql, as far as the user may. */
+/** Lists the MysqlDatabases that refer to a Mysql, as far as the user's permissions allow. */
 import { type MysqlDatabase, mysqlOf } from '../api/database.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { DATABASE_PLURAL, GROUP, refKey, refOf } from '../api/names.ts';
 import { CommandError, Forbidden, type Kubectl, lacksKind } from './client/kubectl.ts';
 
-/** With the group: other operators have a kind of the same name. */
+/**
+ * The resource name of MysqlDatabase. It includes the API group, because other operators have a kind of that
+ * name.
+ */
 export const DATABASE_RESOURCE: string = `${DATABASE_PLURAL}.${GROUP}`;
 export const NO_DATABASE_CRD: string = `the CRD ${DATABASE_RESOURCE} is not installed`;
 
 export interface Databases {
   readonly items: readonly MysqlDatabase[];
-  /** Why some or all may be missing. */
+  /** The reason why the list may be incomplete, such as a missing permission or CRD. */
   readonly incomplete?: string;
 }
 
-/** Includes those that the Mysqls do not admit. Throws no CommandError. */
+/**
+ * Lists the MysqlDatabases that refer to one of `mysqls`, whether or not that Mysql admits them. A failure of
+ * kubectl is returned in `incomplete` instead of being thrown.
+ */
 export async function databasesOf(kubectl: Kubectl, mysqls: readonly Mysql[]): Promise<Databases> {
   const keys = new Set(mysqls.map((mysql) => refKey(refOf(mysql))));
   const found = await visible(kubectl).catch((error: unknown): Databases => {

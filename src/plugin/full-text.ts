@@ -1,4 +1,7 @@
-/** `kubectl mysql rebuild-full-text`: builds the full-text indexes anew on the primary, and through replication on all members. */
+/**
+ * `kubectl mysql rebuild-full-text`: rebuilds the full-text indexes on the primary. Replication repeats the
+ * rebuild on the other members.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isFollower, type Mysql } from '../api/mysql.ts';
 import { FULL_TEXT_INDEXES } from '../mysql/full-text/listing.ts';
@@ -27,7 +30,10 @@ import { counted, withProgress } from './client/progress.ts';
 import { ReopeningSession } from './client/reopening-session.ts';
 import { primaryOf } from './client/sql-session.ts';
 
-/** How often, and how far apart, the open transactions on a table are checked before it is left out. */
+/**
+ * How many times to check, LOCK_PAUSE_MS apart, whether a table's open transactions have ended before
+ * skipping the table.
+ */
 const LOCK_CHECKS = 10;
 const LOCK_PAUSE_MS = 500;
 const ER_SCHEMA_READ_ONLY = 3989;
@@ -44,7 +50,7 @@ const OBSTACLES = {
     'another session holds a lock on it: end long transactions and queries on it, and repeat this command',
 } as const;
 
-/** Resolves with the rows of all. */
+/** Runs the statements in order, and resolves with the rows of all of them. */
 async function run(db: ReopeningSession, ...statements: readonly string[]): Promise<Rows> {
   const rows = [];
   for (const statement of statements) rows.push(...(await db.query(statement)));
@@ -59,9 +65,9 @@ const locksOn = ({ schema, name }: TableName): string =>
   WHERE OBJECT_TYPE = 'TABLE' AND HEX(OBJECT_SCHEMA) = '${toHex(schema)}' AND HEX(OBJECT_NAME) = '${toHex(name)}'`;
 
 /**
- * Waits for the transactions that have the table open now, without a lock behind which others would queue.
- * Repeating the ALTER instead would block the writers for a whole copy each time, because it waits for an open
- * reader only at its end.
+ * Waits for the transactions that now hold a metadata lock on the table. It polls, so that no other session
+ * queues behind it. Retrying the ALTER TABLE instead would block writers for a whole table copy each time,
+ * because the ALTER waits for open readers only at its end.
  */
 async function awaitOpenTransactions(db: ReopeningSession, table: TableName): Promise<void> {
   const locks = async () => (await db.query(locksOn(table))).flat();
@@ -79,7 +85,10 @@ function reasonFor(error: unknown): string {
   return isLockTimeout(error) ? OBSTACLES.locked : messageOf(error);
 }
 
-/** Resolves with whether it is a table of InnoDB, and throws what keeps it from its rebuild. */
+/**
+ * Rebuilds one table. Resolves with false if it needs no rebuild, as it is not an InnoDB table. Throws if it
+ * cannot be rebuilt.
+ */
 async function rebuild(
   db: ReopeningSession,
   table: TableName,
@@ -92,7 +101,8 @@ async function rebuild(
   const named = `SET @table = _utf8mb3 ${quoteBytes(`${table.schema}/${table.name}`)}`;
   const stopwords = stopwordsIn(`${await run(db, named, ...READ_STOPWORDS)}`);
   if (!stopwords) throw new CommandError(OBSTACLES.unknownStopwords);
-  // the binary log does not carry those of a session
+  // The table must use the server's stopwords, because the binary log does not carry a session's stopword
+  // settings.
   if (differs(stopwords, ofServer)) throw new CommandError(OBSTACLES.ownStopwords);
   await awaitOpenTransactions(db, table);
   await run(db, takingStopwords(stopwords), ...prepared(rebuildingTable(table)));
@@ -108,7 +118,9 @@ async function tablesOn(db: ReopeningSession, database: string | undefined): Pro
   return tables;
 }
 
-/** Resolves with the report for the user. */
+/**
+ * Rebuilds all tables with full-text indexes, or only those in `database`. Resolves with a summary to print.
+ */
 export async function rebuildFullText(kubectl: Kubectl, mysql: Mysql, database?: string): Promise<string> {
   if (isFollower(mysql))
     throw new CommandError(

@@ -1,5 +1,8 @@
 #!/usr/bin/env node
-/** `kubectl mysql`: kubectl runs this program because of its name. */
+/**
+ * Entry point of the kubectl plugin. kubectl runs it for `kubectl mysql`, because it is installed as
+ * `kubectl-mysql`.
+ */
 import { parseArgs } from 'node:util';
 import { CommandError, Kubectl } from './client/kubectl.ts';
 import { table } from './text.ts';
@@ -27,7 +30,7 @@ async function main(args: readonly string[]): Promise<number> {
   const { values, positionals } = parse(end < 0 ? args : args.slice(0, end));
   const [name, ...rest] = positionals;
   if (values.version) {
-    // esbuild puts it here
+    // esbuild replaces PLUGIN_VERSION with the version at build time.
     console.log(process.env.PLUGIN_VERSION ?? 'not packed');
     return 0;
   }
@@ -92,13 +95,13 @@ function parse(args: readonly string[]) {
   }
 }
 
-// a reader such as `head` may have enough before the end
+// Exit quietly when a reader such as `head` closes the pipe early.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') throw error;
   process.exit();
 });
 
-// process.exit() would drop what a pipe has not taken yet
+// Set exitCode, because process.exit() would drop output that is not yet written to a pipe.
 main(process.argv.slice(2)).then(
   (code) => {
     process.exitCode = code;

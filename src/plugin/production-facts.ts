@@ -1,11 +1,14 @@
-/** Reads what `check NAME` judges beside the Mysql, as far as the user may. */
+/**
+ * Reads the Kubernetes objects that `kubectl mysql check NAME` evaluates, as far as the user's permissions
+ * allow.
+ */
 import type { Node, Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { StorageClass } from 'kubernetes-types/storage/v1.d.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { LABEL, podName } from '../api/names.ts';
 import { CommandError, Forbidden, type Kubectl, lacksKind } from './client/kubectl.ts';
 
-/** The objects, or why they could not be read. */
+/** The result of a list request: the objects, or the reason why they could not be read. */
 export type Listed<T> = readonly T[] | { readonly unreadable: string };
 
 interface PrometheusRule {
@@ -54,13 +57,16 @@ async function listed<T>(reading: Promise<readonly T[]>): Promise<Listed<T>> {
 }
 
 async function membersOf(kubectl: Kubectl, { metadata: { name }, spec }: Mysql): Promise<readonly Pod[]> {
-  // the doorbell has the label too
+  // Filter by pod name, because the pod of the wake-up proxy (the doorbell) has the cluster label too.
   const names = Array.from({ length: spec.size }, (_, ordinal) => podName(name, ordinal));
   const pods = await kubectl.list<Pod>('pods', `--selector=${LABEL.cluster}=${name}`);
   return pods.filter(({ metadata }) => names.includes(metadata?.name ?? ''));
 }
 
-/** An overlay may have moved them to the namespace of Prometheus. */
+/**
+ * Lists the PrometheusRules of all namespaces, because an overlay may have moved ours to Prometheus's
+ * namespace. Without that permission, it falls back to the operator's namespace.
+ */
 async function alertRules(kubectl: Kubectl): Promise<readonly PrometheusRule[]> {
   try {
     return await kubectl.list<PrometheusRule>(RULES, '--all-namespaces');

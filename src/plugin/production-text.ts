@@ -1,4 +1,4 @@
-/** The findings of `check NAME` for a person. */
+/** Formats the findings of `kubectl mysql check NAME` as a table. */
 import type { Finding } from './production.ts';
 import { type Paint, table } from './text.ts';
 

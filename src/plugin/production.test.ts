@@ -17,7 +17,7 @@ const backup = { store: { bucket: 'backups' }, verify: '0 5 * * 0' };
 const lastVerified = { name: 'first', time: day(2), place: 'here' };
 const resources = { limits: { cpu: '1', memory: '2Gi' } };
 const sleep = { afterIdle: '30m' };
-/** The next verification was due on Sunday the 6th. */
+/** A time at which the verification that was scheduled for Sunday the 6th is overdue. */
 const late = { now: new Date(day(8)) };
 const protection = (status: string) => ({ conditions: [{ type: 'Protected', status }] });
 const shop = (spec: object = {}, status: object = {}) => ({
@@ -31,7 +31,7 @@ const failedOn = (number: number): Change =>
   shop({}, { backup: { lastVerified, lastFailedVerification: { time: day(number) } } });
 const afterBackup = (good: object, spec: object = {}): Change =>
   shop(spec, { backup: { lastVerified, lastSuccessfulBackup: good } });
-/** As earlier releases record it. */
+/** Returns a status whose last verification names no store, as earlier releases record it. */
 const withoutStore = (newest: string): Change =>
   shop(
     {},

@@ -1,4 +1,7 @@
-/** Judges what stands between a Mysql and production. docs/user/production.md lists the same checks. */
+/**
+ * The production readiness checks of `kubectl mysql check NAME`. docs/user/production.md lists the same
+ * checks.
+ */
 import type { StorageClass } from 'kubernetes-types/storage/v1.d.ts';
 import { agentContainerOf } from '../api/agent-container.ts';
 import type { RestartItem } from '../api/awaits-restart.ts';
@@ -12,7 +15,7 @@ import type { ProductionFacts } from './production-facts.ts';
 interface Verdict {
   readonly result: 'ok' | 'no' | 'unknown';
   readonly message: string;
-  /** Absent only when it is ok. */
+  /** The action that the user should take. Absent only if the result is `ok`. */
   readonly remedy?: string;
 }
 
@@ -26,7 +29,10 @@ type Typed = (command: string) => string;
 const POLICY = 'mysql-operator-member-agent';
 const ZONE = 'topology.kubernetes.io/zone';
 const SMALLEST_GROUP = 3;
-/** Milliseconds. A verification may start an hour late, and run for a day. */
+/**
+ * How long after its scheduled time a backup verification counts as overdue. It may start an hour late, and
+ * run for a day.
+ */
 const VERIFIED_WITHIN = 25 * 3_600_000;
 
 const ok = (message: string): Verdict => ({ result: 'ok', message });
@@ -37,7 +43,10 @@ const unread = ({ unreadable }: { readonly unreadable: string }, kind: string): 
 
 type Judge = (facts: ProductionFacts, typed: Typed) => Verdict;
 
-/** For a check that reads the spec, which vouches for nothing until the operator has applied it. */
+/**
+ * Wraps a check that reads the spec, so that it reports `unknown` instead of `ok` until the operator has
+ * applied that spec.
+ */
 const onceApplied =
   (judge: Judge): Judge =>
   (facts, typed) => {
@@ -77,7 +86,10 @@ const CHECKS: Readonly<Record<string, Judge>> = {
 export const judgeProduction = (facts: ProductionFacts, typed: Typed): readonly Finding[] =>
   Object.entries(CHECKS).map(([check, judge]) => ({ check, ...judge(facts, typed) }));
 
-/** Unknown has a status of its own, which a pipeline with few rights may accept. 2 is taken by the usage text. */
+/**
+ * Returns 1 if a check failed, otherwise 3 if a result is unknown, and otherwise 0. A CI pipeline with few
+ * permissions can choose to accept 3. Exit status 2 already means wrong usage.
+ */
 export function exitStatusOf(findings: readonly Finding[]): number {
   if (findings.some(({ result }) => result === 'no')) return 1;
   return findings.some(({ result }) => result === 'unknown') ? 3 : 0;
@@ -87,7 +99,10 @@ const isPositive = (quantity: string | number | undefined): boolean => Number.pa
 
 type Resources = MysqlSpec['resources'];
 
-/** A pause or a rolling update that waits keeps spec.resources from the pods. */
+/**
+ * Applies a check to spec.resources, and then to each member's pod. The pods may still have old resources
+ * while the Mysql is paused or a rolling update waits.
+ */
 function onMembers(
   { mysql, members }: ProductionFacts,
   typed: Typed,
@@ -114,7 +129,7 @@ function memoryLimit(resources: Resources): Verdict {
 }
 
 function requests(resources: Resources): Verdict {
-  // Kubernetes takes the limit for a missing request
+  // Kubernetes uses the limit as the request if no request is set.
   const amounts = { ...resources?.limits, ...resources?.requests };
   const missing = ['cpu', 'memory'].filter((resource) => !isPositive(amounts[resource]));
   if (missing.length === 0) return ok(`cpu ${amounts.cpu}, memory ${amounts.memory}`);
@@ -150,7 +165,10 @@ function zones({ nodes }: ProductionFacts, hosts: readonly string[]): Verdict {
   );
 }
 
-/** `places`: one for each member. */
+/**
+ * Checks that a majority of members survives the loss of any one node or zone. `places` has the node or zone
+ * of each member.
+ */
 function spread(places: readonly string[], kind: string, topologyKey: string): Verdict {
   const count = (place: string): number => places.filter((each) => each === place).length;
   const crowded = places.find((place) => count(place) * 2 >= places.length);
@@ -183,7 +201,7 @@ function restore({ mysql: { metadata, spec, status }, now }: ProductionFacts, ty
       'Set spec.backup.verify, for example to "0 5 * * 0"',
     );
   const cronJob = verifyName(metadata.name);
-  // the Job of the last time may still be there
+  // Suggest a unique Job name, because the Job from an earlier suggestion may still exist.
   const verify = typed(
     `kubectl create job ${cronJob}-${now.getTime().toString(36)} --from=cronjob/${cronJob}`,
   );
@@ -195,6 +213,8 @@ function restore({ mysql: { metadata, spec, status }, now }: ProductionFacts, ty
   if (passed.place && newest?.place && passed.place !== newest.place)
     return no('no backup with this store and key has been verified yet', `Run: ${verify}`);
   const verified = `verified at ${passed.time}`;
+  // Legacy (data of 3b61ee4): Statuses of that release do not record which store and key were verified, so
+  // `kubectl mysql check` trusts only a verification of the newest backup.
   if (!passed.place && passed.name !== newest?.name)
     return unknown(`${verified}, but the status does not say with which store and key`, `Run: ${verify}`);
   const next = nextRun(spec.backup.verify, new Date(passed.time));
@@ -205,7 +225,8 @@ function restore({ mysql: { metadata, spec, status }, now }: ProductionFacts, ty
       `${verified}, but not at ${timestamp(next)} or since`,
       `Look at the CronJob ${cronJob}, and run: ${verify}`,
     );
-  // the schedule is suspended while the members are stopped
+  // Verifications are suspended while a Mysql sleeps or hibernates, so it is enough that the newest backup
+  // was verified.
   return passed.name === newest?.name
     ? ok(`the newest backup was ${verified}`)
     : no(`only an older backup was ${verified}: none is while the members are stopped`, `Run: ${verify}`);
@@ -223,7 +244,7 @@ function scratchClass({ mysql: { spec }, classes }: ProductionFacts): Verdict {
     : ok(`${used.metadata?.name} deletes its volumes`);
 }
 
-/** Of several, Kubernetes takes the newest. */
+/** Returns the default StorageClass. If several are marked as default, Kubernetes uses the newest. */
 function defaultOf(classes: readonly StorageClass[]): StorageClass | undefined {
   const created = ({ metadata }: StorageClass): string => `${metadata?.creationTimestamp}`;
   const keys = ['storageclass', 'storageclass.beta'].map(
@@ -266,6 +287,8 @@ function restart({ mysql: { metadata, status }, members }: ProductionFacts, type
         : rollout,
     );
   if ('unreadable' in members) return unread(members, 'pods');
+  // Legacy (pods of 3b61ee4): Pods of that release have no agent container, so `kubectl mysql check`
+  // recommends a rolling restart.
   const oldest = members.find(({ spec }) => !agentContainerOf(spec));
   if (oldest) return no(`${oldest.metadata?.name} is of a release without the agent's container`, rollout);
   const silent = status?.members?.find(

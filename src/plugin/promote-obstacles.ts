@@ -1,14 +1,17 @@
-/** Why waiting cannot bring a promotion about. It is judged by fields of the spec and the status; messages are only passed on. */
+/**
+ * Finds the problems that block a follower's promotion until the user acts. It decides by fields of the spec
+ * and the status, and only quotes status messages without parsing them.
+ */
 import { conditionOf, type Mysql } from '../api/mysql.ts';
 import { NOT_COMPARED, restoreName } from '../api/names.ts';
 import { acceptedDifferences, isSourceDeclaredLost, type ReportedComparison } from '../api/promotion.ts';
 import type { State } from '../api/reasons.ts';
 import { stateMessageOf } from './wait.ts';
 
-/** Completes a command with the user's namespace and context. */
+/** Adds the user's namespace and context to a command. */
 type Typed = (command: string) => string;
 
-/** In these, no agent learns of the request. */
+/** The states in which a promotion request never reaches the members' agents. */
 const STUCK: readonly string[] = ['Invalid', 'NameConflict'] satisfies State[];
 
 const BEFORE_WRITERS_START =
@@ -25,7 +28,10 @@ export function obstacleInSpec({ spec, metadata: { name } }: Mysql): string | un
     : undefined;
 }
 
-/** What is wrong with the follower itself, whether or not its promotion is asked for. */
+/**
+ * Returns the problem in the follower's status that blocks a promotion, if any, whether or not one is
+ * requested yet.
+ */
 export function obstacleInState(mysql: Mysql, typed: Typed): string | undefined {
   if (!isCurrent(mysql)) return undefined;
   const { status, metadata } = mysql;
@@ -62,10 +68,13 @@ export function obstacleInComparison(mysql: Mysql, typed: Typed): string | undef
   const { name } = mysql.metadata;
   const comparison = mysql.status?.follow?.comparison;
   const accepted = acceptedDifferences(mysql);
-  // an annotation changes no generation, so the status may not have seen it yet
+  // Read the accepted differences from the annotation. It does not change the generation, so even a current
+  // status may not reflect it yet.
   if (!comparison || !isCurrent(mysql) || accepted === NOT_COMPARED || isSourceDeclaredLost(mysql))
     return undefined;
   const accepting = (id: string | undefined) => `  ${typed(`kubectl mysql promote ${name} --accept ${id}`)}`;
+  // Legacy (pods of 3b61ee4): Agents of that release cannot compare a follower with its source, so `kubectl
+  // mysql promote` suggests restarting the pods or skipping the comparison.
   if (comparison.state === 'Unsupported')
     return [
       `${name} is not compared with its source: ${mysql.status?.primary} has the agent of an earlier release. Replace the pods, and the promotion goes on:`,

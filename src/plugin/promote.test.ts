@@ -31,7 +31,7 @@ function aMysql(
   } as unknown as Mysql;
 }
 
-/** It shows `after` once it is patched. */
+/** Returns a fake kubectl that serves the Mysql `before` until it is patched, and then `after`. */
 function aCluster(before: Mysql, after = before) {
   const patches: unknown[] = [];
   return {

@@ -1,4 +1,7 @@
-/** `kubectl mysql promote`: asks for the promotion of a follower, shows what that waits for, and ends when the Mysql is writable. */
+/**
+ * `kubectl mysql promote`: requests the promotion of a follower, shows its progress, and exits when the Mysql
+ * is writable.
+ */
 import { conditionOf, isPromoted, type Mysql } from '../api/mysql.ts';
 import { ANNOTATION, NOT_COMPARED } from '../api/names.ts';
 import { acceptedDifferences, isToBePromoted, remarksAfterPromotion } from '../api/promotion.ts';
@@ -7,21 +10,29 @@ import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { isCurrent, obstacleInComparison, obstacleInSpec, obstacleInState } from './promote-obstacles.ts';
 import { stateMessageOf, waitFor } from './wait.ts';
 
-/** Seconds. It waits for the comparison, and for a person to fence the source. */
+/**
+ * How long to wait for a promotion. That includes comparing all rows, and waiting for the user to make the
+ * source read-only.
+ */
 const PROMOTION_TIMEOUT_SECONDS = 24 * 3_600;
-/** Seconds, as in crds/mysql.yaml. */
+/**
+ * The largest value of --writers-stopped. It equals the maximum of writersStoppedSeconds in crds/mysql.yaml.
+ */
 const LONGEST_QUIET = 3_600;
 
 export interface PromoteOptions {
-  /** The id of the differences that the status names, or `not-compared`. */
+  /**
+   * The value of --accept: the id under which the status lists the differences to accept, or `not-compared`
+   * to skip the comparison.
+   */
   readonly accept?: string | undefined;
-  /** Seconds, as typed. */
+  /** The value of --writers-stopped: a number of seconds, not yet parsed. */
   readonly writersStopped?: string | undefined;
 }
 
 type Cluster = Pick<Kubectl, 'json' | 'text' | 'typed'>;
 
-/** Resolves with the report for the user. */
+/** Requests the promotion, and waits until the Mysql is writable. Resolves with a summary to print. */
 export async function promote(kubectl: Cluster, name: string, options: PromoteOptions = {}): Promise<string> {
   const read = (): Promise<Mysql> => kubectl.json<Mysql>('get', 'mysql', name);
   const typed = (command: string): string => kubectl.typed(command);
@@ -54,7 +65,7 @@ export async function promote(kubectl: Cluster, name: string, options: PromoteOp
       refuse(obstacleInSpec(live) ?? obstacleInState(live, typed) ?? obstacleInComparison(live, typed));
       return undefined;
     },
-    // the message of an older spec would mislead
+    // Print nothing until the status reflects the current spec, because an older message would mislead.
     says: (live) => (isCurrent(live) ? progressOf(live) : ''),
   });
   return `${name} is promoted: ${status?.primary} accepts writes.${remarksAfterPromotion(status?.follow)}`;
@@ -64,7 +75,10 @@ function refuse(obstacle: string | undefined): void {
   if (obstacle) throw new CommandError(obstacle);
 }
 
-/** As in a merge patch: undefined leaves a value, and null removes it. */
+/**
+ * The values to patch into the Mysql for a promotion. As in a merge patch, undefined keeps a value and null
+ * removes it.
+ */
 interface Request {
   readonly accept: string | null | undefined;
   readonly writersStoppedSeconds: number | null | undefined;
@@ -84,9 +98,11 @@ function requestOf(mysql: Mysql, { accept, writersStopped }: PromoteOptions): Re
     !(/^\d+$/.test(writersStopped) && seconds >= 1 && seconds <= LONGEST_QUIET)
   )
     refuse(`--writers-stopped takes seconds from 1 to ${LONGEST_QUIET}, not ${writersStopped}`);
-  // what was said for a promotion that was called off does not hold for the next one: the writers may be back
+  // Clear the options that a cancelled promotion left behind, because applications may be writing to the
+  // source again.
   const withdrawn = (earlier: unknown) => (earlier && !spec.follow?.promote ? null : undefined);
-  // to set the value of an ignored annotation again would change nothing
+  // If the operator ignored the annotation, use a new value, because setting the same one again would have no
+  // effect.
   const key = ANNOTATION.acceptDifferences;
   const isIgnored = recordedRequest(mysql, key)?.state === 'Ignored';
   const value = accept && isIgnored ? unusedValue(key, accept, status?.requests?.used) : accept;
@@ -101,7 +117,10 @@ const patchOf = ({ accept, writersStoppedSeconds }: Request): object => ({
   spec: { follow: { promote: true, writersStoppedSeconds } },
 });
 
-/** The comparison also goes on in a state that tells of something else. */
+/**
+ * Returns the progress message of a promotion. The row comparison also runs in states other than Promoting,
+ * whose messages do not mention it, so its percentage is appended there.
+ */
 function progressOf(mysql: Mysql): string {
   const { state, percent } = mysql.status?.follow?.comparison ?? {};
   const isHidden = state === 'Comparing' && conditionOf(mysql.status, 'Ready')?.reason !== 'Promoting';

@@ -1,13 +1,19 @@
-/** What of the servers' messages may go into a report. */
+/**
+ * Redacts logs and server messages for `kubectl mysql report`, so that the archive holds no statements or
+ * rows.
+ */
 import { redactedLog } from '../mysql/sql/redact.ts';
 
-/** Any other line may continue a statement, or belong to a crash dump, a monitor's output or a query log. */
+/**
+ * The formats of log lines that a report may include. Any other line may be the rest of a statement, or part
+ * of a crash dump, of InnoDB monitor output or of a query log.
+ */
 const KNOWN_LINES: readonly RegExp[] = [
   /^\d{4}-\S+ \d+ \[(System|ERROR|Warning|Note)\] /,
-  // the scripts, and the agent
+  // These are the log formats of the pod's scripts and of the agent.
   /^[\d-]{10}T[\d:]{8}Z /,
   /^\{"level":"\w+","time":/,
-  // a crash and its stack
+  // These lines report a crash of mysqld and its stack trace.
   /^[\d:]{8} UTC - mysqld got |^InnoDB: Failing assertion|^ *#\d+ 0x[\da-f]+ |^(\/|mysqld).*\[0x[\da-f]+\]$/,
 ];
 
@@ -22,10 +28,16 @@ export const shareableLog = (log: string): string =>
     .map((line) => `${line}\n`)
     .join('');
 
-/** A field `message` in YAML, with the lines over which kubectl has folded it. */
+/** Matches a `message` field in YAML, including the continuation lines over which kubectl has folded it. */
 const MESSAGE = /^( *)(?:- | {2})message: (.*(?:\n+\1 {3}.*)*)/gm;
 
-/** Termination messages quote the server, and so do the Events and statuses of earlier releases. */
+/**
+ * Redacts the server messages in kubectl's output: in the `message` fields of YAML, or in every line of other
+ * files. The termination messages of pods quote the server.
+ *
+ * Legacy (data of ab5f151): Events and statuses of that release quote server errors unredacted, so `kubectl
+ * mysql report` redacts them.
+ */
 export const withRedactedMessages = (file: string, text: string): string =>
   file.endsWith('.yaml')
     ? text.replace(MESSAGE, (field, _indent: string, folded: string) => {

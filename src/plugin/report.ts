@@ -1,4 +1,7 @@
-/** `kubectl mysql report`: all that somebody needs who helps from afar, in one archive, and no secret value in it. */
+/**
+ * `kubectl mysql report`: collects objects, Events and logs into one archive for remote support, with secret
+ * values redacted.
+ */
 
 import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
@@ -12,16 +15,19 @@ import { DATABASE_RESOURCE, databasesOf } from './databases.ts';
 import { shareableLog, withRedactedMessages } from './report-logs.ts';
 
 const OPERATOR = 'mysql-operator';
-/** Shorter ones would strike out words that are no secrets. */
+/** The minimum length of a Secret value to redact. Shorter values would also match ordinary words. */
 const LEAST_SECRET = 6;
-/** Keys of our Secrets whose values stand in many other places, and tell nobody anything. */
+/**
+ * Matches the keys of the operator's Secrets that are not redacted, because their values are not confidential
+ * and appear in many other places.
+ */
 const PUBLIC = /^(type|provider|username|host|read-host|port|database|group-name|ca\.crt|tls\.crt|earlier)$/;
-/** Lines of each log. */
+/** The number of lines to collect from the end of each container's log. */
 const TAIL = 5_000;
 
 const NOT_READ = 'not read: ';
 
-/** Text by the name of its file. What could not be read is told in its place. */
+/** The contents of a report, keyed by file name. If something could not be read, its file holds the error. */
 type Files = Record<string, string>;
 
 export async function collect(kubectl: Kubectl, name: string | undefined): Promise<Files> {
@@ -47,7 +53,7 @@ export async function collect(kubectl: Kubectl, name: string | undefined): Promi
     add('version.txt', ['version']),
     add('crd.yaml', ['get', 'crd', 'mysqls.example.com', '-o', 'yaml']),
     add('crd-mysqldatabase.yaml', ['get', 'crd', DATABASE_RESOURCE, '-o', 'yaml']),
-    // in a tenant's namespace, they name Mysqls elsewhere
+    // Include the namespace's own MysqlDatabases, which may refer to Mysqls in other namespaces.
     name ? undefined : add('mysqldatabases.yaml', ['get', DATABASE_RESOURCE, '-o', 'yaml']),
     add('operator.yaml', [
       'get',
@@ -79,7 +85,10 @@ function notRead(error: unknown): string {
   throw error;
 }
 
-/** Not of a user's sidecars, which may print the slow log. */
+/**
+ * Returns the redacted logs of mysqld and the agent. The user's sidecars are left out, because they may print
+ * the slow log.
+ */
 async function logsOf(kubectl: Kubectl, { metadata, spec }: Pod): Promise<string> {
   const logs = (spec?.containers ?? [])
     .filter(({ name }) => name === SERVER_CONTAINER || name === AGENT_CONTAINER)
@@ -89,7 +98,10 @@ async function logsOf(kubectl: Kubectl, { metadata, spec }: Pod): Promise<string
   return (await Promise.all(logs)).join('');
 }
 
-/** The values of all Secrets here that the user may read. Those that he may not read, he has nowhere else either. */
+/**
+ * Returns the values to redact: those of the namespace's Secrets, both encoded and decoded. If the user may
+ * not read Secrets, their values are assumed to be absent from the rest of the report too.
+ */
 async function secretsOf(kubectl: Kubectl): Promise<readonly string[]> {
   const secrets = await kubectl.list<Secret>('secret').catch(() => []);
   return secrets

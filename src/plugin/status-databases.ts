@@ -1,4 +1,4 @@
-/** What `kubectl mysql status NAME` says about MysqlDatabases. */
+/** The section on MysqlDatabases in the output of `kubectl mysql status NAME`. */
 import { readyOf } from '../api/database.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { refKey } from '../api/names.ts';
@@ -7,19 +7,25 @@ import type { Paint } from './text.ts';
 
 const SHOWN = 10;
 
-/** What scripts may rely on. */
+/**
+ * A summary of a Mysql's MysqlDatabases. It is part of the `-o json` output, so scripts may rely on its
+ * fields.
+ */
 export interface DatabaseSummary {
-  /** Those that name the Mysql, and that the user may list. */
+  /** The number of MysqlDatabases that refer to the Mysql and that the user may list. */
   readonly count: number;
-  /** As the Mysql's status says. */
+  /** The number of MysqlDatabases that the Mysql has admitted, according to its status. */
   readonly admitted: number;
   readonly notReady: readonly Readonly<Record<'namespace' | 'name' | 'reason', string>>[];
-  /** The members lack a lock or a change. */
+  /** True if an account lock or another change for a MysqlDatabase is not yet applied on the members. */
   readonly pending: boolean;
   readonly incomplete: string | undefined;
 }
 
-/** Undefined: nothing suggests that the Mysql has any, so a missing CRD or right is not worth a line. */
+/**
+ * Summarises the Mysql's MysqlDatabases. Returns undefined if nothing suggests that it has any, so that a
+ * missing CRD or permission is not reported needlessly.
+ */
 export function databaseSummary(
   { spec, status }: Mysql,
   { items, incomplete }: Databases,

@@ -1,4 +1,7 @@
-/** What `kubectl mysql status NAME` says about the pooler's clients. These numbers change too often for the Mysql's status, so the pods are asked. */
+/**
+ * The section on the pooler's clients in the output of `kubectl mysql status NAME`. The numbers change too
+ * often to be kept in the Mysql's status, so they are read from the pooler's pods.
+ */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { LABEL, POOLER_CONTAINER } from '../api/names.ts';
@@ -8,15 +11,18 @@ import type { Paint } from './text.ts';
 
 type Counts = Readonly<Record<string, number>>;
 
-/** What scripts may rely on. The numbers are sums over the pods that have answered, those that drain included. */
+/**
+ * The pooler's counters, summed over the pods that responded, including draining ones. They are part of the
+ * `-o json` output, so scripts may rely on the fields.
+ */
 export interface PoolerUsage extends Omit<PoolerReport, 'lacksPassword'> {
-  /** How many have answered. */
+  /** The number of pooler pods that responded. */
   readonly pods: number;
-  /** Why others have not. */
+  /** The reason why some pods are not counted, or undefined if all responded. */
   readonly incomplete: string | undefined;
 }
 
-/** Undefined: no pod of a pooler runs. */
+/** Reads and sums the counters of the pooler's pods. Returns undefined if no such pod is running. */
 export async function readPoolerUsage(
   kubectl: Kubectl,
   { metadata: { namespace, name }, spec }: Mysql,
@@ -38,6 +44,8 @@ function whyNot(error: unknown): string {
 
 async function reportOf(kubectl: Kubectl, { metadata, spec }: Pod): Promise<PoolerReport> {
   const { namespace = '', name = '' } = metadata ?? {};
+  // Legacy (pods of ab5f151): Pooler pods of that release run MySQL Router, so `kubectl mysql status` cannot
+  // count their clients.
   if (!spec?.containers.some((container) => container.name === POOLER_CONTAINER))
     throw new CommandError('a pod of an earlier release has no numbers');
   const command = ['node', '/app/pooler.cjs', '--status'];
@@ -49,7 +57,7 @@ async function reportOf(kubectl: Kubectl, { metadata, spec }: Pod): Promise<Pool
   }
 }
 
-/** `answers`: a report, or why there is none. */
+/** Sums the reports of the pooler's pods. A string in the list is the error of a pod that gave no report. */
 export function usageOf(answers: readonly (PoolerReport | string)[]): PoolerUsage {
   const reports = answers.filter((answer) => typeof answer !== 'string');
   const sum = (of: (report: PoolerReport) => number): number =>
@@ -83,7 +91,10 @@ export function usageLines(usage: PoolerUsage, paint: Paint): string[] {
   ];
 }
 
-/** The most frequent first. A reason of a later release has no meaning here. */
+/**
+ * Returns a line for each reason with its number of clients, the most frequent first. A reason that only a
+ * newer pooler knows is printed without an explanation.
+ */
 const byReason = (state: string, counts: Counts, meanings: Readonly<Record<string, string>>): string[] =>
   Object.entries(counts)
     .sort(([, a], [, b]) => b - a)

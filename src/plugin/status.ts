@@ -1,4 +1,4 @@
-/** `kubectl mysql status`: how it is, and what to type now. */
+/** `kubectl mysql status`: formats the state of one or all Mysqls, with a suggested next command. */
 import type { Event } from 'kubernetes-types/core/v1.d.ts';
 import { conditionOf, type Mysql, type MysqlStatus } from '../api/mysql.ts';
 import { traitsOf } from '../api/state-traits.ts';
@@ -14,18 +14,23 @@ const holds = ({ status }: Mysql, type: string): boolean => conditionOf(status, 
 const isAvailabilityUnknown = ({ status }: Mysql): boolean =>
   conditionOf(status, 'Available')?.status === 'Unknown';
 const stateOf = (mysql: Mysql): string => conditionOf(mysql.status, 'Ready')?.reason ?? 'New';
-/** A cluster may serve, and a part of its spec be refused. */
+/**
+ * Returns the headline message. In a steady state, the Degraded condition takes precedence over Ready,
+ * because a Mysql can be serving while part of its spec is refused.
+ */
 const messageOf = (mysql: Mysql): string =>
   (holds(mysql, 'Degraded') && traitsOf(stateOf(mysql))?.isSteady
     ? conditionOf(mysql.status, 'Degraded')
     : conditionOf(mysql.status, 'Ready')
   )?.message ?? 'The operator has not reconciled it yet.';
 const rejectionOf = ({ status }: Mysql): string | undefined => conditionOf(status, 'WritesRejected')?.message;
-/** One that rests as it is asked to is no trouble. */
+/** True if the Mysql needs attention: it is not Ready, and was not suspended on purpose. */
 const isTroubled = (mysql: Mysql): boolean =>
   !holds(mysql, 'Ready') && !traitsOf(stateOf(mysql))?.isSuspended;
 
-/** What scripts may rely on. `next`: the command to type. */
+/**
+ * Returns the `-o json` output for a Mysql. Scripts may rely on its fields. `next` is the suggested command.
+ */
 export const summaryOf = (mysql: Mysql, next: string) => ({
   namespace: mysql.metadata.namespace,
   name: mysql.metadata.name,
@@ -50,7 +55,7 @@ export const summaryOf = (mysql: Mysql, next: string) => ({
 const lagText = (seconds: number | undefined, isLagging: boolean | undefined): string =>
   `${seconds ? `${seconds}s+` : '-'}${isLagging ? ' (lagging)' : ''}`;
 
-/** `isEverywhere`: they are those of all namespaces. */
+/** Formats a table of Mysqls, with unhealthy ones first. `allNamespaces` adds a column for the namespace. */
 export function overview(all: readonly Mysql[], isEverywhere: boolean, paint: Paint): string {
   if (all.length === 0)
     return isEverywhere
@@ -79,9 +84,9 @@ export function overview(all: readonly Mysql[], isEverywhere: boolean, paint: Pa
 }
 
 interface Surroundings {
-  /** Or why there are none. */
+  /** The Mysql's Events, or a message on why they could not be read. */
   readonly events: readonly Event[] | string;
-  /** The command to type. */
+  /** The command to suggest as the user's next step. */
   readonly next: string;
   readonly now: Date;
   readonly databases?: DatabaseSummary | undefined;
@@ -97,7 +102,7 @@ export function details(
   const headline = messageOf(mysql);
   const protection = conditionOf(status, 'Protected')?.message ?? '';
   const rejection = rejectionOf(mysql);
-  // members, conditions and Events tell the same cause, each in its place
+  // Members, conditions and Events often repeat the same message, so leave out those that are already shown.
   const said = [headline, protection, rejection, status?.storage?.warning].join('\n');
   const unsaid = (text = ''): string => (said.includes(text.replace(/[.\s]+$/, '')) ? '' : text);
   const degraded = holds(mysql, 'Degraded') ? unsaid(conditionOf(status, 'Degraded')?.message) : '';
@@ -199,7 +204,10 @@ const routingLine = ({ mode, message }: NonNullable<MysqlStatus['routing']>): st
 const timeOf = ({ lastTimestamp, eventTime, metadata }: Event): number =>
   Date.parse(`${lastTimestamp ?? eventTime ?? metadata.creationTimestamp ?? ''}`) || 0;
 
-/** What may not be read, or takes too long, is named, and the rest is shown. */
+/**
+ * Lists the Mysql's Events. If the request is denied or times out, it returns a message instead, so that the
+ * rest of the status can still be shown.
+ */
 export async function eventsOf(kubectl: Kubectl, { metadata }: Mysql): Promise<readonly Event[] | string> {
   const wanted = `involvedObject.uid=${metadata.uid}`;
   try {

@@ -1,9 +1,9 @@
-/** Text for a terminal. */
+/** Formats terminal output: colours, aligned tables and ages. */
 import { stripVTControlCharacters, styleText } from 'node:util';
 
 export type Paint = (colour: 'red' | 'green' | 'bold', text: string) => string;
 
-/** Colours are for a person who sees a terminal. */
+/** Returns a function that colours text on a terminal, and leaves it plain otherwise. */
 export const paintFor =
   (isTerminal: boolean): Paint =>
   (colour, text) =>

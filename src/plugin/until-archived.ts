@@ -1,4 +1,7 @@
-/** A restore reads the bucket, and the binary log comes there about a minute late: what it lacks would be missing without a word. */
+/**
+ * Makes `kubectl mysql restore` wait for the binary log archive. Transactions reach the bucket about a minute
+ * after their commit, and a restore that started sooner would silently lack them.
+ */
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { Live } from '../api/live.ts';
 import { conditionOf, isArchived, type Mysql } from '../api/mysql.ts';
@@ -8,10 +11,16 @@ import { archiverStatusOn } from '../backup/status/archiver-status.ts';
 import type { Kubectl } from './client/kubectl.ts';
 import { waitFor } from './wait.ts';
 
-/** Milliseconds after which the log of a moment is in the bucket, unless the archive is in trouble. When nobody writes, nothing else tells that. */
+/**
+ * The longest time that a healthy archiver takes to upload a transaction. The wait ends after this time,
+ * because an idle database gives no other indication that the archive is complete.
+ */
 const ARRIVES_WITHIN = 120_000;
 
-/** `at`: the moment that is to be restored; undefined: now. */
+/**
+ * Waits until the binary log archive of `source` reaches the restore's target time `at`, which defaults to
+ * now.
+ */
 export async function untilArchived(kubectl: Kubectl, source: Mysql, at: string | undefined): Promise<void> {
   const { name } = source.metadata;
   const protection = conditionOf(source.status, 'Protected');
@@ -20,9 +29,9 @@ export async function untilArchived(kubectl: Kubectl, source: Mysql, at: string 
   const now = Date.now();
   const moment = at === undefined ? now : millisOf(at);
   const end = moment + ARRIVES_WITHIN;
-  // the operator refuses a moment that is far in the future
+  // Do not wait for a target time far in the future, which the operator refuses anyway.
   const isRecent = now < end && end < now + 2 * ARRIVES_WITHIN;
-  // without a member, nobody brings anything
+  // Nothing is archived while no member is online, so waiting would not help then.
   if (!isRecent || !isArchived(source) || !source.status?.nodes?.length) return;
   console.error(
     `Waiting for up to ${Math.ceil((end - now) / 1_000)} s, until the last writes of ${name} are in the bucket.`,

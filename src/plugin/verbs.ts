@@ -1,4 +1,6 @@
-/** What each verb does. All of them resolve with the exit code. */
+/**
+ * The subcommands (verbs) of `kubectl mysql`, with their help texts. Each one resolves with the exit code.
+ */
 
 import type { Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { Event } from 'kubernetes-types/core/v1.d.ts';
@@ -31,12 +33,12 @@ import { awake } from './wake.ts';
 export interface Order {
   readonly kubectl: Kubectl;
   readonly args: readonly string[];
-  /** What stands behind `--`. */
+  /** The arguments after `--`. */
   readonly rest: readonly string[];
   readonly json: boolean;
   readonly allNamespaces: boolean;
   readonly read: boolean;
-  /** The moment for a restore. */
+  /** The target time of a point-in-time restore (--at). */
   readonly at: string | undefined;
   readonly database: string | undefined;
   readonly keepsDefiners: boolean;
@@ -47,12 +49,12 @@ export interface Order {
 export interface Verb {
   readonly usage: string;
   readonly does: string;
-  /** In the words of RBAC. */
+  /** The RBAC permissions that the subcommand needs, as --help lists them. */
   readonly needs: string;
   readonly run: (order: Order) => Promise<number>;
 }
 
-/** Seconds that a backup or a restore may take: the deadline of its Job. */
+/** How long to wait for a backup or a restore. It equals the deadline of the Job. */
 const LONGEST_RUN = 24 * 3_600;
 
 const say = (text: string): number => {
@@ -97,9 +99,9 @@ async function connect({ kubectl, args, rest, read }: Order): Promise<number> {
       `${name} has no member that could answer. To see why: ${kubectl.typed(`kubectl mysql status ${name}`)}`,
     );
   console.error(`connected to ${pod}`);
-  // the server knows its own user by the socket, so no password travels
+  // This account uses socket authentication, so no password is sent.
   const client = ['mysql', '--user=mysql', '--socket=/var/run/mysqld/mysqld.sock'];
-  // the image sets no LANG, so the client would take what is typed for latin1
+  // The image sets no LANG, so the client would otherwise read its input as latin1.
   client.push('--default-character-set=utf8mb4');
   const readOnly = read ? ['--init-command=SET SESSION TRANSACTION READ ONLY'] : [];
   return kubectl.attached(pod, [...EVEN_IF_CROWDED, ...client, ...readOnly, ...rest]);
@@ -152,7 +154,8 @@ async function backups({ kubectl, args, json }: Order): Promise<number> {
   if (json) return say(JSON.stringify(found, undefined, 2));
   const protection = conditionOf(live, 'Protected');
   const store = spec.backup?.store;
-  // the status of an archive that keeps up follows only every ten minutes
+  // While archiving keeps up, the status is updated only every ten minutes, so its recovery point would look
+  // too old.
   const isFollowing =
     isArchived({ spec }) && (protection?.status === 'True' || protection?.reason === 'TablesLeftOut');
   return say(
@@ -172,7 +175,10 @@ async function backups({ kubectl, args, json }: Order): Promise<number> {
   );
 }
 
-/** Reasons of Degraded with which a restore waits for a person. FullOutage is none: a member that does not answer may still come up. */
+/**
+ * The reasons of the Degraded condition with which a restore cannot finish until the user acts. FullOutage is
+ * not one, because an unresponsive member may still come up.
+ */
 const STUCK: ReadonlySet<string> = new Set(['Restoring', 'Invalid', 'NameConflict', 'Refused']);
 
 async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Promise<number> {
@@ -186,7 +192,8 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
     throw new CommandError(`${name} has no spec.backup, so the location of its backups is unknown`);
   const { store, encryptionSecret } = spec.backup;
   const { image, config, resources, podTemplate, jobPodTemplate, networkPolicy } = spec;
-  // The data may need all that the volumes have grown to. A provider may have rounded that up beyond maxSize
+  // The copy may need the full size to which the volumes have grown. Drop maxSize, because the storage
+  // provider may have rounded that size up beyond it.
   const grown = spec.storage?.maxSize && source.status?.storage?.size;
   const storage = grown ? { ...spec.storage, size: grown, maxSize: undefined } : spec.storage;
   const manifest = {
@@ -201,7 +208,7 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
   };
   const create = (...options: readonly string[]) =>
     kubectl.text(['create', '-f', '-', ...options], { input: JSON.stringify(manifest) });
-  // nobody should wait for the log, and hear only then that the name is taken
+  // Do a dry run first, so that a name conflict is reported before the wait for the binary log archive.
   await create('--dry-run=server');
   await untilArchived(kubectl, source, at);
   const uid = await create('-o', 'jsonpath={.metadata.uid}');
@@ -233,7 +240,10 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
   return say(`${copy} has the data. Look at them: ${kubectl.typed(`kubectl mysql connect ${copy}`)}`);
 }
 
-/** An argument that is ignored could be a second file, or the database that the user meant. */
+/**
+ * Throws CommandError for a surplus argument. Ignoring it would be unsafe, because it could be a second file,
+ * or the database that the user meant.
+ */
 function refuseMore([extra]: readonly string[]): void {
   if (extra !== undefined)
     throw new CommandError(`${extra} is one argument too many: kubectl mysql --help shows how`);
@@ -263,7 +273,8 @@ async function exportFile({
 }: Order): Promise<number> {
   refuseMore(more);
   const path = required(file, 'the file (- for standard output)');
-  // stays if the reader of a pipe leaves early, which ends this program
+  // Assume failure for now, because the process exits at once if the reader of its output closes the pipe
+  // early.
   process.exitCode = 1;
   console.error(
     await exportDump(kubectl, await mysqlCalled(kubectl, name), path, { database, tables, options: rest }),
@@ -308,7 +319,7 @@ async function promoteFollower({ kubectl, args: [name, ...more], rest, promotion
 }
 
 async function report({ kubectl, args: [name] }: Order): Promise<number> {
-  // whatever else cannot be read is told in the report
+  // Fail only if the Mysql does not exist. Other read errors are recorded in the report.
   if (name)
     await kubectl.text(['get', 'mysql', name]).catch((error: unknown) => {
       if (!(error instanceof CommandError) || error instanceof Missing) throw error;

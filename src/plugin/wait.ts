@@ -1,23 +1,26 @@
-/** Waits for something in the cluster, and says meanwhile for what. */
+/** Polls the Kubernetes API until a condition holds, and prints progress messages meanwhile. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { conditionOf, type Mysql } from '../api/mysql.ts';
 import { CommandError, Forbidden, Missing } from './client/kubectl.ts';
 
-/** Milliseconds between two looks. */
+/** The pause between two polls. */
 const PERIOD = 1_000;
 
 interface Wait<Live, Done> {
   readonly read: () => Promise<Live>;
   readonly seconds: number;
-  /** Undefined: not yet. What it throws ends the wait. */
+  /** Returns the result of the wait, or undefined to keep waiting. An error that it throws ends the wait. */
   readonly isDone: (live: Live) => Done | undefined;
-  /** For the person who waits, too. */
+  /** Returns a progress message, which is printed whenever it changes. */
   readonly says?: (live: Live) => string;
 }
 
 export const stateMessageOf = ({ status }: Mysql): string => conditionOf(status, 'Ready')?.message ?? '';
 
-/** Resolves with what `isDone` gives. Throws CommandError after `seconds`, with what was said last. */
+/**
+ * Polls until `isDone` returns a value, and resolves with it. After `seconds`, throws a CommandError with the
+ * last progress message.
+ */
 export async function waitFor<Live, Done>({ read, seconds, isDone, says }: Wait<Live, Done>): Promise<Done> {
   let said = '';
   const tell = (message: string): void => {
@@ -26,7 +29,7 @@ export async function waitFor<Live, Done>({ read, seconds, isDone, says }: Wait<
   };
   for (const end = performance.now() + seconds * 1_000; performance.now() < end; await pause(PERIOD)) {
     const live = await read().catch((error: unknown) => {
-      // an API server that is away for a moment ends no restore, and no wait for one
+      // Keep polling through a temporary API error, because the operation in the cluster continues too.
       if (!(error instanceof CommandError) || error instanceof Forbidden || error instanceof Missing)
         throw error;
       tell(error.message);

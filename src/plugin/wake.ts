@@ -1,4 +1,7 @@
-/** The plugin reaches members by `kubectl exec`, past the doorbell. So it asks the operator to wake a sleeping Mysql. */
+/**
+ * Wakes a sleeping Mysql by annotating it. The plugin reaches members through `kubectl exec`, which bypasses
+ * the proxy (the doorbell) that wakes a Mysql for ordinary clients.
+ */
 import type { Mysql } from '../api/mysql.ts';
 import { ANNOTATION } from '../api/names.ts';
 import type { Kubectl } from './client/kubectl.ts';

@@ -1,50 +1,61 @@
-/** All that the plugin does goes through kubectl. So it has the user's login, context and rights, and none of its own. */
+/**
+ * Runs kubectl as a child process. The plugin reaches the cluster only this way, so it uses the user's
+ * credentials, context and permissions, and has none of its own.
+ */
 import { spawn } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
 import { inUtf8 } from './locale.ts';
 
-/** Something that a person can mend. The message says how. */
+/** An error that the user can fix. The plugin prints its message without a stack trace. */
 export class CommandError extends Error {
   override readonly name: string = 'CommandError';
 }
 
-/** The API server says that the user has no right to this. */
+/** The API server has denied the request because the user lacks a permission. */
 export class Forbidden extends CommandError {
   override readonly name = 'Forbidden';
 }
 
-/** There is no such object. */
+/** The API server has responded that the object does not exist. */
 export class Missing extends CommandError {
   override readonly name = 'Missing';
 }
 
-/** Whether a list has failed because its kind is not installed. Missing: kubectl's cache still has the kind. */
+/**
+ * True if a list request failed because the resource type is not installed. kubectl reports that as NotFound
+ * while its discovery cache still has the type.
+ */
 export const lacksKind = (trouble: CommandError): boolean =>
   trouble instanceof Missing || trouble.message.includes("doesn't have a resource type");
 
-/** Milliseconds that an answer may take. One thing that hangs must not hide all others. */
+/** The default timeout of a kubectl call, so that one hung request does not hold back all other results. */
 const ANSWER_TIMEOUT_MS = 8_000;
 
-/** As the user named it. What is undefined is as in kubectl's configuration. */
+/**
+ * The namespace, context and kubeconfig from the command line. For an undefined one, kubectl uses its
+ * default.
+ */
 export interface Target {
   readonly namespace?: string | undefined;
   readonly context?: string | undefined;
   readonly kubeconfig?: string | undefined;
 }
 
-/** A program in a member's container. */
+/** A process that runs in a member's mysqld container through `kubectl exec`. */
 export interface Running {
   readonly stdin: Writable;
   readonly stdout: Readable;
-  /** Resolves when all output is read: with the reason if it has failed. */
+  /**
+   * Resolves when the process has exited and all its output is read. The value is the error, if it failed.
+   */
   readonly ended: Promise<CommandError | undefined>;
-  /** Ends its input, and kubectl too if that is not enough. */
+  /** Closes the standard input of the process, and kills kubectl if it has not exited two seconds later. */
   stop(): Promise<void>;
 }
 
 export class Kubectl {
   readonly #target: Target;
-  /** For every call. They come first, so that a call may name another namespace. */
+  /** The options passed to every kubectl call. They come first, so that a call can override the namespace. */
   readonly #options: readonly string[];
 
   constructor(target: Target) {
@@ -53,8 +64,9 @@ export class Kubectl {
   }
 
   /**
-   * A command for the user to type, so that it reaches what this one reaches. The options go behind the words, as kubectl takes none before the name
-   * of a plugin, and before a comment.
+   * Adds the user's namespace, context and kubeconfig to a command that the plugin suggests. The options go
+   * after the arguments, because kubectl accepts none before a plugin's name, but before a trailing `#`
+   * comment.
    */
   typed(command: string, namespace = this.#target.namespace): string {
     const { context, kubeconfig } = this.#target;
@@ -64,7 +76,9 @@ export class Kubectl {
     );
   }
 
-  /** Standard output. Throws CommandError. */
+  /**
+   * Runs kubectl and returns its standard output. Throws CommandError if it fails or exceeds `deadline` ms.
+   */
   async text(args: readonly string[], { input = '', deadline = ANSWER_TIMEOUT_MS } = {}): Promise<string> {
     try {
       return await this.#run(args, input, deadline);
@@ -74,7 +88,7 @@ export class Kubectl {
     }
   }
 
-  /** Where a call has searched, which the API server's answer does not say. */
+  /** Returns the namespace that a call with these arguments used, which a NotFound error does not name. */
   async #namespaceOf(args: readonly string[]): Promise<string> {
     const named = /(?:^| )(?:-n |--namespace=)(\S+)/.exec(args.join(' '))?.[1] ?? this.#target.namespace;
     if (named) return named;
@@ -92,7 +106,7 @@ export class Kubectl {
     return new Promise((resolve, reject) => {
       const child = spawn('kubectl', [...this.#options, ...args]);
       const limit = setTimeout(() => {
-        // a login plugin that hangs outlives kubectl and holds its pipes open, so their end is not waited for
+        // Do not wait for the pipes to close: a hung credential plugin outlives kubectl and keeps them open.
         child.kill('SIGKILL');
         for (const pipe of child.stdio) pipe?.destroy();
         reject(
@@ -133,7 +147,9 @@ export class Kubectl {
     return (await this.json<{ readonly items: readonly T[] }>('get', ...args)).items;
   }
 
-  /** Has no deadline: a statement may take hours. */
+  /**
+   * Starts a command in the pod's mysqld container. There is no timeout, because a statement may take hours.
+   */
   exec(pod: string, command: readonly string[]): Running {
     const child = spawn('kubectl', [...this.#options, 'exec', '-i', pod, '-c', 'mysqld', '--', ...command]);
     const { stdin, stdout, stderr } = child;
@@ -164,7 +180,10 @@ export class Kubectl {
     return { stdin, stdout, ended, stop };
   }
 
-  /** Gives a program in a member's container the user's input and output, and the terminal if there is one. Resolves with its exit code. */
+  /**
+   * Runs a command in the pod's mysqld container, attached to the user's standard streams and terminal.
+   * Resolves with its exit code.
+   */
   attached(pod: string, command: readonly string[]): Promise<number> {
     const [input, whole] = process.stdin.isTTY ? ['-it', inUtf8(command)] : ['-i', command];
     const args = ['exec', input, pod, '-c', 'mysqld', '--', ...whole];
@@ -182,13 +201,17 @@ const optionsFor = (target: Target): readonly string[] =>
 const quoted = (word: string): string =>
   /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 
-/** `pods "db-0" not found`, but not of kinds that are cluster-scoped. */
+/** Matches a NotFound message about a namespaced object, such as `pods "db-0" not found`. */
 const NAMESPACED_NOT_FOUND = /^(?!namespaces|nodes|customresourcedefinitions)\S+ "[^"]*" not found$/;
 
-/** Lines of kubectl's own log. What they mean comes behind them, in words for a person. */
+/** Matches kubectl's klog lines. They are dropped, because kubectl prints a readable error after them. */
 const KLOG = /^[EWI]\d{4} .*\n/gm;
 
-/** `Error from server (Forbidden): pods is forbidden: User "eve" cannot list resource "pods" in API group "" in the namespace "web"` */
+/**
+ * Converts kubectl's error output to a CommandError of the matching class. It extracts the missing permission
+ * from a message such as `Error from server (Forbidden): pods is forbidden: User "eve" cannot list resource
+ * "pods" in API group "" in the namespace "web"`.
+ */
 function troubleOf(said: string): CommandError {
   const [, right] =
     /cannot (.*?)( in API group "[^"]*")?( in the namespace "[^"]*"| at the cluster scope)?$/m.exec(said) ??

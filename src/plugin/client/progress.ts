@@ -1,4 +1,9 @@
-/** Progress on standard error: one line that is rewritten on a terminal, otherwise a line every ten seconds. */
+/** Shows the progress of long commands, and formats sizes and counts for messages. */
+
+/**
+ * Runs `work` and prints its progress on standard error. On a terminal, one line is updated in place.
+ * Otherwise a new line is printed every ten seconds.
+ */
 export async function withProgress<T>(describe: () => string, work: () => Promise<T>): Promise<T> {
   const { stderr } = process;
   const clear = '\r\x1b[K';

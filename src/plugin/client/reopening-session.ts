@@ -1,4 +1,7 @@
-/** The client ends at its first error, so the statement after one gets a new client. */
+/**
+ * An SQL session that survives errors. The mysql client exits at its first error, so the next query starts a
+ * new client.
+ */
 import type { Queryable, Rows } from '../../mysql/sql/queryable.ts';
 import type { Kubectl } from './kubectl.ts';
 import { SqlSession, toBinary, toText } from './sql-session.ts';

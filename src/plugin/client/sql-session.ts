@@ -1,6 +1,7 @@
 /**
- * One connection to a member: the mysql client in its pod, through `kubectl exec`.
- * SQL and results are binary strings (latin1, a character per byte), because a dump need not be valid in any encoding.
+ * An SQL session on a member, made by running the mysql client in its pod through `kubectl exec`. Statements
+ * and results are binary strings (latin1, one character per byte), because a dump need not be valid in any
+ * encoding.
  */
 import { randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
@@ -10,7 +11,10 @@ import { unescapedField } from '../../mysql/sql/client-text.ts';
 import { CLIENT_PREAMBLE } from '../../mysql/sql/preamble.ts';
 import { CommandError, type Kubectl, type Running } from './kubectl.ts';
 
-/** The server knows this account by the socket, so no password travels. */
+/**
+ * The connection options for mysql and mysqldump. The account uses socket authentication, so no password is
+ * sent.
+ */
 export const LOGIN: readonly string[] = [
   '--no-defaults',
   '--user=mysql',
@@ -19,7 +23,13 @@ export const LOGIN: readonly string[] = [
   '--max-allowed-packet=1G',
 ];
 
-/** Goes before the client's command. The script gets in without a free connection; pods of earlier releases lack it. */
+/**
+ * A command prefix that runs the mysql client through client.sh, which can connect even when max_connections
+ * is reached.
+ *
+ * Legacy (pods of ab5f151): Pods of that release lack client.sh, so `kubectl mysql connect` runs the mysql
+ * client directly.
+ */
 export const EVEN_IF_CROWDED: readonly string[] = [
   'bash',
   '-c',
@@ -29,7 +39,10 @@ export const EVEN_IF_CROWDED: readonly string[] = [
 
 const IDLE_TIMEOUT_SECONDS = 604_800;
 const FOR_OUR_SQL = `--init-command=${CLIENT_PREAMBLE}, wait_timeout = ${IDLE_TIMEOUT_SECONDS}`;
-/** The option for a session that runs a user's statements: it keeps the server's settings, and has no preamble. */
+/**
+ * The client option for a session that runs the user's own statements. It lifts the limits on time and rows,
+ * but otherwise keeps the server's settings, which the plugin's other sessions override.
+ */
 export const FOR_USERS_SQL = `--init-command=SET wait_timeout = ${IDLE_TIMEOUT_SECONDS}, max_execution_time = 0, sql_select_limit = 18446744073709551615`;
 
 export const toBinary = (text: string): string => Buffer.from(text).toString('latin1');
@@ -64,7 +77,7 @@ export class SqlSession {
       'mysql',
       ...LOGIN,
       ...['--batch', '--skip-column-names', '--unbuffered', '--quick', '--skip-reconnect', '--comments'],
-      // keeps NUL and CR LF as they are, and turns off commands of the client such as `system`
+      // Binary mode preserves NUL and CR LF, and disables client commands such as `system`.
       '--binary-mode',
       '--local-infile=0',
       ...(options.includes(FOR_USERS_SQL) ? [] : [FOR_OUR_SQL]),
@@ -76,7 +89,7 @@ export class SqlSession {
       else this.#pending[0]?.onLine(line);
     });
     void this.#client.ended.then((trouble) => {
-      // the client's line number counts what was sent, which is not the user's file
+      // Drop the client's line number, which refers to the text that was sent and not to the user's file.
       const [, code, why] = /^(ERROR.*?) at line \d+(: .*)/ms.exec(trouble?.message ?? '') ?? [];
       this.#failure = new CommandError(
         code ? `${code}${why}` : `no connection to ${pod}${trouble ? `: ${trouble.message}` : ''}`,
@@ -85,7 +98,11 @@ export class SqlSession {
     });
   }
 
-  /** For statements on many tables. A refusal ends the client, so then another one goes without. */
+  /**
+   * Opens a session whose statements are not recorded in performance_schema's statement digests, which
+   * statements on many tables would fill up. If the server refuses that, the client exits, and an ordinary
+   * session is returned.
+   */
   static async outOfDigests(kubectl: Kubectl, pod: string, options?: readonly string[]): Promise<SqlSession> {
     const session = new SqlSession(kubectl, pod, options);
     return session.run(OUT_OF_DIGESTS).then(
@@ -94,13 +111,17 @@ export class SqlSession {
     );
   }
 
-  /** Resolves when the server has confirmed it. Calls may overlap and run in order. The first error ends the session. */
+  /**
+   * Sends `sql`, and resolves when the server has executed it. Concurrent calls run in order. The first error
+   * ends the session.
+   */
   run(sql: string, onLine: Pending['onLine'] = () => undefined): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.#failure) return reject(this.#failure);
       this.#pending.push({ onLine, resolve, reject });
       const end = this.#delimiter;
-      // If the client takes a quote or comment of `sql` to be still open, this comment closes it: a syntax error instead of an endless wait
+      // If `sql` leaves a quote or comment open, this SQL comment closes it. The result is then a syntax
+      // error, where the client would otherwise wait for more input forever.
       const closing = `# '${end} "${end} \`${end} */${end}`;
       this.#client.stdin.write(`${sql}${end}\nSELECT '${this.#token}' ${closing}\nLIMIT 1${end}\n`, 'latin1');
     });
@@ -112,7 +133,10 @@ export class SqlSession {
     return rows;
   }
 
-  /** For a session with `--force`, which outlives errors. Undefined: the statement has succeeded. */
+  /**
+   * Runs `sql` and returns its error, or undefined if it succeeded. The session must have the option
+   * `--force`, so that the client survives errors.
+   */
   async errorOf(sql: string): Promise<{ readonly errno: number; readonly message: string } | undefined> {
     const [[, errno, message = ''] = []] = await this.rows(`${sql}${this.#delimiter}\nSHOW ERRORS LIMIT 1`);
     return errno ? { errno: Number(errno), message } : undefined;
