@@ -1,8 +1,13 @@
-/** How the commands of package.json treat whoever types them, all alike: the help, one sentence about a mistake, and the exit code. */
+/**
+ * The shared command-line handling of the npm scripts: option parsing, --help, usage errors and exit codes.
+ */
 import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
 import { messageOf } from '../util/message-of.ts';
 
-/** The person who typed the command can mend it: the message says what is wrong and the way out, and nothing else is shown. */
+/**
+ * An error that the script's user can fix. Only its message is printed, so it must name the problem and the
+ * remedy.
+ */
 export class Misused extends Error {
   override readonly name = 'Misused';
 }
@@ -13,15 +18,18 @@ export type Values<Options extends ParseArgsOptionsConfig> = ReturnType<
 
 interface Command<Options extends ParseArgsOptionsConfig> {
   readonly help: string | ((values: Values<Options>) => string);
-  /** Without --help, which every command has. */
+  /** The command's options for parseArgs. --help is added to every command. */
   readonly options: Options;
-  /** Returns the exit code; nothing: 0. */
+  /** Runs the command, and resolves with its exit code. No value means 0. */
   readonly main:
     | ((values: Values<Options>) => Promise<number>)
     | ((values: Values<Options>) => Promise<void>);
 }
 
-/** Ends the process: with 2 after a mistake of the caller, and with 1 after any other error. */
+/**
+ * Parses the options, runs the command and exits the process. The exit code is 2 after a usage error, and 1
+ * after any other error.
+ */
 export async function command<const Options extends ParseArgsOptionsConfig>({
   help,
   options,
@@ -48,7 +56,9 @@ function read<Options extends ParseArgsOptionsConfig>(options: Options): Values<
   }
 }
 
-/** What the option `name` says; throws Misused unless it is a whole number from `least` on. */
+/**
+ * Parses the value of the option `name` as an integer. Throws Misused if it is not one, or is below `min`.
+ */
 export function wholeNumber(name: string, text: string, least = 1): number {
   const value = Number(text);
   if (text.trim() === '' || !Number.isSafeInteger(value) || value < least)

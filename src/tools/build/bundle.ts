@@ -6,14 +6,15 @@ import { writeScripts } from './scripts.ts';
 
 export const FUNCTIONS = ['reconcile', 'archive', 'resync'] as const;
 export type FunctionName = (typeof FUNCTIONS)[number];
-/** What the image holds: the functions, the programs of the Jobs that make and fetch backups and that seed a follower, the doorbell, the member agent and the pooler. */
+/** The programs in the operator's image. Each has its entry point in functions/NAME/main.ts. */
 export const PROGRAMS = [...FUNCTIONS, 'backup', 'seed', 'doorbell', 'agent', 'pooler'] as const;
 export type ProgramName = (typeof PROGRAMS)[number];
 
 /**
- * Modules that get a file of their own and are loaded only when they are needed, so that a cold start neither reads nor compiles them. The
- * SDKs are needed for a request to their store, the MySQL driver once a cluster has pods, and the last two for a new certificate.
- * All functions share the official client's file.
+ * The modules that are bundled separately and loaded on demand, so that a cold start neither reads nor
+ * compiles them. An SDK is needed for requests to its object store, the MySQL driver once a Mysql has pods,
+ * and `reflect` and `x509` for a new certificate. All programs share the bundle of the official Kubernetes
+ * client.
  */
 const ON_DEMAND = {
   aws: './aws-sdk.ts',
@@ -26,7 +27,10 @@ const ON_DEMAND = {
 type OnDemand = keyof typeof ON_DEMAND;
 export type BundleName = ProgramName | OnDemand;
 
-/** Modules with data that the functions never use, and the file that replaces each one. That file says why the data is not needed. */
+/**
+ * Maps modules with data that the programs never use to the stub in substitutes/ that replaces them. Each
+ * stub explains why the data is not needed.
+ */
 const SUBSTITUTES = {
   '^aws-ssl-profiles$': 'aws-ssl-profiles.cjs',
   '^@aws-sdk/credential-provider-node$': 'aws-default-chain.cjs',
@@ -63,10 +67,10 @@ const common = {
   platform: 'node',
   target: 'node24',
   format: 'cjs',
-  // turns import() into require(), so that Node does not have to start its loader of ECMAScript modules
+  // Turn import() into require(), so that Node does not have to start its ES module loader.
   supported: { 'dynamic-import': false },
   legalComments: 'none',
-  // the name that CommonJS has for the folder of a file
+  // CommonJS has no import.meta, and calls a module's folder __dirname.
   define: { 'import.meta.dirname': '__dirname' },
   logLevel: 'warning',
   metafile: true,
@@ -76,13 +80,14 @@ export interface Bundled {
   readonly name: BundleName;
   readonly file: string;
   readonly bytes: number;
-  /** The files that went into it, as paths from the project's root. */
+  /** The source files in the bundle, relative to the project's root. */
   readonly inputs: readonly string[];
 }
 
 /**
- * Writes two files into `folder` for each program and for each module on demand: NAME.bundle.cjs, and NAME.cjs, which loads the bundle with
- * its code cache. Also writes the pod's scripts there. First removes what an earlier build has written.
+ * Bundles every program and on-demand module into `folder`, after removing the output of an earlier build.
+ * Each gets NAME.bundle.cjs, and NAME.cjs, which loads the bundle with its code cache. The pods' scripts are
+ * written there too.
  */
 export async function bundle(root: string, folder: string): Promise<readonly Bundled[]> {
   mkdirSync(folder, { recursive: true });
@@ -101,7 +106,7 @@ export async function bundle(root: string, folder: string): Promise<readonly Bun
   const onDemand = (Object.keys(ON_DEMAND) as OnDemand[]).map((name) =>
     of(name, {
       ...(name === 'aws' || name === 'azure'
-        ? // as ECMAScript modules, so that the commands that we do not send are left out
+        ? // Prefer the SDK's ES modules, so that tree shaking removes the unused commands.
           { entryPoints: [join(root, 'src/backup/store', ON_DEMAND[name])], mainFields: ['module', 'main'] }
         : {
             stdin: {
@@ -118,9 +123,10 @@ export async function bundle(root: string, folder: string): Promise<readonly Bun
 }
 
 /**
- * The content of NAME.cjs, the file that is run or required. It runs the bundle beside it with the code that V8 compiled at build time. V8
- * rejects a cache that another V8 made. Then the start is as slow as without a cache, nothing else happens, and the log says so. It would always
- * reject one under --jitless. With WRITE_CODE_CACHE=yes, the process writes the cache when it ends.
+ * Returns the source of NAME.cjs, which runs the bundle beside it with the V8 code cache from the build. V8
+ * rejects a cache from another V8 version; the program then logs a warning and starts without it, only more
+ * slowly. Under --jitless, V8 would always reject the cache, so it is not read. With WRITE_CODE_CACHE=yes,
+ * the process writes the cache when it exits.
  */
 export const loader = (name: BundleName): string => `'use strict';
 const { readFileSync } = require('node:fs');

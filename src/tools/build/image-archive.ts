@@ -1,4 +1,7 @@
-/** What the operator's image holds, and an image for local clusters. That one has the libraries of this machine, so it needs no registry. */
+/**
+ * Defines the contents of the operator's image, and builds a variant for local clusters. The variant uses the
+ * build machine's libraries, so it needs no base image from a registry.
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +11,8 @@ import { file, type Image, imageOf, type Layer, layerOf } from './oci.ts';
 export const NODE_PATH = 'usr/local/bin/node';
 
 export const PROCESS = {
-  // numeric, because Kubernetes checks runAsNonRoot by number. The same user as in distroless images
+  // The user is numeric, because Kubernetes can verify runAsNonRoot only by uid. Distroless images use the
+  // same one.
   User: '65532:65532',
   Env: ['PATH=/usr/local/bin:/usr/bin:/bin', 'NODE_ENV=production'],
   Entrypoint: [`/${NODE_PATH}`, '/app/reconcile.cjs'],
@@ -18,18 +22,24 @@ export const PROCESS = {
 
 export const OWN_ARCHITECTURE: string = process.arch === 'x64' ? 'amd64' : process.arch;
 
-/** The functions' files in `dist`, as /app. Code caches are good only for the Node that made them. */
+/**
+ * Returns the image layer that holds the programs from `dist` in /app. Pass false for `hasCaches` if the
+ * image has a different Node binary than the one that made the code caches.
+ */
 export function appLayer(dist: string, hasCaches = true): Promise<Layer> {
   const files = globSync(['*.cjs', ...(hasCaches ? ['*.cache'] : []), BUILT_SCRIPTS], { cwd: dist }).sort();
   return layerOf(files.map((path) => file(join('app', path), readFileSync(join(dist, path)))));
 }
 
-/** `node`: path of the Node binary, the same one that made the code caches in `dist`. */
+/**
+ * Builds the image for local clusters. `node` is the path of the Node binary that made the code caches in
+ * `dist`.
+ */
 export async function localImage(node: string, dist: string): Promise<Image> {
   return imageOf(OWN_ARCHITECTURE, await Promise.all([localSystemLayer(node), appLayer(dist)]), PROCESS);
 }
 
-/** This Node binary, and what it needs to run. */
+/** Returns an image layer with the given Node binary, its shared libraries, /tmp and /etc/passwd. */
 export function localSystemLayer(node: string): Promise<Layer> {
   const program = (path: string, from: string) => file(path, readFileSync(realpathSync(from)), 0o755);
   return layerOf([
@@ -43,7 +53,7 @@ export function localSystemLayer(node: string): Promise<Layer> {
   ]);
 }
 
-/** The loader and the shared libraries that the binary needs, at the places where it looks for them. */
+/** Returns the paths of the dynamic loader and the shared libraries that the binary needs. */
 function librariesOf(node: string): readonly string[] {
   const listing = execFileSync('ldd', [node], { encoding: 'utf8' });
   const paths = new Set([...listing.matchAll(/\/\S+\.so\S*/g)].map(([path]) => path));

@@ -1,14 +1,17 @@
-/** Which references of images registries take: by the distribution spec of the OCI, and as all clients read the name of a registry. */
+/**
+ * Validates image references. The rules are those of the OCI distribution specification, and the convention
+ * by which clients recognise a registry's host name.
+ */
 
 const PART = '[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*';
 const REPOSITORY = new RegExp(`^${PART}(?:/${PART})*$`);
 const TAG = /^[a-zA-Z0-9_][a-zA-Z0-9._-]{0,127}$/;
 const LABEL = '[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?';
 const HOST = new RegExp(`^(?:${LABEL}(?:\\.${LABEL})*|\\[[0-9a-fA-F:]+\\])(?::\\d{1,5})?$`);
-/** Of the registry and the repository together: many clients take no more. */
+/** The maximum length of the registry and repository together. Many clients reject longer names. */
 const MOST_CHARACTERS = 255;
 
-/** What is wrong with NAME:TAG; undefined: nothing. */
+/** Returns why a NAME:TAG reference is invalid, or undefined if it is valid. */
 export function referenceTrouble(reference: string): string | undefined {
   const [, name = reference, tag] = /^(.*):([^/]*)$/.exec(reference) ?? [];
   if (tag === undefined) return 'it lacks a tag, like :1.2.3';
@@ -20,7 +23,7 @@ export function referenceTrouble(reference: string): string | undefined {
 
 function nameTrouble(name: string): string | undefined {
   const [first = '', ...rest] = name.split('/');
-  // without a dot or a port, the first part belongs to the repository
+  // The first part is a registry only if it has a dot or a port, or is localhost.
   const registry = rest.length > 0 && (/[.:]/.test(first) || first === 'localhost') ? first : undefined;
   if (registry !== undefined && !HOST.test(registry)) return `${registry} is no address of a registry`;
   const repository = registry === undefined ? name : rest.join('/');

@@ -25,7 +25,7 @@ const OPTIONS = {
 async function main({ tag, output }: Values<typeof OPTIONS>): Promise<void> {
   const trouble = referenceTrouble(tag);
   if (trouble) throw new Misused(`--tag ${tag}: ${trouble}`);
-  // the image gets this machine's Node and libraries
+  // The image contains this machine's Node binary and libraries, so they must be for Linux.
   if (process.platform !== 'linux')
     throw new Misused(`npm run image needs Linux. Here, use Docker: docker build --tag ${tag} .`);
   const root = fileURLToPath(new URL('../../..', import.meta.url));

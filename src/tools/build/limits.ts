@@ -1,19 +1,23 @@
 /**
- * The size limit of each bundle: its share of the cold start, divided by the measured cost of a kilobyte
- * (docs/design/cold-start.md). A bundle that outgrows its limit must shed code or load some on demand.
+ * Sets the size limit of each bundle: its share of the cold start time, divided by the measured time to load
+ * a kilobyte (docs/design/cold-start.md). A bundle that outgrows its limit must shed code or load some on
+ * demand.
  */
 import type { BundleName } from './bundle.ts';
 
-/** What Knative takes to start an empty Service. */
+/** The time that Knative takes to start an empty Service. */
 const PLATFORM_START_MS = 1_430;
 const BUNDLE_BUDGET_MS = PLATFORM_START_MS / 20;
-/** No failover and no wake waits for the SDK of a store. */
+/**
+ * The load time allowed for an object store's SDK. It is larger than for other bundles, because no failover
+ * or wake-up waits for it.
+ */
 const STORE_SDK_BUDGET_MS = PLATFORM_START_MS / 10;
 
 const bytesWithin = (budgetMs: number, cpuMsPerKb: number): number =>
   1_000 * Math.floor(budgetMs / cpuMsPerKb);
 
-/** The costs are from `npm run bench -- --only bundles`. */
+/** The size limit of each bundle. The CPU times per kilobyte come from `npm run bench -- --only bundles`. */
 export const MOST_BYTES: Readonly<Record<BundleName, number>> = {
   reconcile: bytesWithin(BUNDLE_BUDGET_MS, 0.064),
   archive: bytesWithin(BUNDLE_BUDGET_MS, 0.082),

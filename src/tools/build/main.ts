@@ -1,4 +1,6 @@
-/** `npm run build`: makes the bundles and their code caches in dist/, and checks that no bundle is too large. */
+/**
+ * `npm run build`: makes the bundles and their code caches in dist/, and checks that no bundle is too large.
+ */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -15,7 +17,7 @@ async function main(): Promise<void> {
   const root = fileURLToPath(new URL('../../..', import.meta.url));
   const dist = join(root, 'dist');
   for (const { name, file, bytes } of await makePrograms(root, dist)) {
-    // a bundle that no warm-up loads has no code cache
+    // A bundle has a code cache only if one of the build's warm-up runs loaded it.
     const cache = statSync(`${file}.cache`, { throwIfNoEntry: false })?.size;
     const kilobytes = (size: number) => `${Math.round(size / 1_000)} kB`;
     console.log(

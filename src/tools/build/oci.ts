@@ -1,6 +1,6 @@
 /**
- * Images and their archives, without a container daemon. An archive is an OCI layout: whoever pushes it unchanged gets the digest that is known
- * here already. It has the manifest.json of docker save, too, for docker load.
+ * Builds OCI images and their archives without a container daemon. An archive is an OCI layout, so pushing it
+ * unchanged preserves the digest computed here. It also has the manifest.json that `docker load` needs.
  */
 import { createHash } from 'node:crypto';
 import { dirname } from 'node:path';
@@ -8,14 +8,14 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { type Entry, tarball } from './tarball.ts';
 
-/** A part of an image, which others name by its digest. */
+/** A part of an image that is addressed by its digest: a layer, a config, a manifest or an index. */
 export interface Blob {
   readonly content: Buffer;
   readonly descriptor: { readonly mediaType: string; readonly digest: string; readonly size: number };
 }
 
 export interface Layer extends Blob {
-  /** The digest before compression. */
+  /** The digest of the layer before compression. */
   readonly diffId: string;
 }
 
@@ -46,7 +46,7 @@ export const file = (path: string, content: Buffer, mode = 0o644): Entry => ({
   content,
 });
 
-/** With the folders above the entries. The same entries give the same bytes. */
+/** Builds a layer from the entries and their parent folders. The same entries always give the same bytes. */
 export async function layerOf(entries: readonly Entry[]): Promise<Layer> {
   const folders = new Set<string>();
   for (const { path } of entries) for (let up = dirname(path); up !== '.'; up = dirname(up)) folders.add(up);
@@ -55,7 +55,10 @@ export async function layerOf(entries: readonly Entry[]): Promise<Layer> {
   return { ...blob('layer.v1.tar+gzip', await promisify(gzip)(content)), diffId: digestOf(content) };
 }
 
-/** `process`: the `config` of the image specification. */
+/**
+ * Builds an image from its layers. `process` is the `config` object of the OCI image specification, with the
+ * entry point and user.
+ */
 export function imageOf(
   architecture: string,
   layers: readonly Layer[],
@@ -74,11 +77,14 @@ export function imageOf(
 
 export interface ImageArchive {
   readonly bytes: Buffer;
-  /** The name of the image in every registry: sha256:… */
+  /** The image's digest (`sha256:…`), which identifies it in any registry. */
   readonly digest: string;
 }
 
-/** Several images get an index, from which each node takes its own. An older docker load takes the first. */
+/**
+ * Packs images into one archive. Several images get a multi-architecture index, from which each node picks
+ * its own. Older versions of `docker load` take the first image.
+ */
 export async function archiveOf(images: readonly [Image, ...Image[]], tag: string): Promise<ImageArchive> {
   const [first] = images;
   const manifests = images.map(({ manifest, architecture }) => ({

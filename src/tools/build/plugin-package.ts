@@ -1,4 +1,4 @@
-/** Makes `kubectl mysql` as an npm package without dependencies: one program that runs wherever Node is. */
+/** Builds `kubectl mysql` as an npm package without dependencies: a single file that needs only Node. */
 import { join } from 'node:path';
 import { build } from 'esbuild';
 
@@ -6,11 +6,11 @@ export interface PluginPackage {
   readonly program: Buffer;
   /** The content of package.json. */
   readonly manifest: Buffer;
-  /** The files that went into it, as paths from the project's root. */
+  /** The source files in the bundle, relative to the project's root. */
   readonly inputs: readonly string[];
 }
 
-/** The file in the package. kubectl looks for this name, which has no ending. */
+/** The file name of the executable. kubectl finds the plugin by this name, so it has no extension. */
 export const PROGRAM = 'kubectl-mysql';
 
 export async function pluginPackage(root: string, version: string): Promise<PluginPackage> {
@@ -24,7 +24,8 @@ export async function pluginPackage(root: string, version: string): Promise<Plug
     platform: 'node',
     target: 'node20',
     format: 'cjs',
-    // The nearest package.json decides whether a file without an ending is an ES module, which has no require. This runs as either.
+    // The nearest package.json decides whether a file without an extension is CommonJS or an ES module, which
+    // has no `require`. This wrapper lets the bundle run as either.
     banner: { js: "import('node:module').then(({ createRequire }) => ((require) => {" },
     footer: { js: '})(createRequire(process.execPath)));' },
     define: { 'process.env.PLUGIN_VERSION': JSON.stringify(version) },
@@ -37,7 +38,7 @@ export async function pluginPackage(root: string, version: string): Promise<Plug
     version,
     description: 'kubectl mysql: how the MySQL clusters of mysql-operator are, and what to type now',
     license: 'Apache-2.0',
-    // a file without an ending is of this type
+    // This sets the module type of the executable, which has no file extension.
     type: 'commonjs',
     bin: { [PROGRAM]: PROGRAM },
     engines: { node: '>=20.12' },

@@ -1,4 +1,4 @@
-/** `npm run plugin`: makes `kubectl mysql`, one file that runs wherever Node is. */
+/** `npm run plugin`: builds `kubectl mysql` as a single file that needs only Node. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

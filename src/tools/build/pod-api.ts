@@ -1,4 +1,7 @@
-/** Serves an embedded API server as pods know it: over TLS, with the files of a service account. */
+/**
+ * Serves the embedded Kubernetes API as a pod would see it: over TLS, with a service account's token and CA
+ * files.
+ */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
@@ -9,7 +12,7 @@ import { type Api, handlerFor, type ServerOptions } from '../../dev/fakes/kubern
 import { selfSigned } from './self-signed.ts';
 
 export interface PodApi extends AsyncDisposable {
-  /** What leads a process there. */
+  /** The environment variables that point a process at this API server. */
   readonly env: Readonly<Record<string, string>>;
 }
 

@@ -1,4 +1,7 @@
-/** `npm run prepare`: builds the commands of the npm package as JavaScript, because Node runs no TypeScript under node_modules. */
+/**
+ * `npm run prepare`: builds the commands of the npm package as JavaScript, because Node runs no TypeScript
+ * under node_modules.
+ */
 import { cpSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
@@ -39,7 +42,7 @@ async function main(): Promise<void> {
     build({ ...common, target: 'node24', entryPoints: programs }),
   ]);
   writeFileSync(join(outdir, `${PROGRAM}.cjs`), plugin.program, { mode: 0o755 });
-  // the modules that read these look beside themselves
+  // Put the scripts and other assets beside the bundles, which read them from their own folder.
   writeScripts(root, outdir);
   cpSync(join(root, 'src/dev/local/page/index.html'), join(outdir, 'index.html'));
   cpSync(join(root, 'src/dev/local/conda.sh'), join(outdir, 'conda.sh'));

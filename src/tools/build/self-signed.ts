@@ -1,5 +1,9 @@
-/** Makes a certificate for 127.0.0.1 that is its own authority. A day is long enough for a build or a benchmark. */
-// @peculiar/x509 does not start without it
+/**
+ * Creates a self-signed certificate for 127.0.0.1. Its default lifetime of a day is enough for a build or a
+ * benchmark.
+ */
+
+// The module @peculiar/x509 fails to load without reflect-metadata.
 import 'reflect-metadata';
 import { KeyObject } from 'node:crypto';
 import {
@@ -11,7 +15,7 @@ import {
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const DAY = 86_400_000;
 
-/** Both as PEM. */
+/** Returns a new private key and its self-signed certificate, both in PEM format. */
 export async function selfSigned(days = 1): Promise<{ readonly key: string; readonly cert: string }> {
   const keys = await crypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
   const certificate = await X509CertificateGenerator.createSelfSigned({

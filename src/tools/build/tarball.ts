@@ -1,9 +1,12 @@
-/** Reproducible tar archives: with owner root and time zero, the same content gives the same bytes. */
+/**
+ * Builds reproducible tar archives. Every entry has owner root and time zero, so the same content gives the
+ * same bytes.
+ */
 import { buffer } from 'node:stream/consumers';
 import { pack } from 'tar-stream';
 
 export interface Entry {
-  /** Without a leading slash. */
+  /** The entry's path in the archive, without a leading slash. */
   readonly path: string;
   readonly mode: number;
   readonly type: 'file' | 'directory';

@@ -1,6 +1,6 @@
 /**
- * Makes the code cache of a bundle. The function runs once against an embedded API server over TLS, on the path that a cold start takes.
- * When it ends, it writes down all code that V8 has compiled on the way.
+ * Creates the V8 code cache of a bundle. The program runs once against an embedded API server over TLS,
+ * through the code path of a cold start. On exit, it saves all code that V8 has compiled.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,7 +13,9 @@ import { eventHeaders } from '../../runtime/event/headers.ts';
 import type { FunctionName } from './bundle.ts';
 import { servePodApi } from './pod-api.ts';
 
-/** Runs `folder`/NAME.cjs with `node`. Beside each bundle that it loads, it leaves a code cache. */
+/**
+ * Runs `folder`/NAME.cjs with the binary `node`, which writes a code cache beside each bundle that it loads.
+ */
 export async function warmUp(node: string, folder: string, name: FunctionName): Promise<void> {
   await using cleanup = new AsyncDisposableStack();
   const cluster = new EmbeddedCluster({ hasLoopbackPods: true });
@@ -27,12 +29,13 @@ export async function warmUp(node: string, folder: string, name: FunctionName): 
     PATH: process.env.PATH ?? '',
     PORT: `${sink}`,
     LOG_LEVEL: 'error',
-    // each round needs the last one's objects, so its answer must wait for the reconcile, also on a busy machine
+    // Each event needs the objects that the previous one created, so the response must wait for the reconcile
+    // to finish, even on a busy machine.
     REPLY_BUDGET_MS: '60000',
     PASS_DEADLINE_MS: '60000',
     K_SINK: `http://127.0.0.1:${sink}/`,
     NUDGE_URL: `http://127.0.0.1:${sink}/`,
-    // without it a new Mysql gets no pods, and the driver is never loaded
+    // Without an operator image, a new Mysql gets no pods, and the MySQL driver would never be loaded.
     OPERATOR_IMAGE: 'mysql-operator',
     ...api.env,
     WRITE_CODE_CACHE: 'yes',

@@ -16,19 +16,22 @@ import { DataqueryBuilder } from '@grafana/grafana-foundation-sdk/prometheus';
 import * as statetimeline from '@grafana/grafana-foundation-sdk/statetimeline';
 import * as timeseries from '@grafana/grafana-foundation-sdk/timeseries';
 
-/** Of the 24 columns that a dashboard has. */
+/** The width of a half-width panel, in Grafana's grid of 24 columns. */
 const HALF = 12;
 const THIRD = 8;
 
 const PROMETHEUS = { type: 'prometheus', uid: '$datasource' };
 const ONE = 'namespace="$namespace", name="$name"';
-/** The operator's Service, as the adapter of the event source sees it. */
+/** The label matcher for the requests that the event source's adapter sends to the reconciler. */
 const SINK = 'server_address=~"mysql-operator\\\\..+"';
 
 const query = (expr: string, legend: string): Builder<Dataquery> =>
   new DataqueryBuilder().datasource(PROMETHEUS).expr(expr).legendFormat(legend).range();
 
-/** 1 while the condition is True, and 0 while it is anything else; only for the clusters of which it is asked. */
+/**
+ * Returns a PromQL query that is 1 while the condition `type` is True, and otherwise 0. It covers only the
+ * Mysqls that the query `filter` returns.
+ */
 const holds = (type: string, asked: string): string => `
   max by (namespace, name) (
     mysql_cluster_condition_since{type="${type}", status="True"} > bool 0
@@ -43,7 +46,7 @@ const words = (no: string, yes: string, colourOfNo = 'red'): ValueMapping[] => [
   },
 ];
 
-/** Bars over time. */
+/** Returns a state timeline panel, which shows states as coloured bars over time. */
 const bars = (title: string, width: number, ...targets: Builder<Dataquery>[]) =>
   new statetimeline.PanelBuilder()
     .title(title)

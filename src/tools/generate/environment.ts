@@ -1,4 +1,6 @@
-/** The page with the environment variables of the functions. */
+/**
+ * Generates the reference page on the environment variables of the reconciler, the archiver and the resync.
+ */
 import { archiveVariables, functionVariables, resyncVariables, type Variable } from '../../runtime/config.ts';
 import { capital, table } from './table.ts';
 

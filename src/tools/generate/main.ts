@@ -1,6 +1,6 @@
 /**
- * `npm run generate`: makes the TypeScript types of the resource, the reference pages for users and the dashboard, each from where the code has
- * its truth. With `-- --check` it only says whether all are current.
+ * `npm run generate`: generates the TypeScript types of the CRDs, the reference pages and the dashboard from
+ * their sources. With `-- --check`, it only reports the files that are out of date.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { compile, type JSONSchema } from 'json-schema-to-typescript';
@@ -23,7 +23,10 @@ states, environment variables and metrics from the code and from knative/monitor
 const at = (path: string): URL => new URL(`../../../${path}`, import.meta.url);
 const read = (path: string) => parse(readFileSync(at(path), 'utf8'), { merge: true });
 
-/** The schema as the type generator wants it: without Kubernetes' own keywords, and with unknown fields forbidden. */
+/**
+ * Converts a CRD schema for the type generator: it removes Kubernetes' own keywords, and forbids unknown
+ * fields.
+ */
 function toJsonSchema(node: unknown): unknown {
   if (Array.isArray(node)) return node.map(toJsonSchema);
   if (typeof node !== 'object' || node === null) return node;

@@ -1,4 +1,7 @@
-/** The page with the series that kube-state-metrics makes of each Mysql, and the alerts that build on them. */
+/**
+ * Generates the reference page on the metrics that kube-state-metrics exports for each Mysql, and on the
+ * alerts.
+ */
 import { capital, table } from './table.ts';
 
 /** The parts of knative/monitoring/state-metrics.yaml that the page shows. */

@@ -1,7 +1,7 @@
-/** Writes the CRD's schema as a page for users, with one table row for each field. */
+/** Generates the reference page of a CRD from its schema, with one table row for each field. */
 import { table } from './table.ts';
 
-/** The parts of a structural schema that the page shows. */
+/** A node of a CRD's OpenAPI schema, with the keywords that the reference page shows. */
 export interface Node {
   readonly type?: string;
   readonly description?: string;
@@ -36,7 +36,7 @@ export function reference(kind: string, schema: Node): string {
     '',
     `The API server rejects a ${kind} that breaks one of these rules:`,
     '',
-    // several lists hold the same kind of name
+    // Remove duplicates, because several fields have the same validation rule.
     ...new Set(rules.map((rule) => `- ${rule}.`)),
     '',
     '## status',
@@ -51,7 +51,10 @@ export function reference(kind: string, schema: Node): string {
 const fields = (path: string, node: Node): string[] =>
   table(['Field', 'Type', 'Default', 'Meaning'], rows(path, node));
 
-/** Begins the description of a status field that is the operator's bookkeeping. It holds for the fields within, too. */
+/**
+ * The prefix of a description that marks a status field, and all fields inside it, as internal to the
+ * operator.
+ */
 const INTERNAL = 'Internal. ';
 
 function rows(path: string, node: Node, isInInternal = false): string[][] {
@@ -66,11 +69,17 @@ function rows(path: string, node: Node, isInInternal = false): string[][] {
   });
 }
 
-/** A default that is an object is not shown: it is only there so that the defaults of its fields apply. */
+/**
+ * Formats a field's default. An object is not shown, because it exists only to make the defaults of its
+ * fields apply.
+ */
 const shown = (value: unknown): string =>
   value === undefined || typeof value === 'object' ? '' : `\`${String(value)}\``;
 
-/** The maxLength of quantities. */
+/**
+ * The maxLength that the CRDs give to resource quantities. It distinguishes them from other int-or-string
+ * fields.
+ */
 const QUANTITY = 64;
 
 function limitsOf(node: Node): string {

@@ -1,4 +1,4 @@
-/** The page with every word by which a Mysql tells how it is. */
+/** Generates the reference page on states, conditions and Event reasons. */
 import { CONDITIONS, DATABASE_REASONS, EVENTS, STATES } from '../../api/reasons.ts';
 import { WAITS } from '../../api/state-waits.ts';
 import { capital, table } from './table.ts';

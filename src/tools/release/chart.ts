@@ -1,23 +1,23 @@
 /**
- * Makes the Helm chart from the same manifests that kubectl applies, so that the two cannot differ. What a user may set is put in place of
- * the text that stands in the manifests.
+ * Generates the Helm chart from the manifests that kubectl applies, so that the two cannot differ. Each
+ * configurable value is inserted by replacing text in the manifests with a template expression.
  */
 import { stringify } from 'yaml';
 
 export interface ChartSource {
   readonly version: string;
-  /** With tag and digest. */
+  /** The operator's image reference, with tag and digest. */
   readonly image: string;
-  /** Rendered, with `image` in them. */
+  /** The operator's manifests as kustomize renders them, already referring to `image`. */
   readonly operator: string;
   readonly crd: string;
   readonly policy: string;
   readonly monitoring: string;
-  /** A Mysql to begin with. */
+  /** The YAML of a sample Mysql, for the installation notes and Artifact Hub. */
   readonly sample: string;
 }
 
-/** The files of the chart by their paths. */
+/** Returns the contents of the chart's files, keyed by path. */
 export function chart(source: ChartSource): Readonly<Record<string, string>> {
   return {
     'Chart.yaml': stringify(metadata(source)),
@@ -43,10 +43,10 @@ const metadata = ({ version, image, sample }: ChartSource) => ({
   version,
   appVersion: version,
   home: 'https://example.com/mysql-operator',
-  // -0 lets in versions like 1.31.4-gke.100, which count as earlier than 1.31.4
+  // The suffix -0 admits versions such as 1.31.4-gke.100, which SemVer treats as prereleases.
   kubeVersion: '>=1.29.0-0',
   keywords: ['mysql', 'database', 'operator', 'knative', 'group-replication', 'backup'],
-  // for Artifact Hub, which wants YAML in strings
+  // These annotations are for Artifact Hub, which expects structured values as YAML strings.
   annotations: {
     'artifacthub.io/category': 'database',
     'artifacthub.io/license': 'Apache-2.0',
@@ -78,7 +78,10 @@ const ENDPOINTS = {
   items: { type: 'string', pattern: '^(aws|https?://[^/\\\\?#@*,\\s]+/?)$' },
 };
 
-/** What a user may set: its default, and as JSON Schema what it can be. The image has the release's own as its default. */
+/**
+ * The chart's values, each with its description, default and JSON Schema. The default of `image` is filled in
+ * at release time.
+ */
 export const VALUES = {
   image: {
     about: 'Both functions, the resync, member agents, doorbells, poolers and Jobs run this image',
@@ -136,6 +139,8 @@ export const VALUES = {
     default: '',
     schema: { type: 'string', pattern: '^\\S*$' },
   },
+  // Legacy (data of ab5f151): Helm values for that release may set `poolerImage`, so the chart still accepts
+  // it, although no pod uses that image.
   poolerImage: {
     about: "Unused: poolers run in the operator's image",
     default: '',
@@ -178,7 +183,10 @@ const values = (image: string): string =>
     .map(([name, { about, default: value }]) => `# ${about}\n${stringify({ [name]: value })}`)
     .join('\n');
 
-/** Helm refuses what does not fit. A value that is set to null is missing for it. */
+/**
+ * The JSON Schema against which Helm validates the values. Helm treats a value that is set to null as
+ * missing.
+ */
 const SCHEMA = {
   $schema: 'http://json-schema.org/draft-07/schema#',
   type: 'object',
@@ -186,10 +194,13 @@ const SCHEMA = {
     ...Object.fromEntries(
       Object.entries(VALUES).map(([name, { about, schema }]) => [name, { description: about, ...schema }]),
     ),
-    // Helm adds it when the chart is part of another one
+    // Helm adds `global` when this chart is a subchart.
     global: { type: 'object' },
   },
-  // not the later ones: helm upgrade --reuse-values brings no new defaults
+  // Never require a new value, because `helm upgrade --reuse-values` does not add new defaults.
+  //
+  // Legacy (data of 3b61ee4): Helm releases of that chart lack the values that were added later, so the
+  // chart's schema leaves them optional.
   required: ['image', 'imagePullSecrets', 'resyncMinutes', 'monitoring'],
   additionalProperties: false,
 };
@@ -205,13 +216,19 @@ $ helm install mysql-operator PATH-OR-ADDRESS-OF-THIS-CHART --namespace mysql-op
 The CRDs are upgraded with the chart, and stay when you uninstall it. So does every Mysql and MysqlDatabase with its data.
 `;
 
-/** The addresses in the manifests, the alerts and kubectl mysql all name this one namespace. */
+/**
+ * A template that refuses to install into any namespace but mysql-operator, which is hard-coded in the
+ * manifests' addresses, the alerts and the plugin.
+ */
 const GUARD = `{{- if ne .Release.Namespace "mysql-operator" }}
 {{- fail "The operator lives in a namespace of its own: add --namespace mysql-operator --create-namespace" }}
 {{- end }}
 `;
 
-/** The same as in knative/overlays/node-loss. */
+/**
+ * The tolerations that evict the operator's pods from a lost node after 10 seconds, as in
+ * knative/overlays/node-loss.
+ */
 const LOST_NODE = ['unreachable', 'not-ready'].map((taint) => ({
   key: `node.kubernetes.io/${taint}`,
   operator: 'Exists',
@@ -219,7 +236,10 @@ const LOST_NODE = ['unreachable', 'not-ready'].map((taint) => ({
   tolerationSeconds: 10,
 }));
 
-/** Nothing while the value is empty or false. */
+/**
+ * Returns a template that sets an environment variable from a chart value, unless the value is empty or
+ * false.
+ */
 const variableFrom = (variable: string, value: string, text: string): string =>
   `\n{{- with .Values.${value} }}\n        - name: ${variable}\n          value: {{ ${text} }}\n{{- end }}`;
 
@@ -241,7 +261,10 @@ const RECONCILER_SETTINGS = [
   variableFrom('POD_IMAGE_PULL_SECRETS', 'podImagePullSecrets', 'join "," . | quote'),
 ];
 
-/** Adds the proxy variables after this beginning of a container's env. */
+/**
+ * Returns a text replacement that inserts the proxy variables after `env`, the start of a container's env
+ * list.
+ */
 function withProxy(env: string, prefix: string): readonly [string, string] {
   const variable = `\n        - name: ${prefix}{{ $name }}\n          value: {{ quote $value }}`;
   return [env, `${env}\n{{- range $name, $value := .Values.proxy }}${variable}\n{{- end }}`];
@@ -250,7 +273,8 @@ function withProxy(env: string, prefix: string): readonly [string, string] {
 const operatorTemplate = ({ operator, image }: ChartSource): string => {
   const documents = verbatim(operator)
     .split('\n---\n')
-    // Helm has made the namespace before it comes to the templates, and would refuse to make it again
+    // Leave out the Namespace. Helm creates it before it applies the templates, and would refuse to create it
+    // again.
     .filter((document) => !document.includes('\nkind: Namespace\n'))
     .map((document) =>
       document.includes('\nkind: ServiceAccount\n')
@@ -283,14 +307,17 @@ const crdTemplate = (crd: string): string =>
   put(verbatim(crd), [['\nmetadata:\n', '\nmetadata:\n  annotations:\n    helm.sh/resource-policy: keep\n']]);
 
 const monitoringTemplate = (monitoring: string): string => {
-  // an alert after three runs that failed
+  // Scale the resync alert's threshold with the resync period, so that it fires after three failed runs.
   const alerts = put(verbatim(monitoring), [
     ['mysql-operator-resync"}) > 900', 'mysql-operator-resync"}) > {{ mul 180 .Values.resyncMinutes }}'],
   ]);
   return `{{- if .Values.monitoring }}\n${alerts}{{- end }}\n`;
 };
 
-/** Nothing is indented: a person copies the lines, and END has to stand at the beginning of one. */
+/**
+ * Returns the NOTES.txt that Helm prints after installing. It is not indented, because users paste the
+ * here-document, whose END must begin a line.
+ */
 const notes = (
   sample: string,
 ): string => `The operator is installed, and asleep until there is something to do. Make your first cluster:
@@ -303,10 +330,13 @@ kubectl get mysql --watch
 kubectl mysql check tells whether the operator would act. helm uninstall leaves every Mysql alone.
 `;
 
-/** What Helm would take for its own is text here, for example in alerts. */
+/** Escapes `{{`, as found in alert templates, so that Helm does not interpret it. */
 const verbatim = (manifests: string): string => manifests.replaceAll('{{', '{{ "{{" }}');
 
-/** Throws when a text is not there any more: its value would silently do nothing. */
+/**
+ * Applies text replacements to the manifests. Throws if a text is not found, because its chart value would
+ * silently have no effect.
+ */
 const put = (text: string, replacements: readonly (readonly [from: string, to: string])[]): string =>
   replacements.reduce((done, [from, to]) => {
     if (!done.includes(from)) throw new Error(`the manifests have no ${JSON.stringify(from)}`);

@@ -1,4 +1,4 @@
-/** The image that is published: Node and the programs on a distroless base, for each architecture. */
+/** Builds the image to publish: Node and the programs on a distroless base, for each architecture. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { appLayer, NODE_PATH, OWN_ARCHITECTURE, PROCESS } from '../build/image-archive.ts';
@@ -14,7 +14,7 @@ import {
 } from '../build/oci.ts';
 import { Misused } from '../command.ts';
 
-/** As in the Dockerfile. */
+/** The default base image. The Dockerfile uses the same one. */
 export const BASE = 'gcr.io/distroless/cc-debian13:nonroot';
 
 export type Architecture = 'amd64' | 'arm64';
@@ -22,7 +22,7 @@ export type Architecture = 'amd64' | 'arm64';
 export interface Platform {
   /** A folder with an OCI layout of the base image, for this architecture alone. */
   readonly base: string;
-  /** The binary. */
+  /** The contents of the Node binary for this architecture. */
   readonly node: Buffer;
 }
 
@@ -46,7 +46,7 @@ export async function publishedImage(
       layerOf([file(NODE_PATH, node, 0o755)]),
       appLayer(programs, hasMadeCaches),
     ]);
-    // the base says where its CA certificates are
+    // Keep the base image's variables, which give the location of its CA certificates.
     const Env = [...base.env.filter((variable) => !/^(PATH|NODE_ENV)=/.test(variable)), ...PROCESS.Env];
     return imageOf(
       architecture,
@@ -66,7 +66,7 @@ function readBase(folder: string, architecture: Architecture) {
   const [top]: [Descriptor] = JSON.parse(readFileSync(join(folder, 'index.json'), 'utf8')).manifests;
   const manifest: { config: Descriptor; layers: Descriptor[] } = JSON.parse(read(top).toString());
   const { architecture: found, config, rootfs } = JSON.parse(read(manifest.config).toString());
-  // skopeo hands out an image without an index whatever was asked for
+  // For a single-architecture image, skopeo ignores the architecture that was requested.
   if (found !== architecture)
     throw new Misused(
       `--base has no image for ${architecture}, only for ${found}: name one with both amd64 and arm64`,

@@ -1,8 +1,8 @@
-/** Renders a kustomization with kubectl, which brings kustomize. */
+/** Renders a kustomization with the kustomize that is built into kubectl. */
 import { execFileSync } from 'node:child_process';
 import { Misused } from '../command.ts';
 
-/** Throws Misused when there is no kubectl. */
+/** Returns the rendered manifests of `folder`. Throws Misused if kubectl is not installed. */
 export function kustomize(folder: string): string {
   try {
     return execFileSync('kubectl', ['kustomize', folder], { encoding: 'utf8', maxBuffer: 64 << 20 });

@@ -1,4 +1,4 @@
-/** `npm run release`: builds everything, and writes what a release page has. */
+/** `npm run release`: builds all files of a release into dist/release. */
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

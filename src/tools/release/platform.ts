@@ -1,4 +1,7 @@
-/** Downloads what the image is built on: the base by skopeo, and Node from the npm package that the project itself runs on. */
+/**
+ * Downloads the base image with skopeo, and the Node binary from the npm package that the project itself runs
+ * on.
+ */
 import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +10,10 @@ import project from '../../../package.json' with { type: 'json' };
 import { Misused } from '../command.ts';
 import type { Architecture, Platform } from './image.ts';
 
-/** `base`: an image as skopeo names it. Throws Misused. */
+/**
+ * Downloads the base image and Node for one architecture into `work`. `base` is an image name in skopeo's
+ * syntax. Throws Misused if a tool is missing or fails.
+ */
 export async function fetchPlatform(
   base: string,
   architecture: Architecture,

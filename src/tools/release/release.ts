@@ -1,4 +1,7 @@
-/** Makes all that a release page has. */
+/**
+ * Builds the files of a release: the manifests, the image, the Helm chart, the plugin, the SBOM and the
+ * checksums.
+ */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,35 +18,41 @@ import { sbom } from './sbom.ts';
 
 export interface ReleaseOptions {
   readonly root: string;
-  /** A folder in which the programs of the image are made. */
+  /** The working folder in which the image's programs are built. */
   readonly programs: string;
-  /** Name without a tag. */
+  /** The name of the operator's image, without a tag. */
   readonly image: string;
   readonly version: string;
   /** The name of the base image, for the SBOM. */
   readonly base: string;
   readonly platformFor: (architecture: Architecture) => Promise<Platform>;
-  /** What is in it goes first. */
+  /** The folder for the release's files. Its previous contents are deleted. */
   readonly output: string;
 }
 
-/** The image as the manifests of this repository name it. */
+/** The placeholder image in the repository's manifests, which a release replaces with its own. */
 const UNRELEASED = 'dev.local/mysql-operator:latest';
 
-/** npm reads none above 2^53. */
+/** A pattern for one number of a version. It allows 15 digits, because npm rejects numbers above 2^53. */
 const NUMBER = '(0|[1-9]\\d{0,14})';
 const PRERELEASE = '(0|[1-9]\\d*|\\d*[a-zA-Z-][0-9a-zA-Z-]*)';
-/** What npm, Helm and registries all take: a Semantic Version without build metadata, because no tag has a +. */
+/**
+ * Matches the versions that npm, Helm and registries all accept: a Semantic Version without build metadata,
+ * because an image tag cannot contain `+`.
+ */
 const VERSION = new RegExp(`^${NUMBER}\\.${NUMBER}\\.${NUMBER}(-${PRERELEASE}(\\.${PRERELEASE})*)?$`);
 
 export interface Released {
-  /** With tag and digest. */
+  /** The reference of the released image, with tag and digest. */
   readonly image: string;
   /** All files that were bundled, as paths from the project's root. */
   readonly inputs: readonly string[];
 }
 
-/** Throws Misused, and has touched nothing, when some tool would not take the image's name or the version. */
+/**
+ * Builds the release into `options.output`. Throws Misused, before it writes anything, if the image name
+ * or the version is invalid.
+ */
 export async function release(options: ReleaseOptions): Promise<Released> {
   check(options);
   const { root, programs, version, output } = options;
@@ -55,7 +64,7 @@ export async function release(options: ReleaseOptions): Promise<Released> {
   const bundles = await makePrograms(root, programs);
   const tag = `${options.image}:${version}`;
   const archive = await publishedImage(options.platformFor, programs, tag);
-  // the tag is for people: whoever pulls goes by the digest
+  // The tag is only for readability, because the image is pulled by its digest.
   const image = `${tag}@${archive.digest}`;
   const released = operator.replaceAll(UNRELEASED, image);
   const plugin = await pluginPackage(root, version);
@@ -96,7 +105,7 @@ function check({ image, version }: ReleaseOptions): void {
   if (trouble) throw new Misused(`--image ${image}: ${trouble}`);
 }
 
-/** As helm and npm want their packages: all files in one folder. */
+/** Returns a .tgz archive with all files under one top-level folder, as Helm and npm require. */
 const packed = async (folder: string, files: Readonly<Record<string, string | Buffer>>): Promise<Buffer> =>
   gzipSync(
     await tarball(

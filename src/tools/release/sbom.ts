@@ -1,6 +1,6 @@
 /**
- * Lists what the release holds that others have made, as CycloneDX: the packages whose files esbuild has read, Node, and the base
- * image. What is only installed is not in it.
+ * Generates the release's software bill of materials in CycloneDX format. It lists the npm packages that
+ * esbuild bundled, Node and the base image. Packages that are installed but not bundled are left out.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,14 +16,16 @@ import project from '../../../package.json' with { type: 'json' };
 export interface SbomSource {
   readonly root: string;
   readonly version: string;
-  /** Paths of the bundled files from `root`. */
+  /** The paths of the bundled files, relative to `root`. */
   readonly inputs: readonly string[];
-  /** The base image, and its digests by architecture. */
+  /** The name of the base image. `digests` has its digest for each architecture. */
   readonly base: string;
   readonly digests: Readonly<Record<string, string>>;
 }
 
-/** Has no time and nothing random: the same content gives the same text. */
+/**
+ * Returns the SBOM as JSON. It has no timestamp or random id, so the same input always gives the same text.
+ */
 export function sbom(source: SbomSource): string {
   const { root, version, inputs } = source;
   const bom = new Bom();
@@ -43,19 +45,20 @@ export function sbom(source: SbomSource): string {
   }
   const serializer = new JsonSerializer(new Json.Normalize.Factory(Spec1dot6));
   const text = (): string => `${serializer.serialize(bom, { sortLists: true, space: 2 })}\n`;
-  // optional in CycloneDX, but actions/attest knows the format by it
+  // CycloneDX makes the serial number optional, but actions/attest needs it to recognise the format.
   bom.serialNumber = `urn:uuid:${v5(text(), v5.URL)}`;
   return text();
 }
 
-/** The folders of the packages that these files belong to. */
+/** Returns the folders of the npm packages that contain the given files. */
 export const packagesAmong = (inputs: readonly string[]): readonly string[] => {
   const folders = inputs.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []);
   return [...new Set(folders)].sort();
 };
 
 const npmPackage = (root: string) => {
-  // an identifier of SPDX is known as such, and anything else is told as it stands
+  // Do not parse licence expressions. An SPDX identifier is recorded as one, and any other text as a licence
+  // name.
   const licenses = new LicenseFactories.LicenseFactory((expression) => {
     throw new Error(`${expression} is not read`);
   });
@@ -79,7 +82,10 @@ const nodeItself = (): Component => {
   });
 };
 
-/** The base lists its own Debian packages, where scanners find them. */
+/**
+ * Returns a component for the base image of each architecture. Its Debian packages are not listed, because
+ * scanners find them in the image itself.
+ */
 const baseImages = ({ base, digests }: SbomSource): readonly Component[] =>
   Object.entries(digests).map(([architecture, digest]) => {
     const name = base.replace(/^docker:\/\//, '');

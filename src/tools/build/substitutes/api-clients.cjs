@@ -1,6 +1,8 @@
-'use strict';
 /**
- * Replaces the generated API clients of @kubernetes/client-node and undici, their transport: a megabyte that each cold start would load.
- * KubeConfig needs them only for makeApiClient(), and our requests go through node:https.
+ * Replaces the generated API clients of @kubernetes/client-node and their transport, undici, which would add
+ * a megabyte to each cold start. KubeConfig needs them only for makeApiClient(), and our requests use
+ * node:https.
  */
+
+'use strict';
 module.exports = {};

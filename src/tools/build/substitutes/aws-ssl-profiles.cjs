@@ -1,3 +1,4 @@
+/** Replaces the CA certificates of mysql2's SSL profile "Amazon RDS", which the operator never selects. */
+
 'use strict';
-/** Replaces the certificates of Amazon's databases (mysql2's profile "Amazon RDS"): the function only connects to pods of the cluster. */
 exports.ca = [];

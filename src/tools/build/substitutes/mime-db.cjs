@@ -1,3 +1,7 @@
+/**
+ * Replaces mime-db with an empty table. Express uses it to look up the content type of a file that it sends,
+ * and the operator sends no files.
+ */
+
 'use strict';
-/** Replaces mime-db by an empty list. Express looks up the type of a file that it sends there, but no answer of the function has a body. */
 module.exports = {};
