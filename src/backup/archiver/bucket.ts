@@ -1,4 +1,7 @@
-/** The bucket that a Mysql names, and the key of its backups, with what their Secrets say. */
+/**
+ * Opens a Mysql's backup store for the archiver, with the credentials, CA and encryption key from its
+ * Secrets.
+ */
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { credentialKeys, storeEnv } from '../../api/store-env.ts';
@@ -13,28 +16,37 @@ import { leadsIntoForeignFolder } from './foreign-folder.ts';
 
 export interface Bucket {
   readonly store: Store;
-  /** Undefined: nothing is encrypted. */
+  /** The encryption key, or undefined if backups are not encrypted. */
   readonly key: Key | undefined;
 }
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Several uploads at once share the memory of one process, so each has one buffer, of the least bytes that stores take for a part. */
+/**
+ * The archiver's settings for multipart uploads. Concurrent uploads share the memory of one process, so each
+ * gets one buffer of the smallest part size that stores accept.
+ */
 const PARTS = { part: 5 * 1024 * 1024, buffers: 1 } as const;
-/** A sender waits for the answer, and tries again by itself. */
+/**
+ * How long a failing store is retried. The time is short because the event's sender waits for the response
+ * and has retries of its own.
+ */
 const RETRY_SECONDS = '20';
 
 export interface BucketPorts {
   readonly cluster: Cluster;
-  /** Of this process: for a Mysql that names no credentials. */
+  /** The archiver's own environment, which supplies the identity for a Mysql that names no credentials. */
   readonly env: Environment;
-  /** Default: what `env` says. */
+  /** The endpoints and buckets that the archiver may use. By default, the policy is read from `env`. */
   readonly policy?: StorePolicy;
-  /** Default: the store that the Mysql names. */
+  /** Creates the store's client. By default, it connects to the store that the Mysql names. */
   readonly open?: typeof storeFrom;
 }
 
-/** Throws StoreError, Permanent and Retryable. */
+/**
+ * Checks the store against the archiver's policy, reads its Secrets and opens it. Throws StoreError,
+ * Permanent or Retryable.
+ */
 export async function bucketOf(
   namespace: string,
   { store, encryptionSecret }: NonNullable<MysqlSpec['backup']>,
@@ -53,7 +65,8 @@ export async function bucketOf(
       'refused',
       "the prefix leads into another namespace's folder: correct spec.backup.store.prefix, or have it added to the archiver's IDENTITY_BUCKETS",
     );
-  // only the installer says whom the archiver trusts with its own identity
+  // Ignore the Mysql's CA when the archiver uses its own identity: only the administrator decides which
+  // servers are trusted with that identity.
   const caSecret = identity ? undefined : store.caSecret;
   const read = (name: string | undefined): Promise<Secret | undefined> =>
     name ? cluster.get('Secret', namespace, name, signal) : Promise.resolve(undefined);
@@ -65,7 +78,8 @@ export async function bucketOf(
       {
         ...(identity ?? fromSecret(credentials, credentialKeys(store))),
         ...storeEnv(store),
-        // as it was checked, whatever another parser would make of the text
+        // Pass the normalized origin that the policy checked, because another parser could read the raw text
+        // differently.
         ...(store.endpoint && { STORE_ENDPOINT: originOf(store) }),
         ...proxyFrom(own),
         STORE_RETRY_SECONDS: own.STORE_RETRY_SECONDS || RETRY_SECONDS,
@@ -79,12 +93,16 @@ export async function bucketOf(
 const fromSecret = (secret: Secret | undefined, keys: readonly string[]): Environment =>
   Object.fromEntries(keys.map((name) => [name, bytesIn(secret, name)?.toString()]));
 
-/** All that this pod was given about AWS, as EKS injects it into the pods of a service account with a role. */
+/**
+ * Returns the archiver's own AWS_* variables, which EKS injects when the service account has an IAM role.
+ * Throws StoreError if they contain no identity.
+ */
 function fromOwnRole(own: Environment): Environment {
   if (own.AWS_ROLE_ARN || own.AWS_CONTAINER_CREDENTIALS_FULL_URI || own.AWS_ACCESS_KEY_ID)
     return {
       ...Object.fromEntries(Object.entries(own).filter(([name]) => name.startsWith('AWS_'))),
-      // this pod's token opens the backups of all namespaces: no Mysql has a say in where it goes
+      // Pin the STS endpoint. This pod's token gives access to the backups of all namespaces, so no Mysql may
+      // influence where the token is sent.
       AWS_STS_ENDPOINT: own.AWS_STS_ENDPOINT || stsAddress(ownRegion(own)),
     };
   throw new StoreError(
@@ -94,7 +112,10 @@ function fromOwnRole(own: Environment): Environment {
   );
 }
 
-/** STS of any region gives keys for the role's whole partition. */
+/**
+ * Returns the region of the STS endpoint for the archiver's own role. Any region in the role's AWS partition
+ * works, because the credentials are valid in the whole partition.
+ */
 function ownRegion({ AWS_REGION, AWS_DEFAULT_REGION, AWS_ROLE_ARN = '' }: Environment): string {
   const inPartition: Environment = { 'aws-cn': 'cn-north-1', 'aws-us-gov': 'us-gov-west-1' };
   return AWS_REGION || AWS_DEFAULT_REGION || inPartition[AWS_ROLE_ARN.split(':')[1] ?? ''] || 'us-east-1';

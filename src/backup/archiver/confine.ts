@@ -1,4 +1,7 @@
-/** Where the archiver may go for a Mysql. All namespaces share its network access and its identity. Pure. */
+/**
+ * Decides which endpoints, buckets and prefixes the archiver may use for a Mysql. The limits exist because
+ * all namespaces share the archiver's network access and identity. This file does no I/O.
+ */
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { AMAZON, type StorePolicy } from '../../runtime/config.ts';
 import { startOf } from '../repository/names.ts';
@@ -11,7 +14,9 @@ const OWN_CREDENTIALS = `set ${FIELD}.credentialsSecret`;
 export const usesOwnIdentity = (store: Store): boolean =>
   !store.credentialsSecret && store.provider !== 'azure';
 
-/** Why the archiver must not use this store, with the way out. Undefined: it may. */
+/**
+ * Returns why the archiver must not use this store and how to fix that, or undefined if the store is allowed.
+ */
 export function refusalOf(store: Store, policy: StorePolicy): string | undefined {
   const { allowedEndpoints, identityEndpoints, identityBuckets } = policy;
   if (store.endpoint && URL.parse(store.endpoint)?.pathname !== '/')
@@ -32,7 +37,10 @@ export function refusalOf(store: Store, policy: StorePolicy): string | undefined
 const isAmong = (endpoints: readonly string[], store: Store): boolean =>
   endpoints.some((one) => (one === AMAZON ? isAmazon(store) : one === destinationOf(store)));
 
-/** In virtual-hosted style, `bucket` could name any host below a listed one. */
+/**
+ * Returns the origin that requests are really sent to. In virtual-hosted style it includes the bucket name,
+ * which could otherwise select any subdomain of an allowed endpoint.
+ */
 const destinationOf = (store: Store): string | undefined =>
   store.forcePathStyle === false && store.provider !== 'azure'
     ? originOf(store)?.replace('://', () => `://${store.bucket}.`)
@@ -41,7 +49,11 @@ const destinationOf = (store: Store): string | undefined =>
 export const originOf = ({ endpoint = '' }: Store): string | undefined => URL.parse(endpoint)?.origin;
 
 const REGION = '[a-z]{2}(-gov)?-[a-z]+-[0-9]+';
-/** Customers control other names in this domain: instances, load balancers, API gateways. A bucket's own host would turn `bucket` into a folder. */
+/**
+ * Patterns for the S3 service's hosts under amazonaws.com. Other names in that domain are controlled by
+ * customers (instances, load balancers, API gateways). A bucket's own host is excluded too, because `bucket`
+ * would then name a folder in it.
+ */
 const S3_HOSTS = [
   's3',
   's3-external-1',
@@ -51,32 +63,47 @@ const S3_HOSTS = [
 ];
 const S3 = new RegExp(`^https://(${S3_HOSTS.join('|')})[.]amazonaws[.]com([.]cn)?$`);
 
-/** Without an endpoint, the region becomes a part of the host's name. */
+/**
+ * True if the store is Amazon S3 over HTTPS. Without an endpoint the region is checked, because it becomes
+ * part of the host name.
+ */
 const isAmazon = (store: Store): boolean =>
   store.endpoint ? S3.test(originOf(store) ?? '') : new RegExp(`^(${REGION})?$`).test(store.region ?? '');
 
-/** A listed prefix does not cover longer ones: those are the folders of namespaces. */
+/**
+ * True if an IDENTITY_BUCKETS entry (`bucket` or `bucket/prefix`) matches the store. A prefix must match
+ * exactly, because longer paths are the folders of namespaces.
+ */
 const covers = (entry: string, { bucket, prefix = '' }: Store): boolean =>
   entry.includes('/') ? normal(entry) === normal(`${bucket}/${prefix}`) : entry === bucket;
 
 const normal = (path: string): string => path.split('/').filter(Boolean).join('/');
 
-/** A store on a file system may take a backslash for a slash. */
+/**
+ * Splits the store's prefix into folder names. A backslash separates too, because a store on a file system
+ * may treat it as a slash.
+ */
 export const foldersOf = ({ prefix = '' }: Store): readonly string[] => prefix.split(/[/\\]/).filter(Boolean);
 
-/** Amazon's buckets have one name at all of its endpoints. */
+/** True if two stores name the same bucket. In Amazon S3, a name means the same bucket at every endpoint. */
 export const isSameBucket = (a: Store, b: Store): boolean =>
   a.bucket === b.bucket && (isAmazon(a) ? isAmazon(b) : originOf(a) === originOf(b));
 
-/** The installer has named this very prefix, whatever a namespace is called. */
+/**
+ * True if IDENTITY_BUCKETS lists this exact bucket and prefix. The prefix is then allowed even if it contains
+ * the name of another namespace.
+ */
 export const isPinned = (store: Store, { identityBuckets }: StorePolicy): boolean =>
   identityBuckets.some((entry) => entry.includes('/') && covers(entry, store));
 
 const TIMELINE = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 /**
- * Every key ends in namespace/name/kind/folder/object, so no prefix gives two Mysqls the same key. But one could add objects to a backup or a
- * timeline of another. A prefix like company/mysql/backups is an ordinary one, and the catalogues pass over what lies there.
+ * True if a prefix could lead into a backup or a timeline folder of another Mysql.
+ *
+ * Every key ends in namespace/name/kind/folder/object, so no prefix gives two Mysqls the same key, but one
+ * Mysql could add objects inside the other's folders. An ordinary prefix such as company/mysql/backups is
+ * allowed, because the catalogues ignore the objects under it.
  */
 function intrudes(folders: readonly string[]): boolean {
   return folders.some(

@@ -1,11 +1,17 @@
-/** Whether a prefix leads into another namespace's folder. Only the cluster can tell that a part of it names one. */
+/**
+ * Detects a store prefix that leads into another namespace's backup folder. The check needs the Kubernetes
+ * API, which alone knows whether a part of the prefix is a namespace.
+ */
 import type { Mysql } from '../../api/mysql.ts';
 import { isNamespace } from '../../api/names.ts';
 import { Permanent } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import { foldersOf, isSameBucket, type Store } from './confine.ts';
 
-/** Throws Retryable. */
+/**
+ * True if the store's prefix is inside the folder where a namespace other than `own` keeps backups. Throws
+ * Retryable.
+ */
 export async function leadsIntoForeignFolder(
   own: string,
   store: Store,
@@ -28,7 +34,8 @@ async function mysqlsIn(namespace: string, cluster: Cluster, signal: AbortSignal
   try {
     return await cluster.list('Mysql', namespace, {}, signal);
   } catch (error) {
-    // an install for chosen namespaces serves no Mysql in the others
+    // An operator that is installed for selected namespaces may not list the others, and manages no Mysql
+    // there.
     if (error instanceof Permanent && error.code === 403) return [];
     throw error;
   }

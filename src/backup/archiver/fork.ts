@@ -1,6 +1,7 @@
 /**
- * Notices when the volumes went back to an earlier state: somebody put a snapshot of them back, or the disks have lost what they had promised to keep. The
- * group then gives the GTIDs of lost transactions to others. After a few writes, the sets alone look as if nothing had happened.
+ * Detects a fork: the volumes were rolled back, because a snapshot was restored or the disks lost synced
+ * writes. The group then reuses the GTIDs of the lost transactions. After a few writes the GTID sets look
+ * normal again, so commit timestamps are compared too.
  */
 
 import { microTimestamp } from '../../api/timestamp.ts';
@@ -13,14 +14,18 @@ import { archivedBy, type Segment } from '../repository/index-file.ts';
 import type { Log, ReadLog } from './log.ts';
 import type { Sources } from './sources.ts';
 
-/** The oldest version whose members were seen to agree on the times of transactions. */
+/**
+ * The oldest MySQL version on which all members were observed to log the same commit timestamp for a
+ * transaction.
+ */
 const SAME_TIMES = '8.0.33';
-/** Bytes after the file's head within which a change of the view shows. */
+/** How many bytes after the binlog header are read to recognize a view change event. */
 const ENOUGH = 4_096;
 
 /**
- * Whether that has happened since this segment was written. `ask`: the members once more, as another function may have archived what was written since they
- * were asked. Throws what keeps all members from telling.
+ * True if the volumes were rolled back after this segment was archived. `rereadSources` queries the members
+ * again, because another archiver instance may have archived transactions that are newer than the first
+ * query. Throws if errors prevent every member from serving its log.
  */
 export async function hasForked(
   segment: Segment,
@@ -37,15 +42,22 @@ export async function hasForked(
   }
   const { end, server } = segment;
   if (!end || compareVersions(server, SAME_TIMES) < 0) return false;
-  // when no member has it in its log any more, nobody can tell, and lost transactions were young ones
+  // If every member has purged the transaction, its timestamp cannot be compared. Assume no fork then,
+  // because a rollback loses recent transactions.
   const committedAt = await timeOf(end.gtid, members, read, signal);
   return committedAt !== undefined && committedAt !== end.committedAt;
 }
 
-/** Transactions among which the newest is looked for. Each member counts in a range of its own, so their ends are among these. */
+/**
+ * The maximum number of GTID ranges whose last transaction is a candidate for the newest one. Each member
+ * assigns GTIDs from its own range, so the highest number need not be the newest.
+ */
 const CANDIDATES = 10;
 
-/** The newest of these transactions, as far as a log still has it. A chain may begin without a transaction of its own: its first segment notes this one. */
+/**
+ * Returns the newest of these transactions that is still in a member's log. When the first segment of a chain
+ * is empty, it records this transaction for fork detection.
+ */
 export async function newestOf(
   transactions: GtidSet,
   { members }: Sources,
@@ -62,7 +74,10 @@ export async function newestOf(
   return newest;
 }
 
-/** When it was committed, as the first member says that still has it in its log. Undefined: none has, or it is a change of the view. */
+/**
+ * Returns a transaction's commit timestamp from the first member that still has the transaction in its log.
+ * Returns undefined if no member has it, or if it is a view change.
+ */
 async function timeOf(
   gtid: string,
   members: Sources['members'],
@@ -72,11 +87,11 @@ async function timeOf(
   const wanted = parseGtidSet(gtid);
   let failure: unknown;
   for (const { member, executed } of members) {
-    // one that lags has not written it yet
+    // A lagging member has not logged the transaction yet.
     if (!contains(executed, wanted)) continue;
     const log = read(member, subtract(executed, wanted), 1, signal);
     try {
-      // before 8.3 these take GTIDs, and each member notes its own time for them
+      // Before MySQL 8.3, view changes take GTIDs, and each member logs its own timestamp for them.
       if (hasViewChange(await beginningOf(log))) return undefined;
     } catch (error) {
       signal.throwIfAborted();
@@ -90,7 +105,10 @@ async function timeOf(
   return undefined;
 }
 
-/** The first events tell all that is needed, and the transaction may be long. */
+/**
+ * Reads only the start of a binlog stream. The first events identify the transaction, and the rest may be
+ * large.
+ */
 async function beginningOf(log: Log): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;

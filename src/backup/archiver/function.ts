@@ -1,4 +1,4 @@
-/** Puts the archive function together from its ports. */
+/** Wires the archiver to its dependencies and starts its HTTP server. */
 import type { Logger } from 'pino';
 import { SQL_PORT } from '../../api/names.ts';
 import { Dump } from '../../mysql/binlog/dump.ts';
@@ -14,14 +14,17 @@ export interface ArchiveOptions extends Pick<Ports, 'cluster' | 'members' | 'clo
   readonly config: ArchiveConfig;
   readonly log: Logger;
   readonly host?: string;
-  /** Default: from the members' own servers. */
+  /** Reads a member's binary log. The default connects to the member's MySQL server. */
   readonly read?: Ports['read'];
 }
 
-/** Milliseconds. */
+/** The timeout for connecting to a member, in milliseconds. */
 const CONNECT_DEADLINE = 3_000;
 
-/** `portOf`: tests with several servers on one host give each its own. */
+/**
+ * Returns a reader that streams a member's binary log over the replication protocol. `portOf` lets tests run
+ * several servers on one host.
+ */
 export const readFrom =
   (portOf: (member: Member) => number = () => SQL_PORT): Ports['read'] =>
   (member, access, have, limit, signal) => {

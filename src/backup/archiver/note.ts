@@ -1,4 +1,7 @@
-/** What a run leaves in the archiver status, and who should hear of it. Pure. */
+/**
+ * Computes the archiver status after a run, and decides whether the reconciler must be notified. This file
+ * does no I/O.
+ */
 
 import { type Mysql, type MysqlStatus, mayBeProtected } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
@@ -11,7 +14,7 @@ import type { Shipped } from './ship.ts';
 
 const NEVER: ArchiverStatus = { history: '', since: '', last: '', gtids: '', at: '' };
 
-/** `began`, `now`: of the run. */
+/** Returns the archiver status after a successful run that started at `began` and ended at `now`. */
 export function statusAfter(
   { point: { history: timeline, since, last, have, unsafe }, isDone }: Shipped,
   before: ArchiverStatus | undefined,
@@ -42,13 +45,20 @@ export function statusOfFailure(
   return { ...NEVER, ...before, failed: { reason, message, at } };
 }
 
-/** Whether it is worth a write. That everything was brought once more is nothing new. */
+/**
+ * True if the archiver status has changed and is worth writing. A change of `at` alone, the time when the
+ * archive last caught up, does not count.
+ */
 export const isNews = (after: ArchiverStatus, before: ArchiverStatus | undefined): boolean =>
   JSON.stringify({ ...after, at: '' }) !== JSON.stringify({ ...before, at: '' });
 
 /**
- * Whether the reconcile function should look at once. That the archive has begun anew is told until the status says so: a new backup is needed, and an
- * event may be lost. So is that it has caught up. A failure that may pass by itself is no reason: when it lasts, the agent of the primary tells.
+ * True if the reconciler should be notified of the archive's state.
+ *
+ * A new chain of segments, which needs a new backup, and an archive that has caught up are both reported
+ * until the Mysql's status shows them, because an event may be lost. A new permanent failure and the end of a
+ * failure are reported once. A transient failure is not reported: if it lasts, the primary's agent reports
+ * it.
  */
 export const concernsStatus = (
   after: ArchiverStatus,
@@ -63,7 +73,10 @@ export const concernsStatus = (
     ? failure.name === 'Permanent' && before?.failed?.reason !== after.failed?.reason
     : before?.failed !== undefined);
 
-/** The same for a missing backup, and a log that has grown too large. It is told until the status shows the answer. */
+/**
+ * True if the reconciler should be notified that the last backup is missing, or that the binary log since
+ * that backup has grown too large. It stays true until the Mysql's status shows a reaction.
+ */
 export function concernsRestore(archiverStatus: ArchiverStatus, mysql: Mysql, now: Date): boolean {
   const { recovery, missingBackup } = archiverStatus;
   const isProtected = mayBeProtected(mysql.status);
@@ -72,7 +85,11 @@ export function concernsRestore(archiverStatus: ArchiverStatus, mysql: Mysql, no
   return now.getTime() >= (outgrownFrom(mysql, recovery) ?? Number.POSITIVE_INFINITY);
 }
 
-/** Whether the status has yet to show that the last backup lacks an unsafe transaction. Any other trouble hides it, so then it is told only once. */
+/**
+ * True if the reconciler should be notified of a transaction that is unsafe to replay and is not in the last
+ * backup. The notification repeats until the Protected condition is False. If another problem has already
+ * made it False, the notification is sent only once.
+ */
 export function concernsBackup(
   after: ArchiverStatus,
   before: ArchiverStatus | undefined,

@@ -1,4 +1,7 @@
-/** From where the archive can go on. A point is of use only while some member still has all logs since. */
+/**
+ * Finds the points from which archiving can resume. A point is usable only while some member still has all
+ * binary logs after it.
+ */
 
 import { timestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
@@ -14,17 +17,17 @@ import type { Sources } from './sources.ts';
 
 export interface Point {
   readonly history: string;
-  /** When the chain of segments began that goes on here. */
+  /** The start time of the chain of segments that this point continues. */
   readonly since: string;
-  /** All that is archived, or older than `since`. */
+  /** The transactions that need no upload, because they are archived or older than `since`. */
   readonly have: GtidSet;
-  /** The last commit that is archived. */
+  /** The time of the last archived commit. */
   readonly last: string;
   /** The last archived transaction of this chain that is unsafe to replay. */
   readonly unsafe?: Segment['unsafe'];
-  /** Name of the newest segment in the folder. */
+  /** The name of the newest segment in the timeline's folder. */
   readonly newest: string | undefined;
-  /** A chain begins here: nothing of it is in the bucket yet. */
+  /** True if a new chain starts at this point, so none of its segments is in the bucket yet. */
   readonly isNew: boolean;
 }
 
@@ -32,17 +35,18 @@ export interface Known {
   readonly log: LogCatalogue;
   readonly backups: Catalogue;
   readonly sources: Sources;
-  /** Asks the members once more. Undefined while no group works. */
+  /** Queries the members again. Resolves with undefined if no group has quorum. */
   readonly ask: () => Promise<Sources | undefined>;
   readonly read: ReadLog;
   readonly clock: () => Date;
-  /** When the newest segment was written, as far as anybody knows. */
+  /** An estimate of when the newest segment was written, which shortens the listing of the bucket. */
   readonly around: Date;
 }
 
 /**
- * Best first: behind the newest segment, behind the newest backup, now. Throws StoreError, what keeps the members from telling their logs, and Permanent
- * when the index of the newest segment is damaged.
+ * Yields the resume points, best first: after the newest segment, after the newest backup, and the present.
+ * Throws StoreError, any error from reading the members' logs, or Permanent if the newest segment's index is
+ * damaged.
  */
 export async function* pointsIn(
   { log, backups, sources, ask, read, clock, around }: Known,
@@ -66,7 +70,8 @@ export async function* pointsIn(
   const backup = await newestBackup(backups, timeline, signal);
   if (backup && !isLost && contains(executed, backup.have))
     yield { ...fresh, since: timestamp(backup.time), have: backup.have, last: timestamp(backup.time) };
-  // later than all that is there, also when the clock has gone back: no earlier backup may seem to lead on from here
+  // Start the new chain after every existing backup and segment, even if the clock was set back. Otherwise a
+  // restore could combine an earlier backup with this chain.
   const latest = Math.max(
     now.getTime(),
     backup?.time.getTime() ?? 0,
@@ -76,13 +81,19 @@ export async function* pointsIn(
   yield { ...fresh, since, have: common, last: since };
 }
 
-/** Milliseconds. The time of a backup is a whole second, and up to one second later than the last transaction in it. */
+/**
+ * The margin in milliseconds that puts a new chain's start after every existing backup. A backup's time is a
+ * whole second, up to one second after its last transaction.
+ */
 const BACKUP_AHEAD = 1_999;
 
-/** The archiver holds no more backups of a bucket in memory. */
+/** The maximum number of backups that the archiver keeps in memory while it lists a bucket. */
 const NEWEST_RUNS = 2_000;
 
-/** Undefined when there is none of this timeline. */
+/**
+ * Returns the GTID set and time of the newest backup. Returns undefined if there is none, or if it is damaged
+ * or belongs to another timeline.
+ */
 async function newestBackup(backups: Catalogue, timeline: string, signal: AbortSignal) {
   const run = (await backups.runs(signal, NEWEST_RUNS)).findLast(({ complete }) => complete);
   if (!run) return undefined;
@@ -91,7 +102,7 @@ async function newestBackup(backups: Catalogue, timeline: string, signal: AbortS
     const have = parseGtidSet(gtidExecuted);
     return timelineOf(have) === timeline ? { have, time: new Date(time) } : undefined;
   } catch (error) {
-    // a damaged backup is of no use to anybody
+    // A damaged backup cannot be restored, so treat it as absent.
     if (error instanceof Permanent || error instanceof SyntaxError) return undefined;
     throw error;
   }

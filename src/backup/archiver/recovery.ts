@@ -1,4 +1,4 @@
-/** Keeps track of what a restore to the latest point would fetch: the last backup, and the log since. */
+/** Tracks how much a restore to the latest point would fetch: the last backup and the binary log after it. */
 import { Permanent } from '../../errors.ts';
 import type { Catalogue } from '../repository/catalogue.ts';
 import type { Manifest } from '../repository/manifest.ts';
@@ -9,10 +9,20 @@ import type { Shipped } from './ship.ts';
 
 export type Restorable = Pick<ArchiverStatus, 'recovery' | 'missingBackup'>;
 
-/** Indexes that are read to begin the count: a day of steady writes. Only a backup of an earlier release can have more behind it. */
+/**
+ * The maximum number of segment indexes that are read to initialize the log size: about a day of steady
+ * writes.
+ *
+ * Legacy (data of 78f6dde): That release did not track the size of the log after a backup, so the first count
+ * may meet a long archive and stops at 2,000 segments.
+ */
 const MOST_COUNTED = 2_000;
 
-/** `backup`: the one that the status names. A bucket that cannot tell changes no decision, and must not stop archiving. */
+/**
+ * Returns the updated size of a restore from `backup`, the last successful backup in the Mysql's status, or
+ * reports that backup as missing. If the bucket cannot be read, the previous finding is kept, because this
+ * check must not stop archiving.
+ */
 export async function recoveryAfter(
   { point, bytes }: Shipped,
   { recovery, missingBackup }: Restorable,
@@ -41,7 +51,7 @@ export async function recoveryAfter(
   }
 }
 
-/** Undefined when the backup is gone or damaged. Throws StoreError. */
+/** Returns a backup's manifest, or undefined if the backup is missing or damaged. Throws StoreError. */
 async function intact(backups: Catalogue, name: string, signal: AbortSignal): Promise<Manifest | undefined> {
   const run = await backups.backup(name, signal);
   try {

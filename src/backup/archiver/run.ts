@@ -1,4 +1,7 @@
-/** One run over the log of one Mysql: ask its members, bring to the bucket what is missing there, and note how far that is. */
+/**
+ * One archiver run for one Mysql: query the members, upload the transactions that the bucket lacks, and
+ * record the progress.
+ */
 
 import { ANNOTATION, backupName, type MysqlRef, refOf } from '../../api/names.ts';
 import { isAsleep } from '../../api/sleep.ts';
@@ -30,16 +33,22 @@ import { readWanted, type Wanted } from './wanted.ts';
 export interface Ports extends BucketPorts {
   readonly members: Pick<Members, 'report'>;
   readonly clock: () => Date;
-  /** What a member's log has beyond `have`, up to about `limit` bytes. */
+  /** Reads the transactions in a member's binary log that are not in `have`, up to about `limit` bytes. */
   readonly read: (member: Member, access: Access, have: GtidSet, limit: number, signal: AbortSignal) => Log;
-  /** To the reconcile function. */
+  /** Sends an event to the reconciler. */
   readonly notify: Post;
 }
 
-/** Milliseconds for the archiver status. It is written after the run was given up, too. */
+/**
+ * The timeout for writing the archiver status and notifying the reconciler, in milliseconds. It is separate
+ * from the run's timeout, because an aborted run writes its status too.
+ */
 const NOTE_DEADLINE = 5_000;
 
-/** Throws Retryable or Permanent when the Mysql cannot be read, or the archiver status not be written. */
+/**
+ * Archives the binary log of one Mysql. Throws Retryable or Permanent if the Mysql cannot be read or the
+ * archiver status cannot be written.
+ */
 export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<ReconcileResult> {
   const began = ports.clock();
   const wanted = await readWanted(ref, ports.cluster, signal);
@@ -77,7 +86,8 @@ export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal):
     result = runArchiver({ uid, state: 'Failed', message: failure.message, failure });
   }
   const limit = AbortSignal.timeout(NOTE_DEADLINE);
-  // while the cluster hibernates, the operator waits for the newest record
+  // At size 0, write the status even if only its time changed: the reconciler waits for a fresh status before
+  // it hibernates the members.
   if (isNews(after, before) || mysql.spec.size === 0) await note(after, wanted, ports.cluster, limit);
   const needsBackup = concernsBackup(after, before, mysql.status);
   const isConcern =
@@ -86,7 +96,8 @@ export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal):
     concernsRestore(after, mysql, began);
   const undelivered = wanted.cronJob && isConcern ? await ports.notify(ref, limit) : undefined;
   if (!needsBackup || undelivered === undefined || result.failure) return result;
-  // after a success, the primary would not call again until somebody writes
+  // Fail the run so that the primary's agent retries. After a success, it would not call again until the next
+  // write.
   const failure = new Retryable(`a backup is due, and the operator could not be told: ${undelivered}`);
   return { ...result, message: failure.message, failure };
 }
@@ -124,14 +135,20 @@ async function bring(
   };
 }
 
-/** Milliseconds that a member may take to come back. */
+/**
+ * How long to wait for an absent member that may still have logs that the others purged, in milliseconds.
+ * After that, the archive accepts a gap.
+ */
 const RETURN = 600_000;
 
 const hasWaited = (archiverStatus: ArchiverStatus | undefined, now: Date): boolean =>
   archiverStatus?.failed?.reason === 'ArchiveFailed' &&
   now.getTime() - Date.parse(archiverStatus.failed.at) > RETURN;
 
-/** Throws Retryable when another function has written an archiver status since this run began: the next run will know what that one did. */
+/**
+ * Writes the archiver status to the annotation of the backup CronJob. Throws Retryable if another archiver
+ * instance has written a status since this run began; the next run starts from that status.
+ */
 async function note(
   archiverStatus: ArchiverStatus,
   { mysql, cronJob, archiverStatus: before }: Wanted,
@@ -147,14 +164,15 @@ async function note(
     await write(cronJob);
   } catch (error) {
     if (!(error instanceof Retryable)) throw error;
-    // mostly it was the controller of CronJobs, which notes when it has started a Job
+    // A conflict usually comes from the CronJob controller recording a new Job. Retry unless the archiver
+    // status itself has changed.
     const live = await cluster.get('CronJob', namespace, backupName(name), signal);
     if (JSON.stringify(archiverStatusOn(live)) !== JSON.stringify(before)) throw error;
     await write(live);
   }
 }
 
-/** Throws every error that nobody expects. */
+/** Converts an expected error to Retryable or Permanent, and rethrows any other. */
 function toFailure(error: unknown, signal: AbortSignal): Failure {
   if (error instanceof Retryable || error instanceof Permanent) return error;
   if (error instanceof StoreError)

@@ -1,4 +1,4 @@
-/** Brings to the bucket what the group has executed and the bucket lacks, segment by segment. */
+/** Uploads, segment by segment, the transactions that the group has executed and the bucket lacks. */
 
 import { type MysqlRef, refKey } from '../../api/names.ts';
 import { microsOf, microTimestamp } from '../../api/timestamp.ts';
@@ -18,28 +18,37 @@ import type { Source } from './sources.ts';
 export interface Shipment extends Known {
   readonly cluster: MysqlRef;
   readonly store: Store;
-  /** Undefined: segments are not encrypted. */
+  /** The encryption key, or undefined if segments are not encrypted. */
   readonly key: Key | undefined;
-  /** False: a member that is not ONLINE may come back soon, with logs that the others have deleted. */
+  /**
+   * True if the archive may skip purged transactions and start a new chain. False while a member that is not
+   * ONLINE may still return with those logs.
+   */
   readonly mayLeaveGap: boolean;
 }
 
 export interface Shipped {
-  /** Where the archive stands now. */
+  /** The position of the archive after the upload. */
   readonly point: Point;
-  /** All that the group had executed is in the bucket. */
+  /** True if every transaction that the group had executed is now in the bucket. */
   readonly isDone: boolean;
   readonly segments: number;
-  /** Of those, uncompressed. */
+  /** The uncompressed size of the uploaded segments. */
   readonly bytes: number;
 }
 
-/** Bytes of log in one segment: as much as a member keeps in one file, which it reads from its start each time. A transaction is never cut. */
+/**
+ * The target size of a segment in bytes. It equals the size of a member's binlog file, which the member scans
+ * from its start for each request. A transaction is never split.
+ */
 const SEGMENT = 128 * 1024 * 1024;
-/** Milliseconds after which no new segment is begun: other clusters want their turn. */
+/** A run starts no new segment after this many milliseconds, so that other Mysqls get their turn. */
 const TURN = 30_000;
 
-/** Throws StoreError, Retryable and Permanent. */
+/**
+ * Uploads the missing transactions from the best resume point whose logs still exist. Throws StoreError,
+ * Retryable or Permanent.
+ */
 export async function ship(shipment: Shipment, signal: AbortSignal): Promise<Shipped> {
   let purged: Purged | undefined;
   for await (const point of pointsIn(shipment, signal)) {
@@ -57,7 +66,10 @@ export async function ship(shipment: Shipment, signal: AbortSignal): Promise<Shi
   throw new Retryable(`no member has its log: ${purged?.message}`, { cause: purged });
 }
 
-/** Throws Purged when no member has all logs since that point. */
+/**
+ * Uploads segments from `start` on, trying each member in turn. Throws Purged if no member has all logs after
+ * that point.
+ */
 async function shipFrom(start: Point, shipment: Shipment, signal: AbortSignal): Promise<Shipped> {
   const { sources, clock } = shipment;
   const end = clock().getTime() + TURN;
@@ -67,7 +79,7 @@ async function shipFrom(start: Point, shipment: Shipment, signal: AbortSignal): 
   let bytes = 0;
   const isDone = () => !point.isNew && contains(point.have, sources.executed);
   for (const source of sources.members) {
-    // one that lags has nothing new
+    // A lagging member may have nothing that the archive lacks.
     const hasNews = () => point.isNew || !contains(point.have, source.executed);
     try {
       for (let isEnd = false; !isEnd && !isDone() && hasNews(); segments += 1) {
@@ -78,7 +90,7 @@ async function shipFrom(start: Point, shipment: Shipment, signal: AbortSignal): 
       }
     } catch (error) {
       signal.throwIfAborted();
-      // another member may do better
+      // Remember the error and try the next member.
       failures.push(error instanceof Purged ? error : asFailure(error));
     }
     if (isDone()) return { point, isDone: true, segments, bytes };
@@ -140,7 +152,10 @@ async function shipSegment(
   return { point: { ...point, ...next, unsafe }, isEnd, bytes };
 }
 
-/** A member that lacks in its log what it has executed would be asked for ever. */
+/**
+ * Yields the log's chunks, and throws Retryable if there are none. Otherwise, a member whose log lacks
+ * transactions that it has executed would be read in an endless loop.
+ */
 async function* withNews(log: Log, name: string): AsyncGenerator<Uint8Array> {
   let isEmpty = true;
   for await (const chunk of log.chunks()) {
@@ -150,6 +165,9 @@ async function* withNews(log: Log, name: string): AsyncGenerator<Uint8Array> {
   if (isEmpty) throw new Retryable(`${name} has executed transactions that are not in its log`);
 }
 
-/** A new primary's clock may be behind that of the old one. */
+/**
+ * Returns the later of two timestamps. Commit times can go backwards, because a new primary's clock may be
+ * behind the old primary's.
+ */
 const later = (one: string, other: string): string =>
   (microsOf(one) ?? 0) > (microsOf(other) ?? 0) ? one : other;

@@ -1,27 +1,41 @@
-/** What a group has executed, and which of its members can tell the log. Pure. */
+/**
+ * Derives from the member reports which transactions the group has executed, and which members can serve the
+ * binary log. This file does no I/O.
+ */
 import { quorateGroup } from '../../mysql/group/group.ts';
 import { count, type GtidSet, parseGtidSet, subtract, union } from '../../mysql/gtid.ts';
 import type { Member, MemberReport } from '../../mysql/members.ts';
 
 export interface Source {
   readonly member: Member;
-  /** `SELECT @@version`. */
+  /** The member's MySQL version, from `SELECT @@version`. */
   readonly version: string;
   readonly executed: GtidSet;
 }
 
 export interface Sources {
-  /** What the group has executed. All of it belongs into the bucket. */
+  /** The transactions that the group has executed, all of which must be archived. */
   readonly executed: GtidSet;
-  /** What each member has executed by now. A backup that is made later holds at least this, whichever member it copies. */
+  /**
+   * The transactions that every ONLINE member has executed. Any later backup contains at least these,
+   * whichever member it copies.
+   */
   readonly common: GtidSet;
-  /** What some member has executed or will execute. Whatever is archived is among it, unless the volumes went back to an earlier state. */
+  /**
+   * The transactions that any ONLINE member has executed or received. They include everything archived,
+   * unless the volumes were rolled back.
+   */
   readonly known: GtidSet;
-  /** Best first. */
+  /**
+   * The ONLINE members in order of preference: secondaries with the least lag first, and the primary last.
+   */
   readonly members: readonly Source[];
 }
 
-/** `reports`: one for each of the members, in their order. Undefined while no group works. */
+/**
+ * Returns the members to read from and their GTID sets, or undefined if no group has quorum. `reports` has
+ * one report for each member, in the same order.
+ */
 export function sourcesIn(members: readonly Member[], reports: readonly MemberReport[]): Sources | undefined {
   const group = quorateGroup(reports, undefined);
   const online = members.flatMap((member, index) => {
@@ -38,7 +52,7 @@ export function sourcesIn(members: readonly Member[], reports: readonly MemberRe
     executed,
     common: others.reduce(intersection, first),
     known: union(...online.flatMap((one) => [one.executed, one.received])),
-    // the primary has enough to do
+    // Prefer secondaries, to keep load off the primary.
     members: online.toSorted((a, b) => Number(a.isPrimary) - Number(b.isPrimary) || missing(a) - missing(b)),
   };
 }

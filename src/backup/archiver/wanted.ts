@@ -1,4 +1,7 @@
-/** What a run reads over the API before anything else: whether the log of this Mysql is wanted, and where its members are. */
+/**
+ * Reads the Kubernetes objects that an archiver run needs: the Mysql, its Secrets, its pods and its backup
+ * CronJob.
+ */
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import { isArchived, type Mysql, type MysqlSpec } from '../../api/mysql.ts';
 import {
@@ -18,17 +21,23 @@ import { type ArchiverStatus, archiverStatusOn } from '../status/archiver-status
 export interface Wanted {
   readonly mysql: Mysql;
   readonly backup: NonNullable<MysqlSpec['backup']>;
-  /** Undefined while its Secret is not complete. */
+  /** The credentials for the members, or undefined while the Mysql's Secret is incomplete. */
   readonly access: Access | undefined;
-  /** Pods with an address. */
+  /** The members whose pods have an IP address. */
   readonly members: readonly Member[];
-  /** It bears the archiver status. Undefined: the operator has not made it yet. */
+  /**
+   * The backup CronJob, whose annotation holds the archiver status. Undefined until the reconciler has
+   * created it.
+   */
   readonly cronJob: Live<CronJob> | undefined;
-  /** Undefined: no run has ended yet. */
+  /** The status that an earlier run recorded, or undefined if no run has finished yet. */
   readonly archiverStatus: ArchiverStatus | undefined;
 }
 
-/** Undefined when nobody wants the log: there is no such Mysql, it is being deleted, or it has no continuous backups. */
+/**
+ * Reads the inputs of an archiver run. Returns undefined if there is nothing to archive: the Mysql does not
+ * exist, is being deleted, or has no continuous backups.
+ */
 export async function readWanted(
   { namespace, name }: MysqlRef,
   cluster: Cluster,

@@ -1,4 +1,7 @@
-/** The step of a verification that reads the live data. Whatever goes wrong with the members, the backup is still verified. */
+/**
+ * The `backup checksum` step of a verification, which takes checksums of the live data. If the members cannot
+ * be read, the backup is still verified, without the comparison.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { onMember } from '../../mysql/sql/member.ts';
 import { killsSettled } from '../../mysql/sql/session.ts';
@@ -10,9 +13,9 @@ import type { Job } from '../job/job.ts';
 import { addressOf } from '../job/settings.ts';
 import { liveChecksums } from './live.ts';
 
-/** Each reads all rows. */
+/** The maximum number of attempts to take the checksums. It is low because each attempt reads all rows. */
 const ATTEMPTS = 2;
-/** Milliseconds: the deadline of the Job. */
+/** The timeout of the checksum session in milliseconds, which equals the Job's deadline. */
 const SESSION_TIMEOUT = 24 * 3_600_000;
 
 export async function checksum(job: Job): Promise<undefined> {
@@ -20,7 +23,10 @@ export async function checksum(job: Job): Promise<undefined> {
   await writeChecksums(job.settings.volume, checksums);
 }
 
-/** DDL or a failover may spoil an attempt. */
+/**
+ * Takes the checksums, and retries if DDL or an error such as a failover spoils the attempt. If no attempt is
+ * clean, returns the checksums taken during DDL, or else the reason why there are none.
+ */
 export async function withRetry(
   take: (attempt: number) => Promise<Checksums>,
   { say, signal }: Pick<Job, 'say' | 'signal'>,
@@ -45,7 +51,8 @@ export async function withRetry(
 
 async function ofAMember(job: Job, attempt: number): Promise<Checksums> {
   const { settings, clock, say, signal } = job;
-  // secondaries come first
+  // Secondaries come first in the list. A retry moves to the next donor unless that is the last one, which is
+  // usually the primary.
   const { donors } = await findDonors(job);
   const donor = donors[attempt < donors.length - 1 ? attempt : 0] ?? '';
   say(`taking checksums on ${donor}`);

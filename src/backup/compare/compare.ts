@@ -1,4 +1,7 @@
-/** The last step of a verification with spec.backup.compareRows: adopt.sh makes the copy what a restore would, and its tables are compared. */
+/**
+ * The last step of a verification with spec.backup.compareRows. It runs adopt.sh to restore the copy, and
+ * compares the restored tables with the checksums of the live data.
+ */
 import { Permanent } from '../../errors.ts';
 import { executedOf, prepareSession } from '../../mysql/checksum/query.ts';
 import { listTables } from '../../mysql/sql/catalog.ts';
@@ -10,7 +13,10 @@ import { parseTerminationMessage, type TerminationMessage } from '../status/term
 import { tableSum } from './table-sum.ts';
 import { differingTables, notCompared, type Restored, verdictOf } from './verdict.ts';
 
-/** Each takes 16 kB of memory that the server gives back only when it ends. */
+/**
+ * The number of tables to read before the private server is restarted. Each table takes 16 kB of memory that
+ * mysqld frees only when it exits.
+ */
 const TABLES_PER_START = 10_000;
 
 export const compare = ({ settings, say, signal }: Job): Promise<TerminationMessage> =>

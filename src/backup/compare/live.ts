@@ -1,4 +1,4 @@
-/** Checksums of all tables of a member in one snapshot, while clients write. */
+/** Takes checksums of all tables of a member in one snapshot, while clients continue to write. */
 import { timestamp } from '../../api/timestamp.ts';
 import { keepOutOfDigests, prepareSession } from '../../mysql/checksum/query.ts';
 import { startSnapshot } from '../../mysql/checksum/snapshot.ts';
@@ -12,10 +12,13 @@ export interface LiveMember extends Pick<Job, 'clock' | 'say'> {
   readonly sleep: (milliseconds: number) => Promise<unknown>;
 }
 
-/** Milliseconds between two lines about the progress. */
+/** The interval between progress lines in the log, in milliseconds. */
 const PROGRESS_PERIOD = 10_000;
 
-/** A snapshot does not cover DDL: after two tables have swapped their names, each is read in place of the other, without an error. */
+/**
+ * A query for a fingerprint of all table definitions, to detect DDL during the checksums. A snapshot does not
+ * cover DDL: after two tables swap names, each is read in place of the other without an error.
+ */
 const DEFINITIONS = `SELECT
   (SELECT SUM(CRC32(CONCAT_WS(',', TABLE_ID, NAME, N_COLS, SPACE))) FROM information_schema.INNODB_TABLES),
   (SELECT SUM(CRC32(CONCAT_WS(',', HEX(TABLE_SCHEMA), HEX(TABLE_NAME), HEX(COLUMN_NAME), ORDINAL_POSITION, HEX(COLUMN_TYPE), HEX(COLLATION_NAME))))
@@ -36,9 +39,10 @@ export const liveChecksums = (member: LiveMember): Promise<Checksums> =>
     const tables: TableSum[] = [];
     let [resumed, reported] = [started.getTime(), started.getTime()];
     const afterChunk = async (): Promise<void> => {
-      // releases the metadata lock. DDL would wait for it until the end, and all clients of that table behind the DDL
+      // Release the table's metadata lock. Otherwise DDL would wait until the snapshot ends, and all clients
+      // of the table would queue behind the DDL.
       await run('ROLLBACK TO SAVEPOINT chunk');
-      // half of the time is the member's own
+      // Pause for as long as the chunk took, so that the checksums load the member only half of the time.
       await sleep(Math.max(0, clock().getTime() - resumed));
       resumed = clock().getTime();
       if (resumed - reported < PROGRESS_PERIOD) return;

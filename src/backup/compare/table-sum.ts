@@ -16,7 +16,7 @@ export async function tableSum(
 ): Promise<TableSum> {
   const table = await describeTable(db, { schema, name });
   if (!table) throw new Retryable(`${shownTable({ schema, name })} was dropped or renamed`);
-  // only InnoDB has snapshots, and a backup has no other rows
+  // Skip other engines: only InnoDB has snapshots, and a backup contains only InnoDB rows.
   if (table.engine !== 'InnoDB') return { schema, name, checksum: undefined };
   try {
     const { rows, checksum } = await sumOfTable(db, table, afterChunk);

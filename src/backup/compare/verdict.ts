@@ -1,4 +1,7 @@
-/** What the checksums of the live data and of the restored copy say together. Pure. */
+/**
+ * Compares the checksums of the live data with those of the restored copy, and builds the verification's
+ * result. This file does no I/O.
+ */
 
 import { withoutMarkers } from '../../mysql/group/timeline.ts';
 import { parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
@@ -10,14 +13,17 @@ import type { TerminationMessage, Verified } from '../status/termination-message
 
 export type Restored = Pick<Checksums, 'executed' | 'tables'>;
 
-/** Characters that fit into a termination message, whichever they are. */
+/**
+ * The maximum length of the reason for a skipped comparison. It fits into a termination message even if every
+ * character is escaped.
+ */
 const MOST_MESSAGE_CHARS = 450;
 
 export const notCompared = (backup: Verified, why: string): TerminationMessage => ({
   verified: { ...backup, notCompared: shorten(why, MOST_MESSAGE_CHARS) },
 });
 
-/** A table that only one side has differs too. */
+/** Returns the names of the tables whose checksums differ, or that exist on only one side. */
 export function differingTables(live: readonly TableSum[], restored: readonly TableSum[]): string[] {
   const unmatched = new Map(restored.map((table) => [quoteTable(table), table]));
   const differing = live.filter((table) => {
@@ -29,7 +35,10 @@ export function differingTables(live: readonly TableSum[], restored: readonly Ta
   return [...differing, ...unmatched.values()].map(shownTable);
 }
 
-/** Without the timeline marker that adopt.sh gives to the copy. */
+/**
+ * Returns the executed GTID set without timeline markers, because adopt.sh adds a marker to the restored
+ * copy.
+ */
 const writesIn = ({ executed }: Restored) => withoutMarkers(parseGtidSet(executed));
 
 export function verdictOf(backup: Verified, live: Checksums, restored: Restored): TerminationMessage {

@@ -1,4 +1,4 @@
-/** Asks all members of a cluster that are found behind some names. */
+/** Resolves host names to members and queries each member, so that a Job can choose a donor. */
 import { lookup } from 'node:dns/promises';
 import { existsSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -14,10 +14,13 @@ import { onMember } from '../../mysql/sql/member.ts';
 import type { Address, BackupJobSettings } from '../job/settings.ts';
 import type { Reply } from './donors.ts';
 
-/** Milliseconds for each member. */
+/** The timeout for querying one member, in milliseconds. */
 const DEADLINE = 10_000;
 
-/** Measured on 9.7.4: while a member serves a clone, its connections show this command. */
+/**
+ * A query that shows whether the member is the donor of a running clone. Observed on 9.7.4: a donor's
+ * connections show the command `clone`.
+ */
 const SERVING =
   "SELECT COUNT(*) AS clones FROM performance_schema.threads WHERE PROCESSLIST_COMMAND = 'clone'";
 
@@ -36,20 +39,29 @@ export async function askMembers(
   );
 }
 
-/** The Secrets are read anew each time, because the password and the certificate may change. */
+/**
+ * Returns the connection settings for a member. The mounted Secrets are read on every call, because the
+ * password and the certificate may change.
+ */
 export async function targetOf({ host, port }: Address, { credentials, trust }: Secrets): Promise<Target> {
   const password = (await readFile(join(credentials, 'operator-password'), 'utf8')).replace(/\n+$/, '');
   const login = { user: OPERATOR_USER, password, certificates: certificatesIn(trust) };
   return { name: host, host, port, ...login, connectTimeout: DEADLINE };
 }
 
-/** Undefined: nothing is mounted, as some member cannot be verified (docs/adr/0024). */
+/**
+ * Returns the pinned certificates from the folder `trust`. Returns undefined if the folder is not mounted,
+ * which means that some member cannot be verified (docs/adr/0024).
+ */
 function certificatesIn(trust: string): readonly string[] | undefined {
   if (!existsSync(trust)) return undefined;
   return pinnedIn((key) => (existsSync(join(trust, key)) ? readFileSync(join(trust, key), 'utf8') : ''));
 }
 
-/** A headless Service has an address for each pod. */
+/**
+ * Resolves a name to all of its addresses, since a headless Service has one for each pod. An unknown name
+ * yields a `silent` reply.
+ */
 async function addressesOf({ host, port }: Address): Promise<readonly (Address | Reply)[]> {
   try {
     return (await lookup(host, { all: true })).map(({ address }) => ({ host: address, port }));

@@ -1,4 +1,7 @@
-/** The first step of a backup: what would stop it later is found out before any data is copied. */
+/**
+ * The first step of a backup. It checks the encryption key, the store and the donors, so that a backup that
+ * cannot succeed fails before any data is copied.
+ */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -10,10 +13,13 @@ import { StoreError } from '../store/store.ts';
 import { askMembers } from './ask.ts';
 import { type Choice, chooseDonors } from './donors.ts';
 
-/** Milliseconds between two checks of the members. */
+/** The interval between queries of the members while waiting for a donor, in milliseconds. */
 const PAUSE = 1_000;
 
-/** Leaves the members to copy from in job/donors, and the settings to record in job/settings.json. */
+/**
+ * Runs the checks before a backup. Writes the donors to job/donors, and the replay settings for the manifest
+ * to job/settings.json.
+ */
 export async function check(job: Job): Promise<undefined> {
   const { settings, say } = job;
   encryptingKey(settings.keys);
@@ -27,13 +33,13 @@ export async function check(job: Job): Promise<undefined> {
 }
 
 async function tryStore({ settings: { cluster, place }, store, say, signal }: Job): Promise<void> {
-  // always the same object: should nobody be allowed to delete it, there is only one
+  // The probe always has the same key, so a store that forbids deletion keeps only one such object.
   const probe = `${folderOf(cluster)}probe`;
   await store.put(probe, Buffer.from('mysql-operator has tried whether it can write here\n'), signal);
   try {
     await store.delete(probe, signal);
   } catch (error) {
-    // a store that keeps everything is one way to protect backups
+    // A refused deletion is no failure, because a write-once store is a valid way to protect backups.
     if (!(error instanceof StoreError && error.reason === 'refused')) throw error;
     say(`nothing can be deleted in ${place}, so old backups will stay: ${error.message}`);
   }

@@ -1,6 +1,9 @@
-/** Cuts a stream into chunks, without holding more of it than one chunk. */
+/** Splits a stream into consecutive streams of a fixed size, without buffering them. */
 
-/** Each chunk has `size` bytes, the last one may be shorter. A chunk must be read to its end before the next one is asked for. */
+/**
+ * Yields chunks of `size` bytes; the last one may be shorter. The caller must read each chunk to its end
+ * before it requests the next.
+ */
 export async function* cut(
   source: AsyncIterable<Uint8Array>,
   size: number,

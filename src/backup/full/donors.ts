@@ -1,4 +1,7 @@
-/** Which members a backup may copy from. Pure. A member that wants to join needs a donor, too, and goes first. */
+/**
+ * Chooses the members that a backup may clone. A joining member needs a donor too, and has priority over the
+ * backup. This file does no I/O.
+ */
 
 import type { ReplaySettings } from '../../mysql/config/replay-settings.ts';
 import { newestTimeline } from '../../mysql/group/group.ts';
@@ -6,56 +9,62 @@ import type { MemberAnswer } from '../../mysql/members.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
 import { provablyDiffer, tableDigest } from '../../mysql/report/table-digest.ts';
 
-/** What one address of the cluster says. */
+/** The result of querying one member address. */
 export type Reply =
   | {
       readonly is: 'member';
-      /** `host:port`, as the other members know it. */
+      /** The member's `host:port`, as the group knows it. */
       readonly donor: string;
       readonly answer: MemberAnswer;
-      /** Somebody copies from it now. It refuses a second one. */
+      /** True if the member is the donor of a running clone. It would refuse a second one. */
       readonly serving: boolean;
-      /** Undefined: it is not ONLINE, or too old for backups. */
+      /**
+       * The member's replay settings. Absent if the member is not ONLINE, or its MySQL version is too old for
+       * backups.
+       */
       readonly settings?: ReplaySettings;
     }
-  /** There is a pod, and its server will listen soon. */
+  /** The pod exists, but its server does not accept connections yet. */
   | { readonly is: 'starting' }
   | { readonly is: 'silent'; readonly why: string };
 
 export interface Choice {
-  /** Best first. Empty: nobody can serve the backup now. */
+  /** The possible donors as `host:port`, best first. Empty if no member can serve the backup now. */
   readonly donors: readonly string[];
-  /** Why the backup should wait, in words. Undefined: it need not. */
+  /** The reason why the backup should wait, or undefined if it can start. */
   readonly wait: string | undefined;
-  /** All that could serve it are busy. That ends by itself, however long it takes. */
+  /** True if every suitable donor is serving another clone. That always ends, so the wait has no timeout. */
   readonly busy?: boolean;
-  /** Those of the primary, which writes the log. */
+  /** The replay settings of the primary, which writes the binary log. */
   readonly settings?: ReplaySettings;
 }
 
 export function chooseDonors(replies: readonly Reply[]): Choice {
-  // with an IPv4 and an IPv6 address, a member answers twice
+  // Remove duplicates: a member with an IPv4 and an IPv6 address replies twice.
   const members = replies
     .filter((reply) => reply.is === 'member')
     .filter(
       ({ answer }, index, all) => index === all.findIndex((other) => other.answer.uuid === answer.uuid),
     );
-  // a member that was cut off believes for a while that it is well: more than half of the group must hold its view
+  // A partitioned member reports ONLINE for a while, so require that more than half of the group share its
+  // view.
   const quorate = members.filter(({ answer: { state, viewId, peers } }) => {
     const agreeing = members.filter(({ answer }) => answer.viewId === viewId);
     return state === 'ONLINE' && agreeing.length * 2 > peers.length;
   });
-  // members that were given up may have kept a group, on the timeline before
+  // Use only the newest timeline. Members that were declared lost may still run a group on the previous one.
   const current = newestTimeline(quorate.map(({ answer }) => answer));
   const online = quorate.filter(({ answer }) => newestTimeline([answer]) === current);
   if (online.length === 0)
     return { donors: [], wait: `no member is ONLINE in a group with quorum (${said(replies)})` };
 
-  // a backup is to have the tables that clients see, and their values: with other settings, as during a rollout, DDL gives other ones
+  // A donor must match the primary's table definitions and replay settings, so that the backup has what
+  // clients see. With other settings, as during a rollout, DDL produces other tables or values.
   const primary = online.find(({ answer }) => answer.role === 'PRIMARY');
   const wanted = tableDigest(primary?.answer);
   const settings = (primary ?? online[0])?.settings;
-  // while the members are compared, or differ, only the primary is certain to have the rows that clients see
+  // While the members are being compared, or are known to differ, only the primary is certain to have the
+  // rows that clients see.
   const mayDiffer = primary && online.some(({ answer }) => readValue(answer.agent, 'member_comparison'));
   const alike = (mayDiffer ? [primary] : online)
     .filter(({ answer }) => !provablyDiffer(tableDigest(answer), wanted))
@@ -80,7 +89,10 @@ export function chooseDonors(replies: readonly Reply[]): Choice {
   return { donors, wait, ...(settings && { settings }) };
 }
 
-/** The primary has enough to do, but the copy of a lagging secondary would be older than its time says. */
+/**
+ * Ranks a donor, lowest first: a current secondary, the primary, a lagging secondary. A secondary keeps load
+ * off the primary, but a lagging one would give a backup that is older than its timestamp.
+ */
 const rankOf = ({ role, agent }: MemberAnswer): number =>
   readValue(agent, 'lag')?.isLagging ? 2 : Number(role === 'PRIMARY');
 

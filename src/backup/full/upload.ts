@@ -1,4 +1,7 @@
-/** The last step of a backup: the copy goes from the volume into the bucket, in one reconcile, and old backups go. */
+/**
+ * The last step of a backup. It streams the cloned data from the volume to the bucket, and prunes old
+ * backups.
+ */
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -22,11 +25,14 @@ import type { TerminationMessage } from '../status/termination-message.ts';
 import { StoreError } from '../store/store.ts';
 import { cut } from './cut.ts';
 
-/** Bytes of the tar stream in one object. */
+/** The number of bytes of the tar stream that go into one object. */
 const CHUNK_SIZE = 1 << 30;
-/** Milliseconds for removing what a run that failed has uploaded. */
+/** The timeout for deleting the objects of a failed upload, in milliseconds. */
 const CLEAN_UP = 30_000;
-/** Characters of a GTID set that `formatOutcome` never has to cut. */
+/**
+ * The maximum length of a GTID set in the termination message. A longer set is omitted, because
+ * `formatTerminationMessage` might truncate it.
+ */
 const LONGEST_SET = 2_048;
 
 export async function upload(job: Job, chunkSize = CHUNK_SIZE): Promise<TerminationMessage> {
@@ -60,7 +66,8 @@ export async function upload(job: Job, chunkSize = CHUNK_SIZE): Promise<Terminat
     if (!signal.aborted) await cleanUp(job, catalogue, facts, name, error);
     throw error;
   }
-  // After a failure here the backup stays, as other credentials or keys may restore it. So do the old ones
+  // If this check fails, the new backup is kept, because other credentials or keys may restore it. Old
+  // backups are not pruned then.
   await readBack(name, job);
   const { time, bytes, seconds, server, dataBytes, gtidExecuted } = manifest;
   say(`backup ${name} is complete: ${size(bytes)} in ${settings.place}, after ${duration(seconds)}`);
@@ -84,13 +91,16 @@ export async function upload(job: Job, chunkSize = CHUNK_SIZE): Promise<Terminat
   };
 }
 
-/** Undefined: the server is too old to tell. */
+/**
+ * Returns the replay settings that `backup check` wrote to the volume, or undefined if the server is too old
+ * to report them.
+ */
 async function recordedOn(volume: string): Promise<ReplaySettings | undefined> {
   const file = join(volume, SHARED.recorded);
   return existsSync(file) ? JSON.parse(await readFile(file, 'utf8')) : undefined;
 }
 
-/** The tables whose rows the copy lacks. */
+/** Returns the non-InnoDB tables whose rows the clone lacks. */
 const leftOutIn = (facts: Facts): readonly TableWithEngine[] =>
   Array.from(
     (facts.get('OTHER_ENGINES') ?? '').matchAll(/(\w+)\.(\w+):(\w+)/g),
@@ -135,9 +145,10 @@ async function cleanUp(
   error: unknown,
 ): Promise<void> {
   const limit = AbortSignal.any([job.signal, AbortSignal.timeout(CLEAN_UP)]);
-  // what stays now goes when it is a day old
+  // If this deletion fails, a later backup prunes the leftovers once they are a day old.
   await catalogue.remove(name, limit).catch(() => undefined);
-  // Old backups go only after a new one. But a store that is full would keep out the next one, too
+  // Pruning normally follows only a successful backup. Prune after a refusal too, because a full store would
+  // otherwise refuse every later backup.
   if (error instanceof StoreError && error.reason === 'refused') {
     await pruneAll(job, catalogue, facts, limit);
   }

@@ -1,4 +1,7 @@
-/** The checksums of the live data, which the steps of a verification with spec.backup.compareRows pass on in the volume. */
+/**
+ * Reads and writes the file with the checksums of the live data, which the steps of a verification with
+ * spec.backup.compareRows share on the volume.
+ */
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -7,22 +10,25 @@ import { SHARED } from './job.ts';
 export interface TableSum {
   readonly schema: string;
   readonly name: string;
-  /** Of its columns and rows. Undefined: no restore brings its rows back. */
+  /**
+   * The checksum of the table's column layout and rows. Undefined if backups do not contain its rows, or if
+   * the table is `unreadable`.
+   */
   readonly checksum: string | undefined;
-  /** Why the server has made none of rows that a restore does bring back. */
+  /** Why the server could not compute a checksum, for a table whose rows a backup does contain. */
   readonly unreadable?: string;
 }
 
 export interface Checksums {
   readonly time: string;
-  /** GTID set. */
+  /** The GTID set at which the checksums were taken. */
   readonly executed: string;
   readonly tables: readonly TableSum[];
-  /** A table was changed by DDL while they were read. */
+  /** True if DDL changed a table while the checksums were taken. */
   readonly hadDdl: boolean;
 }
 
-/** The verification goes on without a comparison. */
+/** The reason why a verification continues without comparing rows. */
 export interface NotCompared {
   readonly why: string;
 }
@@ -33,7 +39,7 @@ export async function writeChecksums(volume: string, checksums: Checksums | NotC
   await writeFile(file, JSON.stringify(checksums));
 }
 
-/** Undefined: this Job takes none. */
+/** Reads the checksums file. Returns undefined if this Job takes no checksums. */
 export async function readChecksums(volume: string): Promise<Checksums | NotCompared | undefined> {
   const file = join(volume, SHARED.checksums);
   return existsSync(file) ? JSON.parse(await readFile(file, 'utf8')) : undefined;

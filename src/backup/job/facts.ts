@@ -1,10 +1,13 @@
-/** What the scripts of a Job tell about a server, in lines `KEY=VALUE`: of the copy that clone.sh made, or of the one that facts.sh asked. */
+/**
+ * Parses the `KEY=VALUE` file in which a Job's script describes a server: clone.sh describes its copy, and
+ * facts.sh the server that is to open a backup.
+ */
 import { readFile } from 'node:fs/promises';
 import { Permanent } from '../../errors.ts';
 
 export type Facts = ReadonlyMap<string, string>;
 
-/** Throws Permanent when a container before this one has not written the file. */
+/** Reads the facts file. Throws Permanent if no earlier container of the pod has written it. */
 export async function readFacts(file: string): Promise<Facts> {
   const text = await readFile(file, 'utf8').catch((cause: unknown) => {
     throw new Permanent(`${file} cannot be read: did the container before this one do its work?`, { cause });
@@ -21,7 +24,7 @@ export function factOf(facts: Facts, key: string): string {
 
 const VARIABLE = 'VAR_';
 
-/** The variables that are fixed when a data directory is made. */
+/** Returns the server variables that are fixed when a data directory is initialized. */
 export const fixedIn = (facts: Facts): Readonly<Record<string, string>> =>
   Object.fromEntries(
     [...facts]

@@ -1,4 +1,4 @@
-/** How a run ended, in the form in which Kubernetes keeps it. */
+/** Formats the result or error of a Job's command as a Kubernetes termination message. */
 import { Permanent, Retryable } from '../../errors.ts';
 import { messageOf } from '../../util/message-of.ts';
 import type { FailureReason, TerminationMessage } from '../status/termination-message.ts';
@@ -6,20 +6,26 @@ import { StoreError } from '../store/store.ts';
 
 type Failed = Extract<TerminationMessage, { failed: unknown }>;
 
-/** Kubernetes cuts longer messages. */
+/** The size at which Kubernetes truncates a termination message. */
 const MOST_BYTES = 4_096;
 
-/** Whether the error's message is meant for a person. Any other one is a bug of ours, or trouble with a disk. */
+/** True if the error's message is written for the user. Any other error is a bug or a disk problem. */
 export const isExpected = (error: unknown): boolean =>
   error instanceof StoreError || error instanceof Permanent || error instanceof Retryable;
 
-/** `otherwise`: the reason when the store is not the one to blame. */
+/**
+ * Converts an error to a termination message. Its reason is StoreRefused if the store refused a request, and
+ * `otherwise` for any other error.
+ */
 export function failureOf(error: unknown, otherwise: FailureReason): Failed {
   const reason = error instanceof StoreError && error.reason === 'refused' ? 'StoreRefused' : otherwise;
   return { failed: { reason, message: messageOf(error) } };
 }
 
-/** Still valid JSON when a message is too long. */
+/**
+ * Serializes a termination message. Long strings are shortened until the whole fits, so that it stays valid
+ * JSON.
+ */
 export function formatTerminationMessage(outcome: TerminationMessage): string {
   for (let most = MOST_BYTES; ; most = Math.floor(most / 2)) {
     const text = JSON.stringify(outcome, (_key, value: unknown) =>

@@ -1,4 +1,4 @@
-/** What each command of the program works with. */
+/** The context that every `backup` command receives, and the files that a Job's containers share. */
 import type { Store } from '../store/store.ts';
 import type { BackupJobSettings } from './settings.ts';
 
@@ -6,40 +6,51 @@ export interface Job {
   readonly settings: BackupJobSettings;
   readonly store: Store;
   readonly clock: () => Date;
-  /** One line in the log of the pod. */
+  /** Writes one line to the pod's log. */
   readonly say: (text: string) => void;
-  /** Ends the work at once. */
+  /** Aborts the command. */
   readonly signal: AbortSignal;
 }
 
-/** What the containers of a Job's pod share, as paths in the volume. */
+/** The files and folders that the containers of a Job's pod share, relative to the volume. */
 export const SHARED = {
-  /** The data directory: of clone.sh in a backup, for adopt.sh otherwise. */
+  /** The data directory. In a backup, clone.sh writes it; in other Jobs, it is the input of adopt.sh. */
   copy: 'copy',
   donors: 'job/donors',
   facts: 'job/facts',
-  /** What the check before a backup has read of the primary's settings. */
+  /** The primary's replay settings, which `backup check` writes for the manifest. */
   recorded: 'job/settings.json',
-  /** Those of the backup that is restored, for its replay. */
+  /** The folder with the replay settings of the backup that is being restored. */
   settings: 'job/settings',
-  /** Of the live data, for a verification that compares. */
+  /** The checksums of the live data, in a verification with spec.backup.compareRows. */
   checksums: 'job/checksums.json',
   promised: 'job/promised',
-  /** Exists if the replay is to pass over changes of rows that are missing. */
+  /** A marker file that makes the replay skip changes to missing rows. */
   missingRows: 'job/missing-rows',
   outcome: 'job/outcome',
-  /** Takes the place of `outcome` when the replay empties more than MEMORY tables. */
+  /**
+   * The termination message that replaces `outcome` if the replay had to empty tables other than MEMORY
+   * tables.
+   */
   emptied: 'job/emptied',
-  /** When spec.restore.targetTime was first asked for. */
+  /** Records when the restore to spec.restore.targetTime was first attempted. */
   asked: 'job/asked',
-  /** The log that adopt.sh replays. */
+  /** The folder with the binary logs that adopt.sh replays. */
   log: 'job/log',
-  /** adopt.sh lists the tables with full-text indexes, and gets the statements and the server's options for their rebuild. */
+  /**
+   * The list of tables with full-text indexes, which adopt.sh writes. The next two files give adopt.sh the
+   * statements and server options for the rebuild.
+   */
   fullTextTables: 'job/fts.tables',
   fullTextRebuild: 'job/fts.sql',
   fullTextSettings: 'job/fts.cnf',
-  /** How many runs have begun that rebuild. */
+  /** Counts the runs that have started the rebuild of the full-text indexes. */
   fullTextAttempts: 'job/fts.attempts',
-  /** adopt.sh leaves this file in the data directory that it has put in place. The second name is that of earlier releases. */
+  /**
+   * The marker file that adopt.sh leaves in a completely restored data directory.
+   *
+   * Legacy (data of 78f6dde): That release named the marker of a finished restore `data/restored`, so `backup
+   * fetch` accepts both names.
+   */
   restored: ['data/restore-done', 'data/restored'],
 } as const;

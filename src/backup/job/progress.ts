@@ -1,6 +1,6 @@
-/** Tells a person, every few seconds, how far a long copy is. */
+/** Logs the progress of a long transfer every few seconds. */
 
-/** Milliseconds between two lines. */
+/** The interval between progress lines, in milliseconds. */
 const PERIOD = 5_000;
 
 export class Progress implements Disposable {
@@ -9,7 +9,7 @@ export class Progress implements Disposable {
   readonly #timer: NodeJS.Timeout;
   #done = 0;
 
-  /** `total`: bytes that are to come through. */
+  /** Starts the periodic logging. `total` is the expected size of the transfer in bytes. */
   constructor(total: number, say: (text: string) => void, period = PERIOD) {
     this.#total = total;
     let before = 0;
@@ -44,7 +44,7 @@ export class Progress implements Disposable {
 
 const UNITS = ['kB', 'MB', 'GB', 'TB'];
 
-/** For example 2.1 GB. */
+/** Formats a byte count, for example as "2.1 GB". */
 export function size(bytes: number): string {
   let [value, unit] = [bytes, 'bytes'];
   for (const next of UNITS) {
@@ -54,7 +54,7 @@ export function size(bytes: number): string {
   return `${value < 9.95 && unit !== 'bytes' ? value.toFixed(1) : Math.round(value)} ${unit}`;
 }
 
-/** For example 3 min. */
+/** Formats a duration, for example as "3 min". */
 export function duration(seconds: number): string {
   if (seconds < 99.5) return `${Math.round(seconds)} s`;
   const minutes = Math.round(seconds / 60);

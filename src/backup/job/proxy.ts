@@ -1,4 +1,4 @@
-/** The proxy variables that the operator passes on to Jobs, in the ConfigMap of the Mysql. */
+/** Reads the HTTP proxy variables that the operator passes to Jobs through the Mysql's ConfigMap. */
 import { existsSync, readFileSync } from 'node:fs';
 
 export const passedProxy = (file = '/etc/mysql-operator/job-proxy'): Readonly<Record<string, string>> =>

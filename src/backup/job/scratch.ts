@@ -1,14 +1,20 @@
-/** Empties a scratch volume when the Job asks for it (src/controller/desired/job-cleanup.ts). job.sh does the same for scripts. */
+/**
+ * Empties a Job's scratch volume if MYSQL_EMPTY_SCRATCH requests it (src/controller/desired/job-cleanup.ts).
+ * job.sh does the same for scripts.
+ */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { SHARED } from './job.ts';
 import { volumeIn } from './settings.ts';
 
-/** Never throws: the outcome of the run stands. */
+/**
+ * Removes the copied data and the Job's files, if requested. Never throws, so that a failed cleanup does not
+ * change the Job's result.
+ */
 export function emptyScratch(env: NodeJS.ProcessEnv, exitCode: number, say: (text: string) => void): void {
   const when = env.MYSQL_EMPTY_SCRATCH;
   const isAsked = when === 'always' || (when === 'on-failure' && exitCode !== 0);
-  // only a member's volume has this folder
+  // A `data` folder marks a member's volume, which must never be emptied.
   if (!isAsked || existsSync(join(volumeIn(env), 'data'))) return;
   for (const folder of [SHARED.copy, 'job']) {
     try {

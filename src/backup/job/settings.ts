@@ -1,4 +1,4 @@
-/** What the pod of a Job tells the program by its environment. */
+/** Reads the settings of the `backup` program from the environment of the Job's pod. */
 
 import { type MysqlRef, PROGRESS_PORT, SQL_PORT } from '../../api/names.ts';
 import { microsOf } from '../../api/timestamp.ts';
@@ -11,33 +11,36 @@ export interface Address {
 }
 
 export interface BackupJobSettings {
-  /** Whose backups. */
+  /** The Mysql that owns the backups. */
   readonly cluster: MysqlRef;
-  /** Where they are, in words. */
+  /** The location of the backups for messages, as bucket/prefix/namespace/name. */
   readonly place: string;
-  /** The field that says so. */
+  /** The spec field that configures the store, for messages. */
   readonly storeField: string;
-  /** The retention policy. Undefined: all backups stay. */
+  /** The retention policy, such as 30d, or undefined to keep all backups. */
   readonly keep: string | undefined;
-  /** Each stands for all members that are found behind its name. */
+  /** The addresses at which to look for donors. One name may resolve to several members. */
   readonly donors: readonly Address[];
-  /** What is wanted, one of these at most. None: everything that there is. A backup, as it is: */
+  /**
+   * The name of a backup to restore without binlog replay. At most one of `backup`, `targetTime` and
+   * `beforeGtid` is set; with none, the latest state is restored.
+   */
   readonly backup: string | undefined;
-  /** Everything that was committed by then. In microseconds since 1970. */
+  /** Restore everything that was committed up to this time, in microseconds since 1970. */
   readonly targetTime: number | undefined;
-  /** Everything that was committed before this transaction. */
+  /** Restore everything that was committed before this transaction. */
   readonly beforeGtid: string | undefined;
-  /** A change whose rows the log lacks is replayed all the same. */
+  /** True if the replay may continue past a change whose rows are not in the binary log. */
   readonly allowMissingRows: boolean;
-  /** The backup is fetched only to see whether it can be. */
+  /** True in a verification, which restores a backup only to test it. */
   readonly verify: boolean;
   readonly volume: string;
   readonly credentials: string;
   readonly trust: string;
   readonly keys: string;
-  /** Seconds that a backup waits for members. */
+  /** How many seconds to wait for a donor, or for the archive to reach the checksums of the live data. */
   readonly timeout: number;
-  /** Where `fetch` tells its progress. */
+  /** The address on which `backup fetch` serves its progress. */
   readonly progress: { readonly port: number; readonly host: string | undefined };
 }
 
@@ -45,7 +48,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 export const volumeIn = (env: Environment): string => env.VOLUME || '/var/lib/mysql';
 
-/** Throws Permanent with the variable or the field to correct. */
+/** Parses and validates the environment. Throws Permanent, naming the variable or field to correct. */
 export function readSettings(env: Environment): BackupJobSettings {
   const required = (name: string): string => {
     const value = env[name];
@@ -59,7 +62,7 @@ export function readSettings(env: Environment): BackupJobSettings {
   };
   const cluster = { namespace: required('CLUSTER_NAMESPACE'), name: required('CLUSTER_NAME') };
   const keep = env.KEEP || undefined;
-  // a policy that is not valid must be known before the work, not after it
+  // Validate the retention policy now, so that an invalid one fails before the backup is taken.
   if (keep) windowStart(keep, new Date());
   return {
     cluster,
@@ -93,7 +96,7 @@ function timeOf(text: string): number {
   throw new Permanent(`spec.restore.targetTime must be a time like 2026-12-17T04:00:00Z, not "${text}"`);
 }
 
-/** As a server prints it. */
+/** Validates a single GTID and returns it in lower case, as MySQL prints it. */
 function gtidOf(text: string): string {
   const gtid = text.toLowerCase();
   if (/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(:[a-z_][a-z0-9_]{0,31})?:[1-9]\d*$/.test(gtid)) return gtid;

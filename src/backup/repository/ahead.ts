@@ -1,6 +1,6 @@
 /**
- * Does the same work for each item, for several at once, and gives the results in the order of the items. Throws the first failure, when nothing is
- * under way any more.
+ * Maps items through an asynchronous function with limited concurrency, and yields the results in input
+ * order. The first failure is thrown after all running calls have settled.
  */
 export async function* ahead<Item, Result>(
   items: AsyncIterable<Item> | Iterable<Item>,
@@ -11,7 +11,7 @@ export async function* ahead<Item, Result>(
   try {
     for await (const item of items) {
       const next = work(item);
-      // one that fails before its turn has come is told in its turn
+      // Prevent an unhandled rejection. An early failure is thrown when its result is due.
       next.catch(() => undefined);
       if (underWay.push(next) === most) yield* underWay.splice(0, 1);
     }

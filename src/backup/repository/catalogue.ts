@@ -1,4 +1,4 @@
-/** The backups of one cluster, as they lie in the bucket. */
+/** Lists, reads, completes and deletes the backups of one Mysql in the bucket. */
 
 import type { MysqlRef } from '../../api/names.ts';
 import { Permanent } from '../../errors.ts';
@@ -7,25 +7,31 @@ import { formatManifest, type Manifest, parseManifest } from './manifest.ts';
 import { folderOf, MANIFEST, startOf } from './names.ts';
 import { readDocument } from './read-document.ts';
 
-/** What a run has left in the bucket. */
+/** A summary of the objects that one backup attempt has written to the bucket. */
 export interface Run {
   readonly name: string;
   readonly started: Date;
-  /** There is a manifest, so it is a backup. Otherwise it is still under way, or was killed. */
+  /**
+   * True if the manifest exists, which makes the run a backup. Otherwise the run is in progress or was
+   * killed.
+   */
   readonly complete: boolean;
-  /** Length of all objects together, without the manifest. */
+  /** The total size of the run's objects, without the manifest. */
   readonly bytes: number;
-  /** When its newest object was written, by the store's clock. */
+  /** When the run's newest object was written, by the store's clock. */
   readonly touched: Date;
 }
 
-/** Clusters that a message names, and milliseconds in which they must be found. */
+/**
+ * The maximum number of other Mysqls that the "no backups" error suggests. The search for them has the
+ * timeout below, in milliseconds.
+ */
 const MOST_NEIGHBOURS = 5;
 const NEIGHBOURS_DEADLINE = 10_000;
-/** Enough for 20 TiB, in objects of 1 GiB. */
+/** The size limit of a manifest. It suffices for a backup of 20 TiB in objects of 1 GiB. */
 const MOST_MANIFEST_BYTES = 4 * 1024 * 1024;
 
-/** All methods throw StoreError. */
+/** The backups of one Mysql in a store. Methods that access the store throw StoreError. */
 export class Catalogue {
   readonly #store: Store;
   readonly #folder: string;
@@ -39,12 +45,15 @@ export class Catalogue {
     return `${this.#folder}${run}/${object}`;
   }
 
-  /** In the order of their start. `newest`: only so many, for a process that tenants share. */
+  /**
+   * Lists complete and incomplete backups, oldest first. `newest` keeps only that many of the latest, to
+   * bound the memory of a process that all namespaces share.
+   */
   runs(signal: AbortSignal, newest: number = Number.POSITIVE_INFINITY): Promise<readonly Run[]> {
     return this.#runsIn(this.#folder, newest, signal);
   }
 
-  /** Undefined when there is no such backup. Lists only its own objects. */
+  /** Returns the complete backup of this name, or undefined. Only that backup's folder is listed. */
   async backup(name: string, signal: AbortSignal): Promise<Run | undefined> {
     return (await this.#runsIn(this.key(name, ''), 1, signal)).find(({ complete }) => complete);
   }
@@ -53,7 +62,7 @@ export class Catalogue {
     const found = new Map<string, Run>();
     for await (const { key, at, bytes } of this.#store.list(prefix, signal)) {
       const [folder = '', object] = key.slice(this.#folder.length).split('/');
-      // a copy: a slice would keep the whole key in memory
+      // Copy the string, because a slice would keep the whole key in memory.
       const name = Buffer.from(folder).toString();
       const started = startOf(name);
       if (!started) continue;
@@ -71,7 +80,10 @@ export class Catalogue {
     return [...found.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
-  /** Throws Permanent, too, when the manifest is damaged or data is missing. */
+  /**
+   * Reads a backup's manifest. Throws Permanent if the manifest is damaged or the objects do not add up to
+   * its size.
+   */
   async manifestOf({ name, bytes }: Run, signal: AbortSignal): Promise<Manifest> {
     const text = await readDocument(this.#store, this.key(name, MANIFEST), MOST_MANIFEST_BYTES, signal);
     const manifest = parseManifest(name, text);
@@ -81,25 +93,31 @@ export class Catalogue {
     );
   }
 
-  /** Makes a backup of all that was uploaded under this name. */
+  /** Writes the manifest, which turns the uploaded objects into a complete backup. */
   async complete(manifest: Manifest, signal: AbortSignal): Promise<void> {
     await this.#store.put(this.key(manifest.name, MANIFEST), Buffer.from(formatManifest(manifest)), signal);
   }
 
   async remove(run: string, signal: AbortSignal): Promise<void> {
-    // first it stops being a backup, because this may be cut short at any moment
+    // Delete the manifest first, so that an interrupted deletion leaves nothing that looks like a backup.
     await this.#store.delete(this.key(run, MANIFEST), signal);
     for await (const { key } of this.#store.list(this.key(run, ''), signal)) {
       await this.#store.delete(key, signal);
     }
   }
 
-  /** Removes what no list shows: parts of objects whose upload began before then and never ended. */
+  /**
+   * Aborts unfinished multipart uploads that began before the given time. Object listings do not show their
+   * parts.
+   */
   async sweep(before: Date, signal: AbortSignal): Promise<void> {
     await this.#store.sweep(this.#folder, before, signal);
   }
 
-  /** Some clusters in the same place that have backups, for a message to a person. */
+  /**
+   * Returns a few Mysqls that have backups under the same bucket and prefix, as suggestions for an error
+   * message.
+   */
   async neighbours(signal: AbortSignal): Promise<readonly string[]> {
     const found = new Set<string>();
     const limit = AbortSignal.any([signal, AbortSignal.timeout(NEIGHBOURS_DEADLINE)]);
@@ -110,7 +128,8 @@ export class Catalogue {
         if (found.size === MOST_NEIGHBOURS) break;
       }
     } catch {
-      // the bucket is large, or we may not look into the folders of others
+      // Return what was found so far. The bucket may be too large to list in time, or the credentials may not
+      // cover other folders.
       signal.throwIfAborted();
     }
     return [...found];

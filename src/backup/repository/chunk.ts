@@ -1,4 +1,4 @@
-/** A chunk of the tar stream as the store keeps it: one zstd frame, encrypted when there is a key. */
+/** Converts data to and from its stored form: one zstd frame for each object, encrypted if there is a key. */
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream';
 import { constants, createZstdCompress, createZstdDecompress } from 'node:zlib';
@@ -7,12 +7,18 @@ import type { StoredChunk } from './manifest.ts';
 
 type Chunks = AsyncIterable<Uint8Array>;
 
-/** Bytes that come out of zlib at once. Measured: less takes more time, and more takes only more memory. */
+/**
+ * The size of zlib's output buffer in bytes. In measurements, a smaller one was slower and a larger one only
+ * used more memory.
+ */
 const CHUNK = 1 << 17;
-/** Measured: level 3 takes twice the time for 3 % less. Worker threads of zstd break the stream. */
+/**
+ * The zstd compression level. In measurements, level 3 took twice as long for 3 % less output. zstd's worker
+ * threads are not used, because they break the stream.
+ */
 const LEVEL = { [constants.ZSTD_c_compressionLevel]: 1 };
 
-/** Counts and hashes what goes through. */
+/** Computes the size and SHA-256 of a stream that passes through it. */
 export class Meter {
   readonly #hash = createHash('sha256');
   #bytes = 0;
@@ -25,7 +31,7 @@ export class Meter {
     }
   }
 
-  /** To be called once, at the end. */
+  /** Returns the size and hash. Call it once, after the stream has ended. */
   result(): Omit<StoredChunk, 'key'> {
     return { bytes: this.#bytes, sha256: this.#hash.digest('hex') };
   }
@@ -36,7 +42,10 @@ export function toStored(plain: Chunks, key: Key | undefined): Chunks {
   return key ? encrypted(key, frame) : frame;
 }
 
-/** Throws at the end when the object is not the one that was stored, or earlier when it cannot be read at all. */
+/**
+ * Decrypts and decompresses a stored object. Throws at the end if its size or hash differs from `expected`,
+ * or earlier if it cannot be decoded.
+ */
 export async function* fromStored(
   stored: Chunks,
   expected: StoredChunk,
@@ -50,5 +59,5 @@ export async function* fromStored(
   if (sha256 !== expected.sha256) throw new Error('its SHA-256 is not the one in the manifest');
 }
 
-/** Whoever reads the last stream of a pipeline gets its error. */
+/** An empty callback for `pipeline`. The reader of the pipeline's last stream receives any error. */
 const ignore = (): void => undefined;

@@ -1,30 +1,40 @@
 /**
- * The files of a data directory that a server needs after a clean shutdown. Measured: it makes the others anew. Of some folders only the
- * content may be missing: without `#innodb_redo` the server does not start, without `performance_schema` it has no clone plugin.
+ * Selects the files of a data directory that a backup must contain. After a clean shutdown, mysqld was
+ * observed to recreate all the others. Some folders must exist even when empty: without `#innodb_redo` the
+ * server does not start, and without `performance_schema` it has no clone plugin.
  */
 import { type Dirent, existsSync } from 'node:fs';
 import { lstat, opendir, rm, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
 export interface Entry {
-  /** From the data directory on, with slashes. */
+  /** The path relative to the data directory, separated by slashes. */
   readonly path: string;
   readonly type: 'file' | 'directory';
   readonly mode: number;
-  /** 0 for a folder. */
+  /** The size in bytes, or 0 for a directory. */
   readonly size: number;
 }
 
-/** Files that each server makes for itself, its logs, and what it keeps only while it runs. They lie beside the folders of the databases. */
+/**
+ * Matches the top-level files that a backup omits: logs, temporary files, and files that each server
+ * generates for itself.
+ */
 const MADE_ANEW =
   /^(auto\.cnf|ib_buffer_pool|ib_logfile\d+|ibtmp\d+|(binlog|relay)[-.].*|.*\.(pem|dblwr|pid|lock|err))$/;
-/** Users name the files of general and undo tablespaces. */
+/**
+ * Matches tablespace files, which are always kept. Users name general and undo tablespaces, so such a name
+ * could look like that of a log.
+ */
 const TABLESPACE = /\.ib[du]$/;
 const EMPTIED = ['#clone', '#innodb_redo', '#innodb_temp'];
-/** Belongs to the file system. */
+/** The file system's own directory, which a backup omits. */
 const FOREIGN = 'lost+found';
 
-/** One entry at a time: there may be 100,000 tables. A folder comes before its content. */
+/**
+ * Yields the files and directories to back up, each directory before its content. They are streamed because
+ * there may be 100,000 tables.
+ */
 export async function* entriesToKeep(data: string, folder = ''): AsyncGenerator<Entry> {
   for await (const found of await opendir(join(data, folder), { bufferSize: 512 })) {
     if (folder === '' && !isKept(found)) continue;
@@ -40,14 +50,14 @@ export async function* entriesToKeep(data: string, folder = ''): AsyncGenerator<
         `${path} is a symbolic link: a backup cannot hold tables that lie outside of the data directory`,
       );
     }
-    // what is left are sockets and the like, which end with their server
+    // Other entries, such as sockets, matter only to a running server and are skipped.
   }
 }
 
 const isKept = (found: Dirent): boolean =>
   found.isDirectory() ? found.name !== FOREIGN : TABLESPACE.test(found.name) || !MADE_ANEW.test(found.name);
 
-/** Of all files that are kept: their own length, and that of the tar stream. */
+/** Returns the total size of the files to back up, and the approximate size of their tar stream. */
 export async function lengthOf(data: string): Promise<{ readonly bytes: number; readonly inTar: number }> {
   let [bytes, inTar] = [0, 0];
   for await (const { size } of entriesToKeep(data)) {
@@ -57,10 +67,13 @@ export async function lengthOf(data: string): Promise<{ readonly bytes: number; 
   return { bytes, inTar };
 }
 
-/** Bytes of a tar header. Contents are filled up to whole blocks. */
+/** The size of a tar block in bytes. A header takes one block, and contents are padded to whole blocks. */
 const BLOCK = 512;
 
-/** With all that is in it, if there is one. Node's `rm` takes 600 MiB for 100,000 files when it is left alone with them. */
+/**
+ * Removes a folder recursively, if it exists. Files are deleted one at a time, because Node's recursive `rm`
+ * takes 600 MiB for 100,000 files.
+ */
 export async function removeFolder(folder: string): Promise<void> {
   if (existsSync(folder)) {
     for await (const found of await opendir(folder)) {
@@ -68,6 +81,6 @@ export async function removeFolder(folder: string): Promise<void> {
       await (found.isDirectory() ? removeFolder(path) : unlink(path));
     }
   }
-  // the folder itself, and whatever was passed over because the list of files changed while it was read
+  // Remove the folder itself, and any entry that was missed because the directory changed while it was read.
   await rm(folder, { recursive: true, force: true });
 }

@@ -1,4 +1,7 @@
-/** Reads what lies in a bucket as JSON and tells of other objects. Others may write to the bucket, so nothing is believed before it is checked. */
+/**
+ * Parses and validates the bucket's JSON documents: backup manifests and segment indexes. Others may write to
+ * the bucket, so every field is checked.
+ */
 import { Permanent } from '../../errors.ts';
 import { isRecord } from '../../util/is-record.ts';
 
@@ -13,8 +16,9 @@ export type Checks<T> = Readonly<Record<keyof T, Check>>;
 const FORMAT = 1;
 
 /**
- * Makes a parser for documents with these fields. It is called with the name under which the document was found, and throws Permanent. `kind` and
- * `of` are for messages: the manifest of a backup.
+ * Returns a parser for documents with these fields. The parser takes the name under which the document was
+ * found, and throws Permanent. `kind` and `of` name the document in messages, as in "the manifest of backup
+ * X".
  */
 export const parserOf =
   <T extends Document>(kind: string, of: string, checks: Omit<Checks<T>, keyof Document>) =>
@@ -46,7 +50,7 @@ export const matches =
     typeof value === 'string' && pattern.test(value);
 export const isHash = matches(/^[0-9a-f]{64}$/);
 export const isVersion = matches(/^\d+\.\d+\.\d+/);
-/** Absent: not encrypted. */
+/** Validates the `encryption` field, which is absent if the data is not encrypted. */
 export const isEncryption: Check = (value) => value === undefined || (isRecord(value) && isFilled(value.key));
 
 function jsonOf(text: string): unknown {

@@ -1,4 +1,7 @@
-/** AES-256-GCM over one object: nonce (12 bytes), ciphertext, tag (16 bytes). Keys are files of a mounted Secret. */
+/**
+ * Encrypts objects with AES-256-GCM, as nonce (12 bytes), ciphertext and tag (16 bytes). The keys are the
+ * files of a mounted Secret.
+ */
 import { createCipheriv, createDecipheriv, createHash, type DecipherGCM, randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,11 +9,14 @@ import { Permanent } from '../../errors.ts';
 
 export interface Key {
   readonly bytes: Buffer;
-  /** Names the key in manifests and messages, and tells nothing of its bytes. */
+  /** Identifies the key in manifests and messages without revealing it. */
   readonly fingerprint: string;
 }
 
-/** `text`: a file's content. Line breaks at its end do not count, as editors and kubectl add them. */
+/**
+ * Derives a key from the content of a key file. Trailing line breaks are ignored, because editors and kubectl
+ * add them.
+ */
 export function keyFrom(text: Buffer): Key {
   let end = text.length;
   while (end > 0 && (text[end - 1] === 10 || text[end - 1] === 13)) end -= 1;
@@ -20,19 +26,25 @@ export function keyFrom(text: Buffer): Key {
 
 const sha256 = (bytes: Uint8Array): Buffer => createHash('sha256').update(bytes).digest();
 
-/** All keys in the folder, by the names of their files. Empty when no Secret is mounted there. */
+/** Returns all keys in the folder by file name. The map is empty if no Secret is mounted there. */
 export function readKeys(folder: string): ReadonlyMap<string, Key> {
-  // the kubelet keeps the files in folders that begin with a dot, and links to them
+  // Skip the kubelet's hidden folders, into which the visible files link.
   const files = existsSync(folder) ? readdirSync(folder).filter((file) => !file.startsWith('.')) : [];
   return new Map(files.map((file) => [file, keyFrom(readFileSync(join(folder, file)))]));
 }
 
-/** The key with which new backups are encrypted. Undefined when none is wanted. Throws Permanent when it is wanted and missing. */
+/**
+ * Returns the key for new backups, or undefined if encryption is off. Throws Permanent if encryption is on
+ * and the key is missing.
+ */
 export function encryptingKey(folder: string): Key | undefined {
   return existsSync(folder) ? wantedKey(readKeys(folder).get(ENCRYPTS)) : undefined;
 }
 
-/** Throws Permanent for a key that is missing or empty: without that, a misspelt one would make backups that everybody can read. */
+/**
+ * Returns the key, or throws Permanent if it is missing or empty. Otherwise a typo in the Secret would
+ * produce backups that anyone can read.
+ */
 export function wantedKey(key: Key | undefined): Key {
   if (!key || key.fingerprint === keyFrom(Buffer.alloc(0)).fingerprint) {
     throw new Permanent(
@@ -42,7 +54,10 @@ export function wantedKey(key: Key | undefined): Key {
   return key;
 }
 
-/** The key with which something was encrypted. Undefined when it was not. Throws Permanent when the folder does not hold it. */
+/**
+ * Returns the key with which a backup or segment was encrypted, or undefined if it is not encrypted. Throws
+ * Permanent if the mounted Secret lacks that key.
+ */
 export function decryptingKey(
   what: string,
   encryption: { readonly key: string } | undefined,
@@ -59,7 +74,7 @@ export function decryptingKey(
   );
 }
 
-/** The key of the Secret with which new objects are encrypted. All of its keys decrypt. */
+/** The entry of the Secret that encrypts new objects. Every entry can be used to decrypt. */
 export const ENCRYPTS = 'key';
 const ALGORITHM = 'aes-256-gcm';
 const NONCE = 12;
@@ -77,7 +92,10 @@ export async function* encrypted(
   yield cipher.getAuthTag();
 }
 
-/** Throws when the object was changed or cut, or belongs to another key: after its last byte, so nobody may use the data before the end. */
+/**
+ * Decrypts an object. Throws if the object was modified, truncated or encrypted with another key. That is
+ * known only after the last byte, so the caller must not trust the data before the end.
+ */
 export async function* decrypted(
   { bytes }: Key,
   stored: AsyncIterable<Uint8Array>,
@@ -90,7 +108,7 @@ export async function* decrypted(
       decipher = createDecipheriv(ALGORITHM, bytes, rest.subarray(0, NONCE));
       rest = rest.subarray(NONCE);
     }
-    // the last bytes are the tag, and only the end tells which ones are the last
+    // Hold back the last 16 bytes, which are the authentication tag if the stream ends here.
     if (decipher && rest.length > TAG) {
       yield decipher.update(rest.subarray(0, -TAG));
       rest = rest.subarray(-TAG);

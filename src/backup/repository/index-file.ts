@@ -1,6 +1,7 @@
 /**
- * What a segment of the log says about itself. The index is written after the segment, and a segment counts only when it has one. By the indexes alone, a
- * restore finds the segments that it needs, and knows that none is missing.
+ * The index, a JSON document that describes one binlog segment. It is written after the segment, and a
+ * segment without an index is ignored. From the indexes alone, a restore finds the segments that it needs and
+ * detects gaps.
  */
 
 import { microsOf } from '../../api/timestamp.ts';
@@ -22,44 +23,57 @@ import {
 export interface Segment {
   readonly format: 1;
   readonly name: string;
-  /** `namespace/name`. */
+  /** The Mysql that the segment belongs to, as `namespace/name`. */
   readonly cluster: string;
   /** The UUID that marks this timeline (src/mysql/group/timeline.ts). */
   readonly history: string;
-  /** Version of the server that gave the log. */
+  /** The MySQL version of the member from which the log was read. */
   readonly server: string;
-  /** GTID set: whoever replays this segment must have these transactions. */
+  /** The GTID set that a server must have before it replays this segment. */
   readonly before: string;
-  /** GTID set: what is in it. Empty in the first segment after `since`, when nothing had been written by then. */
+  /**
+   * The GTID set of the segment's transactions. It is empty in a chain's first segment if nothing had been
+   * written yet.
+   */
   readonly added: string;
-  /** The earliest and the latest commit in it, to the microsecond, by the clock of the primary. */
+  /**
+   * `first` and `last` are the segment's earliest and latest commit times, to the microsecond, by the
+   * primary's clock.
+   */
   readonly first: string;
   readonly last: string;
   /**
-   * The last transaction in it, or before it when it is empty. When the members tell another time for it, their volumes went back to an earlier state
-   * since, and the same GTIDs stand for other transactions. Absent: no member had it in its log.
+   * The last transaction in the segment, or the last one before an empty segment. If the members later report
+   * another commit time for this GTID, their volumes were rolled back and the GTID was reused. Absent if no
+   * member had the transaction in its log.
    */
   readonly end?: { readonly gtid: string; readonly committedAt: string };
   /**
-   * The archive has no gap since this moment: a backup of then or later reaches every later moment. Segments with another `since` do not belong to
-   * these: after a fork, the same GTIDs stand for other transactions.
+   * The start of the segment's chain. The archive has no gap from this time on, so a backup of this time or
+   * later can be rolled forward to any later point. Segments with a different `since` must not be mixed with
+   * these, because GTIDs are reused after a fork.
    */
   readonly since: string;
   /**
-   * The last transaction since `since` that is unsafe to replay, in this segment or before it: so the newest index alone tells the archiver. Earlier releases
-   * neither write nor read this, and a restore looks into the log itself.
+   * The chain's last transaction that is unsafe to replay, in this segment or an earlier one. It is carried
+   * forward so that the archiver needs only the newest index.
+   *
+   * Legacy (data of 3b61ee4): Segment indexes of that release never have `unsafe`, so its absence does not
+   * prove that a segment is safe.
    */
   readonly unsafe?: Omit<Unsafe, 'table'>;
-  /** Length of the binlog file. */
+  /** The size of the uncompressed binlog file. */
   readonly rawBytes: number;
-  /** Length and hash of the object as it is stored: compressed, and encrypted when there is a key. */
+  /** `bytes` and `sha256` describe the stored object, after compression and any encryption. */
   readonly bytes: number;
   readonly sha256: string;
-  /** The fingerprint of the key. Absent: not encrypted. */
+  /** The fingerprint of the encryption key. Absent if the segment is not encrypted. */
   readonly encryption?: { readonly key: string };
 }
 
-/** What is in the bucket with this segment, or older than its chain. */
+/**
+ * Returns the transactions that are archived up to and including this segment, or are older than its chain.
+ */
 export const archivedBy = ({ before, added }: Pick<Segment, 'before' | 'added'>): GtidSet =>
   union(parseGtidSet(before), parseGtidSet(added));
 
@@ -72,7 +86,7 @@ const isEnd: Check = (value) =>
 const isUnsafe: Check = (value) =>
   value === undefined || (isEnd(value) && isRecord(value) && isFilled(value.kind));
 
-/** Called with the name of the segment beside which the text lies. Throws Permanent. */
+/** Parses an index, given the segment's name and the JSON text. Throws Permanent if the index is invalid. */
 export const parseIndex = parserOf<Segment>('index', 'binlog segment', {
   cluster: isFilled,
   history: matches(/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/),

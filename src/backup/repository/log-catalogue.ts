@@ -1,4 +1,4 @@
-/** The log of one cluster, as its segments lie in the bucket. */
+/** Lists, reads and prunes the archived binlog segments of one Mysql in the bucket. */
 import type { MysqlRef } from '../../api/names.ts';
 import { type Store, type StoredObject, StoreError } from '../store/store.ts';
 import { ahead } from './ahead.ts';
@@ -6,16 +6,22 @@ import { formatIndex, parseIndex, type Segment } from './index-file.ts';
 import { INDEX, logFolderOf, nameAt } from './log-names.ts';
 import { readDocument } from './read-document.ts';
 
-/** Requests under way at once where there may be thousands: a segment a minute is 1,440 a day. */
+/**
+ * The number of concurrent requests when reading indexes or deleting segments. There may be thousands: one
+ * segment a minute is 1,440 a day.
+ */
 const AT_ONCE = 16;
 const HOUR = 3_600_000;
-/** Enough for GTID sets of 4,000 servers. */
+/** The size limit of a segment index. It suffices for GTID sets with 4,000 server UUIDs. */
 const MOST_INDEX_BYTES = 256 * 1024;
 const MOST_TIMELINES = 10_000;
-/** Keys that one pruning holds in memory: about a month of log. The next one takes the rest. */
+/**
+ * The maximum number of objects that one pruning deletes, since it holds their keys in memory. This is about
+ * a month of log, and the next pruning deletes the rest.
+ */
 const MOST_PRUNED = 120_000;
 
-/** All methods throw StoreError. */
+/** The binlog archive of one Mysql in a store. Methods that access the store throw StoreError. */
 export class LogCatalogue {
   readonly #store: Store;
   readonly #folder: string;
@@ -30,8 +36,9 @@ export class LogCatalogue {
   }
 
   /**
-   * The segment that was written last. `around`: when that was, as far as anybody knows. A good guess makes it one list request, a bad one a list of the
-   * whole timeline. Throws Permanent, too, when the index is damaged.
+   * Returns the newest segment of a timeline. `around` estimates when it was written: a good estimate takes
+   * one list request, and a bad one a listing of the whole timeline. Throws Permanent if the index is
+   * damaged.
    */
   async newest(timeline: string, around: Date, signal: AbortSignal): Promise<Segment | undefined> {
     for (const from of [new Date(around.getTime() - HOUR), new Date(0)]) {
@@ -42,12 +49,15 @@ export class LogCatalogue {
     return undefined;
   }
 
-  /** The segments that were begun at `from` or later, in the order of their names. Throws Permanent, too, when an index is damaged. */
+  /**
+   * Yields the segments whose upload began at `from` or later, sorted by name. Throws Permanent if an index
+   * is damaged.
+   */
   segments(timeline: string, from: Date, signal: AbortSignal): AsyncIterable<Segment> {
     return ahead(this.#names(timeline, from, signal), AT_ONCE, (name) => this.#read(timeline, name, signal));
   }
 
-  /** All timelines with a log, in their order. */
+  /** Returns all timelines that have an archive, oldest first. */
   async timelines(signal: AbortSignal): Promise<readonly string[]> {
     const found: string[] = [];
     for (let after: string | undefined = ''; after !== undefined; ) {
@@ -63,7 +73,7 @@ export class LogCatalogue {
     return found;
   }
 
-  /** Makes a segment of what was uploaded under its key. */
+  /** Writes the index, which turns the uploaded object into a valid segment. */
   async complete(segment: Segment, signal: AbortSignal): Promise<void> {
     await this.#store.put(
       this.#index(segment.history, segment.name),
@@ -73,20 +83,24 @@ export class LogCatalogue {
   }
 
   /**
-   * Removes what was begun before then, in all timelines but the `spared`, also what killed functions have left. The newest segment stays whatever its age: without it,
-   * nobody would know what is archived.
+   * Deletes the segments and interrupted uploads that began before `before`. Segments of `keptTimelines`
+   * stay. The newest segment also stays at any age, because it records what has been archived.
    */
   async prune(before: Date, signal: AbortSignal, spared: readonly string[] = []): Promise<void> {
     const { old, newest } = await this.#begunBefore(nameAt(before), spared, signal);
     const doomed = old.filter((key) => stemOf(key) !== newest);
-    // the index goes first, because this may be cut short at any moment
+    // Delete the indexes first, so that an interruption leaves no index without its segment.
     for (const keys of [doomed.filter(isIndex), doomed.filter((key) => !isIndex(key))])
       await Array.fromAsync(ahead(keys, AT_ONCE, (key) => this.#store.delete(key, signal)));
-    // no failure: to see these parts is a right of its own, which many policies leave out
+    // Ignore a failure: listing multipart uploads needs a separate permission, which many policies omit.
     await this.#store.sweep(this.#folder, before, signal).catch(() => undefined);
   }
 
-  /** Their keys, and the newest segment of the newest timeline. Timelines sort by their age, and what is young in one need not be read. */
+  /**
+   * Returns the keys of the objects whose names sort before `limit`, and the last indexed segment that was
+   * listed, which must be kept. Timelines sort by age, and the listing skips the rest of a timeline at its
+   * first recent index.
+   */
   async #begunBefore(limit: string, spared: readonly string[], signal: AbortSignal) {
     const old: string[] = [];
     let newest = '';
@@ -100,7 +114,8 @@ export class LogCatalogue {
         const isSpared = spared.includes(timeline);
         if (isIndex(key) && !isSpared) newest = stemOf(key);
         if (name < limit && !isSpared) {
-          // an index must not outlive its segment, which is listed just before it
+          // Exceed the limit by one key if needed, because an index must not outlive its segment, which is
+          // listed just before it.
           const isIndexOfLast = old.length === MOST_PRUNED && stemOf(key) === stemOf(old.at(-1) ?? '');
           if (old.length < MOST_PRUNED || isIndexOfLast) old.push(key);
         } else if (isIndex(key)) {
@@ -112,7 +127,10 @@ export class LogCatalogue {
     return { old, newest };
   }
 
-  /** The objects behind so many timelines. A store that ignores `after` would give the first one for ever. */
+  /**
+   * Lists the objects after the key `after`. `timelines` counts the timelines listed so far and is limited,
+   * because a store that ignores `after` would return the first one for ever.
+   */
   #behind(after: string, timelines: number, signal: AbortSignal): AsyncIterable<StoredObject> {
     if (timelines <= MOST_TIMELINES) return this.#list(this.#folder, signal, after);
     throw new StoreError(
@@ -128,7 +146,10 @@ export class LogCatalogue {
     }
   }
 
-  /** What lies deeper than history/object belongs to a Mysql whose prefix begins like this folder. */
+  /**
+   * Lists a folder of the archive. Keys that are nested deeper than timeline/object are skipped, because they
+   * belong to a Mysql whose prefix is inside this folder.
+   */
   async *#list(folder: string, signal: AbortSignal, after: string): AsyncGenerator<StoredObject> {
     for await (const object of this.#store.list(folder, signal, after)) {
       if (object.key.slice(this.#folder.length).split('/').length <= 2) yield object;
@@ -148,5 +169,5 @@ export class LogCatalogue {
 }
 
 const isIndex = (key: string): boolean => key.endsWith(INDEX);
-/** What the keys of a segment and of its index have in common. */
+/** Returns a key without its extensions, which is the same for a segment and its index. */
 const stemOf = (key: string): string => key.replace(/\.[^/]*$/, '');

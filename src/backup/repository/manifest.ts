@@ -1,4 +1,7 @@
-/** What a backup says about itself. The manifest is written last: a folder without one is no backup. */
+/**
+ * The manifest, a JSON document that describes one backup. It is written last, so a folder without a manifest
+ * is not a backup.
+ */
 import type { ReplaySettings } from '../../mysql/config/replay-settings.ts';
 import { isRecord } from '../../util/is-record.ts';
 import {
@@ -15,9 +18,9 @@ import {
 } from './document.ts';
 
 export interface StoredChunk {
-  /** Name of the object in the backup's folder. */
+  /** The name of the object in the backup's folder. */
   readonly key: string;
-  /** Length and hash of the object as it is stored: compressed, and encrypted when there is a key. */
+  /** `bytes` and `sha256` describe the stored object, after compression and any encryption. */
   readonly bytes: number;
   readonly sha256: string;
 }
@@ -25,34 +28,48 @@ export interface StoredChunk {
 export interface Manifest {
   readonly format: 1;
   readonly name: string;
-  /** `namespace/name`. */
+  /** The Mysql that was backed up, as `namespace/name`. */
   readonly cluster: string;
-  /** Version of the server that wrote the data. */
+  /** The MySQL version of the server that wrote the data. */
   readonly server: string;
-  /** All that the backup holds was committed before this moment. */
+  /** The backup's timestamp. Every transaction in the backup was committed before it. */
   readonly time: string;
   readonly started: string;
   readonly seconds: number;
   readonly gtidExecuted: string;
-  /** The variables that must be the same for a server that opens the data. */
+  /**
+   * The server variables that are fixed with the data directory. A server that opens the backup must have the
+   * same values.
+   */
   readonly fixed: Readonly<Record<string, string>>;
-  /** With which the log after it is to be replayed. Absent from backups of earlier releases, whose readers pass over it. */
+  /**
+   * The server settings with which the binary log after this backup must be replayed.
+   *
+   * Legacy (data of 3b61ee4): Manifests of that release have no replay settings, and its readers ignore them,
+   * so the field is optional.
+   */
   readonly settings?: ReplaySettings;
-  /** How many tables it has without their rows. Not their names: a manifest is not encrypted. */
+  /**
+   * The number of non-InnoDB tables whose rows the backup lacks. Their names are omitted because a manifest
+   * is not encrypted.
+   */
   readonly tablesLeftOut?: number;
-  /** Length of all files together. */
+  /** The total size of the data files, uncompressed. */
   readonly dataBytes: number;
-  /** Length of all objects together. */
+  /** The total size of the stored objects. */
   readonly bytes: number;
-  /** The fingerprint of the key. Absent: not encrypted. */
+  /** The fingerprint of the encryption key. Absent if the backup is not encrypted. */
   readonly encryption?: { readonly key: string };
-  /** The chunks of one tar stream, in their order. */
+  /** The objects that together hold the backup's tar stream, in order. */
   readonly objects: readonly StoredChunk[];
 }
 
 export const formatManifest = (manifest: Manifest): string => `${JSON.stringify(manifest, undefined, 2)}\n`;
 
-/** Without a slash: a manifest must not lead to objects of another backup. */
+/**
+ * Validates an object name. Slashes are refused, so that a manifest cannot point to objects of another
+ * backup.
+ */
 const isKey = matches(/^[\w-][\w.-]*$/);
 const isChunk: Check = (value) =>
   isRecord(value) && isKey(value.key) && isLength(value.bytes) && isHash(value.sha256);
@@ -73,7 +90,10 @@ const isSettings: Check = (value) =>
   value === undefined ||
   (isRecord(value) && isFilled(value.digest) && isTexts(value.variables) && isZone(value.systemZone));
 
-/** Called with the name of the folder in which the text lies. Throws Permanent. */
+/**
+ * Parses a manifest, given the name of the backup's folder and the JSON text. Throws Permanent if the
+ * manifest is invalid.
+ */
 export const parseManifest = parserOf<Manifest>('manifest', 'backup', {
   cluster: isFilled,
   server: isVersion,

@@ -1,4 +1,4 @@
-/** Where the backups of a cluster lie in the bucket, and how they are called. Keys are relative to the store's prefix. */
+/** The folder and object names of a Mysql's backups. Keys are relative to the store's prefix. */
 import { randomBytes } from 'node:crypto';
 import { type MysqlRef, refKey } from '../../api/names.ts';
 
@@ -6,19 +6,22 @@ export const MANIFEST = 'manifest.json';
 
 export const folderOf = (cluster: MysqlRef): string => `${refKey(cluster)}/backups/`;
 
-/** For example 20261217T030000Z-ab12: the start, so that names sort by time, and four letters, as two backups may start in one second. */
+/**
+ * Returns a backup name such as 20261217T030000Z-ab12. The start time makes names sort by age, and the random
+ * suffix separates backups that start in the same second.
+ */
 export const newName = (started: Date): string =>
   `${started.toISOString().replace(/[-:]|\.\d+/g, '')}-${randomBytes(2).toString('hex')}`;
 
 const NAME = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-[a-z0-9]{4}$/;
 
-/** When the backup of this name was started. Undefined for a name that no backup has. */
+/** Returns the start time in a backup's name, or undefined if the text is not a backup name. */
 export function startOf(name: string): Date | undefined {
   const [, year, month, day, hour, minute, second] = NAME.exec(name) ?? [];
   const started = new Date(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
   return Number.isNaN(started.getTime()) ? undefined : started;
 }
 
-/** The object with one chunk of the data, counted from 1. */
+/** Returns the object name for a chunk of the data. Chunks are numbered from 1. */
 export const chunkName = (number: number, encrypted: boolean): string =>
   `data-${String(number).padStart(5, '0')}.tar.zst${encrypted ? '.enc' : ''}`;

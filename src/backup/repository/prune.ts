@@ -1,4 +1,7 @@
-/** Deletes what need not be kept: backups that the policy gives up, the log of the time before them, and what killed runs have left. */
+/**
+ * Deletes expired backups, the binary log that no remaining backup needs, and the leftovers of killed backup
+ * Jobs.
+ */
 
 import { descendsFrom, timelineOf } from '../../mysql/group/timeline.ts';
 import { parseGtidSet } from '../../mysql/gtid.ts';
@@ -8,26 +11,38 @@ import type { LogCatalogue } from './log-catalogue.ts';
 import type { Manifest } from './manifest.ts';
 import { expired, windowStart } from './retention.ts';
 
-/** Milliseconds without a new object, after which a run without a manifest is dead. A living one writes an object every few minutes. */
+/**
+ * An incomplete backup counts as abandoned after this many milliseconds without a new object. A running
+ * backup writes one every few minutes.
+ */
 const DEAD_AFTER = 24 * 3_600_000;
-/** Milliseconds before the start of a backup from which the log stays. A member that alters a large table is behind by hours, and may be copied then. */
+/**
+ * How much binary log from before a backup's start is kept, in milliseconds. The donor may have lagged by
+ * hours, for example while it altered a large table.
+ */
 export const OVERLAP = 24 * 3_600_000;
 
 export interface Pruned {
-  /** The time of the oldest backup that is there now, apart from those that outlive the policy. Undefined when nobody can tell. */
+  /**
+   * The time of the oldest remaining backup, not counting those kept as exceptions to the policy. Undefined
+   * if it could not be determined.
+   */
   readonly first: string | undefined;
-  /** What somebody should know, in sentences without a full stop. */
+  /** Warnings for the user, as sentences without a full stop. */
   readonly warnings: readonly string[];
 }
 
 export interface Retention {
-  /** The policy. Undefined: all backups stay. */
+  /** The retention policy, such as 30d, or undefined to keep all backups. */
   readonly keep: string | undefined;
-  /** The GTID set of the data that it is for. */
+  /** The GTID set of the current data. Only backups of timelines from which this data descends can expire. */
   readonly executed: string;
 }
 
-/** Never throws: what fails is a warning, as the backups themselves are well. */
+/**
+ * Applies the retention policy to backups and the binlog archive. Failures are returned as warnings instead
+ * of thrown, because they do not harm the backups.
+ */
 export async function prune(
   catalogue: Catalogue,
   log: LogCatalogue,
@@ -52,7 +67,10 @@ export async function prune(
       manifests.set(run, await attempt('an old backup stays', () => catalogue.manifestOf(run, signal)));
     return manifests.get(run);
   };
-  /** Old backups of other data, with their timelines. They may be all that is left of an earlier Mysql. */
+  /**
+   * Old backups of unrelated data, with their timelines. They never expire, because they may be all that is
+   * left of an earlier Mysql.
+   */
   const foreign = new Map<Run, string>();
   let lastWhole: Run | undefined;
 
@@ -60,7 +78,7 @@ export async function prune(
   if (keep !== undefined) {
     const start = windowStart(keep, now);
     const old: { readonly run: Run; readonly time: Date }[] = [];
-    // a backup's time comes after its start, so the manifests of the others need not be read
+    // A backup that started inside the retention window cannot have expired, so its manifest is not read.
     for (const run of backups.filter(({ started }) => started <= start)) {
       const manifest = await manifestOf(run);
       if (!manifest) continue;
@@ -81,7 +99,8 @@ export async function prune(
     warnings.push(
       `backups of an earlier Mysql's data do not expire (${foreign.size}, the last is ${lastForeign.name}): delete them from the bucket once nobody needs them`,
     );
-  // no warning: to see these parts is a right of its own, which many policies leave out, and the bucket's own rules may remove them, too
+  // A failure gives no warning. Listing multipart uploads needs a separate permission that many policies
+  // omit, and a lifecycle rule may remove them anyway.
   await catalogue.sweep(new Date(+now - DEAD_AFTER), signal).catch(() => undefined);
   const removed = new Set<Run>();
   await attempt('old backups cannot be deleted', async () => {
@@ -99,8 +118,9 @@ export async function prune(
 }
 
 /**
- * A table may have left InnoDB since, and then no later backup has its rows. Only one backup stays for that,
- * without its log, or a tenant's table would fill the bucket.
+ * Returns the newest expired backup that has the rows of all tables, if no remaining backup has them all.
+ * Once a table is converted from InnoDB, later backups lack its rows. Only this one backup is kept, without
+ * its log, or one tenant's table could fill the bucket.
  */
 async function lastWithAllTables(
   due: readonly Run[],

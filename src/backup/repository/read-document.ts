@@ -1,14 +1,23 @@
-/** Reads a JSON document of the bucket into memory. Others may write there, so its size and time are limited. */
+/**
+ * Downloads a JSON document from the bucket. Others may write to the bucket, so the size and the download
+ * time are limited.
+ */
 import { Permanent } from '../../errors.ts';
 import { readAtMost } from '../store/bounds.ts';
 import { type Store, StoreError } from '../store/store.ts';
 
 const MOST_MINUTES = 5;
-/** Our documents have more bytes than this for each value. Parsed, `[{},{},…]` takes twenty times its length. */
+/**
+ * The size limit divided by this number limits the JSON values in a document; valid documents use more bytes
+ * for each value. Size alone is not enough, because `[{},{},…]` takes twenty times its length once parsed.
+ */
 const BYTES_PER_VALUE = 32;
 const BEFORE_A_VALUE: ReadonlySet<number> = new Set(Buffer.from('{[,'));
 
-/** `most`: bytes. Throws Permanent when it is too large, and StoreError. */
+/**
+ * Returns the text of a document. Throws Permanent if it exceeds `maxBytes` or has too many values, and
+ * StoreError if the download fails.
+ */
 export async function readDocument(
   store: Store,
   key: string,

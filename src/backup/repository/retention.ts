@@ -1,16 +1,21 @@
-/** Which backups need not be kept. Pure. */
+/** Decides which backups have expired under a retention policy. This file does no I/O. */
 import { Permanent } from '../../errors.ts';
 
 interface Dated {
-  /** All that the backup holds was committed before this moment. */
+  /** The backup's timestamp. Every transaction in the backup was committed before it. */
   readonly time: Date;
 }
 
-/** `m`: the longest month, so that a month is never cut short. */
+/**
+ * The days in each unit of a retention policy. A month counts as 31 days, so that backups never expire early.
+ */
 const DAYS: Readonly<Record<string, number>> = { d: 1, w: 7, m: 31 };
 const DAY = 86_400_000;
 
-/** The moment since which every state must stay within reach. `policy`: for example 30d, 4w, 6m. Throws Permanent. */
+/**
+ * Returns the start of the retention window, in which every point must stay restorable. `policy` is for
+ * example 30d, 4w or 6m. Throws Permanent if it is invalid.
+ */
 export function windowStart(policy: string, now: Date): Date {
   const [, count, unit = ''] = /^([1-9]\d{0,3})([dwm])$/.exec(policy) ?? [];
   const days = Number(count) * (DAYS[unit] ?? Number.NaN);
@@ -23,8 +28,8 @@ export function windowStart(policy: string, now: Date): Date {
 }
 
 /**
- * The newest backup that is not younger than the window stays, as the state at the window's start is reached from it. All younger ones stay, too.
- * So one backup always stays, whatever their age.
+ * Returns the backups that may be deleted. All backups inside the window stay, and so does the newest one
+ * before it, which is needed to restore the window's start. At least one backup therefore always stays.
  */
 export function expired<Backup extends Dated>(backups: readonly Backup[], start: Date): readonly Backup[] {
   const before = backups.filter(({ time }) => time <= start);

@@ -1,4 +1,4 @@
-/** A data directory as one tar stream, and back. */
+/** Packs a data directory into one tar stream, and unpacks it. */
 import { createReadStream } from 'node:fs';
 import { mkdir, open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -6,10 +6,16 @@ import { pipeline } from 'node:stream/promises';
 import { type ExtractEvents, extract, type Header, type Pack, pack } from 'tar-stream';
 import { entriesToKeep } from './data-directory.ts';
 
-/** Bytes that are read from a file at once, and that come out at once. Smaller ones cost time, and there may be 100,000 small files. */
+/**
+ * The size of file reads and of output chunks, in bytes. Smaller chunks are slower, and there may be 100,000
+ * small files.
+ */
 const CHUNK = 1 << 20;
 
-/** Fails when a file vanishes or changes its length: then somebody else uses the folder, and the copy would not be whole. */
+/**
+ * Streams a data directory as a tar archive. Throws if a file vanishes or changes size, because another
+ * process is then using the directory and the copy would be inconsistent.
+ */
 export async function* tarOf(data: string): AsyncGenerator<Uint8Array> {
   const archive = pack();
   fill(archive, data).then(
@@ -44,13 +50,16 @@ async function fill(archive: Pack, data: string): Promise<void> {
   }
 }
 
-/** Writes what `tarOf` has read into a folder that does not exist yet. Returns the length of all files together. */
+/**
+ * Unpacks a stream from `tarOf` into a folder that must not exist yet. Returns the total size of the files.
+ */
 export async function unpack(tar: AsyncIterable<Uint8Array>, folder: string): Promise<number> {
   let bytes = 0;
   const archive = extract();
   archive.on('entry', (header, content, next) => {
     bytes += header.size;
-    // whoever leaves the content half read ends the archive, without a word about the cause
+    // Destroy the archive with the real error. Abandoning a half-read entry would end the archive too, but
+    // hide the cause.
     const fail = (error: Error) => archive.destroy(error);
     write(folder, header, content, fail).then(() => next(), fail);
   });
@@ -74,7 +83,7 @@ async function write(
   content: Content,
   fail: (error: Error) => void,
 ): Promise<void> {
-  // the archive comes from a bucket that others may write to
+  // Validate the entry, because others may write to the bucket that the archive comes from.
   assertUnpacks({ name, type });
   const path = join(folder, name);
   if (type === 'directory') return void (await mkdir(path, { mode }));

@@ -1,6 +1,7 @@
 /**
- * Which segments of the log lead on from a backup. Each one tells what must be there before it, so a missing one shows here, before anything is
- * downloaded: a server that replays the log would not notice it, and would have wrong rows. Pure.
+ * Selects the binlog segments that continue a backup. Each index lists the transactions that must precede its
+ * segment, so gaps are found before any download. A replaying server would not notice a gap, and would end
+ * with wrong rows. This file does no I/O.
  */
 
 import { microsOf } from '../../api/timestamp.ts';
@@ -10,23 +11,32 @@ import type { Manifest } from '../repository/manifest.ts';
 import { type Cutoff, isAmong, isCutIn, mayBeLate } from './cutoff.ts';
 
 export interface Chain {
-  /** In the order in which they are to be replayed. */
+  /** The segments in replay order. */
   readonly segments: readonly Segment[];
   /** The transactions of the backup and of all segments. */
   readonly have: GtidSet;
-  /** Nothing is missing before this moment, in microseconds since 1970. Undefined: no log goes on where the backup ends. */
+  /**
+   * The time up to which the chain has no gap, in microseconds since 1970. Undefined if no log continues the
+   * backup.
+   */
   readonly reached: number | undefined;
   readonly end: End;
 }
 
 export type End =
-  /** The cut is in the last segment. */
+  /** The chain reaches the restore's cutoff, which is in the last segment. */
   | { readonly is: 'cut' }
-  /** There is no later log. */
+  /** The chain ends because the archive has no later segment. */
   | { readonly is: 'last' }
-  /** There is, and it does not join. `why`: for a person. `isKnown`: the archive itself has begun anew. */
+  /**
+   * The archive has later segments, but they do not connect to the chain. `why` is for the user. `isKnown` is
+   * true if the archiver itself started a new chain.
+   */
   | { readonly is: 'gap'; readonly why: string; readonly isKnown: boolean }
-  /** The backup has transactions that are not wanted. Its time says otherwise, so the clocks differ. */
+  /**
+   * The backup contains transactions after the cutoff although its timestamp is earlier, which means that
+   * clocks differ.
+   */
   | { readonly is: 'late' };
 
 interface Link {
@@ -36,11 +46,11 @@ interface Link {
 }
 
 export interface Found {
-  /** In the order of their names. */
+  /** The segments that were listed, sorted by name. */
   readonly segments: readonly Segment[];
-  /** Why nobody can tell what comes after them. */
+  /** The error of a damaged index that ended the listing, so that later segments are unknown. */
   readonly broken?: string | undefined;
-  /** Why some of them cannot be used, by their names. */
+  /** The reasons why segments cannot be used, by segment name. */
   readonly unusable?: ReadonlyMap<string, { readonly message: string }>;
 }
 
@@ -58,7 +68,8 @@ export function chainFrom(
     apart.find(({ segment, before }) => !unusable?.has(segment.name) && contains(have, before));
   for (const segment of chainFor(time, found)) {
     apart = [...apart, { segment, before: parseGtidSet(segment.before), added: parseGtidSet(segment.added) }];
-    // Two functions at once make segments that overlap. So a segment may close a gap before one with an earlier name
+    // Concurrent archiver instances write overlapping segments, so this segment may close the gap before one
+    // with an earlier name.
     for (let next = joining(); next; next = joining()) {
       const { segment, added } = next;
       apart = apart.filter((link) => link.segment !== segment);
@@ -75,7 +86,7 @@ export function chainFrom(
       if (isCutIn(cutoff, added, last)) return { segments, have, reached, end: { is: 'cut' } };
     }
   }
-  // the last commit is there, and so is whatever was committed at its time: what comes after it does not matter
+  // The cutoff is exactly the time of the chain's last commit, so a gap after that commit does not matter.
   if ('until' in cutoff && cutoff.until === reached) return { segments, have, reached, end: { is: 'cut' } };
   const lost = apart.find(({ before, added }) => !contains(have, union(before, added)))?.segment.name;
   const next = found.find(({ since }) => Date.parse(since) > Date.parse(time));
@@ -87,20 +98,25 @@ export function chainFrom(
 }
 
 /**
- * The time of the latest transaction that a segment adds to the backup, in microseconds since 1970, as far as its index tells: `last` may be that of one which
- * the backup has. 0: it does not tell.
+ * Returns the commit time of the latest transaction that a segment adds to the backup, in microseconds since
+ * 1970, or 0 if the index does not show it. The index's `last` may belong to a transaction that the backup
+ * already has.
  */
 function lastAfter(base: GtidSet, { segment: { last, end }, added }: Link): number {
   if (sameGtids(subtract(added, base), added)) return micros(last);
   return end && !isAmong(end.gtid, base) ? micros(end.committedAt) : 0;
 }
 
-/** Indexes are checked when they are read. */
+/**
+ * Converts a timestamp of an index to microseconds since 1970. The timestamp was validated when the index was
+ * read.
+ */
 const micros = (moment: string): number => microsOf(moment) ?? Number.NaN;
 
 /**
- * The segments that belong to a backup of this time. Those of a chain that began later may have the same GTIDs for other transactions, and so may those of an
- * earlier line. Two functions may begin a chain at the same time: only one of the two goes on.
+ * Returns the segments of the chain that was current at a backup's time. Earlier and later chains may use the
+ * same GTIDs for other transactions. If two archiver instances started a chain at once, the chain that was
+ * continued is chosen.
  */
 function chainFor(time: string, found: readonly Segment[]): readonly Segment[] {
   const early = found.filter(({ since }) => Date.parse(since) <= Date.parse(time));

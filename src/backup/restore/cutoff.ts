@@ -1,4 +1,4 @@
-/** Where a restore ends: before the first transaction that is not wanted. */
+/** The cutoff at which a point-in-time restore ends, and the selection of the transactions before it. */
 
 import { microsOf } from '../../api/timestamp.ts';
 import { GrowingSet } from '../../mysql/binlog/growing-set.ts';
@@ -7,9 +7,9 @@ import { contains, type GtidSet, has, parseGtidSet } from '../../mysql/gtid.ts';
 import type { Segment } from '../repository/index-file.ts';
 
 export type Cutoff =
-  /** The last moment that is wanted, in microseconds since 1970. Infinity: everything. */
+  /** The last commit time to restore, in microseconds since 1970. Infinity restores everything. */
   | { readonly until: number }
-  /** The transaction that is not wanted any more. */
+  /** The GTID of the first transaction to leave out. */
   | { readonly before: string };
 
 export const EVERYTHING = { until: Number.POSITIVE_INFINITY } as const;
@@ -17,33 +17,47 @@ export const EVERYTHING = { until: Number.POSITIVE_INFINITY } as const;
 const isUnwanted = (cutoff: Cutoff, { source, number, committedAt }: Transaction): boolean =>
   'before' in cutoff ? `${source}:${number}` === cutoff.before : committedAt > cutoff.until;
 
-/** Whether a restore ends in a segment that adds these transactions, if it has not ended before. `last`: the time of the latest one. */
+/**
+ * True if a segment with the transactions `added` reaches past the cutoff. `last` is their latest commit
+ * time.
+ */
 export const isCutIn = (cutoff: Cutoff, added: GtidSet, last: number): boolean =>
   'before' in cutoff ? isAmong(cutoff.before, added) : last > cutoff.until;
 
-/** Whether a restore ends before this segment. */
+/** True if the whole segment is after the cutoff. */
 export const isBehind = (cutoff: Cutoff, { before, first }: Segment): boolean =>
   'before' in cutoff ? isAmong(cutoff.before, parseGtidSet(before)) : timeOf(first) > cutoff.until;
 
-/** Milliseconds by which the clocks of two nodes may differ. */
+/** The assumed maximum clock skew between two nodes, in milliseconds. */
 const SKEW = 10 * 60_000;
 
-/** Whether a backup of this time may have unwanted transactions: its time is that of another clock than theirs. */
+/**
+ * True if a backup's time is so close to the cutoff that it may contain later transactions. The backup's time
+ * and the commit times come from different clocks.
+ */
 export const mayBeLate = (time: string, cutoff: Cutoff): boolean =>
   'until' in cutoff && cutoff.until < (Date.parse(time) + SKEW) * 1_000;
 
 export const isAmong = (gtid: string, transactions: GtidSet): boolean =>
   contains(transactions, parseGtidSet(gtid));
 
-/** Indexes are checked when they are read. */
+/**
+ * Converts a timestamp of an index to microseconds since 1970. The timestamp was validated when the index was
+ * read.
+ */
 const timeOf = (moment: string): number => microsOf(moment) ?? Number.NaN;
 
-/** Microseconds by which a transaction may have an earlier time than one before it. Measured: 65,000. Beyond that, a clock was wrong. */
+/**
+ * How far commit times may be out of order in a binary log, in microseconds. Measurements showed 65,000. A
+ * difference beyond this limit means that a clock was wrong.
+ */
 const DISORDER = 1_000_000;
 
 /**
- * What a restore takes from the log. Nothing after the first unwanted transaction counts, whatever its time. So the data are as they were at some moment.
- * A later transaction with an earlier time may rest on what is left out: its clock was set back, or it is that of another primary.
+ * Decides which transactions of the log a restore replays. Everything from the first transaction past the
+ * cutoff is left out, whatever its timestamp, so that the result is a state that really existed. After a
+ * clock change or a failover, a later transaction can have an earlier timestamp and still depend on one that
+ * was left out.
  */
 export class Selection {
   readonly #base: GtidSet;
@@ -55,14 +69,17 @@ export class Selection {
   #isBaseLate = false;
   #isDoubtful = false;
 
-  /** `base`: the transactions of the backup. `only`: all that a member had at some moment; it may have committed them in another order than the log. */
+  /**
+   * `base` is the backup's GTID set. `only` restricts the selection to a GTID set that a member once had; the
+   * member may have committed in another order than the log.
+   */
   constructor(base: GtidSet, cutoff: Cutoff, only?: GtidSet) {
     this.#only = only;
     this.#base = base;
     this.#cutoff = cutoff;
   }
 
-  /** To be asked about each transaction, in the order of the log. */
+  /** Returns true if the transaction is to be replayed. Call it for every transaction, in log order. */
   takes(transaction: Transaction): boolean {
     const { source, number, committedAt } = transaction;
     const isEnd = isUnwanted(this.#cutoff, transaction);
@@ -85,22 +102,25 @@ export class Selection {
     return this.#taken.set;
   }
 
-  /** The latest commit that was taken, in microseconds since 1970. */
+  /** The latest commit time among the selected transactions, in microseconds since 1970. */
   get last(): number | undefined {
     return this.#last;
   }
 
-  /** There was an unwanted transaction. */
+  /** True once a transaction past the cutoff was seen. */
   get isOver(): boolean {
     return this.#isOver;
   }
 
-  /** The backup itself has transactions that are not wanted. */
+  /** True if the backup itself contains transactions past the cutoff. */
   get isBaseLate(): boolean {
     return this.#isBaseLate;
   }
 
-  /** Behind the end are transactions of a clearly earlier time: somebody may miss them. */
+  /**
+   * True if transactions were left out although their timestamps are clearly before the cutoff, so the user
+   * may expect them.
+   */
   get isDoubtful(): boolean {
     return this.#isDoubtful;
   }

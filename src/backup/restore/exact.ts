@@ -1,4 +1,6 @@
-/** The restore of a verification that is to end at the GTID set of the checksums of the live data. */
+/**
+ * Plans the restore of a verification so that it ends exactly at the GTID set of the live data's checksums.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseGtidSet } from '../../mysql/gtid.ts';
 import { readChecksums, writeChecksums } from '../job/checksums.ts';
@@ -6,10 +8,14 @@ import type { Job } from '../job/job.ts';
 import { planExactly, type RestorePlan } from './plan.ts';
 import type { Unusables } from './unusable.ts';
 
-/** Seconds. Each check reads all indexes since the backup. */
+/** The backoff between checks of the archive, in seconds. Each check reads all indexes since the backup. */
 const [FIRST_PAUSE, LONGEST_PAUSE] = [1, 30];
 
-/** Waits for the archive. Undefined: there are no checksums, or the bucket does not lead there, which is then noted in their place. */
+/**
+ * Waits until the archive reaches the GTID set of the checksums, and returns the plan. Returns undefined if
+ * there are no checksums or the set cannot be reached; in the second case, the reason replaces the checksums
+ * in their file.
+ */
 export async function planForChecksums(
   job: Job,
   unusable: Unusables,

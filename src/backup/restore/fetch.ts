@@ -1,4 +1,7 @@
-/** Brings a backup and the log after it from the bucket to the volume, after whatever could stop a restore was looked at. */
+/**
+ * The `backup fetch` step. It checks that a restore is possible, then downloads a backup and the binary log
+ * after it to the volume.
+ */
 import { existsSync, statSync } from 'node:fs';
 import { readFile, rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -28,10 +31,14 @@ import { orUnusable, Unusable } from './unusable.ts';
 
 const EMPTIED = ' The log did not fit a table that is not InnoDB, so the replay emptied all such tables.';
 
-/** Leaves the data in copy/, the log that is to be replayed in job/log/, and in job/ what adopt.sh compares and tells at its end. */
+/**
+ * Writes the data to copy/ and the log to job/log/. It also writes to job/ the GTID set that adopt.sh must
+ * reach and the message that adopt.sh reports.
+ */
 export async function fetchBackup(job: Job): Promise<undefined> {
   const { settings, say } = job;
-  // the pod was lost before anybody knew, and the Job runs once more: there may be no room for a second copy
+  // An earlier pod may have finished the restore and been lost before its success was recorded. Do not fetch
+  // again, because the volume may have no room for a second copy.
   if (
     SHARED.restored.some((file) => statSync(join(settings.volume, file), { throwIfNoEntry: false })?.isFile())
   ) {
@@ -45,7 +52,7 @@ export async function fetchBackup(job: Job): Promise<undefined> {
       await bring((await planForChecksums(job, unusable)) ?? (await planRestore(job, asked, unusable)), job);
       isDone = true;
     } catch (error) {
-      // the second time, there is no other way
+      // If the same backup or segment fails twice, the planner has found no alternative.
       if (!(error instanceof Unusable) || unusable.has(error.what)) throw error;
       say(`${error.message}. Trying another recovery path`);
       unusable.set(error.what, error);
@@ -54,8 +61,9 @@ export async function fetchBackup(job: Job): Promise<undefined> {
 }
 
 /**
- * When the target was first asked for. A refused restore is tried again after an hour: by then, a local time that was written as UTC may have passed, and
- * the restore would bring back the mistake, too.
+ * Returns when a restore to this target time was first attempted, and records that on the volume. A target in
+ * the future must stay refused when the restore is retried an hour later. It may be a local time written as
+ * UTC, and would then also restore the mistake that the user wants to undo.
  */
 async function askedAt({ settings: { volume, targetTime }, clock }: Job): Promise<Date> {
   const file = join(volume, SHARED.asked);
@@ -87,7 +95,7 @@ async function bring(found: RestorePlan, job: Job): Promise<void> {
   say(`fetching backup ${name} of ${time}${more}, ${size(total)}, from ${settings.place}`);
   using progress = new Progress(total, say);
   await using _server = await serveProgress(progress, settings.progress, say);
-  // first what is smaller, and may show that another backup is needed
+  // Fetch the log before the data: it is usually smaller, and may show that another backup is needed.
   const { selection, warning, hasMissingRows } = await safeLog(
     choice,
     (one, onUnsafe) => layLog(one, log, at(SHARED.log), progress, onUnsafe),
@@ -125,7 +133,7 @@ async function bringData(backup: Manifest, copy: string, progress: Progress, job
     throw new Unusable(name, `backup ${name} is damaged: its files have ${bytes} bytes, not ${dataBytes}`);
 }
 
-/** Everything in it is checked, but only when its chunk has ended. */
+/** Downloads a backup as one tar stream. Each chunk is verified, but only after its last byte was yielded. */
 async function* tarOf(backup: Manifest, progress: Progress, job: Job): AsyncGenerator<Uint8Array> {
   const { settings, store, signal } = job;
   const { name, objects } = backup;
@@ -141,7 +149,10 @@ async function* tarOf(backup: Manifest, progress: Progress, job: Job): AsyncGene
 const keyOf = ({ name, encryption }: Manifest, { settings }: Job) =>
   decryptingKey(`backup ${name}`, encryption, settings);
 
-/** The same, or less of it: a verification goes without the log when the volume is too small for both. */
+/**
+ * Returns the plan if it fits on the volume. A verification drops the log if only the backup fits. Otherwise
+ * this throws Permanent.
+ */
 async function withRoom(
   choice: RestorePlan,
   { settings: { volume, verify }, say }: Job,

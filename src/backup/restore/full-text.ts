@@ -1,4 +1,7 @@
-/** Lays the rebuild of a restore's full-text indexes on the volume, between the two runs of adopt.sh. A backup is a clone, so they may lack rows. */
+/**
+ * Writes the script and options that rebuild a restore's full-text indexes, between the two runs of adopt.sh.
+ * A backup is a clone, whose full-text indexes may lack rows.
+ */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listingIn } from '../../mysql/full-text/listing.ts';
@@ -9,7 +12,7 @@ import { scriptFor } from './full-text-script.ts';
 
 export interface Places {
   readonly volume: string;
-  /** The members' ConfigMap. */
+  /** The folder where the members' ConfigMap is mounted. */
   readonly config: string;
 }
 
@@ -31,7 +34,7 @@ export function layFullTextRebuild(
   rmSync(at(SHARED.fullTextRebuild), { force: true });
   const { lastSpace, tables } = listingIn(textIn(at(SHARED.fullTextTables)));
   if (tables.length === 0 || !existsSync(at(SHARED.copy))) return;
-  // by this, the status names what has not been rebuilt in the end
+  // Write the recovery record, from which the status later names the tables that were not rebuilt.
   const noted = recovery.write({ at: clock().getTime() / 1_000, lastSpace });
   writeFileSync(join(at(SHARED.copy), RECOVERY_FILE), noted);
   const attempts = Number(textIn(at(SHARED.fullTextAttempts)));
@@ -40,7 +43,7 @@ export function layFullTextRebuild(
     return;
   }
   writeFileSync(at(SHARED.fullTextAttempts), `${attempts + 1}`);
-  // the later ones win: an index keeps the words that it had
+  // The backup's settings come last and override my.cnf, so that each index keeps the words that it had.
   const settings = [join(config, 'my.cnf'), join(at(SHARED.settings), 'static.cnf')].flatMap(
     (file) => textIn(file).match(OF_WORDS) ?? [],
   );

@@ -1,4 +1,4 @@
-/** The archived log of a cluster, as a restore reads it. */
+/** Finds and downloads the archived binlog segments that a restore needs. */
 
 import { timestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
@@ -17,25 +17,34 @@ import { orUnusable, type Unusables } from './unusable.ts';
 
 type Chunks = AsyncIterable<Uint8Array>;
 
-/** Milliseconds that a member is rarely behind. */
+/**
+ * The search for segments first starts this many milliseconds before the backup, because its donor may have
+ * lagged. A longer lag is rare.
+ */
 const BEHIND = 3_600_000;
-/** Milliseconds after a backup, by which there is only one chain of segments that goes on from it. */
+/**
+ * Indexes are read for at least this many milliseconds past a backup's time. If several chains of segments
+ * started at once, only one of them continues by then.
+ */
 const SETTLED = 5 * 60_000;
 
-/** All methods throw StoreError. */
+/** Reads a Mysql's binlog archive for a restore. Methods that access the store throw StoreError. */
 export class Log {
   readonly #job: Pick<Job, 'settings' | 'store' | 'signal'>;
   readonly #unusable: Unusables;
   readonly #catalogue: LogCatalogue;
 
-  /** `unusable`: segments that are known to be damaged. */
+  /** `unusable` names the segments that are known to be damaged. */
   constructor(job: Pick<Job, 'settings' | 'store' | 'signal'>, unusable: Unusables = new Map()) {
     this.#job = job;
     this.#unusable = unusable;
     this.#catalogue = new LogCatalogue(job.store, job.settings.cluster);
   }
 
-  /** What leads on from a backup, as far as it is wanted and there. Reads indexes only. */
+  /**
+   * Returns the chain of segments from a backup to the cutoff, or as far as the archive goes. Only indexes
+   * are read.
+   */
   async follow(backup: Manifest, cutoff: Cutoff): Promise<Chain> {
     const timeline = timelineOf(parseGtidSet(backup.gtidExecuted));
     let chain = await this.#followFrom(BEHIND, backup, timeline, cutoff);
@@ -44,12 +53,16 @@ export class Log {
     const turn = await this.#turnAfter(timeline, cutoff);
     if (turn === undefined || chain.end.is === 'gap') return chain;
     const why = `a new timeline began at ${timestamp(new Date(turn))}, by a restore or an accepted loss`;
-    // the old members may have gone on for a while
+    // Cap the reachable time at the start of the new timeline, because the old members may have kept writing
+    // for a while.
     const reached = chain.reached && Math.min(chain.reached, turn * 1_000 - 1);
     return { ...chain, reached, end: { is: 'gap', why, isKnown: true } };
   }
 
-  /** `overlap`: milliseconds. The member that was copied may have lacked what was archived before. */
+  /**
+   * Builds the chain from the segments since `overlap` milliseconds before the backup's start. A lagging
+   * donor may have lacked transactions that were already archived.
+   */
   async #followFrom(overlap: number, backup: Manifest, timeline: string, cutoff: Cutoff): Promise<Chain> {
     const from = new Date(Date.parse(backup.started) - overlap);
     const segments: Segment[] = [];
@@ -71,7 +84,10 @@ export class Log {
     return chainFrom(backup, { segments, broken, unusable: this.#unusable }, cutoff);
   }
 
-  /** When the next timeline began, in milliseconds since 1970, if it did before the end that is wanted: a backup of this one does not lead there. */
+  /**
+   * Returns the start of the timeline after `own`, in milliseconds since 1970, if it is not past the cutoff.
+   * A backup of `own` cannot be rolled forward beyond that time.
+   */
   async #turnAfter(own: string, cutoff: Cutoff): Promise<number | undefined> {
     const until = 'until' in cutoff ? cutoff.until / 1_000 : Number.POSITIVE_INFINITY;
     const all = await this.#catalogue.timelines(this.#job.signal);
@@ -79,12 +95,18 @@ export class Log {
     return next === undefined ? undefined : timeOf(next);
   }
 
-  /** Throws Permanent when the key is not there. */
+  /**
+   * Returns the segment's decryption key, or undefined if it is not encrypted. Throws Permanent if the key is
+   * missing.
+   */
   keyOf({ name, encryption }: Segment): Key | undefined {
     return decryptingKey(`binlog segment ${name}`, encryption, this.#job.settings);
   }
 
-  /** The segment as a binlog file. `count`: sees what is downloaded. Throws Unusable when it is damaged, which may be known only at its end. */
+  /**
+   * Downloads a segment as a binlog file. `count` wraps the download to measure progress. Throws Unusable if
+   * the segment is damaged, possibly only at its end.
+   */
   read(segment: Segment, count: (stored: Chunks) => Chunks): Chunks {
     const { name, bytes, sha256 } = segment;
     const { store, signal } = this.#job;

@@ -1,11 +1,11 @@
-/** Why a server cannot open the data of a backup, or replay a log. This is known before a byte of it is copied. */
+/** Checks, before any download, that the restoring server can open a backup and replay its binary log. */
 
 import { canOpen, stepsBetween } from '../../mysql/upgrade.ts';
 import { type Facts, factOf, fixedIn } from '../job/facts.ts';
 import type { Segment } from '../repository/index-file.ts';
 import type { Manifest } from '../repository/manifest.ts';
 
-/** `server`: facts about the one that is to open the data. Undefined: it can. */
+/** Returns why the server that `server` describes cannot open the backup, or undefined if it can. */
 export function obstacleToOpening(
   { name, server: data, fixed }: Manifest,
   server: Facts,
@@ -25,7 +25,10 @@ export function obstacleToOpening(
   return `backup ${name} was made with ${there}, and this Mysql has ${now}. It is fixed with the data: recreate this Mysql with ${there} in spec.config`;
 }
 
-/** The same for the log after a backup. The members may have been upgraded since. */
+/**
+ * Returns why the server cannot replay the segments, or undefined if it can. The members may have been
+ * upgraded after the backup.
+ */
 export function obstacleToReplay(
   segments: readonly Pick<Segment, 'server'>[],
   server: Facts,

@@ -1,4 +1,4 @@
-/** What is wanted of the bucket: a backup, and the log that leads on from it. */
+/** Plans a restore: chooses a backup and the binlog segments to replay after it. */
 
 import { microTimestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
@@ -24,26 +24,29 @@ import { Unusable, type Unusables } from './unusable.ts';
 
 export interface RestorePlan {
   readonly backup: Manifest;
-  /** Of the log, in the order in which they are replayed. */
+  /** The binlog segments in replay order. */
   readonly segments: readonly Segment[];
   readonly cutoff: Cutoff;
-  /** No other transactions are replayed. */
+  /** If set, only transactions in this GTID set are replayed. */
   readonly only?: GtidSet;
-  /** The log ends before spec.restore.targetTime. */
+  /** True if the archive ends before spec.restore.targetTime. */
   readonly isShort: boolean;
-  /** The next backup, if it records other settings for a replay. When they changed, the bucket does not tell. */
+  /**
+   * The name of the next backup, if it has different replay settings. The bucket does not record when they
+   * changed between the two backups.
+   */
   readonly changedBefore?: string;
 }
 
-/** Milliseconds that a run may take: the deadline of its Job. */
+/** The longest time that a backup can take, in milliseconds, which is its Job's deadline. */
 const LONGEST_RUN = 24 * 3_600_000;
-/** Microseconds by which the clock of whoever asks may be ahead. */
+/** How far a target time may be in the future, in microseconds, because the user's clock may be ahead. */
 const SLACK = 60_000_000;
 
-/** What there is to choose from. */
+/** The backups and the binlog archive from which a plan is chosen. */
 interface Bucket {
   readonly place: string;
-  /** The backups, in the order of their start. */
+  /** The complete backups, sorted by start time. */
   readonly runs: readonly [Run, ...Run[]];
   readonly read: (run: Run) => Promise<Manifest>;
   readonly log: Log;
@@ -51,8 +54,10 @@ interface Bucket {
 }
 
 /**
- * Reads only lists, manifests and indexes. `asked`: when spec.restore.targetTime was first asked for. `unusable`: what earlier choices have led to.
- * Throws Unusable when another choice may do better, and Permanent or StoreError when none can.
+ * Chooses the backup and segments for the Job's target, from listings, manifests and indexes alone.
+ * `requestedAt` is when the restore to spec.restore.targetTime was first attempted. `unusable` names the
+ * backups and segments that failed in earlier plans. Throws Unusable if another plan may succeed, and
+ * Permanent or StoreError if none can.
  */
 export async function planRestore(
   job: Pick<Job, 'settings' | 'store' | 'signal'>,
@@ -71,11 +76,14 @@ export async function planRestore(
 
 export interface Unreached {
   readonly why: string;
-  /** The archive may only be behind. */
+  /** True if waiting may help, because the archive may merely be behind. */
   readonly mayCome: boolean;
 }
 
-/** The newest backup that has no other transactions than these, and the log that brings the rest. */
+/**
+ * Plans a restore to exactly the GTID set `only`: the newest backup within that set, and the segments that
+ * supply the rest.
+ */
 export async function planExactly(
   job: Pick<Job, 'settings' | 'store' | 'signal'>,
   only: GtidSet,
@@ -102,7 +110,8 @@ async function newestWithin(wanted: GtidSet, { runs, read }: Bucket): Promise<Ma
   for (const run of runs.toReversed()) {
     const backup = await read(run);
     const held = parseGtidSet(backup.gtidExecuted);
-    // a restored Mysql has all GTIDs of the backup that it came from, but no log leads from there to its own writes
+    // The timeline must match too. A restored Mysql has all GTIDs of the backup that it came from, but no
+    // archived log connects that backup to its own writes.
     if (timelineOf(held) === timelineOf(wanted) && contains(wanted, held)) return backup;
   }
   return undefined;
@@ -134,7 +143,10 @@ async function namedBackup(name: string, { place, runs, read }: Bucket): Promise
   return { backup: await read(run), segments: [], cutoff: EVERYTHING, isShort: false };
 }
 
-/** The newest backup, and the log as far as it goes. That the archive has begun anew since is told elsewhere, until there is another backup. */
+/**
+ * Plans a verification: the newest backup and all the log that continues it. A gap at which the archiver
+ * started a new chain is no failure here, because the status reports it until the next backup.
+ */
 async function forVerification({ runs, read, log }: Bucket): Promise<RestorePlan> {
   const backup = await read(runs.at(-1) ?? runs[0]);
   const { segments, end } = await log.follow(backup, EVERYTHING);
@@ -154,7 +166,8 @@ async function upTo(cutoff: Cutoff, { place, runs, read, log, unusable }: Bucket
   if (end.is === 'late') throw tooLate(cutoff, backup);
   const next = usable[usable.findIndex(({ name }) => name === backup.name) + 1];
   const why = end.is === 'gap' ? end.why : end.is === 'last' && next && whyShort(chain, await read(next));
-  // in place of a backup that is unusable, an older one does as well, but only when the log leads on from it and past the other one
+  // An older backup can replace an unusable one only if its log reaches the cutoff, or continues without a
+  // gap past the unusable backup.
   const isShorter = end.is !== 'cut' && passedOver && reached < passedOver.started.getTime() * 1_000;
   if (refused && (why || isShorter)) throw refused;
   if (why) throw unreachable(cutoff, backup, chain, why, next && (await orNothing(read(next))));
@@ -174,7 +187,7 @@ const hasOtherSettings = (backup: Manifest, later: Manifest): boolean =>
   later.settings.digest !== backup.settings?.digest &&
   timelineOf(parseGtidSet(later.gtidExecuted)) === timelineOf(parseGtidSet(backup.gtidExecuted));
 
-/** Undefined: it is damaged. */
+/** Resolves with the manifest, or with undefined if the backup is damaged. */
 async function orNothing(manifest: Promise<Manifest>): Promise<Manifest | undefined> {
   try {
     return await manifest;
@@ -184,7 +197,10 @@ async function orNothing(manifest: Promise<Manifest>): Promise<Manifest | undefi
   }
 }
 
-/** The log ends, and the next backup of the same data has more: nobody knows what was committed in between, and when. */
+/**
+ * Returns a reason if the log ends although the next backup of the same timeline has more transactions. Their
+ * commit times are unknown, so no point between the two can be restored.
+ */
 function whyShort({ have, reached }: Chain, next: Manifest): string | undefined {
   const later = parseGtidSet(next.gtidExecuted);
   if (timelineOf(later) !== timelineOf(have) || contains(have, later)) return undefined;
@@ -193,7 +209,10 @@ function whyShort({ have, reached }: Chain, next: Manifest): string | undefined 
     : `the log ends at ${microTimestamp(reached)}`;
 }
 
-/** The newest backup that holds nothing later. Reads few manifests. `runs` are in the order of their start. */
+/**
+ * Returns the newest backup that contains nothing past the cutoff, reading as few manifests as possible.
+ * `runs` must be sorted by start time.
+ */
 export async function newestBefore<
   R extends Pick<Run, 'started'>,
   M extends Pick<Manifest, 'time' | 'gtidExecuted'>,
@@ -202,7 +221,8 @@ export async function newestBefore<
   let best: M | undefined;
   for (const run of runs.toReversed()) {
     if (run.started.getTime() > until) continue;
-    // a run that began earlier may have ended later, but only by so much
+    // A backup that started earlier may have finished later, but no backup runs longer than its Job's
+    // deadline.
     if (best && run.started.getTime() + LONGEST_RUN < Date.parse(best.time)) break;
     const manifest = await read(run);
     const time = Date.parse(manifest.time);
@@ -213,7 +233,10 @@ export async function newestBefore<
   return best;
 }
 
-/** Which data there are after a restore, when the log had this selection. */
+/**
+ * Returns the message that tells the user which backup and how much of the log were restored, with any
+ * warnings.
+ */
 export function inWords(
   { backup, isShort, changedBefore }: Pick<RestorePlan, 'backup' | 'isShort' | 'changedBefore'>,
   { last, isOver, isDoubtful }: Selection,

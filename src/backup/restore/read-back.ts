@@ -1,4 +1,7 @@
-/** What `backup fetch` asks of a backup before it downloads it. Each new backup is held to the same. */
+/**
+ * The checks that `backup fetch` makes before it downloads a backup. `backup upload` runs them on each new
+ * backup too.
+ */
 import { join } from 'node:path';
 import { Permanent } from '../../errors.ts';
 import { parseGtidSet } from '../../mysql/gtid.ts';
@@ -9,7 +12,9 @@ import { decryptingKey } from '../repository/encryption.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import { obstacleToOpening } from './obstacle.ts';
 
-/** Throws Permanent unless this Job has the key, and a server that opens the data. */
+/**
+ * Throws Permanent unless this Job has the backup's decryption key and a MySQL server that can open the data.
+ */
 export async function assertOpens(backup: Manifest, { settings }: Pick<Job, 'settings'>): Promise<void> {
   decryptingKey(`backup ${backup.name}`, backup.encryption, settings);
   parseGtidSet(backup.gtidExecuted);
@@ -17,7 +22,10 @@ export async function assertOpens(backup: Manifest, { settings }: Pick<Job, 'set
   if (obstacle) throw new Permanent(obstacle);
 }
 
-/** Finds the backup as a restore would, and begins to download it. Throws Permanent or StoreError. */
+/**
+ * Checks that a new backup is readable: finds it as a restore would, and starts to download one object.
+ * Throws Permanent or StoreError.
+ */
 export async function readBack(name: string, { settings, store, signal }: Job): Promise<void> {
   const catalogue = new Catalogue(store, settings.cluster);
   const run = await catalogue.backup(name, signal);
@@ -26,7 +34,7 @@ export async function readBack(name: string, { settings, store, signal }: Job): 
       `backup ${name} was uploaded, but ${settings.place} does not list it: ${settings.storeField} must list new objects at once`,
     );
   const backup = await catalogue.manifestOf(run, signal);
-  // as in a verification, messages name the fields of spec.backup
+  // With `verify`, error messages name the fields of spec.backup instead of spec.restore.
   await assertOpens(backup, { settings: { ...settings, verify: true } });
   for (const { key } of backup.objects.slice(-1))
     for await (const _ of store.get(catalogue.key(name, key), signal)) break;

@@ -1,4 +1,7 @@
-/** Words for a person who wants what the bucket does not have: they name the field, and what can be had. Pure. */
+/**
+ * The errors for a restore target that the bucket cannot provide. They name the field to correct and what can
+ * be restored instead.
+ */
 
 import { microsOf, microTimestamp, timestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
@@ -13,14 +16,17 @@ import { Unusable } from './unusable.ts';
 
 type Backup = Pick<Manifest, 'name' | 'time'>;
 
-/** `asked`: when somebody first wanted it. */
+/** The error for a target time that is later than the first attempt of the restore. */
 export const inFuture = (target: number, asked: Date): Permanent =>
   new Permanent(
     `spec.restore.targetTime (${microTimestamp(target)}) is later than the restore request, ${timestamp(asked)}: ` +
       'is the time zone right? To get everything that the bucket has, leave out targetTime',
   );
 
-/** `neighbours`: other clusters that have backups there. */
+/**
+ * The error for a location without backups. `neighbours` are other Mysqls that have backups under the same
+ * prefix.
+ */
 export function noBackups(
   { place, storeField, verify }: Pick<BackupJobSettings, 'place' | 'storeField' | 'verify'>,
   neighbours: readonly string[],
@@ -49,14 +55,20 @@ export const tooEarly = (cutoff: Cutoff, place: string, oldest: Backup, newest: 
       ('before' in cutoff ? 'the state before it cannot be restored' : 'choose a later time'),
   );
 
-/** The clocks of this backup's Job and of the primary differ. */
+/**
+ * The error for a backup that contains transactions past the cutoff despite its earlier timestamp. This
+ * happens when the clocks of the backup Job and the primary differ.
+ */
 export const tooLate = (cutoff: Cutoff, { name, time }: Backup): Unusable =>
   new Unusable(
     name,
     `backup ${name}, of ${time}, has transactions that were committed after ${asked(cutoff)} by the clock of the primary: choose a later time`,
   );
 
-/** `next`: the backup after this one. */
+/**
+ * The error for a cutoff that the log after `backup` does not reach. `next` is the following backup, which is
+ * offered as an alternative.
+ */
 export function unreachable(
   cutoff: Cutoff,
   backup: Backup,
@@ -84,7 +96,10 @@ export const noSuchTransaction = (gtid: string, { name }: Backup, { have }: Chai
     `the log after backup ${name} has no transaction ${gtid}: correct spec.restore.beforeGtid. In the bucket are ${ends(withoutMarkers(have))}`,
   );
 
-/** The first and the last transaction of each source. All of them may be thousands of numbers. */
+/**
+ * Summarizes a GTID set by the first and last transaction of each UUID, because the whole set may have
+ * thousands of intervals.
+ */
 const ends = (transactions: GtidSet): string =>
   [...transactions]
     .map(([source, intervals]) => `${source}:${intervals[0]?.[0]} to ${intervals.at(-1)?.[1]}`)

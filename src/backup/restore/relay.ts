@@ -1,6 +1,6 @@
 /**
- * Lays the log on the volume as the relay logs of a replica. replay.sh makes the private server one: so the events themselves are carried out, by
- * several threads, and not as text through one connection.
+ * Writes the archived log to the volume as relay logs. replay.sh then makes the private server a replica,
+ * which applies the events with several threads instead of as SQL text over one connection.
  */
 import { createWriteStream } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
@@ -19,8 +19,9 @@ import { tooLate } from './refusals.ts';
 import { Unusable } from './unusable.ts';
 
 /**
- * `folder`: is made, and the file `statements` beside it. Resolves with what is in it. Throws Unusable for a damaged segment, and for the backup when it turns out to have transactions that are
- * not wanted.
+ * Creates `folder` with the plan's transactions as relay logs, and the file `statements` beside it. Resolves
+ * with the selected transactions. Throws Unusable if a segment is damaged, or if the backup turns out to
+ * contain transactions past the cutoff.
  */
 export async function layLog(
   { backup, segments, cutoff, only }: RestorePlan,
@@ -54,7 +55,8 @@ export async function layLog(
       );
     if (selection.isBaseLate && mayBeLate(backup.time, cutoff)) throw tooLate(cutoff, backup);
   }
-  // only these can change which tables are InnoDB tables
+  // Record the transactions that may contain SQL statements, because only they can change which tables use
+  // InnoDB.
   await writeFile(join(dirname(folder), 'statements'), formatGtidSet(statements.set));
   return selection;
 }

@@ -1,9 +1,12 @@
-/** Tells the function how far a restore is, so that the status of the Mysql can. */
+/** Serves a restore's progress over HTTP, so that the reconciler can show it in the Mysql's status. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { messageOf } from '../../util/message-of.ts';
 
-/** Answers every request with `{"percent": 42}`. When the port cannot be had, a person is told, and the work goes on. */
+/**
+ * Starts a server that responds to every request with JSON such as `{"percent": 42}`. If it cannot listen on
+ * the port, the error is logged and the restore continues.
+ */
 export async function serveProgress(
   progress: { readonly percent: number },
   address: { readonly port: number; readonly host: string | undefined },

@@ -1,4 +1,9 @@
-/** What a restore does about transactions that are unsafe to replay. It looks into the log itself, because indexes of earlier releases do not tell. */
+/**
+ * Decides what a restore does about transactions that are unsafe to replay.
+ *
+ * Legacy (data of 3b61ee4): Segment indexes of that release do not record unsafe transactions, so a restore
+ * finds them in the binary log itself.
+ */
 import { lacksRows, type Unsafe, whatItDid } from '../../mysql/binlog/unsafe.ts';
 import type { Job } from '../job/job.ts';
 import { removeFolder } from '../repository/data-directory.ts';
@@ -8,15 +13,19 @@ import { notInLog } from './refusals.ts';
 
 export interface SafeLog {
   readonly selection: Selection;
-  /** To follow the words of what was restored. Empty: all of it is safe to replay. */
+  /** A warning to append to the restore's message. Empty if every transaction is safe to replay. */
   readonly warning: string;
-  /** The user has allowed it. */
+  /** Set if the log lacks the rows of a transaction and spec.restore.allowMissingRows accepts that. */
   readonly hasMissingRows?: true;
 }
 
 /**
- * `lay`: lays the log of a choice in `folder`. Throws Permanent when rows would be missing, unless that is allowed. A verification ends before that transaction instead: the
- * condition Protected tells of it until the next backup, and a failed verification would stay beyond that.
+ * Writes the plan's binary log to `folder` through `writeLog`, and checks it for unsafe transactions. Throws
+ * Permanent if rows would be missing, unless the user allows that.
+ *
+ * A verification stops before such a transaction instead of failing. The Protected condition already reports
+ * the transaction until the next backup, whereas a failed verification would still be reported after that
+ * backup.
  */
 export async function safeLog(
   choice: RestorePlan,

@@ -1,10 +1,15 @@
+/** The error that makes a restore try again without a particular backup or binlog segment. */
+
 import { Permanent } from '../../errors.ts';
 import { messageOf } from '../../util/message-of.ts';
 import { StoreError } from '../store/store.ts';
 
-/** A backup or a segment of the log is of no use for this restore. There may be another way to the same data. */
+/**
+ * Thrown when a backup or binlog segment cannot be used for this restore. Another plan may still reach the
+ * same data.
+ */
 export class Unusable extends Permanent {
-  /** Name of the backup or of the segment. */
+  /** The name of the backup or segment. */
   readonly what: string;
 
   constructor(what: string, message: string, cause?: unknown) {
@@ -13,10 +18,13 @@ export class Unusable extends Permanent {
   }
 }
 
-/** All that turned out to be unusable, by its name. */
+/** The backups and segments that were found unusable, by name. */
 export type Unusables = ReadonlyMap<string, Unusable>;
 
-/** The same chunks. Throws Unusable when they are not what was stored: somebody has changed or removed them. `inWords`: the message for that reason. */
+/**
+ * Passes a download through, and throws Unusable if the object was modified or deleted. `describe` builds the
+ * error message from the cause.
+ */
 export async function* orUnusable(
   chunks: AsyncIterable<Uint8Array>,
   what: string,

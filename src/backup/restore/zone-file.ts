@@ -1,4 +1,4 @@
-/** A time zone as a file that TZ can name: TZif of version 1 (RFC 8536). */
+/** Encodes a time zone as a TZif file of version 1 (RFC 8536), which the TZ variable can name. */
 import type { Zone } from '../../mysql/config/system-zone.ts';
 
 const ABBREVIATION = 'SYS\0';
@@ -6,7 +6,8 @@ const ABBREVIATION = 'SYS\0';
 export function zoneFile(zone: Zone): Buffer {
   const changes = Object.entries(zone);
   const offsets = [...new Set(Object.values(zone))];
-  // UT and standard indicators, leap seconds, changes, offsets, characters
+  // The header counts UT indicators, standard indicators, leap seconds, transitions, time types and
+  // abbreviation characters.
   const counts = [0, 0, 0, changes.length, offsets.length, ABBREVIATION.length];
   return Buffer.concat([
     Buffer.from('TZif'.padEnd(20, '\0')),

@@ -1,6 +1,6 @@
 /**
- * What the archive function tells about a cluster, as the annotation `mysql.example.com/archived` on its CronJob `<name>-backup`. The reconcile
- * function reads that object in each run anyway, and a change of it wakes nobody.
+ * The archiver's status for one Mysql, stored in the annotation `mysql.example.com/archived` of the CronJob
+ * `<name>-backup`. Every reconcile reads that CronJob anyway, and a change to it triggers no event.
  */
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { Live } from '../../api/live.ts';
@@ -9,37 +9,49 @@ import { millisOf } from '../../api/timestamp.ts';
 import type { Unsafe } from '../../mysql/binlog/unsafe.ts';
 import { isGtidSet } from '../../mysql/gtid.ts';
 
-/** What a restore to the latest point would fetch, uncompressed. */
+/** The uncompressed size of the backup and log that a restore to the latest point would fetch. */
 export interface Recovery {
   readonly backup: string;
-  /** Version of the server that wrote it. */
+  /** The MySQL version of the server that wrote the backup. */
   readonly server: string;
   readonly dataBytes: number;
   readonly logBytes: number;
 }
 
 export interface ArchiverStatus {
-  /** The UUID that marks the timeline (src/mysql/group/timeline.ts). This and the next four are empty until a run has succeeded. */
+  /**
+   * The UUID that marks the timeline (src/mysql/group/timeline.ts). Like `since`, `last`, `gtids` and `at`,
+   * it is empty until a run has succeeded.
+   */
   readonly history: string;
-  /** The archive has no gap since this moment: a backup of then or later reaches every later moment. */
+  /**
+   * The time since which the archive has no gap. A backup of this time or later can be rolled forward to any
+   * later point.
+   */
   readonly since: string;
-  /** The last commit that is in the bucket, by the clock of the primary. */
+  /** The time of the last archived commit, by the primary's clock. */
   readonly last: string;
-  /** GTID set: all that is archived, or older than `since`. */
+  /** The GTID set of the transactions that are archived or older than `since`. */
   readonly gtids: string;
-  /** When a run last brought everything that there was. */
+  /** The start time of the last recorded run that archived every pending transaction. */
   readonly at: string;
-  /** Absent until the status names a backup. */
+  /** The size of a restore from the last backup. Absent until the Mysql's status names a backup. */
   readonly recovery?: Recovery;
-  /** In place of `recovery`: the backup that the status names, when it is gone from the bucket or damaged. */
+  /**
+   * The name of the last successful backup, if it is missing from the bucket or damaged. `recovery` is absent
+   * then.
+   */
   readonly missingBackup?: string;
-  /** The last archived transaction that is unsafe to replay. It stays when a backup has it. */
+  /**
+   * The last archived transaction that is unsafe to replay. The field stays set even after a backup contains
+   * the transaction.
+   */
   readonly unsafe?: Unsafe & { readonly foundAt: string };
-  /** Absent: the last run did not fail. */
+  /** The failure of the last run. Absent if that run succeeded. */
   readonly failed?: {
     readonly reason: 'StoreRefused' | 'ArchiveFailed';
     readonly message: string;
-    /** When this began. */
+    /** When runs began to fail for this reason. */
     readonly at: string;
   };
 }
@@ -47,11 +59,14 @@ export interface ArchiverStatus {
 export const formatArchiverStatus = (archiverStatus: ArchiverStatus): string =>
   JSON.stringify(archiverStatus);
 
-/** Undefined before the archive function has seen this cluster, and when somebody has edited the annotation. */
+/**
+ * Returns the archiver status from the backup CronJob. Returns undefined before the archiver's first run, or
+ * if an edit has made the annotation invalid.
+ */
 export const archiverStatusOn = (cronJob: Live<CronJob> | undefined): ArchiverStatus | undefined =>
   parseArchiverStatus(cronJob?.metadata.annotations?.[ANNOTATION.archived]);
 
-/** Undefined when there is none, and for text that is not ours. Never throws. */
+/** Parses the annotation's text. Returns undefined if it is absent or invalid, and never throws. */
 export function parseArchiverStatus(text: string | undefined): ArchiverStatus | undefined {
   try {
     const found: unknown = JSON.parse(text ?? '');

@@ -1,10 +1,15 @@
-/** What a verification with spec.backup.compareRows has found. Its times are those of the checksums of the live data. */
+/**
+ * The result of a verification with spec.backup.compareRows. Each `time` is when the checksums of the live
+ * data were taken.
+ */
 import { andMore } from '../../util/and-more.ts';
 
 export interface Equal {
   readonly time: string;
   readonly tables: number;
-  /** Tables that are not InnoDB. */
+  /**
+   * The number of tables that were not compared because backups lack their rows, such as non-InnoDB tables.
+   */
   readonly leftOut: number;
 }
 
@@ -13,14 +18,17 @@ export interface Difference {
   /** The backup that was restored. */
   readonly backup: string;
   readonly count: number;
-  /** The first ones. */
+  /** The names of the first differing tables, as many as fit into a termination message. */
   readonly tables: readonly string[];
 }
 
-/** Bytes. The containers of a pod share 12 KiB for their termination messages, and the names stand twice in ours. */
+/**
+ * The space for table names in a termination message. The containers of a pod share 12 KiB for these
+ * messages, and ours contains the names twice.
+ */
 const NAMES_BYTES = 500;
 
-/** As many as a termination message has room for. */
+/** Returns as many of the leading names as fit into a termination message. */
 export function firstNames(names: readonly string[]): readonly string[] {
   let bytes = 0;
   const end = names.findIndex((name) => {

@@ -1,24 +1,39 @@
-/** When the binary log since the last backup calls for a new one. The archiver and the reconciler must agree on it. */
+/**
+ * Decides when the binary log has grown enough to make a new backup due. The archiver and the reconciler
+ * share this rule because they must agree.
+ */
 import { type Mysql, specSize } from '../../api/mysql.ts';
 import { durationOf, millisOf } from '../../api/timestamp.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
 import type { Recovery } from './archiver-status.ts';
 
 const MIN_INTERVAL = '1h';
-/** A restore puts the data and the log on one volume. The next backup should be done before they fill it. */
+/**
+ * A backup is due when data and log would take this fraction of the restore volume. A restore puts both on
+ * one volume, so the backup should finish before they fill it.
+ */
 const NEARLY_FULL = 0.8;
-/** Part of the volume. With less log than this, a backup would not make room. */
+/**
+ * A nearly full volume makes a backup due only if the log takes more than this fraction of it. With less log,
+ * a backup would free too little space.
+ */
 const NOTABLE = 0.05;
 
-/** Part of a volume that its file system offers, and bytes for the redo log and the other files that no backup holds. */
+/**
+ * The fraction of a volume that its file system makes available. The constant below reserves bytes for the
+ * redo log and other files that no backup contains.
+ */
 const USABLE = 0.9;
 const SERVER_FILES = 160 * 2 ** 20;
 
-/** Bytes for data and log in a restore with this Mysql's own manifest. */
+/** Returns the bytes available for data and log in a restore to a volume of this Mysql's size. */
 export const restoreVolume = (mysql: Mysql): number =>
   Math.max(0, (quantity(specSize(mysql)) ?? 0) * USABLE - SERVER_FILES);
 
-/** From when a backup is due, in milliseconds since 1970. Undefined: the log gives no cause. */
+/**
+ * Returns the time from which log growth makes a backup due, in milliseconds since 1970, or undefined if it
+ * makes none due.
+ */
 export function outgrownFrom(mysql: Mysql, recovery: Recovery | undefined): number | undefined {
   const { enabled = true, minInterval = MIN_INTERVAL } = mysql.spec.backup?.onLogGrowth ?? {};
   const { lastSuccessfulBackup: good, lastFailedBackup: bad } = mysql.status?.backup ?? {};

@@ -1,42 +1,69 @@
 /**
- * How a run of a backup Job ended: its termination message, which Kubernetes keeps as the termination message of the container. The function reads them from
- * the pod, so it never needs to ask the bucket.
+ * The result of a backup, verification or restore Job, which Kubernetes keeps as the container's termination
+ * message. The reconciler reads it from the pod, and so never needs to access the bucket.
  */
 import type { Difference, Equal } from './comparison.ts';
 
 export interface BackupDone {
   readonly name: string;
-  /** It holds nothing later than this. */
+  /** The backup's timestamp. The backup contains no later transaction. */
   readonly time: string;
   readonly bytes: number;
   readonly seconds: number;
-  /** Of the server. Jobs of earlier releases report neither this nor `dataBytes`. */
+  /**
+   * The MySQL version of the server that was backed up.
+   *
+   * Legacy (pods of 78f6dde): Backup Jobs of that release report neither `version` nor `dataBytes`, so both
+   * are optional.
+   */
   readonly version?: string;
   readonly dataBytes?: number;
-  /** GTID set. Absent from Jobs of earlier releases, and when it is too long for a termination message. */
+  /**
+   * The backup's GTID set. Absent if it is too long for a termination message.
+   *
+   * Legacy (pods of 3b61ee4): Backup Jobs of that release report no GTID set, so timestamps decide whether
+   * the backup contains an unsafe transaction.
+   */
   readonly gtidExecuted?: string;
-  /** Digest of the settings with which its log is replayed. Absent from Jobs of earlier releases. */
+  /**
+   * The digest of the settings with which the log after this backup is replayed.
+   *
+   * Legacy (pods of 3b61ee4): Backup Jobs of that release report no digest of the replay settings, so the
+   * field is optional.
+   */
   readonly settings?: string;
-  /** How many tables it has without their rows. The warning names the first. */
+  /**
+   * The number of non-InnoDB tables whose rows the backup lacks. The message's `warning` names the first of
+   * them.
+   */
   readonly tablesLeftOut?: number;
 }
 
 export interface Verified {
   readonly name: string;
   readonly time: string;
-  /** With spec.backup.compareRows, one of these two. */
+  /**
+   * Set if the restored rows equal the live data. With spec.backup.compareRows, either this or `notCompared`
+   * is set.
+   */
   readonly equal?: Equal;
-  /** Why. */
+  /** The reason why the rows could not be compared. */
   readonly notCompared?: string;
 }
 
 export type FailureReason = 'StoreRefused' | 'BackupFailed' | 'VerifyFailed' | 'RestoreFailed';
 
 export type TerminationMessage =
-  /** `first`: the time of the oldest backup that is kept. `warning`: for example old backups that could not be deleted. */
+  /**
+   * A successful backup. `first` is the time of the oldest retained backup. `warning` reports, for example,
+   * old backups that could not be deleted.
+   */
   | { readonly backup: BackupDone; readonly first: string; readonly warning?: string }
   | { readonly verified: Verified }
-  /** Which data are there now, for a person: a restore may end earlier than was asked for. */
+  /**
+   * A successful restore. The message tells the user what was restored, because a restore may end before the
+   * requested time.
+   */
   | { readonly restored: { readonly message: string } }
   | {
       readonly failed: {
@@ -46,7 +73,10 @@ export type TerminationMessage =
       };
     };
 
-/** Undefined for anything else: a script ends with plain words, and the container runtime may add some of its own. */
+/**
+ * Parses a Job's JSON termination message. Returns undefined for any other text, such as the plain error of a
+ * script or of the container runtime.
+ */
 export function parseTerminationMessage(text: string): TerminationMessage | undefined {
   try {
     const outcome: unknown = JSON.parse(text);
