@@ -1,4 +1,7 @@
-/** The program's end of scripts/job/serve.sh: a request is a file, and a line in the pipe announces it. One at a time. */
+/**
+ * The client of scripts/job/serve.sh, which runs in another container of the pod. Each request is written to
+ * a file and announced by a line in a named pipe. Only one request runs at a time.
+ */
 import {
   closeSync,
   constants,
@@ -16,18 +19,18 @@ import { Permanent } from '../errors.ts';
 
 const POLL_MS = 50;
 const WATCH_MS = 500;
-/** The image of the other container may have to be pulled. */
+/** How long to wait for the server's container to start. Its image may have to be pulled first. */
 const START_TIMEOUT_MS = 600_000;
 
 export class Requests {
-  /** Aborted, with the reason, when the other container has ended. */
+  /** Aborted, with the cause, when the server's container exits or the caller aborts. */
   readonly signal: AbortSignal;
   readonly #ended = new AbortController();
   readonly #folder: string;
   readonly #pipe: number;
   readonly #watch: NodeJS.Timeout;
 
-  /** Waits for the other container. `run`: the folder that both share. */
+  /** Waits for the server's container and connects to it. `run` is the folder that both containers share. */
   static async open(run: string, signal: AbortSignal): Promise<Requests> {
     const folder = join(run, 'serve');
     for (let waited = 0; !existsSync(join(folder, 'pipe')); waited += POLL_MS) {
@@ -52,7 +55,10 @@ export class Requests {
     }, WATCH_MS);
   }
 
-  /** Resolves with what the request has printed. One that fails ends the other container. */
+  /**
+   * Sends a request to serve.sh and resolves with its output. A failed request makes the server's container
+   * exit.
+   */
   async ask(...words: readonly string[]): Promise<string> {
     const answer = join(this.#folder, 'answer');
     this.signal.throwIfAborted();
@@ -68,7 +74,7 @@ export class Requests {
     return readFileSync(answer, 'utf8').trimEnd();
   }
 
-  /** Ends the other container, and kills what runs there. */
+  /** Closes the pipe, which makes the server's container kill its processes and exit. */
   close(): void {
     clearInterval(this.#watch);
     this.#ended.abort();
@@ -83,7 +89,10 @@ export class Requests {
     }
   }
 
-  /** Fails when nobody reads the pipe (fifo(7)). */
+  /**
+   * Opens the pipe for writing. This fails if the pipe has no reader (fifo(7)), which shows that serve.sh has
+   * exited.
+   */
   #openPipe(): number {
     try {
       return openSync(join(this.#folder, 'pipe'), constants.O_WRONLY | constants.O_NONBLOCK);

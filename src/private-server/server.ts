@@ -1,6 +1,7 @@
 /**
- * A mysqld of the member's image on the folder `copy` of the Job's volume, for a program in the container beside it (`withServer` of a Step). It
- * has a socket and no port, no binary log, and starts with super_read_only.
+ * Controls a Job's private server: a mysqld of the members' image that runs in a second container
+ * (`withServer` of a Step) on the volume's `copy` folder. It listens only on a Unix socket, has no binary
+ * log, and starts with super_read_only.
  */
 import { join } from 'node:path';
 import { AS_BYTES } from '../mysql/sql/driver.ts';
@@ -10,7 +11,7 @@ import { Requests } from './requests.ts';
 
 export interface ScriptEnd {
   readonly exitCode: number;
-  /** Its termination message. */
+  /** The script's termination message. */
   readonly message: string;
 }
 
@@ -23,32 +24,35 @@ export class PrivateServer {
     this.#socket = join(run, 'mysqld.sock');
   }
 
-  /** Also aborted when the server or its container has died. */
+  /** Aborted when the Job is aborted, or when the server or its container dies. */
   get signal(): AbortSignal {
     return this.#requests.signal;
   }
 
-  /** As 8.4.6. No server has to run. */
+  /** Returns the image's MySQL version, such as 8.4.6. The server need not be running. */
   version(): Promise<string> {
     return this.#requests.ask('version');
   }
 
-  /** Whether an earlier pod of this Job has put its data in place. */
+  /** True if an earlier pod of this Job has already finished the restore on this volume. */
   async isRestored(): Promise<boolean> {
     return (await this.#requests.ask('restored')) === 'yes';
   }
 
-  /** Replaces `copy` by an empty data directory. */
+  /** Replaces the `copy` folder with a newly initialized data directory. */
   async create(): Promise<void> {
     await this.#requests.ask('create');
   }
 
-  /** Resolves when it answers. `settings`: lines for its option file. */
+  /**
+   * Starts the server and resolves when it accepts connections. `settings` are extra lines for its option
+   * file.
+   */
   async start(settings: readonly string[] = []): Promise<void> {
     await this.#requests.ask('start', settings.join('\n'));
   }
 
-  /** Those of the image, unless the server has some. Leaves it read-only. */
+  /** Loads the image's time zones, unless the server already has some. The server is read-only afterwards. */
   async loadTimeZones(): Promise<void> {
     await this.#requests.ask('zones');
   }
@@ -57,29 +61,36 @@ export class PrivateServer {
     await this.#requests.ask('stop');
   }
 
-  /** Runs a script of scripts/job to its end. It starts its own server, so stop this one first. */
+  /**
+   * Runs a script of scripts/job and waits for it to exit. The script starts its own mysqld, so stop the
+   * private server first.
+   */
   async run(script: string, variables: Readonly<Record<string, string>> = {}): Promise<ScriptEnd> {
     const assignments = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
     const [exitCode, ...message] = (await this.#requests.ask('run', script, ...assignments)).split(' ');
     return { exitCode: Number(exitCode), message: message.join(' ') };
   }
 
-  /** With all privileges. The server knows the account by the pod's uid (auth_socket). `asBytes`: each character of a statement is sent as one byte. */
+  /**
+   * Opens a session with all privileges, authenticated by the pod's uid (auth_socket). With `asBytes`, each
+   * character of a statement is sent as one byte.
+   */
   connect({ asBytes = false } = {}): Promise<Session> {
     return Session.open({
       socketPath: this.#socket,
       user: 'mysql',
       timeout: QUERY_TIMEOUT,
       multipleStatements: false,
-      // a copy fills it by LOAD DATA LOCAL
+      // The seed loads rows with LOAD DATA LOCAL.
       ...(asBytes ? AS_BYTES : { flags: ['LOCAL_FILES'] }),
     });
   }
 }
 
 /**
- * The other container ends with `work`. When the server dies, this rejects with the cause from its log, without waiting for `work`, and not with
- * the lost connection that `work` sees.
+ * Runs `work` with the private server, and then makes the server's container exit. If the server dies, this
+ * rejects without waiting for `work`, with the cause from the server's log instead of a lost-connection
+ * error.
  */
 export async function withPrivateServer<Value>(
   { RUN: run = '/var/run/mysqld' }: NodeJS.ProcessEnv,

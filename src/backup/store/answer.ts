@@ -1,24 +1,31 @@
-/** What an answer of S3 or STS means when it is not the wanted one. */
+/** Converts an error response of S3 or STS to a StoreError. */
 import { wellFormed } from './bounds.ts';
 import { type Origin, wayOut } from './origin.ts';
 import { StoreError, type StoreFailure } from './store.ts';
 
-/** As the server sent it, unchecked. */
+/** The fields of an error response, as the server sent them and not yet validated. */
 export interface Refusal {
   readonly status: number;
   readonly code?: unknown;
-  /** Where the bucket is. */
+  /** The bucket's real region, if the response names it. */
   readonly region?: unknown;
 }
 
-/** `what`: the request, for a person. */
+/**
+ * Converts an S3 error response to a StoreError with advice for its code. `what` describes the request in the
+ * message.
+ */
 export function toStoreError(what: string, refusal: Refusal, origin: Origin): StoreError {
   const code = wellFormed(refusal.code);
   const stranger = `This is not an S3 response, or too large for one: is ${origin.field}.endpoint right?`;
   return refusedWith(what, refusal, code ? wayOut(code, origin, wellFormed(refusal.region)) : stranger);
 }
 
-/** `way`: what to do, unless waiting may help. The message has no text of the reply: an endpoint may lead to a server that the tenant cannot read. */
+/**
+ * Builds a StoreError from a response's status and code, and appends `advice` if retrying cannot help. The
+ * message quotes no other text of the response, because the endpoint may be a server that the Mysql's owner
+ * is not allowed to read.
+ */
 export function refusedWith(what: string, refusal: Refusal, way: string | undefined): StoreError {
   const code = wellFormed(refusal.code);
   const reason = reasonOf(refusal.status, code);
@@ -26,16 +33,19 @@ export function refusedWith(what: string, refusal: Refusal, way: string | undefi
   return new StoreError(reason, way && reason === 'refused' ? `${said}. ${way}` : said, code ? { code } : {});
 }
 
-/** These come with a 400: the connection was too slow for the store, or STS is busy or cannot reach the cluster's OIDC provider. */
+/**
+ * Error codes that are transient despite their status 400: the connection was too slow for the store, or STS
+ * is busy or cannot reach the cluster's OIDC provider.
+ */
 const PASSING_CODES: ReadonlySet<string | undefined> = new Set([
   'RequestTimeout',
   'IDPCommunicationError',
   'Throttling',
   'ThrottlingException',
 ]);
-/** Statuses below 500 after which the same request may succeed. */
+/** The HTTP statuses below 500 after which a retry may succeed. */
 const PASSING: ReadonlySet<number> = new Set([408, 409, 429]);
-/** 501 says that the store cannot do it, 507 that its disk is full: waiting helps neither. */
+/** The 5xx statuses that are not retried: 501 (not implemented) and 507 (the store is full). */
 const LASTING: ReadonlySet<number> = new Set([501, 507]);
 
 function reasonOf(status: number, code: string | undefined): StoreFailure {

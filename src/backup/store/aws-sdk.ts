@@ -1,4 +1,7 @@
-/** What we use of the AWS SDK. It is imported on demand, and is one bundle that the archiver and the Jobs share. */
+/**
+ * Re-exports the parts of the AWS SDK that we use. This module is imported on demand, and becomes one bundle
+ * that the archiver and the Jobs share.
+ */
 export {
   AbortMultipartUploadCommand,
   CompleteMultipartUploadCommand,

@@ -1,4 +1,7 @@
-/** One request of the Azure SDK over our sender, which limits the reply before the SDK parses it. */
+/**
+ * Sends a request of the Azure SDK through our own HTTP client, so that the response is limited before the
+ * SDK parses it.
+ */
 import { Readable } from 'node:stream';
 import type { ContainerClient, HttpOperationResponse, WebResource } from '@azure/storage-blob';
 import { azureError } from './azure-errors.ts';
@@ -14,28 +17,35 @@ export interface ContainerAccess extends AzureSettings {
 }
 
 export interface Call<Output> {
-  /** Makes one request. What it throws after the reply counts as a malformed reply. */
+  /**
+   * Makes exactly one SDK request. An error that it throws after the response has arrived counts as a
+   * malformed response.
+   */
   readonly run: (container: ContainerClient) => Promise<Output>;
-  /** The status of success. */
+  /** The HTTP status that means success. */
   readonly status: number;
-  /** A blob is left in `answer` for the caller. Default: the body is ignored. */
+  /**
+   * The kind of response body. A blob is left unread for the caller to stream, and a listing is parsed. By
+   * default, the body is ignored.
+   */
   readonly body?: 'blob' | 'listing';
 }
 
-/** Blobs in a page of a listing. Each takes about 700 bytes and its name. */
+/** The number of blobs in a page of a listing. Each takes about 700 bytes plus its name. */
 export const PAGE_SIZE = 250;
 const MOST_PAGE_BYTES = 1024 * 1024;
-/** A blob has about 40. */
+/** The maximum number of XML tags in a page of a listing. One blob has about 40. */
 const MOST_PAGE_TAGS = 80 * PAGE_SIZE;
 
 const CLIENT_SETTINGS = {
-  // retries.ts counts time, not attempts
+  // Turn off the SDK's retries. Those of retries.ts are limited by time instead of attempts.
   retryOptions: { maxTries: 1 },
-  // the sender has the real proxy. Without this one, the SDK reads HTTPS_PROXY and fails if it has no scheme
+  // This placeholder keeps the SDK from reading HTTPS_PROXY, on which it fails if the scheme is missing. Our
+  // HTTP client applies the real proxy.
   proxyOptions: { host: 'http://unused.invalid', port: 80 },
 } as const;
 
-/** One attempt. Throws StoreError. */
+/** Runs one SDK call, without retries. Throws StoreError. */
 export async function callAzure<Output>(
   { container, credentials, send, origin }: ContainerAccess,
   call: Call<Output>,
@@ -46,7 +56,7 @@ export async function callAzure<Output>(
   let answer: HttpAnswer | undefined;
   const sendRequest = async (ofSdk: WebResource): Promise<HttpOperationResponse> => {
     const request = requestOf(ofSdk, call);
-    // the query may hold a SAS token
+    // Leave the query out of messages, because it may contain a SAS token.
     what = `${request.method} ${request.url.origin}${request.url.pathname}`;
     answer = await send(request, signal);
     return responseOf(ofSdk, answer, call);
@@ -66,7 +76,7 @@ export async function callAzure<Output>(
     return { output, answer };
   } catch (error) {
     if (error instanceof StoreError || !answer) throw error;
-    // not as a cause either: the SDK's errors hold the reply and the signed request
+    // Do not keep the SDK's error, even as a cause, because it contains the response and the signed request.
     throw azureError(what, answer, origin, isSas);
   }
 }
@@ -79,7 +89,10 @@ const requestOf = ({ method, url, headers, body }: WebResource, call: Call<unkno
   ...(call.body !== 'blob' && { progress: Number.POSITIVE_INFINITY }),
 });
 
-/** The SDK sees only successes, so it follows no redirect, and no body but that of a listing. */
+/**
+ * Converts an HTTP response for the SDK. Only successful responses are passed on, so the SDK follows no
+ * redirect, and only a listing keeps its body.
+ */
 async function responseOf(
   request: WebResource,
   answer: HttpAnswer,
@@ -91,12 +104,13 @@ async function responseOf(
     await readAtMost(answer.body, MOST_REPLY_BYTES);
     throw new Error('the request failed');
   }
-  // the SDK exports no constructor of headers
+  // Clone and empty the request's headers, because the SDK exports no constructor for headers.
   const headers = request.headers.clone();
   for (const name of headers.headerNames()) headers.remove(name);
   const response = { request, status, headers };
   if (call.body === 'blob') {
-    // its own stream would hide why a download broke off
+    // Give the SDK an empty body and let the caller read the real one. The SDK's stream would hide why a
+    // download broke off.
     headers.set('etag', etag ?? '');
     headers.set('content-length', 0);
     return { ...response, readableStreamBody: Readable.from([]) };
@@ -106,11 +120,14 @@ async function responseOf(
   if (!call.body) return response;
   if (!isListing(xml)) throw new Error('the reply is no listing');
   headers.set('content-type', 'application/xml');
-  // drops the byte order mark
+  // TextDecoder drops the byte order mark.
   return { ...response, bodyAsText: new TextDecoder().decode(xml) };
 }
 
-/** The SDK expands the entities of a DOCTYPE, and takes kilobytes of heap even for an empty blob. */
+/**
+ * True if the XML is a blob listing that is safe to parse. The SDK expands the entities of a DOCTYPE, and
+ * takes kilobytes of heap even for an empty Blob element.
+ */
 function isListing(xml: Buffer): boolean {
   if (!xml.includes('<EnumerationResults') || xml.includes('<!') || !isCheapToParse(xml)) return false;
   const count = (pattern: RegExp): number => xml.toString('latin1').match(pattern)?.length ?? 0;

@@ -1,10 +1,13 @@
-/** What a reply of Azure means when it is not the wanted one. Only its status and its error code are kept. */
+/** Converts an error response of Azure to a StoreError. Only the status and the error code are kept. */
 import { wellFormed } from './bounds.ts';
 import { holderOf, type Origin } from './origin.ts';
 import type { HttpAnswer } from './sender.ts';
 import { StoreError, type StoreFailure } from './store.ts';
 
-/** `what`: the request, for a person. `isSas`: it had a SAS token, not an account key. */
+/**
+ * Builds the StoreError for a response. `what` describes the request in the message. `isSas` is true if the
+ * request used a SAS token instead of an account key.
+ */
 export function azureError(
   what: string,
   { status, headers }: HttpAnswer,
@@ -18,7 +21,10 @@ export function azureError(
   return new StoreError(reason, way ? `${said}. ${way}` : said, code ? { code } : {});
 }
 
-/** Unlike in S3, a 409 lasts: it stands for leases, tiers and immutability. */
+/**
+ * The HTTP statuses after which a retry may succeed. Unlike in S3, 409 is permanent: Azure uses it for
+ * leases, access tiers and immutability.
+ */
 const PASSING: ReadonlySet<number> = new Set([408, 429, 500, 502, 503, 504]);
 
 function reasonOf(status: number, code: string | undefined): StoreFailure {

@@ -1,2 +1,5 @@
-/** What we use of the Azure SDK. It is imported on demand, and is one bundle that the archiver and the Jobs share. */
+/**
+ * Re-exports the parts of the Azure SDK that we use. This module is imported on demand, and becomes one
+ * bundle that the archiver and the Jobs share.
+ */
 export { ContainerClient, StorageSharedKeyCredential } from '@azure/storage-blob';

@@ -1,4 +1,7 @@
-/** The container and the credentials that an environment describes. Messages never quote a value of the Secret. */
+/**
+ * Reads the Azure container and credentials from environment variables. Error messages never quote a value of
+ * the Secret.
+ */
 import { isIP } from 'node:net';
 import { holderOf, type Origin } from './origin.ts';
 import { wrong } from './store.ts';
@@ -6,23 +9,23 @@ import { wrong } from './store.ts';
 type Environment = Readonly<Record<string, string | undefined>>;
 
 export interface AzureSettings {
-  /** Without a query, so that messages may show it. */
+  /** The container's URL. It has no query with a SAS token, so messages may show it. */
   readonly container: URL;
   readonly credentials: { readonly account: string; readonly key: string } | { readonly sasToken: string };
 }
 
-/** Throws a StoreError that names what to correct. */
+/** Parses and validates the Azure settings. Throws a StoreError that names what to correct. */
 export function azureSettings(env: Environment, origin: Origin): AzureSettings {
   const { STORE_BUCKET: name = '', STORE_ENDPOINT = '' } = env;
   if (!/^[a-z0-9]+(-[a-z0-9]+)*$/.test(name))
     throw wrong(`STORE_BUCKET is "${name}", which is not a valid container name: set ${origin.field}.bucket`);
-  // Azure may rewrite such names, and a listing would then miss them
+  // Azure may rewrite names with a backslash or a trailing dot, and a listing would then miss them.
   if (/\\|\.(\/|$)/.test(env.STORE_PREFIX ?? ''))
     throw wrong(
       `STORE_PREFIX must have no backslash, and no folder that ends in a dot: correct ${origin.field}.prefix`,
     );
   const endpoint = URL.parse(STORE_ENDPOINT);
-  // not quoted: the portal offers addresses that end in a SAS token
+  // The message does not quote the endpoint, because addresses from the Azure portal may end in a SAS token.
   if (!endpoint || !/^https?:$/.test(endpoint.protocol) || endpoint.href !== `${endpoint.origin}/`)
     throw wrong(
       `STORE_ENDPOINT must be an address like https://ACCOUNT.blob.core.windows.net: correct ${origin.field}.endpoint`,
@@ -45,7 +48,8 @@ function secretIn(
   env: Environment,
   origin: Origin,
 ): { readonly key: string } | { readonly sasToken: string } {
-  // `kubectl create secret --from-file` keeps the line break, and `az` prints a JSON string by default
+  // Strip whitespace and quotes: `kubectl create secret --from-file` keeps the line break, and `az` prints a
+  // JSON string by default.
   const [key, token] = [env.AZURE_STORAGE_KEY, env.AZURE_STORAGE_SAS_TOKEN].map((value) =>
     value?.trim().replace(/^"(.*)"$/, '$1'),
   );
@@ -66,7 +70,8 @@ function secretIn(
       `AZURE_STORAGE_SAS_TOKEN in ${holder} is not a SAS token: give all that follows the ? of a SAS URL`,
     );
   }
-  // a container cannot tell a Secret that is missing from one without these keys
+  // The message names both causes, because a pod cannot distinguish a missing Secret from one without these
+  // keys.
   throw wrong(
     origin.secret
       ? `${holder} does not exist, or has neither AZURE_STORAGE_KEY nor AZURE_STORAGE_SAS_TOKEN: ` +

@@ -1,4 +1,7 @@
-/** A container of Azure Blob Storage. Not the SDK's uploadStream: its blocks would have neither our retries nor Content-MD5. */
+/**
+ * The Store implementation for Azure Blob Storage. It avoids the SDK's uploadStream, whose blocks would have
+ * neither our retries nor Content-MD5.
+ */
 import { createHash, randomBytes } from 'node:crypto';
 import type { BlobItem, BlockBlobClient, ContainerClient } from '@azure/storage-blob';
 import { type Call, type ContainerAccess, callAzure, PAGE_SIZE } from './azure-client.ts';
@@ -10,7 +13,7 @@ import { type Store, type StoredObject, StoreError, type StoreOptions } from './
 
 export type AzureOptions = ContainerAccess & StoreOptions;
 
-/** Characters of a blob's name, as Azure limits them. */
+/** Azure's limit on the length of a blob name. */
 const MAX_NAME_CHARS = 1_024;
 
 export class AzureStore implements Store {
@@ -28,7 +31,10 @@ export class AzureStore implements Store {
     );
   }
 
-  /** Of concurrent uploads of one key, the first commit discards the blocks of the others, which then fail. */
+  /**
+   * Uploads a stream as blocks and commits them. If one key is uploaded concurrently, the first commit
+   * discards the blocks of the other uploads, which then fail.
+   */
   async upload(key: string, body: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
     const { part: size, buffers } = this.#options;
     const stop = new AbortController();
@@ -40,11 +46,12 @@ export class AzureStore implements Store {
         const sending = this.#stage(key, part.bytes, either);
         sending.catch((error) => stop.abort(error));
         sent.push(sending);
-        // the next block takes its buffer
+        // Wait for the block whose buffer is reused next.
         await sent.at(-buffers);
       }
       const ids = await Promise.all(sent);
-      // may be repeated after a lost reply: it also finds committed blocks
+      // The commit is safe to retry after a lost response, because it also accepts blocks that are already
+      // committed.
       await this.#ask(
         this.#on(key, 201, (blob) => blob.commitBlockList(ids)),
         signal,
@@ -103,7 +110,10 @@ export class AzureStore implements Store {
     }
   }
 
-  /** Azure deletes uncommitted blocks after a week. We could only do it by writing or deleting the blob, which may be another upload's by then. */
+  /**
+   * Does nothing, because Azure deletes uncommitted blocks after a week. Removing them sooner would mean
+   * writing or deleting the blob, which may belong to another upload by then.
+   */
   async sweep(): Promise<void> {}
 
   async #page(
@@ -117,21 +127,22 @@ export class AzureStore implements Store {
       .listBlobsFlat({ prefix: ours + prefix, ...(after && { startFrom: ours + after }) })
       .byPage({ maxPageSize: PAGE_SIZE, ...(token && { continuationToken: token }) });
     for await (const { segment, continuationToken, _response } of pages) {
-      // such an account lists folders as blobs, and in another order
+      // An account with a hierarchical namespace lists folders as blobs, and sorts them differently.
       if (_response.bodyAsText.includes('<ResourceType>directory<'))
         throw new StoreError(
           'refused',
           `the storage account has a hierarchical namespace, which is not supported: name one without in ${origin.field}.endpoint`,
         );
       const listed = segment.blobItems.map((blob) => objectOf(blob, ours));
-      // startFrom is inclusive
+      // Azure's `startFrom` is inclusive, so drop the key `after` itself.
       return { items: listed.filter(({ key }) => key > after), next: continuationToken };
     }
     throw new Error('the listing has no page');
   }
 
   async #stage(key: string, body: Uint8Array, signal: AbortSignal): Promise<string> {
-    // all uploads of a key share their block IDs: numbers would mix their blocks
+    // Block IDs are random because all uploads of a key share one ID space. Sequence numbers would mix the
+    // blocks of concurrent uploads.
     const id = randomBytes(18).toString('base64');
     const options = { transactionalContentMD5: md5(body) };
     await this.#ask(
@@ -145,7 +156,7 @@ export class AzureStore implements Store {
     return { status, run: (container) => run(container.getBlockBlobClient(this.#options.prefix + key)) };
   }
 
-  /** Asks until there is an answer. */
+  /** Runs an SDK call and retries transient failures. */
   async #ask<Output>(call: Call<Output>, signal: AbortSignal): Promise<Output> {
     const retries = new Retries(this.#options.giveUpAfter, signal);
     return (await retries.run(() => callAzure(this.#options, call, signal))).output;

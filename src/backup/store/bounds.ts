@@ -1,17 +1,21 @@
-/** Limits on replies. A tenant chooses the server, and the archiver that listens to it serves all tenants. */
+/**
+ * Limits on the responses of a store. The owner of any Mysql chooses the server, and must not be able to
+ * exhaust the archiver that all namespaces share.
+ */
 import type { Origin } from './origin.ts';
 import { StoreError } from './store.ts';
 
-/** Bytes of a page of a listing. 1,000 objects take about 400 kB. */
+/** The size limit for one page of a listing. 1,000 objects take about 400 kB. */
 export const MOST_PAGE_BYTES = 2 * 1024 * 1024;
-/** Bytes of any other reply that is not an object. */
+/** The size limit for a response that is neither a listing nor an object. */
 export const MOST_REPLY_BYTES = 64 * 1024;
 const MOST_PAGES = 10_000;
 const MOST_LISTING_MINUTES = 30;
 
-/** The whole body. Undefined: it has more than `most` bytes, and the rest was not read. */
+/** Reads a whole body. Stops and returns undefined if it exceeds `maxBytes`. */
 export async function readAtMost(body: AsyncIterable<Uint8Array>, most: number): Promise<Buffer | undefined> {
-  // not a list of chunks: each would cost heap, and may hold a single byte
+  // Grow one buffer instead of collecting chunks. Each chunk would cost heap, and a server could send one
+  // byte per chunk.
   let all = Buffer.alloc(0);
   let length = 0;
   for await (const chunk of body) {
@@ -24,17 +28,23 @@ export async function readAtMost(body: AsyncIterable<Uint8Array>, most: number):
   return all.subarray(0, length);
 }
 
-/** An error code or a region from a reply, if it looks like one. No other text of a reply may enter a message. */
+/**
+ * Returns the value if it looks like an error code or a region, and otherwise undefined. No other text of a
+ * response may appear in a message.
+ */
 export const wellFormed = (word: unknown): string | undefined =>
   typeof word === 'string' && /^[A-Za-z][\w.-]{0,63}$/.test(word) ? word : undefined;
 
 export interface Page<T> {
   readonly items: readonly T[];
-  /** The token of the next page. Undefined or empty: this is the last. */
+  /** The token for the next page. Undefined or empty on the last page. */
   readonly next: string | undefined;
 }
 
-/** The items of all pages. Throws StoreError when they do not end. The consumer's time does not count. */
+/**
+ * Yields the items of all pages. Throws StoreError if the listing repeats a page or exceeds the page or time
+ * limit. Time spent by the consumer does not count.
+ */
 export async function* paginate<T>(
   read: (token: string | undefined) => Promise<Page<T>>,
   { field }: Origin,
@@ -57,16 +67,20 @@ export async function* paginate<T>(
 }
 
 const SMALL_XML = 16 * 1024;
-/** A page of 1,000 objects has about 25,000. */
+/** The maximum number of tags in an XML response. A page of 1,000 objects has about 25,000. */
 const MOST_TAGS = 60_000;
-/** A tag counts once more for each character beyond these, and ten times more if it has attributes. */
+/**
+ * The length up to which an XML tag counts as one towards the tag limit. Each further character adds one, and
+ * having attributes adds ten.
+ */
 const SHORT_TAG = 20;
 const TEXT_AND_TAG =
   /[^<]{0,16384}<[^<>=!]{1,100}(?:=(?:"[^<>"]{0,200}"|'[^<>']{0,200}')[^<>=]{0,100}){0,3}>/gy;
 
 /**
- * Whether XML is small, or has nothing but a moderate number of short tags and texts. A limit in bytes is not enough: the AWS SDK's parser takes
- * 32 bytes of heap for each character of a text or a name, and quadratic time for repeated DOCTYPEs.
+ * True if the XML is small, or has only a moderate number of short tags and texts. A size limit is not
+ * enough: the AWS SDK's parser takes 32 bytes of heap for each character of a text or name, and quadratic
+ * time for repeated DOCTYPEs.
  */
 export function isCheapToParse(xml: Buffer): boolean {
   if (xml.length <= SMALL_XML) return true;

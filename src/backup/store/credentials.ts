@@ -1,6 +1,7 @@
 /**
- * Who we are to the store: keys that somebody gave us, or those of a role that the pod's service account may take. Not the SDK's default chain,
- * which ends at instance metadata: the role of a node would be that of every tenant.
+ * Chooses the S3 credentials: static access keys, or the IAM role of the pod's service account. The SDK's
+ * default chain is not used, because it falls back to instance metadata and would give every namespace the
+ * node's role.
  */
 import { holderOf, type Origin } from './origin.ts';
 import { isHeaderValue, podIdentity, webIdentity } from './roles.ts';
@@ -15,13 +16,19 @@ export interface Keys {
   readonly sessionToken?: string;
 }
 
-/** Called for every request, because the keys of a role change. Throws StoreError. */
+/**
+ * Returns the current access keys. It is called for every request, because a role's keys expire. Throws
+ * StoreError.
+ */
 export type Credentials = (signal: AbortSignal) => Promise<Keys>;
 
-/** `sts`: its address, unless the environment names one. Throws StoreError. */
+/**
+ * Returns the credentials that the environment configures. `sts` is the STS address, unless AWS_STS_ENDPOINT
+ * overrides it. Throws StoreError.
+ */
 export function credentialsFrom(env: Environment, sts: string, toSts: SenderOptions): Credentials {
   const { origin } = toSts;
-  // kubectl create secret --from-file keeps the line break
+  // The values are trimmed, because `kubectl create secret --from-file` keeps the line break.
   const accessKeyId = headerIn(env, 'AWS_ACCESS_KEY_ID', origin);
   const secretAccessKey = env.AWS_SECRET_ACCESS_KEY?.trim();
   const sessionToken = headerIn(env, 'AWS_SESSION_TOKEN', origin);
@@ -32,7 +39,8 @@ export function credentialsFrom(env: Environment, sts: string, toSts: SenderOpti
   const role = !origin.secret && !accessKeyId && !secretAccessKey && roleFrom(env, sts, toSts);
   if (role) return role;
   const missing = accessKeyId ? 'AWS_SECRET_ACCESS_KEY' : 'AWS_ACCESS_KEY_ID';
-  // a container cannot tell a Secret that is missing from one without these keys
+  // The message names both causes, because a pod cannot distinguish a missing Secret from one without these
+  // keys.
   if (origin.secret && !accessKeyId && !secretAccessKey)
     throw wrong(
       `the Secret ${origin.secret} does not exist, or has neither AWS_ACCESS_KEY_ID nor AWS_SECRET_ACCESS_KEY: ` +
@@ -55,7 +63,7 @@ function roleFrom(env: Environment, sts: string, toSts: SenderOptions): Credenti
   const setting = 'AWS_CONTAINER_CREDENTIALS_FULL_URI';
   const { [setting]: agent, AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: podToken } = env;
   if (!agent || !podToken) return undefined;
-  // the agent is on this node: no proxy may see the token
+  // Use no proxy: the Pod Identity agent runs on this node, and a proxy must not see the token.
   const send = sender({ origin: toSts.origin, setting, toTrust: 'Put its CA in NODE_EXTRA_CA_CERTS' });
   return podIdentity(podToken, addressOf(setting, agent), send);
 }

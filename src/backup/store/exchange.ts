@@ -1,19 +1,26 @@
-/** One request of the AWS SDK over our sender, which limits the reply before the SDK parses it. */
+/**
+ * Sends a request of the AWS SDK through our own HTTP client, so that the response is limited before the SDK
+ * parses it.
+ */
 import { Readable } from 'node:stream';
 import type { Refusal } from './answer.ts';
 import { isCheapToParse, MOST_REPLY_BYTES, readAtMost } from './bounds.ts';
 import type { HttpAnswer, Send } from './sender.ts';
 import { StoreError } from './store.ts';
 
-/** For every client. The SDK would take these from the process or ~/.aws, and in the mode `auto` it asks instance metadata. */
+/**
+ * Fixed settings for every AWS client. The SDK would otherwise read them from the environment or ~/.aws, and
+ * in the defaults mode `auto` it would query instance metadata.
+ */
 export const CLIENT_SETTINGS = {
-  // no address or signature is made of it
+  // This region is a placeholder that is used in no address or signature.
   region: 'us-east-1',
   defaultsMode: 'standard',
   useFipsEndpoint: false,
   useDualstackEndpoint: false,
   ignoreConfiguredEndpointUrls: true,
-  // retries.ts counts time, not attempts, and also covers a download that is cut
+  // Turn off the SDK's retries. Those of retries.ts are limited by time instead of attempts, and also cover
+  // an interrupted download.
   maxAttempts: 1,
   retryMode: 'standard',
 } as const;
@@ -36,13 +43,13 @@ interface SdkResponse {
 }
 
 export interface Expected {
-  /** The body is an object, which the caller reads from `answer`. */
+  /** True if the body is an object's content, which is left unread for the caller to stream. */
   readonly isObject?: boolean;
-  /** The root element that a reply must have. The SDK takes any XML for an empty result. */
+  /** The root element that the response must have. The SDK would treat any other XML as an empty result. */
   readonly root?: string;
-  /** Bytes. Default: MOST_REPLY_BYTES. */
+  /** The size limit of the response in bytes. The default is MAX_RESPONSE_BYTES. */
   readonly most?: number;
-  /** Milliseconds for the headers, and again for the body. */
+  /** The timeout in milliseconds for the response's headers, and again for its body. */
   readonly silence?: number;
 }
 
@@ -51,7 +58,7 @@ export class Exchange {
   readonly #expected: Expected;
   readonly #signal: AbortSignal;
   #status = 0;
-  /** The request, for a person. */
+  /** The request's method and URL, for error messages. */
   what = '';
   answer: HttpAnswer | undefined;
 
@@ -61,7 +68,7 @@ export class Exchange {
     this.#signal = signal;
   }
 
-  /** The SDK's RequestHandler. */
+  /** Sends the request and checks the response. This implements the SDK's RequestHandler. */
   async handle(request: SdkRequest): Promise<{ response: SdkResponse }> {
     const { method, headers } = request;
     const { isObject, root, most = MOST_REPLY_BYTES, silence } = this.#expected;
@@ -76,14 +83,18 @@ export class Exchange {
     if (isSuccess && isObject) return this.#response([]);
     const xml = await readAtMost(answer.body, isSuccess ? most : MOST_REPLY_BYTES);
     if (!xml || !isCheapToParse(xml)) throw new Error('the reply is beyond the limits');
-    // a store that takes long begins with 200. The SDK misses the error when a line break follows it
+    // A slow store sends status 200 first and may report an error in the body. The SDK misses that error if a
+    // line break follows it.
     if (isSuccess && xml.includes('<Error>')) this.#status = 500;
     const isWanted = isSuccess && (!root || xml.includes(`<${root}`));
     if (this.#status < 300 && !isWanted) throw new Error('the reply is not to this request');
     return this.#response([xml]);
   }
 
-  /** What is kept of an error of the SDK, whose message quotes the reply. Throws the error when no reply has caused it. */
+  /**
+   * Extracts the status, code and region from an SDK error, and drops its message, which quotes the response.
+   * Rethrows an error that no response caused.
+   */
   refusalOf(error: unknown): Refusal {
     if (error instanceof StoreError || !this.answer) throw error;
     const parsed = error as {
@@ -93,7 +104,7 @@ export class Exchange {
       $metadata?: { httpStatusCode?: number };
     };
     return {
-      // the SDK makes a 503 of a 200 whose body breaks off
+      // Prefer the SDK's status, because it turns a 200 with a truncated body into a 503.
       status: parsed.$metadata?.httpStatusCode ?? this.#status,
       code: parsed.Code ?? parsed.Error?.Code,
       region: parsed.Region ?? this.answer.headers['x-amz-bucket-region'],
@@ -101,7 +112,7 @@ export class Exchange {
   }
 
   #response(chunks: readonly Buffer[]): { response: SdkResponse } {
-    // no other header is needed, and the SDK fails on one that it cannot parse
+    // Pass on only the ETag. No other header is needed, and the SDK fails on one that it cannot parse.
     const etag = this.answer?.headers.etag;
     return {
       response: { statusCode: this.#status, headers: etag ? { etag } : {}, body: Readable.from(chunks) },
@@ -117,6 +128,9 @@ function urlOf({ protocol, hostname, port, path, query }: SdkRequest): URL {
   return url;
 }
 
-/** As signatures have it (RFC 3986): servers that compare the address as it was sent agree with those that read it first. */
+/**
+ * Percent-encodes a query value exactly as the signature does (RFC 3986). The signature is then valid whether
+ * a server checks the raw URL or decodes it first.
+ */
 const encoded = (text: string): string =>
   encodeURIComponent(text).replace(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`);

@@ -1,4 +1,7 @@
-/** The store that an environment describes: that of a Job's pod, or one that was put together from a Mysql. */
+/**
+ * Creates a Store from environment variables: those of a Job's pod, or those that the archiver derives from a
+ * Mysql.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { AzureStore } from './azure.ts';
 import { azureSettings } from './azure-settings.ts';
@@ -11,23 +14,32 @@ import { type Store, wrong } from './store.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Where a Secret with the key ca.crt is mounted, if there is one. */
+/** The path at which the store's CA certificate is mounted, if it has one. */
 const CA_FILE = '/etc/store-ca/ca.crt';
 const GIVE_UP_AFTER_SECONDS = 120;
 const PART = 16 * 1024 * 1024;
 
 export interface StoreDetails {
-  /** Certificates in PEM, trusted beside those that Node trusts. Default: those of the mounted Secret. */
+  /**
+   * PEM certificates to trust in addition to Node's defaults. By default, they are read from the mounted
+   * Secret.
+   */
   readonly ca?: string | undefined;
-  /** The role is not that of whoever chose `ca`, so `ca` does not vouch for STS. */
+  /**
+   * True if the IAM role is the archiver's own. `ca` is then not trusted for STS, because a Mysql's owner
+   * chose it.
+   */
   readonly isRoleShared?: boolean;
-  /** Bytes of a part of an upload: 5 MiB at least. Default: 16 MiB. */
+  /** The size of an upload part in bytes, at least 5 MiB. The default is 16 MiB. */
   readonly part?: number;
-  /** Parts in memory. With two, which is the default, the next one is filled while one is sent. */
+  /** The number of upload parts in memory. With two, the default, one is filled while the other is sent. */
   readonly buffers?: 1 | 2;
 }
 
-/** Throws a StoreError that names the variable and the field that it comes from. */
+/**
+ * Returns the S3 or Azure store that `env` describes. For an invalid setting, throws a StoreError that names
+ * the variable and its spec field.
+ */
 export function storeFrom(
   env: Environment,
   { ca, isRoleShared, part = PART, buffers = 2 }: StoreDetails = {},
@@ -63,7 +75,10 @@ export function storeFrom(
   });
 }
 
-/** By default, the bucket is in the path of an endpoint, which most stores understand. Amazon wants it in the host's name. */
+/**
+ * Returns the bucket's base URL. A custom endpoint defaults to path style, which most stores support, and
+ * Amazon S3 to virtual-hosted style.
+ */
 export function bucketAddress(env: Environment, region: string, { field }: Origin): URL {
   const bucket = env.STORE_BUCKET;
   if (!bucket || /[^\w.-]/.test(bucket))
@@ -77,7 +92,7 @@ export function bucketAddress(env: Environment, region: string, { field }: Origi
       );
     const path = endpoint.pathname.replace(/\/$/, '');
     if (pathStyle !== 'false') return new URL(`${path}/${bucket}/`, endpoint);
-    // no name can stand before an IP address
+    // Parsing fails if the endpoint is an IP address, which cannot have the bucket as a subdomain.
     const hosted = URL.parse(`${endpoint.protocol}//${bucket}.${endpoint.host}${path}/`);
     if (hosted && /^[a-z\d-]+(\.[a-z\d-]+)*$/.test(bucket)) return hosted;
     throw wrong(
@@ -85,12 +100,12 @@ export function bucketAddress(env: Environment, region: string, { field }: Origi
     );
   }
   const amazon = `s3.${region}.${domainOf(region)}`;
-  // Amazon's certificate covers one more label only
+  // A bucket name with dots needs path style, because Amazon's wildcard certificate covers only one label.
   const isInPath = pathStyle === 'true' || bucket.includes('.');
   return new URL(isInPath ? `https://${amazon}/${bucket}/` : `https://${bucket}.${amazon}/`);
 }
 
-/** It becomes a part of host names. */
+/** Returns the region, by default us-east-1. It is validated because it becomes part of host names. */
 function regionOf({ AWS_REGION: region }: Environment, { field }: Origin): string {
   if (region && /[^\w-]/.test(region))
     throw wrong(
@@ -106,7 +121,7 @@ const domainOf = (region: string): string =>
 
 function prefixOf(prefix: string, { field }: Origin): string {
   const names = prefix.split('/').filter(Boolean);
-  // an address would swallow them
+  // Refuse `.` and `..`, because URL parsing would remove them.
   if (names.some((name) => name === '.' || name === '..'))
     throw wrong(
       `STORE_PREFIX is "${prefix}", but must not have . or .. as a folder: correct ${field}.prefix`,

@@ -1,17 +1,20 @@
-/** Where the settings of a store come from, so that an error can name what to change. */
+/**
+ * Advice for S3 errors, and the origin of a store's settings, so that an error can name the field or Secret
+ * to change.
+ */
 export interface Origin {
   /** The field of the Mysql that describes the store, for example spec.backup.store. */
   readonly field: string;
-  /** The Secret with the credentials. Undefined: there is none. */
+  /** The name of the Secret with the credentials, if there is one. */
   readonly secret: string | undefined;
 }
 
-/** Where the credentials are, for a message. */
+/** Names the source of the credentials for an error message. */
 export const holderOf = ({ secret }: Origin): string => (secret ? `the Secret ${secret}` : 'the environment');
 
 /**
- * What a person can do about a refusal, by the store's word for it. Undefined when we know no more than that word.
- * `region`: where the bucket is, if the store has said so.
+ * Returns advice for an S3 error code, or undefined for an unknown code. `region` is the bucket's real
+ * region, if the store reported it.
  */
 export function wayOut(code: string, origin: Origin, region = ''): string | undefined {
   const { field } = origin;
@@ -21,7 +24,7 @@ export function wayOut(code: string, origin: Origin, region = ''): string | unde
     case 'InvalidBucketName':
       return `Correct ${field}.bucket, or make the bucket`;
     case 'InvalidAccessKeyId':
-    // versitygw with one user
+    // versitygw in single-user mode sends this code for an unknown access key.
     case 'XAdminUserNotFound':
       return `Correct AWS_ACCESS_KEY_ID in ${keys}`;
     case 'SignatureDoesNotMatch':

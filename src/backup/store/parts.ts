@@ -1,18 +1,27 @@
-/** Cuts a stream into pieces of the same size, as some stores want them. One or two buffers are all the memory that it takes, whatever the stream. */
+/**
+ * Splits a stream into upload parts of equal size, as some stores require. It uses only one or two buffers,
+ * however long the stream is.
+ */
 
 export interface Part {
-  /** Overwritten when as many parts more are asked for as there are buffers. */
+  /**
+   * The part's data, in a reused buffer. With one buffer the next part overwrites it, and with two the part
+   * after that.
+   */
   readonly bytes: Uint8Array;
   readonly last: boolean;
 }
 
-/** Gives one part at least. Only the last one may be shorter, and it is empty only when the stream is. */
+/**
+ * Yields at least one part. Only the last part may be shorter than `size`, and it is empty only if the stream
+ * is.
+ */
 export async function* partsOf(
   body: AsyncIterable<Uint8Array>,
   size: number,
   buffers: 1 | 2,
 ): AsyncGenerator<Part> {
-  // not initialised: the kernel gives memory only for what is written
+  // The buffers are not zeroed, so the kernel allocates only the pages that are written.
   let filling = Buffer.allocUnsafeSlow(size);
   let other = buffers === 1 ? filling : Buffer.allocUnsafeSlow(size);
   let filled = 0;

@@ -1,10 +1,13 @@
-/** The HTTP proxy between this process and a store. */
+/** Reads the settings of the HTTP proxy between this process and a store. */
 import { StoreError } from './store.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 export type ProxyEnv = Readonly<Partial<Record<'HTTP_PROXY' | 'HTTPS_PROXY' | 'NO_PROXY', string>>>;
 
-/** As in curl, the lower-case variable wins and the scheme defaults to http. Throws StoreError. */
+/**
+ * Returns the normalized proxy variables. As in curl, the lower-case variable wins and the scheme defaults to
+ * http. Throws StoreError for an invalid address.
+ */
 export function proxyFrom(env: Environment): ProxyEnv {
   const read = (name: string): string => (env[name.toLowerCase()] || env[name] || '').trim();
   const address = (name: string): ProxyEnv => {
@@ -12,7 +15,7 @@ export function proxyFrom(env: Environment): ProxyEnv {
     if (!text) return {};
     const url = URL.parse(text.includes('://') ? text : `http://${text}`);
     if (url && ['http:', 'https:'].includes(url.protocol)) return { [name]: url.href };
-    // without the value, which may hold a password
+    // The message omits the value, which may contain a password.
     throw new StoreError(
       'refused',
       `${name} must be an address like http://proxy.example:3128: correct the operator's proxy settings`,

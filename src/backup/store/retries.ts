@@ -1,13 +1,16 @@
-/** When to try again, and when to give up. One of these belongs to one call of the store, whatever number of requests that takes. */
+/**
+ * Retries store requests with exponential backoff and a time limit. One Retries object serves one operation,
+ * however many requests it takes.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { StoreError } from './store.ts';
 
-/** Milliseconds before the first retry. Each one waits twice as long as the one before. */
+/** The delay before the first retry, in milliseconds. It doubles with each further retry. */
 const FIRST_PAUSE = 250;
 const LONGEST_PAUSE = 20_000;
 
 export class Retries {
-  /** Milliseconds since the first of the failures in a row. */
+  /** How long to keep retrying, in milliseconds from the first of the consecutive failures. */
   readonly #giveUpAfter: number;
   readonly #signal: AbortSignal;
   #failingSince: number | undefined;
@@ -18,7 +21,7 @@ export class Retries {
     this.#signal = signal;
   }
 
-  /** Repeats an attempt until it succeeds, or `after` gives up. */
+  /** Repeats an attempt until it succeeds, fails permanently or reaches the time limit. */
   async run<Result>(attempt: () => Promise<Result>): Promise<Result> {
     for (;;) {
       try {
@@ -29,13 +32,14 @@ export class Retries {
     }
   }
 
-  /** Waits until the next attempt. Throws the error instead when another attempt is of no use, or it is time to give up. */
+  /** Waits before the next attempt. Throws instead if the error is permanent or the time limit is reached. */
   async after(error: unknown): Promise<void> {
     this.#signal.throwIfAborted();
     if (!(error instanceof StoreError) || error.reason !== 'unavailable') throw error;
     const now = performance.now();
     this.#failingSince ??= now;
-    // at least half, so that a busy store gets its rest; the other half by chance, so that many clients do not come back at once
+    // Wait at least half of the delay, to relieve a busy store. The other half is jitter, so that clients do
+    // not all retry at once.
     const wait = this.#pause * (0.5 + Math.random() / 2);
     const failing = now - this.#failingSince;
     if (failing + wait > this.#giveUpAfter)
@@ -51,7 +55,7 @@ export class Retries {
     this.#pause = Math.min(2 * this.#pause, LONGEST_PAUSE);
   }
 
-  /** The store works again: later failures count anew. */
+  /** Resets the backoff and the time limit after the operation has made progress. */
   progress(): void {
     this.#failingSince = undefined;
     this.#pause = FIRST_PAUSE;

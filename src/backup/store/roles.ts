@@ -1,4 +1,7 @@
-/** The keys of an IAM role of the pod's service account: by IRSA, or by EKS Pod Identity. */
+/**
+ * Fetches temporary credentials for the IAM role of the pod's service account, through IRSA or EKS Pod
+ * Identity.
+ */
 import { readFile } from 'node:fs/promises';
 import { refusedWith } from './answer.ts';
 import { MOST_REPLY_BYTES, readAtMost } from './bounds.ts';
@@ -10,20 +13,23 @@ export interface RoleKeys {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
   readonly sessionToken: string;
-  /** Milliseconds since 1970. */
+  /** When the credentials expire, in milliseconds since 1970. */
   readonly expires: number;
 }
 
-/** One attempt: the store's retries cover it. Throws StoreError. */
+/** Fetches a role's credentials in one attempt; the store's retries repeat it. Throws StoreError. */
 type Fetch = (signal: AbortSignal) => Promise<RoleKeys>;
 
-/** Keys are renewed so many milliseconds before they expire: a long request still needs them. */
+/** Credentials are renewed this many milliseconds before they expire, so that they outlast a long request. */
 const MARGIN = 5 * 60_000;
-/** While the renewal fails, keys are used until so many milliseconds before they expire. */
+/** While renewal fails, the old credentials are used until this many milliseconds before they expire. */
 const LAST_MARGIN = 60_000;
 const SILENCE = 10_000;
 
-/** By role. The archiver opens a store for each run, and a process has only the role of its pod. */
+/**
+ * The cache of credentials by role. It is global because the archiver opens a new store for each run, and it
+ * stays small because a process has only its pod's role.
+ */
 const known = new Map<string, RoleKeys>();
 
 const cached =
@@ -64,7 +70,10 @@ export const webIdentity = (roleArn: string, tokenFile: string, sts: URL, send: 
     }
   });
 
-/** Not the SDK's fromHttp: it takes no sender and no signal, and reads a reply of any length. */
+/**
+ * Returns a function that fetches credentials from the EKS Pod Identity agent. The SDK's fromHttp is not
+ * used, because it accepts no HTTP client or abort signal, and does not limit the response.
+ */
 export const podIdentity = (tokenFile: string, agent: URL, send: Send): Fetch =>
   cached(`${agent} ${tokenFile}`, async (signal) => {
     const headers = { authorization: await tokenIn(tokenFile, 'AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE') };
@@ -96,7 +105,7 @@ function checked(
 export const isHeaderValue = (value: unknown): value is string =>
   typeof value === 'string' && /^[ -~]+$/.test(value);
 
-/** Read each time, because the kubelet renews it. */
+/** Reads the service account token. It is not cached, because the kubelet rotates it. */
 async function tokenIn(file: string, variable: string): Promise<string> {
   try {
     return (await readFile(file, 'utf8')).trim();

@@ -8,12 +8,18 @@ import type { Origin } from './origin.ts';
 import type { HttpAnswer, Send } from './sender.ts';
 
 type Sdk = typeof import('./aws-sdk.ts');
-/** Makes a command once the SDK is loaded. Of its type, only the output matters. */
+/**
+ * A function that creates an S3 command once the SDK is loaded. The type describes only enough of the command
+ * to infer its output.
+ */
 export type Command<Output> = (sdk: Sdk) => {
   resolveMiddleware(...args: never[]): (args: never) => Promise<{ output: Output }>;
 };
 
-/** For every command. The real name is in the address: by a name like `a--x-s3`, the SDK would choose other hosts and signatures. */
+/**
+ * A placeholder bucket name for every command; the real name is in the endpoint URL. Given a name such as
+ * `a--x-s3`, the SDK would choose other hosts and signatures.
+ */
 export const BUCKET = { Bucket: 'bucket' } as const;
 
 export interface BucketAccess {
@@ -33,7 +39,7 @@ export class BucketClient {
     this.#access = access;
   }
 
-  /** One attempt. Throws StoreError. */
+  /** Sends one command, without retries. Throws StoreError. */
   async send<Output>(
     command: Command<Output>,
     expected: Expected,
@@ -41,7 +47,7 @@ export class BucketClient {
   ): Promise<{ readonly output: Output; readonly answer: HttpAnswer }> {
     const { credentials, send, origin } = this.#access;
     const sdk = await import('./aws-sdk.ts');
-    // not left to the SDK, which would fetch them without the signal
+    // Fetch the credentials here, because the SDK would fetch them without the abort signal.
     const keys = await credentials(signal);
     if (this.#current?.keys !== keys) this.#current = { keys, client: clientFor(sdk, keys, this.#access) };
     const exchange = new Exchange(send, expected, signal);
@@ -70,7 +76,7 @@ function clientFor(sdk: Sdk, keys: Keys, { bucket, region }: BucketAccess): S3Cl
       url: new URL(bucket.href.slice(0, -1)),
       properties: { authSchemes: [signing] },
     }),
-    // Google's store and others refuse the optional checksums
+    // Google Cloud Storage and other stores refuse the optional checksums.
     requestChecksumCalculation: 'WHEN_REQUIRED',
     responseChecksumValidation: 'WHEN_REQUIRED',
     expectContinueHeader: false,
@@ -88,10 +94,13 @@ function clientFor(sdk: Sdk, keys: Keys, { bucket, region }: BucketAccess): S3Cl
   return client;
 }
 
-/** Content-MD5 is signed, so it protects the body, which need not be hashed twice. Buckets with Object Lock ask for it. */
+/**
+ * Adds Content-MD5 and turns off payload signing. The signed MD5 header already protects the body, which
+ * saves a second hash, and buckets with Object Lock require the header.
+ */
 function makePlain({ headers, query, body }: SdkRequest): void {
   if (body) headers['content-md5'] = createHash('md5').update(body).digest('base64');
   headers['x-amz-content-sha256'] = 'UNSIGNED-PAYLOAD';
-  // the SDK's own addition, which no store needs
+  // The SDK adds this parameter, but no store needs it.
   delete query['x-id'];
 }

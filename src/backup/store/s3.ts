@@ -1,4 +1,7 @@
-/** A bucket that speaks S3. Not the SDK's lib-storage for uploads: it allocates each part anew, and here one or two buffers are all. */
+/**
+ * The Store implementation for S3. Uploads reuse one or two buffers, unlike the SDK's lib-storage, which
+ * allocates each part.
+ */
 import { unescape as decoded } from 'node:querystring';
 import { toStoreError } from './answer.ts';
 import { MOST_PAGE_BYTES, type Page, paginate } from './bounds.ts';
@@ -11,11 +14,14 @@ import { type Store, type StoredObject, StoreError, type StoreOptions } from './
 
 export type S3Options = BucketAccess & StoreOptions;
 
-/** Milliseconds in which a store puts the parts together. Some copy them, and say nothing meanwhile. */
+/**
+ * The timeout for completing a multipart upload, in milliseconds. Some stores copy all parts and send nothing
+ * meanwhile.
+ */
 const JOIN_SILENCE = 10 * 60_000;
-/** Milliseconds for removing the parts of an upload that failed. */
+/** The timeout for aborting a failed multipart upload, in milliseconds. */
 const CLEAN_UP = 10_000;
-/** Characters of a key, as S3 limits them, and of an ETag. */
+/** S3's limit on the length of a key. We apply it to ETags too. */
 const MAX_KEY_CHARS = 1_024;
 
 export class S3Store implements Store {
@@ -46,14 +52,15 @@ export class S3Store implements Store {
         sending.catch((error) => stop.abort(error));
         sent.push(sending);
         bytes += part.bytes.length;
-        // the next part takes its buffer
+        // Wait for the part whose buffer is reused next.
         await sent.at(-buffers);
       }
       await this.#join(key, uploadId ?? '', await Promise.all(sent), bytes, signal);
     } catch (error) {
       stop.abort(error);
       await Promise.allSettled(sent);
-      // with a deadline of its own, because an abort may be what ended the upload; what stays is left to sweep()
+      // The cleanup has its own timeout, because the caller's signal may be aborted. If it fails, sweep()
+      // removes the parts later.
       const limit = AbortSignal.timeout(CLEAN_UP);
       if (uploadId !== undefined) await this.#abandon(key, uploadId, limit).catch(() => undefined);
       throw error;
@@ -75,7 +82,8 @@ export class S3Store implements Store {
           signal,
         );
         etag ??= answer.headers.etag;
-        // a server that ignores the range begins anew
+        // A server that ignores the Range header starts from the beginning, so skip the bytes that were
+        // already yielded.
         let known = answer.status === 206 ? 0 : at;
         for await (const chunk of answer.body) {
           const news = chunk.subarray(known);
@@ -102,7 +110,7 @@ export class S3Store implements Store {
 
   async sweep(prefix: string, before: Date, signal: AbortSignal): Promise<void> {
     const input = { ...BUCKET, EncodingType: 'url', Prefix: this.#options.prefix + prefix } as const;
-    // the next sweep handles further pages
+    // Only the first page is read. The next sweep handles the rest.
     const page = await this.#ask((sdk) => new sdk.ListMultipartUploadsCommand(input), signal, {
       most: MOST_PAGE_BYTES,
     });
@@ -125,13 +133,14 @@ export class S3Store implements Store {
       Prefix: ours + prefix,
       StartAfter: after ? ours + after : undefined,
       ContinuationToken: token,
-      // 1,000 of the longest keys would not fit into a page
+      // With a long prefix, 1,000 keys could exceed the size limit of a page.
       MaxKeys: Buffer.byteLength(ours) > 200 ? 500 : undefined,
     } as const;
-    // without the root, the page of a proxy would say that there are no backups
+    // Require the root element. Otherwise a proxy's HTML page would be read as a bucket without backups.
     const expected = { root: 'ListBucketResult', most: MOST_PAGE_BYTES };
     const page = await this.#ask((sdk) => new sdk.ListObjectsV2Command(input), signal, expected);
-    // a store without ListObjectsV2 would seem to have at most 1,000 objects
+    // A store without ListObjectsV2 sends no continuation token, and would seem to have at most 1,000
+    // objects.
     if (Boolean(page.IsTruncated) !== Boolean(page.NextContinuationToken)) throw this.#malformed('list');
     const items = (page.Contents ?? []).map(({ Key, Size, LastModified }) => ({
       key: this.#keyOf(Key, page.EncodingType),
@@ -141,7 +150,10 @@ export class S3Store implements Store {
     return { items, next: page.NextContinuationToken };
   }
 
-  /** A key of a listing, as callers know it. A store may ignore that we asked for an encoding. */
+  /**
+   * Decodes a listed key and removes the store's prefix. `encoding` comes from the response, because a store
+   * may ignore the requested one.
+   */
   #keyOf(listed: unknown, encoding: string | undefined): string {
     if (typeof listed !== 'string') throw this.#malformed('list');
     const key = encoding === 'url' ? decoded(listed.replaceAll('+', ' ')) : listed;
@@ -193,7 +205,8 @@ export class S3Store implements Store {
         silence: JOIN_SILENCE,
       });
     } catch (error) {
-      // it was done at the first attempt, and only the answer was lost
+      // If the upload is gone but the object exists, an earlier attempt succeeded and only its response was
+      // lost.
       if (isCode(error, 'NoSuchUpload') && (await this.#has(key, bytes, signal))) return;
       throw error;
     }
@@ -211,7 +224,7 @@ export class S3Store implements Store {
     );
   }
 
-  /** Asks until there is an answer, and reads it. */
+  /** Sends a command, retries transient failures, and returns the parsed output. */
   async #ask<Output>(
     command: Command<Output>,
     signal: AbortSignal,
@@ -224,7 +237,7 @@ export class S3Store implements Store {
 
 const isCode = (error: unknown, code: string): boolean => error instanceof StoreError && error.code === code;
 
-/** For `catch`: throws every error but that one. */
+/** Returns a `catch` handler that ignores the StoreError with this code and rethrows any other error. */
 const unless =
   (code: string) =>
   (error: unknown): void => {

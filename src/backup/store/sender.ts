@@ -1,6 +1,6 @@
 /**
- * Sends one HTTP request over connections that stay open. An object may take hours, but no minute may pass without progress. Why not fetch or
- * an SDK's handler: they do not limit a body that trickles.
+ * The HTTP client for stores, with keep-alive connections. A transfer may take hours, but fails after a
+ * minute without progress. Neither fetch nor the SDKs' handlers can time out a body that only trickles.
  */
 import * as http from 'node:http';
 import * as https from 'node:https';
@@ -15,39 +15,56 @@ export interface HttpRequest {
   readonly url: URL;
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: Uint8Array;
-  /** Milliseconds for which the server may be silent. Default: a minute. */
+  /** How long the request may go without progress, in milliseconds. The default is a minute. */
   readonly silence?: number;
-  /** Bytes of the answer's body that must come within that time. Infinity: all of it. Default: PROGRESS. */
+  /**
+   * The bytes of the response body that must arrive within each idle timeout. Infinity requires the whole
+   * body. The default is MIN_PROGRESS_BYTES.
+   */
   readonly progress?: number;
 }
 
 export interface HttpAnswer {
   readonly status: number;
   readonly headers: http.IncomingHttpHeaders;
-  /** To be read to its end, or returned from. Throws when it ends before its Content-Length. */
+  /**
+   * The response body. The caller must read it to the end or close the iterator. It throws if it ends before
+   * its Content-Length.
+   */
   readonly body: AsyncIterable<Uint8Array>;
 }
 
-/** Throws StoreError: 'refused' when the certificate is not trusted, 'unavailable' when the connection fails. */
+/**
+ * Sends one HTTP request. Throws StoreError: 'refused' if the certificate is not trusted, and 'unavailable'
+ * if the connection fails.
+ */
 export type Send = (request: HttpRequest, signal: AbortSignal) => Promise<HttpAnswer>;
 
 export interface SenderOptions {
-  /** Certificates in PEM, trusted beside those that Node trusts. */
+  /** PEM certificates to trust in addition to Node's defaults. */
   readonly ca?: string | undefined;
   readonly origin: Origin;
-  /** The way out when a certificate is not trusted. Default: the store's caSecret. */
+  /**
+   * The advice in the error for an untrusted certificate. The default advice is to set the store's caSecret.
+   */
   readonly toTrust?: string;
-  /** The setting with the server's address. Default: the store's endpoint. */
+  /**
+   * The name of the setting that holds the server's address, for error messages. The default is the store's
+   * endpoint field.
+   */
   readonly setting?: string;
   readonly proxy?: ProxyEnv;
 }
 
-/** Bytes that count as progress. Fewer are a trickle, which would keep a request alive for ever. */
+/**
+ * The minimum number of bytes that counts as progress. Without a minimum, a trickle would keep a request
+ * alive for ever.
+ */
 export const PROGRESS = 64 * 1024;
 const SILENCE_MS = 60_000;
-/** Milliseconds for which an idle connection is kept. One process may speak to hundreds of stores. */
+/** How long an idle connection is kept. The time is short because one process may use hundreds of stores. */
 const IDLE_MS = 5_000;
-/** Bytes that are written at once. Each time, the deadline begins anew. */
+/** A request body is written in pieces of this many bytes, and each piece restarts the idle timeout. */
 const PIECE = 256 * 1024;
 
 export function sender(options: SenderOptions): Send {
@@ -77,7 +94,7 @@ export function sender(options: SenderOptions): Send {
         deadline.end();
         reject(failed(error));
       });
-      // after 101 Switching Protocols, Node reports neither a response nor an error
+      // After 101 Switching Protocols, Node emits neither a response nor an error, so fail the request here.
       request.on('upgrade', (_, socket) => {
         socket.destroy();
         request.emit('error', new Error('the server switched protocols'));
@@ -102,7 +119,10 @@ function* pieces(body: Uint8Array, deadline: Deadline): Generator<Uint8Array> {
   }
 }
 
-/** The deadline runs only while we wait for the server, not while the consumer takes its time. */
+/**
+ * Streams a response body under the idle timeout. The timer runs only while waiting for the server, not while
+ * the consumer handles a chunk.
+ */
 async function* read(
   request: http.ClientRequest,
   response: http.IncomingMessage,
@@ -127,12 +147,12 @@ async function* read(
     throw failed(error);
   } finally {
     deadline.end();
-    // a refusal may come before all was sent: the server need not read the rest
+    // A server may refuse a request without reading its whole body, so stop sending the rest.
     if (!request.writableFinished) request.destroy();
   }
 }
 
-/** Passes when nothing has restarted it for `silence` milliseconds. */
+/** An idle timer that can be paused. It reports an error unless it is restarted within the timeout. */
 class Deadline {
   readonly #silence: number;
   readonly #pass: (error: Error) => void;
@@ -153,7 +173,7 @@ class Deadline {
     this.resume();
   }
 
-  /** Goes on with the time that was left at the pause. */
+  /** Resumes the timer with the time that was left when it was paused. */
   resume(): void {
     if (this.#over) return;
     const pass = (): void =>
@@ -168,14 +188,14 @@ class Deadline {
     this.#left -= performance.now() - this.#since;
   }
 
-  /** For good. */
+  /** Stops the timer permanently, so that a later restart has no effect. */
   end(): void {
     this.#over = true;
     this.pause();
   }
 }
 
-/** OpenSSL's words for a certificate that it does not trust, and Node's for one with another name. */
+/** Matches OpenSSL's error codes for an untrusted certificate, and Node's code for a host name mismatch. */
 const UNTRUSTED = /CERT|UNABLE_TO|SELF_SIGNED/;
 
 function toStoreError(
@@ -185,7 +205,8 @@ function toStoreError(
 ): StoreError {
   const { message, code = '' }: NodeJS.ErrnoException =
     error instanceof Error ? error : new Error(String(error));
-  // Node's words for these two quote the proxy's password and reply, or the names in a foreign certificate
+  // Replace Node's messages for the next two codes. They quote the proxy's password and response, or the
+  // names in another server's certificate.
   if (code === 'ERR_PROXY_TUNNEL')
     return new StoreError(
       'unavailable',
@@ -196,7 +217,7 @@ function toStoreError(
     return new StoreError('refused', `${what}: the certificate is for another host. Correct ${setting}`, {
       code,
     });
-  // what Node adds behind a semicolon are options of its own
+  // Drop the text after a semicolon, where Node suggests its own command-line options.
   const said = `${what}: ${message.split(';')[0] || code}`;
   const details = { cause: error, code };
   if (UNTRUSTED.test(code))

@@ -1,57 +1,77 @@
-/** The port to object storage: what backups need of a bucket. Keys are relative to the store's prefix and have no `.` or `..` between slashes. */
+/**
+ * The interface to object storage that backups use. Keys are relative to the store's prefix and have no `.`
+ * or `..` between slashes.
+ */
 
 export interface StoredObject {
   readonly key: string;
   readonly bytes: number;
-  /** When it was written, by the store's clock. */
+  /** When the object was written, by the store's clock. */
   readonly at: Date;
 }
 
 export interface StoreOptions {
-  /** What all keys begin with: empty, or with a slash at its end. */
+  /** The prefix of all keys. It is empty or ends with a slash. */
   readonly prefix: string;
-  /** Milliseconds for which a store that fails is tried again. */
+  /** How long a failing request is retried, in milliseconds. */
   readonly giveUpAfter: number;
-  /** Bytes of a part. S3 stores want 5 MiB at least and take 10,000 parts. */
+  /** The size of an upload part in bytes. S3 requires at least 5 MiB, and allows 10,000 parts. */
   readonly part: number;
-  /** Parts in memory. With two, the next one is filled while one is sent. */
+  /** The number of upload parts in memory. With two, one is filled while the other is sent. */
   readonly buffers: 1 | 2;
 }
 
-/** Every call tries again for a while when the store is busy or cut off, then throws a StoreError. An abort throws the signal's reason. */
+/**
+ * A bucket in object storage. Every method retries for a while if the store is busy or unreachable, and then
+ * throws a StoreError. An abort throws the signal's reason.
+ */
 export interface Store {
-  /** Writes or replaces an object, whole or not at all. */
+  /** Writes or replaces an object atomically. */
   put(key: string, body: Uint8Array, signal: AbortSignal): Promise<void>;
   /**
-   * Writes an object of unknown length, up to 10,000 parts. Two parts are all the memory that it takes.
-   * Nothing is left behind when it fails, also when `body` throws, except blocks that Azure removes by itself.
+   * Writes an object of unknown length in up to 10,000 parts, with at most two parts in memory. A failure,
+   * including one of `body`, leaves nothing behind except blocks that Azure removes by itself.
    */
   upload(key: string, body: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void>;
-  /** Reads an object and goes on where it was cut. Throws 'missing' when there is none. */
+  /**
+   * Streams an object, and resumes an interrupted download. Throws a 'missing' StoreError if the object does
+   * not exist.
+   */
   get(key: string, signal: AbortSignal): AsyncIterable<Uint8Array>;
-  /** All objects whose keys begin with `prefix`, in the order of their keys. `after`: only those behind this key. */
+  /**
+   * Lists the objects whose keys begin with `prefix`, sorted by key. With `after`, the listing starts after
+   * that key.
+   */
   list(prefix: string, signal: AbortSignal, after?: string): AsyncIterable<StoredObject>;
-  /** Does nothing when there is no such object. */
+  /** Deletes an object. A missing object is not an error. */
   delete(key: string, signal: AbortSignal): Promise<void>;
   /**
-   * Removes the parts of uploads under `prefix` that began before that time and never ended, because their process was killed. No list shows
-   * them, but they are paid for.
+   * Aborts the unfinished multipart uploads under `prefix` that began before the given time. Killed processes
+   * leave such parts, which no object listing shows but the provider bills.
    */
   sweep(prefix: string, before: Date, signal: AbortSignal): Promise<void>;
 }
 
 /**
- * - refused: somebody must change something. Credentials, rights, the address or the bucket's name are wrong, or it is full.
- * - missing: there is no such object.
- * - unavailable: the store did not answer as it should, after all retries.
+ * Why a store operation failed.
+ *
+ * - refused: the user must act, because the credentials, permissions, address or bucket are wrong, or the
+ *   store is full.
+ *
+ * - missing: the object does not exist.
+ *
+ * - unavailable: a transient failure outlasted all retries.
  */
 export type StoreFailure = 'refused' | 'missing' | 'unavailable';
 
-/** The message has the store's status and error code and, where the cause is a setting, its name. Never the text of a reply. */
+/**
+ * A failed store operation. The message has the HTTP status, the error code and any setting to correct, but
+ * never the text of a response.
+ */
 export class StoreError extends Error {
   override readonly name = 'StoreError';
   readonly reason: StoreFailure;
-  /** The store's own word for it, such as NoSuchBucket. */
+  /** The store's error code, such as NoSuchBucket. */
   readonly code: string | undefined;
   constructor(
     reason: StoreFailure,
@@ -64,5 +84,5 @@ export class StoreError extends Error {
   }
 }
 
-/** A setting that somebody must correct. */
+/** Returns the error for an invalid setting, which is not retried. */
 export const wrong = (message: string): StoreError => new StoreError('refused', message);
