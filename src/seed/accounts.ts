@@ -1,6 +1,7 @@
 /**
- * Copies the accounts of a source as rows of the grant tables. SHOW CREATE USER leaves out the second password and a password's age, and GRANT
- * refuses a table that is gone or a role that is not copied.
+ * Copies the source's accounts as rows of the grant tables. Account statements would not do: SHOW CREATE USER
+ * omits the secondary password and a password's age, and GRANT refuses a dropped table or a role that is not
+ * copied.
  */
 
 import { fromHex, toHex } from '../mysql/protocol/hex.ts';
@@ -18,7 +19,7 @@ const HAS_PASSWORD =
   `plugin IN (${PASSWORD_PLUGINS}) AND (plugin <> 'mysql_native_password' OR IFNULL(authentication_string, '') <> '')` +
   " AND User_attributes->'$.multi_factor_authentication' IS NULL";
 
-/** The rows that need no change, by table. */
+/** For each grant table, the WHERE condition that selects the rows to copy unchanged. */
 const PLAIN_ROWS = {
   user: `${USER_ACCOUNTS} AND ${HAS_PASSWORD}`,
   db: OF_COPIED,
@@ -30,7 +31,7 @@ const PLAIN_ROWS = {
   default_roles: `${OF_COPIED} AND ${isCopied('DEFAULT_ROLE_USER, DEFAULT_ROLE_HOST')}`,
 };
 
-/** MySQL 8.2 has split it. */
+/** The privileges that replace a removed one. MySQL 8.2 split SET_USER_ID in two. */
 const SUCCESSORS: ReadonlyMap<string, readonly string[]> = new Map([
   ['SET_USER_ID', ['SET_ANY_DEFINER', 'ALLOW_NONEXISTENT_DEFINER']],
 ]);
@@ -38,7 +39,7 @@ const SUCCESSORS: ReadonlyMap<string, readonly string[]> = new Map([
 const accountOf = (user?: string | null, host?: string | null): string =>
   `${fromHex(user ?? '')}@${fromHex(host ?? '')}`;
 
-/** Resolves with sentences about what differs from the source. */
+/** Copies the accounts and their privileges. Resolves with warnings about what differs from the source. */
 export async function copyAccounts(
   source: Queryable,
   target: Queryable,
@@ -54,7 +55,8 @@ export async function copyAccounts(
   const tenants = await readTenants(source);
   await source.query('COMMIT', QUERY_TIMEOUT);
   await target.query('FLUSH PRIVILEGES', QUERY_TIMEOUT);
-  // adopt.sh knows only the tenants in the copied rows, which are older than these accounts
+  // Lock the tenants' accounts here. adopt.sh knows only the tenants in the copied snapshot, which is older
+  // than these accounts.
   if (tenants.length > 0) await target.query(lockTenants(tenants), QUERY_TIMEOUT);
   for (const grant of lost) say(`a privilege was not granted: ${grant}`);
   return [
@@ -63,7 +65,10 @@ export async function copyAccounts(
   ];
 }
 
-/** Whoever cannot log in here may still be a role or a definer. Resolves with those that were not locked on the source. */
+/**
+ * Copies, as locked accounts, those whose authentication does not work here, because they may still be roles
+ * or definers. Resolves with the ones that were not locked on the source.
+ */
 async function copyAsLocked(source: Queryable, target: Queryable): Promise<string[]> {
   const table = await sharedTable(source, target, 'user');
   const rows = await readRows(source, table, `${USER_ACCOUNTS} AND NOT (${HAS_PASSWORD})`);
@@ -85,10 +90,13 @@ function withoutLogin(row: GrantRow): GrantRow {
   };
 }
 
-/** Resolves with those that this server does not know. */
+/**
+ * Copies the grants of dynamic privileges. Resolves with the grants that were skipped because the target does
+ * not know the privilege.
+ */
 async function copyDynamicPrivileges(source: Queryable, target: Queryable): Promise<string[]> {
   const table = await sharedTable(source, target, 'global_grants');
-  // root has all
+  // The target's root has every dynamic privilege, so this table lists all that the target knows.
   const known = new Set((await target.query('SELECT PRIV FROM mysql.global_grants', QUERY_TIMEOUT)).flat());
   const grants = (await readRows(source, table, OF_COPIED)).flatMap((row) => {
     const name = fromHex(row.priv ?? '');
@@ -115,7 +123,9 @@ async function rolesLeftOut(source: Queryable): Promise<string[]> {
   return rows.map(([role, roleHost, user, host]) => `the role ${role}@${roleHost} to ${user}@${host}`);
 }
 
-/** A sentence, if the copy has views, routines, triggers or events of accounts that it lacks. */
+/**
+ * Returns a warning if views, routines, triggers or events of the copy have definers that do not exist there.
+ */
 export async function missingDefiners(target: Queryable): Promise<string[]> {
   const definers = ['VIEWS', 'ROUTINES', 'TRIGGERS', 'EVENTS']
     .map((table) => `SELECT CAST(DEFINER AS BINARY) AS name FROM information_schema.${table}`)

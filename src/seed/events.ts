@@ -1,4 +1,4 @@
-/** Turns off the scheduled events in the data of a new follower, where no agent runs yet (docs/adr/0028). */
+/** Disables the scheduled events in a new follower's data, before any agent runs there (docs/adr/0028). */
 import { Permanent } from '../errors.ts';
 import { compareVersions } from '../mysql/dialect.ts';
 import { EVENT_FINGERPRINT, EVENT_SESSION, spelledAlteration } from '../mysql/events.ts';
@@ -6,8 +6,9 @@ import { QUERY_TIMEOUT, type Queryable } from '../mysql/sql/queryable.ts';
 import { quoteText } from '../mysql/sql/quote.ts';
 
 /**
- * As replication stores them: one that ran on a follower would write what the source writes too. The promotion enables those that run on the
- * source by then. `db` sends each character of a statement as one byte.
+ * Sets every enabled event to DISABLE ON REPLICA, as replication would. An event that ran on the follower
+ * would duplicate the source's writes. The promotion enables the events that are enabled on the source by
+ * then. `db` must send each character of a statement as one byte.
  */
 export async function disableEvents(db: Queryable, version: string): Promise<void> {
   const query = (sql: string) => db.query(sql, QUERY_TIMEOUT);
@@ -24,7 +25,8 @@ export async function disableEvents(db: Queryable, version: string): Promise<voi
       throw new Permanent(
         `the event ${schema}.${name} cannot be disabled for the time of following, as ${charset} cannot spell its name or definer: create it again on the source, in utf8mb4`,
       );
-    // ALTER EVENT stores the character set of its session, and the body is read in that character set from then on
+    // Use the event's own character set. ALTER EVENT stores that of the session, and the body is parsed in it
+    // from then on.
     await query(
       `SET character_set_client = ${quoteText(`${charset}`)}, collation_connection = ${quoteText(`${collation}`)}`,
     );

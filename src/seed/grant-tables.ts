@@ -1,13 +1,16 @@
-/** Rows of the grant tables on their way between two servers. All values travel in hexadecimal, so no name is ever parsed or quoted. */
+/**
+ * Reads and writes rows of the grant tables. All values are transferred in hexadecimal, so no name is ever
+ * parsed or quoted.
+ */
 import { QUERY_TIMEOUT, type Queryable } from '../mysql/sql/queryable.ts';
 import { quoteName } from '../mysql/sql/quote.ts';
 
-/** Values in hexadecimal, by the column's name in lower case. */
+/** A row of a grant table: hexadecimal values by lower-case column name. */
 export type GrantRow = Readonly<Record<string, string | null>>;
 
 export interface GrantTable {
   readonly name: string;
-  /** Those that both servers have. A provider may have added some. */
+  /** The columns that both servers have. A managed service may have added its own. */
   readonly columns: readonly Column[];
 }
 
@@ -44,7 +47,7 @@ export async function readRows(
 
 function literalOf(hex: string | null | undefined, { isBinary }: Column): string {
   if (hex === null || hex === undefined) return 'NULL';
-  // the source has chosen this text
+  // Validate the text before it goes into SQL, because it comes from the source, which is not trusted.
   if (!/^[0-9a-f]*$/i.test(hex)) throw new SyntaxError('a value of a grant table is not hexadecimal');
   return isBinary ? `x'${hex}'` : `CONVERT(x'${hex}' USING utf8mb4)`;
 }

@@ -1,6 +1,7 @@
 /**
- * The check that keeps the manifest of a finished migration from bringing the source's old data back. It runs
- * before the copy, because even a follower that is never promoted takes backups, and a restore picks the newest.
+ * Keeps a reapplied manifest of a finished migration from bringing the source's old data back, by looking for
+ * an earlier promotion in the bucket. The check runs before the copy, because even a follower that is never
+ * promoted takes backups, and a restore picks the newest.
  */
 import type { Job } from '../backup/job/job.ts';
 import { ahead } from '../backup/repository/ahead.ts';
@@ -20,10 +21,10 @@ interface StoredData {
 }
 
 const MANIFESTS_AT_ONCE = 16;
-/** The error codes with which S3 and Azure say that the bucket does not exist, and so holds no history. */
+/** The S3 and Azure error codes for a bucket that does not exist, and so holds no later data. */
 const NO_BUCKET: readonly string[] = ['NoSuchBucket', 'ContainerNotFound'];
 
-/** Every backup, newest first, and then the end of each timeline's archive. */
+/** Yields the GTID set of every backup, newest first, and then that of each timeline's archive. */
 async function* storedIn({ settings, store, signal }: Bucket): AsyncGenerator<StoredData> {
   const catalogue = new Catalogue(store, settings.cluster);
   const backups = (await catalogue.runs(signal)).filter(({ complete }) => complete);

@@ -1,6 +1,6 @@
 /**
- * The seed of a follower: checks the source, copies it into the folder `copy` of the volume, and has adopt.sh put that in place. Killed at any
- * moment, it may run once more.
+ * Seeds a follower: checks the source, copies it into the volume's `copy` folder, and runs adopt.sh to make
+ * that the data directory. It is safe to run again after being killed at any point.
  */
 import { Permanent } from '../errors.ts';
 import { compareVersions } from '../mysql/dialect.ts';
@@ -10,17 +10,17 @@ import type { Preflight } from './preflight/preflight.ts';
 import type { Source } from './source.ts';
 
 export interface SeedSteps {
-  /** Leaves an empty private server running. */
+  /** Starts the private server on a new, empty data directory. */
   startEmpty(): Promise<void>;
-  /** Stops that server, and removes its data. */
+  /** Stops the private server and removes its data. */
   discard(): Promise<void>;
   check(source: Source): Promise<Preflight>;
   /** Resolves with a refusal if the copy would be promoted in place of later data in the bucket. */
   checkBucket(source: Source): Promise<string | undefined>;
-  /** Into the empty server. Resolves with sentences about what differs. */
+  /** Copies the source into the empty private server by SQL. Resolves with warnings about what differs. */
   copy(source: Source, preflight: Preflight): Promise<readonly string[]>;
   disableEvents(): Promise<void>;
-  /** For adopt.sh, which reports it also after a retry. */
+  /** Saves the success message on the volume for adopt.sh, which reports it even after a retry. */
   keepOutcome(message: string): void;
 }
 
@@ -31,10 +31,13 @@ export interface Seed {
   readonly say: (line: string) => void;
 }
 
-/** The first with member actions and the communication stack MYSQL. */
+/**
+ * The oldest MySQL version that can be a follower. It introduced member actions and the MYSQL communication
+ * stack.
+ */
 const OLDEST_FOLLOWER = '8.0.27';
 
-/** Resolves with the termination message. */
+/** Runs the seed and resolves with the termination message. */
 export async function seed(job: Seed): Promise<string> {
   if (!(await job.server.isRestored())) await fill(job);
   const { exitCode, message } = await job.server.run('adopt.sh');
@@ -71,7 +74,10 @@ async function fill(job: Seed): Promise<void> {
   say(['the copy is complete.', ...notes].join(' '));
 }
 
-/** Leaves a server running: on the clone, or an empty one if that has failed. */
+/**
+ * Tries to clone the source, and returns true on success. The private server runs afterwards: on the cloned
+ * data, or empty after a failure.
+ */
 async function clone({ server, steps, say }: Seed, source: Source): Promise<boolean> {
   await steps.discard();
   say(`cloning ${source.host}: the container "server" logs the progress`);

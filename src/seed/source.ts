@@ -1,4 +1,4 @@
-/** The server of spec.follow, as the seed Job reaches it. */
+/** Reads the credentials for the source in spec.follow, and connects the seed Job to it. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Permanent } from '../errors.ts';
@@ -8,13 +8,19 @@ import { Session } from '../mysql/sql/session.ts';
 import type { SourceLogin } from './preflight/no-connection.ts';
 
 export interface Source extends SourceLogin {
-  /** The path of the CA that must have signed its certificate. */
+  /**
+   * The path of the CA that must have signed the source's certificate, or undefined to accept any
+   * certificate.
+   */
   readonly caFile: string | undefined;
 }
 
 const CONNECT_TIMEOUT_MS = 10_000;
 
-/** `secrets`: the folder in which those of spec.follow are mounted. Throws Permanent when a key is missing. */
+/**
+ * Reads the source's login from `secrets`, the folder where the Secrets of spec.follow are mounted. Throws
+ * Permanent if a key is missing.
+ */
 export function readSourceLogin({ host, port, verifies }: FollowSettings, secrets: string): Source {
   const read = (key: string): string =>
     existsSync(join(secrets, key)) ? readFileSync(join(secrets, key), 'utf8').replace(/\n+$/, '') : '';
@@ -30,7 +36,10 @@ export function readSourceLogin({ host, port, verifies }: FollowSettings, secret
   return { host, port, user, password, verifies, caFile: verifies ? join(secrets, 'ca.crt') : undefined };
 }
 
-/** Always encrypted. As with the mysql client's VERIFY_CA, the name in the certificate does not count. */
+/**
+ * Opens a session on the source, always with TLS. As with the mysql client's VERIFY_CA, the host name in the
+ * certificate is not checked.
+ */
 export async function connectTo({ host, port, user, password, caFile }: Source): Promise<Session> {
   return Session.open({
     ...{ host, port, user, password },

@@ -1,4 +1,4 @@
-/** The steps of a seed on real servers and on the Job's volume. */
+/** Implements the steps of a seed on real servers and the Job's volume. */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SHARED } from '../backup/job/job.ts';
@@ -23,19 +23,21 @@ import { connectTo, type Source } from './source.ts';
 
 export interface Places {
   readonly volume: string;
-  /** The members' ConfigMap. */
+  /** The folder where the members' ConfigMap is mounted. */
   readonly config: string;
   /** The follower's group name. */
   readonly group: string;
-  /** Where its backups go. Undefined if it has none, or if no promotion is asked for yet. */
+  /** The follower's backup bucket. Undefined if it has no backups, or if no promotion is requested yet. */
   readonly bucket?: Bucket | undefined;
 }
 
-/** Indexes are sorted there, and the node's disk may be too small. */
+/** The server's tmpdir for sorting indexes. It is on the volume, because the node's disk may be too small. */
 const SORTING = 'job/tmp';
-/** What a failed clone.sh leaves behind. */
+/** The data directory of the clone's recipient, which a failed clone.sh leaves behind. */
 const RECIPIENT = 'job/recipient';
-/** Milliseconds. It writes the whole buffer pool to the disk. */
+/**
+ * The timeout for enabling the redo log again, in milliseconds. That statement flushes the whole buffer pool.
+ */
 const FLUSH_TIMEOUT = 3_600_000;
 
 async function openSession(connect: () => Promise<Session>): Promise<Session> {
@@ -59,7 +61,7 @@ export class ServerSteps implements SeedSteps {
     for (const left of [RECIPIENT, SHARED.promised, SHARED.outcome]) this.#remove(left);
     mkdirSync(this.#path(SORTING), { recursive: true });
     await this.#server.create();
-    // after a crash, the Job makes its data anew
+    // The doublewrite buffer is not needed, because the Job starts from scratch after a crash.
     await this.#server.start(['innodb_doublewrite = OFF', `tmpdir = ${this.#path(SORTING)}`]);
   }
 
@@ -94,7 +96,7 @@ export class ServerSteps implements SeedSteps {
       connectTo(source).catch((cause: unknown) =>
         Promise.reject(new Permanent(noConnection(source, cause), { cause })),
       );
-    // an event names its time zone
+    // Load the time zones first, because a scheduled event may use a named zone.
     await server.loadTimeZones();
     {
       using target = await openSession(connectTarget);
@@ -109,15 +111,15 @@ export class ServerSteps implements SeedSteps {
       signal: server.signal,
     });
 
-    // a new session: the copy may have taken longer than any wait_timeout
+    // Open new sessions, because the copy may have taken longer than any wait_timeout.
     using target = await openSession(connectTarget);
     using origin = await openSession(connectSource);
     say('copying the accounts');
     const accounts = await copyAccounts(origin, target, say).catch((cause: unknown) =>
-      // the server's text could quote a hash
+      // Report only the error number, because the server's message could quote a password hash.
       Promise.reject(new Permanent(`the accounts cannot be copied: error ${errorNumberOf(cause)}`)),
     );
-    // without any transaction, the other members would take this one for empty
+    // If the source has no GTIDs yet, add one. Otherwise the other members would treat this member as empty.
     const executed = copied.executed || `${this.#places.group}:1`;
     await target.query(`SET GLOBAL gtid_purged = ${quoteText(executed)}`, QUERY_TIMEOUT);
     await target.query('ALTER INSTANCE ENABLE INNODB REDO_LOG', FLUSH_TIMEOUT);

@@ -1,4 +1,7 @@
-/** Copies the databases of a server as they were at one GTID set, and proves that the rows are equal. Accounts are not part of it. */
+/**
+ * Copies a server's databases by SQL as of one GTID set, and verifies the rows with checksums. Accounts are
+ * copied separately.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { NoSnapshot, startSnapshot } from '../../mysql/checksum/snapshot.ts';
 import { SERVER_SCHEMAS, shownTable } from '../../mysql/sql/catalog.ts';
@@ -25,27 +28,30 @@ import {
 } from './tables.ts';
 
 export interface CopyRequest extends Servers {
-  /** In addition to the system schemas. */
+  /** The schemas to skip in addition to the system schemas. */
   readonly excludedSchemas: readonly string[];
   readonly say: (line: string) => void;
-  /** Tests replace it to act in the middle of a copy. */
+  /** Verifies each copied range. Tests replace it to intervene in the middle of a copy. */
   readonly prove?: Prove;
 }
 
 export interface Copied {
   /** The GTID set of the snapshot. */
   readonly executed: string;
-  /** Where a value differs, as SQL cannot carry it. */
+  /** The columns in which some value differs from the source, because SQL cannot transfer it exactly. */
   readonly inexact: readonly InexactColumn[];
-  /** Sentences for the user. */
+  /** Warnings for the user, as whole sentences. */
   readonly notes: readonly string[];
 }
 
-/** Ranges at once. */
+/** The number of key ranges that are copied concurrently. */
 const WORKERS = 3;
 const MOST_NAMED = 8;
 
-/** Rejects with CopyFailed, with the reason of `signal`, or with the error of a connect function. The target is of no use then. */
+/**
+ * Copies the databases from the source to the target. Rejects with CopyFailed, the reason of `signal`, or the
+ * error of a connect function. After a failure, the target's data must be discarded.
+ */
 export async function copyDatabases(request: CopyRequest): Promise<Copied> {
   const sessions = new Sessions(request);
   try {
@@ -60,7 +66,7 @@ export async function copyDatabases(request: CopyRequest): Promise<Copied> {
 
 async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copied> {
   const { say } = request;
-  // the operator's own database is copied too, as the source's writes to it replicate
+  // The operator's own database is copied too, because the source's writes to it will replicate.
   const excluded = [...SERVER_SCHEMAS, ...request.excludedSchemas];
   const { source, target: session, pairs } = await sessions.open(WORKERS);
   if (pairs.length < WORKERS)
@@ -69,7 +75,8 @@ async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copie
     );
   const target = new Ddl(session, say);
 
-  // all that takes no snapshot comes first: the source keeps old versions of its rows for as long as there is one
+  // Do all work that needs no snapshot first, because the source must keep old row versions while a snapshot
+  // is open.
   const definitions = await readDefinitions(source, excluded);
   const tables = await describeAll(source, definitions);
   say(`creating ${tables.length} tables`);

@@ -1,4 +1,7 @@
-/** Creates routines, views, triggers and events, each in a session like the one that created it on the source. */
+/**
+ * Creates routines, views, triggers and events on the target, each with the session settings under which it
+ * was created on the source.
+ */
 
 import { serverError } from '../../mysql/sql/failure.ts';
 import { quoteName, quoteText } from '../../mysql/sql/quote.ts';
@@ -18,7 +21,8 @@ export async function createObjects(
   const { session } = target;
   const collations = new Map(databases.map(({ name, collation }) => [name, collation]));
   for (const object of objects.filter(({ kind }) => kind !== 'VIEW')) {
-    // a program keeps the collation that its database had then
+    // A stored program keeps the collation that its database had at its creation, so set that collation
+    // temporarily.
     const [then, now] = [object.databaseCollation, collations.get(object.schema)];
     const collate = (collation = '') =>
       then === now ||
@@ -35,7 +39,10 @@ export async function createObjects(
   for (const role of standIns) await session.query(`DROP ROLE ${role}`);
 }
 
-/** The server knows best what a view depends on: one that it cannot create yet is tried again after the others. */
+/**
+ * Creates the views without parsing their dependencies. A view that fails because another one is missing is
+ * retried after the others.
+ */
 async function createViews(target: Ddl, views: readonly StoredObject[]): Promise<void> {
   const { session } = target;
   for (let rest = views; rest.length > 0; ) {
@@ -53,7 +60,10 @@ async function createViews(target: Ddl, views: readonly StoredObject[]): Promise
   }
 }
 
-/** A view cannot be created while the definer of a function or view that it uses is missing, and the accounts come later, or never. */
+/**
+ * Creates a temporary role for each missing definer, and returns the roles. A view cannot be created while
+ * the definer of a function or view that it uses is missing, and accounts are copied later or not at all.
+ */
 async function createStandIns(session: CopySession, objects: readonly StoredObject[]): Promise<string[]> {
   const accounts = await session.query('SELECT user, host FROM mysql.user');
   const existing = new Set(accounts.map((account) => account.join('@')));
@@ -77,7 +87,8 @@ async function asCreated(
 ): Promise<void> {
   const { charset, collation, sqlMode = '', timeZone = '+00:00', created } = object;
   const statement = await inOwnCharset(session, object);
-  // at today's time, the server would drop or disable an event that is overdue
+  // `timestamp` is set to an event's creation time. At the current time, the server would drop or disable an
+  // overdue event.
   await session.query(
     `SET character_set_client = ${quoteText(charset)}, collation_connection = ${quoteText(collation)}, sql_mode = ${quoteText(sqlMode)},
       time_zone = ${quoteText(timeZone)}, timestamp = ${created ?? 'DEFAULT'}`,
@@ -89,7 +100,10 @@ async function asCreated(
   }
 }
 
-/** SHOW CREATE prints names and the comment in UTF-8, but parameters and the body as the client wrote them. */
+/**
+ * Returns the CREATE statement entirely in the object's original character set. SHOW CREATE prints names and
+ * the comment in UTF-8, but parameters and the body as the client sent them.
+ */
 async function inOwnCharset(
   session: CopySession,
   { statement, utf8Parts, charset }: StoredObject,

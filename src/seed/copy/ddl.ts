@@ -1,9 +1,15 @@
-/** Runs definitions on the target. They hold no rows, so the log may have what the server says of them. */
+/**
+ * Runs DDL on the target. The statements contain no row data, so the server's warnings and errors may be
+ * logged in full.
+ */
 import { quoteName } from '../../mysql/sql/quote.ts';
 import { during, explained, isRefusal } from './failure.ts';
 import type { Bytes, CopySession } from './session.ts';
 
-/** Deprecated syntax and character sets; a definer whose account comes later. */
+/**
+ * The warnings that are not logged: deprecated syntax or character sets, and a definer whose account is
+ * copied later.
+ */
 const EXPECTED_WARNINGS = [1287, 1681, 3719, 3778, 4079, 6124, 1449];
 
 export class Ddl {
@@ -22,7 +28,10 @@ export class Ddl {
     this.#database = database;
   }
 
-  /** `what` as in "the table shop.orders". */
+  /**
+   * Runs a DDL statement and logs unexpected warnings. `what` names the object in messages, as in "the table
+   * shop.orders".
+   */
   async create(what: string, statement: Bytes): Promise<void> {
     const warnings = await this.session
       .execute(statement)

@@ -1,4 +1,7 @@
-/** How a copy fails. Whoever may read the status need not know the data, so a message never quotes a row. */
+/**
+ * The errors of a copy. Their messages never quote a row, because a user who may read the Mysql's status may
+ * have no right to the data.
+ */
 import { Unreadable } from '../../mysql/checksum/sum.ts';
 import { shownTable, type Table } from '../../mysql/sql/catalog.ts';
 import { codeOf, serverError } from '../../mysql/sql/failure.ts';
@@ -8,7 +11,7 @@ export type Side = 'source' | 'target';
 
 export class CopyFailed extends Error {
   override readonly name = 'CopyFailed';
-  /** The target has ended, and its own log says why. */
+  /** True if the connection to the target server was lost. The target's own log has the cause. */
   readonly targetLost: boolean;
   constructor(message: string, targetLost = false) {
     super(message);
@@ -16,13 +19,13 @@ export class CopyFailed extends Error {
   }
 }
 
-/** An error of the driver, with the server that it came from. */
+/** A driver error, tagged with the server (source or target) that it came from. */
 export type SessionError = Error & { readonly side: Side };
 
 export const isSessionError = (error: unknown): error is SessionError =>
   error instanceof Error && 'side' in error;
 
-/** Whether the server has refused a statement, and is still there. */
+/** True if the server returned an SQL error, as opposed to a lost connection. */
 export const isRefusal = (error: unknown): error is SessionError =>
   isSessionError(error) && serverError(error) !== undefined;
 
@@ -31,11 +34,18 @@ export const changedDuringCopy = (what: string): CopyFailed =>
     `${what} created, altered or dropped on the source during the copy: run no DDL until the state is Following`,
   );
 
-/** No such database, column, table, index, routine, trigger or event; a definition that is newer than the snapshot. */
+/**
+ * The error numbers that indicate concurrent DDL: an unknown database, column, table, index, routine, trigger
+ * or event, or a table definition that is newer than the snapshot.
+ */
 const SIGNS_OF_DDL = [1049, 1054, 1146, 1176, 1305, 1360, 1539, 1412];
 const ER_INVALID_JSON_TEXT = 3140;
 
-/** The source sends a value that is too long as an empty text, and the target cuts one at an invalid byte. Other errors pass. */
+/**
+ * Converts an error about a JSON value to a CopyFailed that names the column, and returns other errors
+ * unchanged. JSON becomes invalid when the source sends an oversized value as empty text, or the target
+ * truncates a value at an invalid byte.
+ */
 export function ofJsonValue(error: unknown, table: Table): unknown {
   if (!(error instanceof Unreadable) && serverError(error) !== ER_INVALID_JSON_TEXT) return error;
   const all = table.columns.filter(({ type }) => type === 'json').map(({ name }) => name);
@@ -46,7 +56,10 @@ export function ofJsonValue(error: unknown, table: Table): unknown {
   );
 }
 
-/** `what` is the step that has failed, as in "copying shop.orders". */
+/**
+ * Converts a driver error to a CopyFailed, and returns other errors unchanged. `what` is the failed step, as
+ * in "copying shop.orders".
+ */
 export function explained(error: unknown, what: string): unknown {
   if (!isSessionError(error)) return error;
   const { side } = error;

@@ -1,6 +1,7 @@
 /**
- * A secondary index is built much faster by sorting than row by row, so large tables are loaded without theirs. Whether a table is the same
- * afterwards is not reasoned out: it is tried while the table is empty.
+ * Postpones the secondary indexes of large tables until the rows are loaded, because a sorted build is much
+ * faster than row-by-row inserts. A trial on the empty table first checks that dropping and adding the
+ * indexes gives the same definition.
  */
 import { quoteTable, shownTable, type Table } from '../../mysql/sql/catalog.ts';
 import { foreignKeysOf, type Item, keysOf, withoutCounter } from '../../mysql/sql/create-table.ts';
@@ -9,17 +10,20 @@ import { CopyFailed, during, explained, isRefusal } from './failure.ts';
 import { type Bytes, bytesOf, type CopySession } from './session.ts';
 import { createTable, showCreate, type TableDefinition } from './tables.ts';
 
-/** For fewer rows, the statements cost more than they save. */
+/**
+ * The minimum number of rows for which indexes are postponed. For smaller tables, the extra statements cost
+ * more than they save.
+ */
 const FEWEST_ROWS = 20_000;
 
 export interface Postponed {
   readonly table: TableDefinition;
-  /** As the target showed it with all its keys. */
+  /** The target's SHOW CREATE TABLE output before any index was dropped. */
   readonly whole: Bytes;
   readonly keys: readonly Item[];
-  /** An estimate, of all these keys. */
+  /** The estimated number of entries in all postponed indexes of the table. */
   readonly entries: number;
-  /** They need their indexes. */
+  /** The table's foreign keys, which are postponed too because they need their indexes. */
   readonly foreignKeys: readonly Item[];
 }
 
@@ -37,7 +41,10 @@ export async function postponeIndexes(
   return postponed;
 }
 
-/** A unique key may be the one by which the table is cut, or one that a foreign key refers to. */
+/**
+ * Drops the table's secondary indexes if they can be added back identically, and returns what was dropped.
+ * Unique keys stay if one may be needed to split the table into ranges, or by a foreign key.
+ */
 async function postpone(target: Ddl, table: TableDefinition, { rows, key }: Table) {
   const { session } = target;
   const whole = await showCreate(session, table);
@@ -75,7 +82,7 @@ async function comesBackTheSame(session: CopySession, plan: Postponed): Promise<
   }
 }
 
-/** Each of `builders` takes a table at a time. */
+/** Adds the postponed indexes and foreign keys. Each session in `builders` works on one table at a time. */
 export async function buildIndexes(
   target: Ddl,
   builders: readonly CopySession[],
@@ -95,7 +102,8 @@ export async function buildIndexes(
     }
   };
   await Promise.all(builders.map(build));
-  // related tables may deadlock, and the sort files of several may not fit on the volume
+  // Retry failed builds one at a time. In parallel, related tables may deadlock, and the sort files may not
+  // fit on the volume.
   for (const plan of refused) await during(what(plan), add(session, plan, plan.keys));
   for (const plan of postponed) {
     const name = shownTable(plan.table);
@@ -122,7 +130,7 @@ const add = (session: CopySession, plan: Postponed, items: readonly Item[]): Pro
     items.map(({ definition }) => `ADD ${definition}`),
   );
 
-/** In place: another algorithm would write the rows again, after their proof. */
+/** Runs ALTER TABLE with ALGORITHM = INPLACE. A table copy would rewrite rows that were already verified. */
 async function alter(session: CopySession, { table }: Postponed, clauses: readonly Bytes[]): Promise<void> {
   if (clauses.length === 0) return;
   await session.execute(

@@ -1,6 +1,7 @@
 /**
- * MySQL prints a double in JSON exactly, but the parser of 8.0 and 8.4 (RapidJSON without full precision) reads about one in six of those with 16 or
- * 17 digits as a neighbour. For such a server, a number is spelled in a way that its parser reads as the same double.
+ * Rewrites doubles in JSON text so that the target parses them exactly. MySQL prints a double exactly, but
+ * the parser of 8.0 and 8.4 (RapidJSON without full precision) reads about one in six numbers of 16 or 17
+ * digits as a neighbouring double.
  */
 import { QUERY_TIMEOUT, type Queryable } from '../../mysql/sql/queryable.ts';
 import type { MakeRecoder } from './load-file.ts';
@@ -13,12 +14,21 @@ export async function misreadsDoubles(server: Queryable): Promise<boolean> {
 
 const LARGEST_POWER = 308;
 const POWERS = Array.from({ length: LARGEST_POWER + 1 }, (_, power) => Number(`1e${power}`));
-/** The parser collects digits in an integer as long as they fit, and in a double from then on. */
+/**
+ * The largest magnitudes that MySQL's JSON parser accumulates in an integer. It continues in a double beyond
+ * them.
+ */
 const INTEGER_LIMIT = { positive: '18446744073709551615', negative: '9223372036854775808' };
-/** Up to here a double holds the digits exactly, and so it does their power of ten. */
+/**
+ * Numbers with at most this many digits parse exactly, because a double holds both the digits and their power
+ * of ten.
+ */
 const EXACT_DIGITS = 15;
 const MOST_ZEROS = 280;
-/** In the 19th digit. Neighbouring doubles are 100 to 2,200 apart there. */
+/**
+ * The offsets to try on a 19-digit mantissa, in units of its last digit. Neighbouring doubles are 100 to
+ * 2,200 units apart.
+ */
 const OFFSETS = [0n, ...[100n, 300n, 800n, 2000n].flatMap((offset) => [offset, -offset])];
 
 function scaled(value: number, power: number): number {
@@ -26,7 +36,7 @@ function scaled(value: number, power: number): number {
   return power < 0 ? value / (POWERS[-power] ?? Number.NaN) : value * (POWERS[power] ?? Number.NaN);
 }
 
-/** What the parser makes of DIGITSePOWER. */
+/** Returns the double that MySQL's JSON parser computes for the text `<digits>e<power>`. */
 function parsed(digits: string, power: number, limit: string): number {
   const fitting = digits.slice(0, limit.length) > limit ? limit.length - 1 : limit.length;
   let value = Number(digits.slice(0, fitting));
@@ -34,7 +44,10 @@ function parsed(digits: string, power: number, limit: string): number {
   return scaled(value, power);
 }
 
-/** Digits and powers of ten near the value: its own first, with more and more of them, and then those that are slightly off. */
+/**
+ * Yields candidate spellings of a value as digits and a power of ten: first its own digits with growing
+ * precision, then slightly different ones.
+ */
 function* spellings(value: number): Generator<readonly [string, number]> {
   const spelled = (decimals?: number): [string, number] => {
     const [mantissa = '', exponent] = value.toExponential(decimals).split('e');
@@ -48,7 +61,10 @@ function* spellings(value: number): Generator<readonly [string, number]> {
     for (const offset of OFFSETS) yield [`${BigInt(digits) + offset}${'0'.repeat(zeros)}`, power - zeros];
 }
 
-/** `number` is without its sign. One that has no such spelling stays as it is, and the proof names its column. */
+/**
+ * Returns a spelling of the unsigned `number` that MySQL's JSON parser reads as the same double. If there is
+ * none, the number is unchanged and the verification reports its column as inexact.
+ */
 export function respelled(number: string, isNegative: boolean): string {
   if (!number.includes('e') && (number.length <= EXACT_DIGITS + 1 || !number.includes('.'))) return number;
   const value = Number(number);

@@ -1,9 +1,12 @@
-/** Turns the values of the client protocol into a file for LOAD DATA, piece by piece, so that no row or value is ever in memory as a whole. */
+/**
+ * Converts row values from the MySQL text protocol to the input of LOAD DATA. It streams, so that no row or
+ * value is ever in memory as a whole.
+ */
 import type { RowSink } from './row-packets.ts';
 
 export const FILE_FORMAT = String.raw`CHARACTER SET binary FIELDS TERMINATED BY '\t' ESCAPED BY '\\' LINES TERMINATED BY '\n'`;
 
-/** Changes the values of a column on their way. */
+/** Transforms the values of one column, byte by byte, while they are copied. */
 export interface Recoder {
   push(byte: number): void;
   endValue(): void;
@@ -12,7 +15,7 @@ export type MakeRecoder = (put: (byte: number) => void) => Recoder;
 
 const [TAB, NEWLINE, BACKSLASH, LETTER_N] = [0x09, 0x0a, 0x5c, 0x4e];
 const NULL = 0xfb;
-/** How many bytes of a length follow its first one. */
+/** Maps the first byte of a length-encoded integer to the number of bytes that follow. */
 const LENGTH_BYTES: Readonly<Record<number, number>> = { 252: 2, 253: 3, 254: 8 };
 const PIECE_BYTES = 64 * 1024;
 
@@ -24,7 +27,7 @@ export class LoadFile implements RowSink {
   #piece = Buffer.allocUnsafe(PIECE_BYTES);
   #used = 0;
   #column = 0;
-  /** Bytes of this value, and of its length, that are still to come. */
+  /** The unread bytes of the current value. `#lengthLeft` counts the unread bytes of its length prefix. */
   #left = 0;
   #lengthLeft = 0;
   #lengthWeight = 1;
@@ -69,7 +72,7 @@ export class LoadFile implements RowSink {
     this.#lengthLeft -= 1;
   }
 
-  /** Returns how far it got. */
+  /** Writes the next piece of the current value, and returns the offset in `data` at which it stopped. */
   #putValue(data: Buffer, start: number, limit: number): number {
     const recoder = this.#recoders[this.#column];
     const end = Math.min(limit, start + PIECE_BYTES / 4);
@@ -79,7 +82,9 @@ export class LoadFile implements RowSink {
     return end;
   }
 
-  /** Nearly all bytes of a copy pass through this loop. */
+  /**
+   * Escapes and writes a range of bytes. This is the hot loop, through which nearly all bytes of a copy pass.
+   */
   #putAllEscaped(data: Buffer, start: number, end: number): void {
     if (this.#used + 2 * (end - start) > PIECE_BYTES) this.flush();
     const piece = this.#piece;

@@ -1,4 +1,6 @@
-/** Compares a range of the copy with the snapshot, and finds the columns in which they differ. */
+/**
+ * Verifies a copied key range against the source's snapshot by checksums, and finds the columns that differ.
+ */
 
 import type { Range } from '../../mysql/checksum/ranges.ts';
 import { sameSum, sumOf } from '../../mysql/checksum/sum.ts';
@@ -6,26 +8,32 @@ import type { Column, Table } from '../../mysql/sql/catalog.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 
 export type CopyVerdict =
-  /** Equal but for these columns, which hold what SQL cannot carry. */
+  /** The range is equal, except for the `inexact` columns, whose values SQL cannot transfer exactly. */
   | { readonly kind: 'proven'; readonly inexact: readonly string[] }
-  /** Without columns, the number of rows differs. */
+  /** The range differs in `columns`. An empty list means that the row counts differ. */
   | { readonly kind: 'different'; readonly columns: readonly string[] };
 
 export type Prove = (
   servers: { readonly source: Queryable; readonly target: Queryable },
   table: Table,
   range: Range,
-  /** Columns that another range has found inexact, so that nothing is left to learn about them. */
+  /** The columns that another range has already shown to be inexact, which need no further check. */
   named?: ReadonlySet<string>,
 ) => Promise<CopyVerdict>;
 
-/** MySQL shows a member with a character beyond U+FFFF as `?`, wherever it is asked. The checksum of such a column is that of its numbers. */
+/**
+ * Returns the ENUM and SET columns that must also be compared as text. MySQL prints a character beyond U+FFFF
+ * in their definitions as `?`, and their normal checksum covers only the numeric values.
+ */
 const membersAsText = ({ columns }: Table): Column[] =>
   columns
     .filter(({ type, definition }) => (type === 'enum' || type === 'set') && definition.includes('?'))
     .map((column) => ({ ...column, type: 'varchar' }));
 
-/** JSON travels as text, which has no decimals, dates or binary strings. A stored column is computed again, and may come out differently. */
+/**
+ * True if a column may differ even in a correct copy. JSON is sent as text, which has no decimals, dates or
+ * binary strings, and a stored generated column is computed again.
+ */
 const mayBeInexact = ({ type, generated }: Column): boolean => type === 'json' || generated === 'stored';
 
 export const prove: Prove = async ({ source, target }, table, range, named) => {

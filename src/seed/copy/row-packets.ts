@@ -1,19 +1,19 @@
 /**
- * Takes the rows out of the answer to a SELECT (MySQL source documentation, Text Resultset). The driver would hold each row in memory as a whole,
- * and one may have gigabytes.
+ * Diverts the row packets of a SELECT's response away from the driver (MySQL source documentation, Text
+ * Resultset). The driver would buffer each whole row, and a row may have gigabytes.
  */
 import type { PacketSink } from '../../mysql/sql/driver.ts';
 
 export interface RowSink {
-  /** The next bytes of the values of all rows, each with its length before it. */
+  /** Receives the next bytes of the row data, which is a sequence of length-prefixed values. */
   write(data: Buffer, start: number, end: number): void;
 }
 
 const HEADER_BYTES = 4;
-/** A packet of this length goes on in the next one. */
+/** The maximum payload length. A packet of this length continues in the next packet. */
 const FULL = 0xffffff;
 const [EOF, ERROR] = [0xfe, 0xff];
-/** A row may begin with the same byte as an EOF packet, but is longer then. */
+/** The maximum length of an EOF packet. A row that begins with the same byte is always longer. */
 const LONGEST_EOF = 8;
 
 export class RowPackets implements PacketSink {
@@ -22,11 +22,14 @@ export class RowPackets implements PacketSink {
   readonly #header = Buffer.alloc(HEADER_BYTES);
   #headerBytes = 0;
   #length = 0;
-  /** Bytes of this packet that are still to come. */
+  /** The unread bytes of the current packet. */
   #left = 0;
   #goesTo: 'rows' | 'driver' | undefined;
   #isAfterColumns = false;
-  /** The driver expects packets without gaps in their numbers. */
+  /**
+   * The next sequence number for the driver. Packets are renumbered because the driver accepts no gaps where
+   * rows were removed.
+   */
   #sequence = 1;
 
   constructor(rows: RowSink, driver: PacketSink) {

@@ -1,4 +1,7 @@
-/** Copies the rows of all tables, several ranges at once. Each range is proven before it is committed, while both servers still cache its pages. */
+/**
+ * Copies the rows of all tables, several key ranges at once. Each range is verified before it is committed,
+ * while both servers still cache its pages.
+ */
 import { type Range, ranges, WHOLE } from '../../mysql/checksum/ranges.ts';
 import { quoteTable, shownTable, type Table } from '../../mysql/sql/catalog.ts';
 import { shownName } from '../../mysql/sql/quote.ts';
@@ -15,9 +18,15 @@ export interface InexactColumn {
 
 export interface RowsRequest {
   readonly tables: readonly Table[];
-  /** After parallel writes to a full-text index, phrase and ngram searches miss rows. */
+  /**
+   * The tables with a full-text index, each of which a single worker copies. After parallel writes to such an
+   * index, phrase and ngram searches miss rows.
+   */
   readonly withFullText: ReadonlySet<Table>;
-  /** Cuts the tables. It needs no snapshot, as the ranges cover every possible row. */
+  /**
+   * The source session that splits tables into key ranges. It needs no snapshot, because the ranges cover
+   * every possible key.
+   */
   readonly planner: CopySession;
   readonly pairs: readonly Pair[];
   readonly prove: Prove;
@@ -29,10 +38,10 @@ interface Chunk {
   readonly range: Range;
 }
 
-/** What one worker copies in order. */
+/** The chunks that one worker copies in sequence. */
 type Batch = Iterable<Chunk> | AsyncIterable<Chunk>;
 
-/** Milliseconds. */
+/** The interval between progress lines in the log, in milliseconds. */
 const PROGRESS_EVERY = 10_000;
 const TABLE_TIMEOUT = 86_400_000;
 
@@ -67,7 +76,11 @@ export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
     for await (const batch of batches) for await (const chunk of batch) await copy(pair, chunk);
   }
 
-  /** A proof covers the rows that its range finds. An index on text may miss some, where a collation or invalid bytes sort inconsistently. */
+  /**
+   * Compares the number of copied rows with the source's count, and copies the table again in one piece if
+   * they differ. Checksums cover only the rows that a range finds, and an index on text can miss rows if a
+   * collation or invalid bytes sort inconsistently.
+   */
   async function complete(pair: Pair, table: Table): Promise<void> {
     const rows = rowsOf.get(table) ?? 0;
     if ((await countInSnapshot(pair, table)) === rows) return;
@@ -103,7 +116,10 @@ async function countInSnapshot({ source }: Pair, table: Table): Promise<number> 
   return Number(rows);
 }
 
-/** The tables that get one worker come first, so that none of them runs alone at the end. */
+/**
+ * Yields the work for the workers. Tables that only one worker can copy come first, so that none of them runs
+ * alone at the end.
+ */
 async function* batchesOf({ tables, withFullText, planner, say }: RowsRequest): AsyncGenerator<Batch> {
   const isShared = (table: Table): boolean => table.key !== undefined && !withFullText.has(table);
   for (const table of tables.toSorted(
@@ -124,7 +140,10 @@ async function* chunksOf(planner: CopySession, table: Table): AsyncGenerator<Chu
   }
 }
 
-/** Exact values may warn too, as the error value of an ENUM does, so the proof decides what a warning means. */
+/**
+ * Copies one range, and commits it if the checksums match. A warning alone is no failure, because exact
+ * values can warn too, as the error value of an ENUM does.
+ */
 async function copyChunk(pair: Pair, { table, range }: Chunk, prove: () => Promise<CopyVerdict>) {
   const { source, target } = pair;
   const attempt = async (carry: typeof transferWithSurrogates) => {
@@ -138,7 +157,7 @@ async function copyChunk(pair: Pair, { table, range }: Chunk, prove: () => Promi
   const mayHaveSurrogates = first.verdict.kind === 'different' && first.warnings.length > 0;
   const { verdict, ...transferred } = mayHaveSurrogates ? await attempt(transferWithSurrogates) : first;
   if (verdict.kind === 'different') throw different(table, verdict.columns, transferred.warnings);
-  // frees the metadata lock: DDL that waits for it would hold up the source's clients until the copy ends
+  // Release the metadata lock. DDL that waits for it would block the source's clients until the copy ends.
   await source.query('ROLLBACK TO SAVEPOINT unlocked');
   return { ...transferred, inexact: verdict.inexact };
 }

@@ -1,4 +1,7 @@
-/** A connection that passes bytes on as they are. It runs one statement at a time. */
+/**
+ * The SQL session of a copy, which can send and receive bytes without character set conversion. It runs one
+ * statement at a time.
+ */
 import type { Readable } from 'node:stream';
 import type { Reply, Statement } from '../../mysql/sql/driver.ts';
 import { QUERY_TIMEOUT, type Queryable, type Rows } from '../../mysql/sql/queryable.ts';
@@ -6,21 +9,27 @@ import { NO_TIMEOUT, type Session } from '../../mysql/sql/session.ts';
 import type { Side } from './failure.ts';
 import { RowPackets, type RowSink } from './row-packets.ts';
 
-/** One character for each byte. A definition may mix character sets, so it cannot be decoded. */
+/**
+ * Raw bytes in a string, one character for each byte. A CREATE statement may mix character sets, so it cannot
+ * be decoded.
+ */
 export type Bytes = string;
 export const bytesOf = (text: string): Bytes => Buffer.from(text).toString('latin1');
 export const textOf = (bytes: Bytes): string => Buffer.from(bytes, 'latin1').toString();
 
 export interface Warning {
   readonly code: number;
-  /** May quote a row. */
+  /** The server's warning text, which may quote row data. */
   readonly message: string;
 }
 
-/** The kernel then notices a connection that a firewall has forgotten. */
+/** The idle time before TCP keepalive probes start. They detect a connection that a firewall has dropped. */
 const KEEPALIVE_IDLE_MS = 30_000;
 
-/** Only `query` has a timeout. Errors tell the side that they come from. */
+/**
+ * A session on the source or the target. Only `query` has a timeout. Each error is tagged with the side that
+ * it came from.
+ */
 export class CopySession implements Queryable {
   readonly #session: Session;
   readonly #side: Side;
@@ -43,12 +52,12 @@ export class CopySession implements Queryable {
     return this.#warningsOf({ sql, sendsBytes: true });
   }
 
-  /** LOAD DATA LOCAL gets `data`, whatever file the server asks for. */
+  /** Runs a LOAD DATA LOCAL statement with `data` as its input, whatever file the server requests. */
   load(sql: string, data: Readable): Promise<readonly Warning[]> {
     return this.#warningsOf({ sql, infileStreamFactory: () => data });
   }
 
-  /** The rows go to `sink` as they arrive, and the driver sees none of them. */
+  /** Runs a SELECT and passes its rows to `sink` as they arrive, bypassing the driver. */
   async stream(sql: string, sink: RowSink): Promise<void> {
     try {
       await this.#send({ sql, intercept: (parser) => new RowPackets(sink, parser) });

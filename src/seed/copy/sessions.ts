@@ -1,4 +1,7 @@
-/** All connections of a copy. A statement may rightly take hours, so one more connection checks that the source is still there. */
+/**
+ * Manages all connections of a copy. A statement may legitimately take hours, so an extra connection checks
+ * that the source still responds.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorNumberOf } from '../../mysql/source/client-error.ts';
 import type { Session } from '../../mysql/sql/session.ts';
@@ -9,19 +12,22 @@ import { prepareSource, prepareTarget, prepareTargetServer } from './settings.ts
 import type { Pair } from './transfer.ts';
 
 export interface Servers {
-  /** Each call opens a new session, which the copy closes. */
+  /** Opens a new session on the source, which the copy closes. */
   readonly connectSource: () => Promise<Session>;
-  /** To an empty server without a binary log or other clients, as an account with all privileges. */
+  /**
+   * Opens a session with all privileges on the target, which must be an empty server without a binary log or
+   * other clients.
+   */
   readonly connectTarget: () => Promise<Session>;
   readonly signal?: AbortSignal | undefined;
-  /** Milliseconds after which a source that does not answer has vanished. */
+  /** The time after which an unresponsive source counts as lost, in milliseconds. */
   readonly silence?: number | undefined;
 }
 
-/** Milliseconds. */
+/** The default time after which an unresponsive source counts as lost, in milliseconds. */
 const SILENCE = 60_000;
 const CHECKS_IN_SILENCE = 10;
-/** Beyond max_connections, max_user_connections, and the limit of the account. */
+/** The error numbers for exceeding max_connections, max_user_connections and the account's own limit. */
 const NO_MORE_CONNECTIONS = [1040, 1203, 1226];
 
 export class Sessions {
@@ -35,7 +41,10 @@ export class Sessions {
     this.#servers = servers;
   }
 
-  /** One pair for definitions, and `workers` for rows: fewer if the source has no more connections, but at least one. */
+  /**
+   * Opens one pair of source and target sessions for DDL, and `workers` pairs for rows. If the source runs
+   * out of connections, there are fewer pairs for rows, but at least one.
+   */
   async open(workers: number): Promise<Pair & { readonly pairs: readonly Pair[] }> {
     void this.#watch(await this.#connect('source'));
     await prepareTargetServer(await this.#connect('target'));
@@ -50,7 +59,7 @@ export class Sessions {
     return { ...own, pairs };
   }
 
-  /** Rejects as soon as the source has vanished or the copy is aborted. */
+  /** Waits for `work`, but rejects as soon as the source is lost or the copy is aborted. */
   async guard<T>(work: Promise<T>): Promise<T> {
     const { signal } = this.#servers;
     const abort = (): void => this.#failed.reject(signal?.reason);
@@ -61,7 +70,7 @@ export class Sessions {
     );
   }
 
-  /** Ends the snapshot. */
+  /** Closes all sessions on the source, which ends the snapshot. */
   leaveSource(): void {
     this.#needsSource.abort();
     for (const session of this.#open.source.splice(0)) session.close();

@@ -10,23 +10,29 @@ type Kind = 'FUNCTION' | 'PROCEDURE' | 'VIEW' | 'TRIGGER' | 'EVENT';
 export interface StoredObject extends TableName {
   readonly kind: Kind;
   readonly statement: Bytes;
-  /** user@host */
+  /** The definer's account, as user@host. */
   readonly definer: string;
-  /** What the statement has in UTF-8, in this order, while the rest is in `charset`. */
+  /**
+   * The parts of the statement that are in UTF-8, such as names and the comment, in order of appearance. The
+   * rest is in `charset`.
+   */
   readonly utf8Parts: string;
   readonly charset: string;
   readonly collation: string;
   readonly sqlMode: string | undefined;
   readonly timeZone: string | undefined;
   readonly databaseCollation: string | undefined;
-  /** Seconds since 1970. */
+  /** An event's creation time in seconds since 1970. Undefined for other kinds of object. */
   readonly created: number | undefined;
 }
 
 export const shownObject = (object: TableName & { readonly kind: Kind }): string =>
   `the ${object.kind.toLowerCase()} ${shownTable(object)}`;
 
-/** Kind, database, name, definer, UTF-8 parts and time. A trigger that is created later fires later. */
+/**
+ * Returns the queries that list stored objects as kind, database, name, definer, creation time and UTF-8
+ * parts. Triggers are sorted by ACTION_ORDER, because they fire in the order of their creation.
+ */
 const listings = (chosen: string): string[] => [
   `SELECT ROUTINE_TYPE, ROUTINE_SCHEMA, ROUTINE_NAME, DEFINER, NULL, DEFINER, ROUTINE_NAME, DTD_IDENTIFIER, ROUTINE_COMMENT
     FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA ${chosen} ORDER BY 2, 3, 1`,
@@ -38,7 +44,7 @@ const listings = (chosen: string): string[] => [
 ];
 
 const OF_PROGRAM = ['name', 'sqlMode', 'statement', 'charset', 'collation', 'databaseCollation'] as const;
-/** The columns of SHOW CREATE. */
+/** The result columns of SHOW CREATE for each kind of object. */
 const SHOWN: Readonly<Record<Kind, readonly ((typeof OF_PROGRAM)[number] | 'timeZone')[]>> = {
   FUNCTION: OF_PROGRAM,
   PROCEDURE: OF_PROGRAM,

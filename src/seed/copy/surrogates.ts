@@ -1,6 +1,6 @@
 /**
- * Old servers took surrogates in UTF-8, as Java clients wrote them for emoji. MySQL refuses those bytes now, but still makes them of UCS-2, in
- * which such text therefore travels.
+ * Copies UTF-8 text that contains surrogates, which Java clients wrote for emoji and old servers accepted.
+ * MySQL now refuses those bytes as input but still produces them from UCS-2, so such text is sent as UCS-2.
  */
 
 import type { Column, Table } from '../../mysql/sql/catalog.ts';
@@ -10,7 +10,10 @@ import type { MakeRecoder } from './load-file.ts';
 export const isUtf8Text = ({ type, charset = '', generated }: Column): boolean =>
   /char$|text$/.test(type) && charset.startsWith('utf8') && !generated;
 
-/** A condition for the rows that have some: a conversion turns them into question marks. */
+/**
+ * Returns an SQL condition for the rows that contain surrogates. It relies on a round trip through UTF-16
+ * turning them into question marks.
+ */
 export const hasSurrogates = ({ columns }: Table): string =>
   columns
     .filter(isUtf8Text)

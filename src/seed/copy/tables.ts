@@ -1,4 +1,7 @@
-/** The definitions of databases and tables: reading them, creating them, and noticing that they have changed. */
+/**
+ * Reads the source's database and table definitions, creates them on the target, and detects changes during
+ * the copy.
+ */
 import { hash } from 'node:crypto';
 import {
   describeTable,
@@ -35,7 +38,7 @@ export interface TableDefinition extends TableName {
 export interface Definitions {
   readonly databases: readonly Database[];
   readonly tables: readonly TableDefinition[];
-  /** Two tables that swap their names may leave no other trace. */
+  /** The source's count of RENAME TABLE statements. Two tables that swap names may leave no other trace. */
   readonly renames: string;
 }
 
@@ -68,9 +71,12 @@ export async function readDefinitions(
   return { databases, tables, renames: renames ?? '' };
 }
 
-/** Table locks do not hold up CREATE TABLE, and a snapshot does not cover DDL. */
+/**
+ * Throws CopyFailed if DDL changed the source's definitions between two readings. Table locks do not block
+ * CREATE TABLE, and a snapshot does not cover DDL.
+ */
 export function assertUnchanged(before: Definitions, after: Definitions): void {
-  // table by table, as thousands of definitions must fit in memory
+  // Hash each table separately, to save memory when there are thousands of definitions.
   const digestOf = (table: TableDefinition): string =>
     hash('sha256', JSON.stringify({ ...table, statement: withoutCounter(table.statement) }));
   const comparable = ({ databases, tables }: Definitions): string =>
@@ -83,7 +89,10 @@ export function assertUnchanged(before: Definitions, after: Definitions): void {
     );
 }
 
-/** A table that exists only around the snapshot is in neither reading of the definitions, and replication would stop at its next statement. */
+/**
+ * Throws CopyFailed if the snapshot has other tables than the definitions. A short-lived table can be in the
+ * snapshot but in neither reading of the definitions, and replication would stop at its next statement.
+ */
 export function assertSameNames({ tables }: Definitions, inSnapshot: readonly TableName[]): void {
   if (`${tables.map(quoteTable)}` !== `${inSnapshot.map(quoteTable)}`) throw changedDuringCopy('tables were');
 }
@@ -118,7 +127,10 @@ export async function createTable(target: Ddl, table: TableDefinition): Promise<
   });
 }
 
-/** Row replication goes by the position and the type of a column, and outside strict mode a server may change a type silently. */
+/**
+ * Throws CopyFailed if a table's columns differ on the target. Row-based replication matches columns by
+ * position and type, and outside strict mode a server may change a type silently.
+ */
 export async function assertSameColumns(target: CopySession, tables: readonly Table[]): Promise<void> {
   for (const table of tables) {
     const copy = await describeTable(target, table);
@@ -127,7 +139,10 @@ export async function assertSameColumns(target: CopySession, tables: readonly Ta
   }
 }
 
-/** Counters are not part of a snapshot. Those of a later moment are at least as high, so no value that the source has given out is used again. */
+/**
+ * Raises the target's AUTO_INCREMENT counters to the source's values after the copy. A snapshot does not
+ * cover counters, but later values are at least as high, so no ID that the source assigned is reused.
+ */
 export async function raiseCounters(target: Ddl, before: Definitions, after: Definitions): Promise<void> {
   for (const [at, table] of after.tables.entries()) {
     const counter = counterOf(table.statement);
@@ -139,7 +154,10 @@ export async function raiseCounters(target: Ddl, before: Definitions, after: Def
   }
 }
 
-/** SHOW CREATE TABLE prints six digits of such a default. The server tells the others, but for a NOT NULL column only beside a row. */
+/**
+ * Returns the statements that set the exact defaults of FLOAT columns, of which SHOW CREATE TABLE prints only
+ * six digits. DEFAULT() gives the exact value, but for a NOT NULL column only if the table has a row.
+ */
 export async function exactFloatDefaults(source: CopySession, { tables }: Definitions): Promise<Bytes[]> {
   const statements: Bytes[] = [];
   for (const table of tables)

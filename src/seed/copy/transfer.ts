@@ -8,11 +8,11 @@ import { FILE_FORMAT, LoadFile, type MakeRecoder } from './load-file.ts';
 import type { CopySession, Warning } from './session.ts';
 import { asUcs2, hasSurrogates, isUtf8Text } from './surrogates.ts';
 
-/** A session in the snapshot, and the one that writes what it reads. */
+/** A source session that reads from the snapshot, and the target session that writes those rows. */
 export interface Pair {
   readonly source: CopySession;
   readonly target: CopySession;
-  /** Of the target's JSON parser. */
+  /** True if the target's JSON parser reads some doubles inexactly. */
   readonly misreadsDoubles: boolean;
 }
 
@@ -24,7 +24,10 @@ export interface Transferred {
 
 type TextForm = 'bytes' | 'ucs2';
 
-/** How the values of a column travel. Most need nothing: the server reads exactly what it prints. */
+/**
+ * The conversions that a column's values need when they are read, sent and written. Most types need none,
+ * because the server parses exactly what it prints.
+ */
 interface Form {
   readonly read?: (column: string) => string;
   readonly recoder?: MakeRecoder | undefined;
@@ -35,9 +38,11 @@ const unsigned = (value: string): string => `CAST(${value} AS UNSIGNED)`;
 
 function formOf(column: Column, text: TextForm, misreadsDoubles: boolean): Form {
   const { type } = column;
-  // as text, a FLOAT has only six digits. An addition would lose the sign of zero
+  // A FLOAT prints with only six digits, so read it as a double. Converting it by an addition would lose the
+  // sign of zero.
   if (isFloat(type)) return { read: exactFloat };
-  // a member may look like a number, or be empty as the error value is
+  // Copy ENUM and SET values by number. As text, a value may look like a number, or be empty like the error
+  // value.
   if (type === 'enum' || type === 'set') return { read: unsigned, write: unsigned };
   if (type === 'json')
     return {
@@ -58,7 +63,7 @@ function statementsFor(table: Table, range: Range, formFor: (column: Column) => 
   const assignments = columns.flatMap(({ name, variable, write }) =>
     write ? [`${name} = ${write(variable)}`] : [],
   );
-  // a table may have generated columns only
+  // The placeholders `0` and `@nothing` serve a table that has only generated columns.
   return {
     select: `SELECT ${values.join() || '0'} FROM ${quoteTable(table)} WHERE ${range.condition}`,
     load: `LOAD DATA LOCAL INFILE 'rows' INTO TABLE ${quoteTable(table)} ${FILE_FORMAT} (${fields.join() || '@nothing'})
@@ -92,7 +97,10 @@ export async function transfer(
   return { rows: file.rows, bytes: file.bytes, warnings };
 }
 
-/** Slower, and for a range that `transfer` could not carry. */
+/**
+ * Copies a range, sending the rows that contain surrogates as UCS-2. This is the slower fallback for a range
+ * that `transfer` could not copy exactly.
+ */
 export async function transferWithSurrogates(
   pair: Pair,
   table: Table,

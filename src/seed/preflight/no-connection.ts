@@ -1,4 +1,6 @@
-/** What to say of a source on which the checks cannot run. */
+/**
+ * The messages for a source that cannot be checked, because it is unreachable or is not a supported MySQL.
+ */
 import { CLIENT_ERROR, errorNumberOf } from '../../mysql/source/client-error.ts';
 
 export interface SourceLogin {
@@ -6,11 +8,14 @@ export interface SourceLogin {
   readonly port: number;
   readonly user: string;
   readonly password: string;
-  /** Whether its certificate must come from the CA of spec.follow.caSecret. */
+  /** True if the source's certificate must be signed by the CA in spec.follow.caSecret. */
   readonly verifies: boolean;
 }
 
-/** ER_ACCESS_DENIED_ERROR, and ER_PLUGIN_IS_NOT_LOADED, which an unknown user may get instead. */
+/**
+ * The errors of a refused login: ER_ACCESS_DENIED_ERROR, and ER_PLUGIN_IS_NOT_LOADED, which an unknown user
+ * may get instead.
+ */
 const REFUSED_LOGIN: ReadonlySet<number> = new Set([1045, 1524]);
 
 function adviceFor(number: number, { verifies }: SourceLogin): string {

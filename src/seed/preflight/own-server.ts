@@ -1,4 +1,7 @@
-/** What the checks need to know of this Mysql, before it has a member. */
+/**
+ * Predicts the version and settings of this Mysql's members from the Job's private server, because no member
+ * exists during the preflight.
+ */
 
 import { optionLines } from '../../mysql/config/options.ts';
 import type { GlobalVariables } from '../../mysql/source/settings.ts';
@@ -7,20 +10,26 @@ import type { Queryable } from '../../mysql/sql/queryable.ts';
 import type { OwnServer } from './checks/facts.ts';
 import { hasPlugin, readClocks, readSettings, readVariables } from './read-server.ts';
 
-/** Variables that also an option of another name sets. */
+/** Maps a variable to the differently named my.cnf option that also sets it. */
 const SET_BY: Readonly<Record<string, string>> = {
   time_zone: 'default_time_zone',
   collation_server: 'character_set_server',
 };
 
-/** The settings of a member that are known from those of the private server, which has little of my.cnf and no event scheduler. */
+/**
+ * Derives a member's settings from those of the private server. That server reads little of my.cnf and has no
+ * event scheduler, so variables that my.cnf sets are dropped and the scheduler counts as ON.
+ */
 export function memberSettings(ofPrivate: GlobalVariables, myCnf: string): GlobalVariables {
   const options = Object.fromEntries((myCnf.match(/^[a-z][\w.]*/gm) ?? []).map((name) => [name, null]));
   const isSet = (name: string): boolean => optionLines(options, [name, SET_BY[name] ?? name]).length > 0;
   return new Map([...ofPrivate, ['event_scheduler', 'ON'] as const].filter(([name]) => !isSet(name)));
 }
 
-/** `db` is a server of spec.image in the members' time zone, with their init.cnf and replay settings. `myCnf` is the members'. */
+/**
+ * Reads the facts about the future members. `db` is a server of spec.image with the members' time zone,
+ * init.cnf and replay settings. `myCnf` is the text of the members' my.cnf.
+ */
 export async function readOwnServer(db: Queryable, myCnf: string): Promise<OwnServer> {
   const variables = await readVariables(db);
   return {

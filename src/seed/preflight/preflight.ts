@@ -1,4 +1,7 @@
-/** The preflight of spec.follow: whether a source can be copied and followed, before anything is copied. */
+/**
+ * The preflight of spec.follow. It checks that a source can be copied and followed, before anything is
+ * copied.
+ */
 
 import { prepareSession } from '../../mysql/checksum/query.ts';
 import { excludedSchemasOf } from '../../mysql/source/providers.ts';
@@ -23,18 +26,21 @@ export interface PreflightOptions {
 }
 
 export interface Preflight {
-  /** All obstacles in one message, which fits a termination message. Undefined: the copy may begin. */
+  /** All obstacles in one text that fits into a termination message, or undefined if the copy may begin. */
   readonly refusal: string | undefined;
-  /** At their full length, for the log. */
+  /** The full text of each obstacle, for the log. */
   readonly obstacles: readonly string[];
-  /** Sentences about what does not stop the copy, the most important first. */
+  /** Warnings that do not stop the copy, the most important first. */
   readonly notes: readonly string[];
   readonly canClone: boolean;
-  /** MySQL's own and the provider's. */
+  /** The schemas that the copy skips: MySQL's system schemas and those of the managed service. */
   readonly excludedSchemas: readonly string[];
 }
 
-/** Characters. The source chooses its errors and its version. */
+/**
+ * The maximum length of a reason in characters. It quotes the source's error or version, which can be
+ * arbitrarily long.
+ */
 const LONGEST_REASON = 900;
 
 const unchecked = (reason: string): Preflight => ({
@@ -59,7 +65,10 @@ export function preflightOf(host: string, facts: Facts): Preflight {
   };
 }
 
-/** Never rejects: whatever is amiss with the source is in the refusal. */
+/**
+ * Connects to the source and runs all checks. Never rejects: any problem with the source is returned in
+ * `refusal`.
+ */
 export async function checkSource({ source, connect, own }: PreflightOptions): Promise<Preflight> {
   let db: Queryable;
   let variables: Variables;
@@ -68,7 +77,8 @@ export async function checkSource({ source, connect, own }: PreflightOptions): P
     await prepareSession(db);
     variables = await readVariables(db);
   } catch (error) {
-    // MariaDB has no TLS by default, and mending that would be in vain
+    // Check the product before reporting the connection error. MariaDB has no TLS by default, and the user
+    // would enable it in vain.
     const version = await readGreeting(source.host, source.port);
     return unchecked(
       version && !canBeSource(version) ? otherProduct(source, version) : noConnection(source, error),

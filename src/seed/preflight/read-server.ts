@@ -1,10 +1,10 @@
-/** What is read of the source and of our own server alike. */
+/** The queries that the preflight runs on both the source and the private server. */
 
 import { type GlobalVariables, parseSettings, SETTINGS } from '../../mysql/source/settings.ts';
 import { QUERY_TIMEOUT, type Queryable } from '../../mysql/sql/queryable.ts';
 import type { Clocks, Variables } from './checks/facts.ts';
 
-/** NULL is empty. */
+/** Runs a query and returns its rows as text, with NULL as the empty string. */
 export async function textRows(db: Queryable, sql: string): Promise<string[][]> {
   const rows = await db.query(sql, QUERY_TIMEOUT);
   return rows.map((row) => row.map((value) => value ?? ''));
@@ -31,7 +31,7 @@ export const hasPlugin = (db: Queryable, name: 'clone' | 'mysql_native_password'
 
 const DAY_SECONDS = 86_400;
 const WEEK_SECONDS = 7 * DAY_SECONDS;
-/** One second of each week that a TIMESTAMP can hold. */
+/** The Unix times at which time zones are compared: one for each week in the range of TIMESTAMP. */
 const TIMES = Array.from(
   { length: Math.ceil((2 ** 31 - 2 * DAY_SECONDS) / WEEK_SECONDS) },
   (_, week) => DAY_SECONDS + week * WEEK_SECONDS,

@@ -1,4 +1,7 @@
-/** Reads what the checks need of the source. It writes nothing there, and needs no privilege beyond those that are checked. */
+/**
+ * Reads the facts about the source for the preflight. It writes nothing there, and needs only the privileges
+ * that the preflight checks.
+ */
 
 import type { Difference } from '../../mysql/protocol/difference.ts';
 import { differingAccounts } from '../../mysql/source/accounts.ts';
@@ -61,7 +64,10 @@ async function readShutOut(db: Queryable, variables: Variables): Promise<Differe
   return differingAccounts(accounts, accounts, variables.get('skip_name_resolve') !== 'ON');
 }
 
-/** From the table, as mysql.rds_show_configuration needs EXECUTE. */
+/**
+ * Returns Amazon RDS's binlog retention in hours. It reads the table, because mysql.rds_show_configuration
+ * needs EXECUTE.
+ */
 async function readRdsRetention(db: Queryable): Promise<number | undefined> {
   const [hours] = await column(
     db,
@@ -75,7 +81,10 @@ async function readLogFilters(db: Queryable, version: string): Promise<boolean> 
   return Boolean(only || ignored);
 }
 
-/** Rejects when not even the account's own grants can be read. */
+/**
+ * Reads all facts about the source, and records a failed query in its fact. Rejects only if not even the
+ * account and its grants can be read.
+ */
 export async function readSource(db: Queryable, variables: Variables): Promise<SourceFacts> {
   const version = releaseOf(variables.get('version') ?? '');
   await textRows(db, 'SET sql_quote_show_create = ON');
@@ -111,7 +120,7 @@ export async function readSource(db: Queryable, variables: Variables): Promise<S
     heartbeats: await attempt(readHeartbeats(db)),
     providerTables: await attempt(readTablesIn(db, known?.schemas ?? [])),
     leftOut: await attempt(readLeftOut(db, known)),
-    // last, as it may open every table, and a timeout ends the session
+    // Read the size last, because the query may open every table, and a timeout ends the session.
     dataBytes: await attempt(readDataBytes(db, excluded)),
   };
 }

@@ -1,4 +1,4 @@
-/** The source's tables and views that a check is about. */
+/** Finds the source's tables and views that the preflight reports. */
 
 import { quoteTable, type TableName } from '../../mysql/sql/catalog.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
@@ -21,7 +21,10 @@ async function tablesWhere(db: Queryable, condition: string): Promise<TableName[
 export const readOtherEngines = (db: Queryable, excluded: readonly string[]): Promise<TableName[]> =>
   tablesWhere(db, `${IS_TABLE} AND ${outside(excluded)} AND ENGINE <> 'InnoDB'`);
 
-/** A group also takes a unique key without NULL. */
+/**
+ * Returns the tables that have neither a primary key nor a NOT NULL unique key, which Group Replication
+ * accepts instead.
+ */
 export const readKeyless = (db: Queryable, excluded: readonly string[]): Promise<TableName[]> =>
   tablesWhere(
     db,
@@ -29,7 +32,10 @@ export const readKeyless = (db: Queryable, excluded: readonly string[]): Promise
       WHERE NON_UNIQUE = 0 GROUP BY TABLE_SCHEMA, TABLE_NAME, INDEX_NAME HAVING MAX(NULLABLE) <> 'YES')`,
   );
 
-/** By their names: that of pt-heartbeat and Cloud SQL, and in the schema mysql also that of RDS. */
+/**
+ * Finds heartbeat tables by name: `heartbeat` for pt-heartbeat and Cloud SQL, and similar names in the schema
+ * `mysql` for RDS.
+ */
 export const readHeartbeats = (db: Queryable): Promise<TableName[]> =>
   tablesWhere(
     db,
@@ -40,7 +46,8 @@ export const readTablesIn = async (db: Queryable, schemas: readonly string[]): P
   schemas.length === 0 ? [] : tablesWhere(db, `${IS_TABLE} AND NOT ${outside(schemas)}`);
 
 export async function readStaleViews(db: Queryable, excluded: readonly string[]): Promise<TableName[]> {
-  // The comment marks a view also when its definer is missing or lacks privileges. Such a one can be created, and gives no such warning
+  // TABLE_COMMENT also marks a view as invalid if its definer is missing or lacks privileges. Such a view can
+  // be created, so the warning of SHOW CREATE VIEW decides.
   const marked = await tablesWhere(
     db,
     `TABLE_TYPE = 'VIEW' AND ${outside(excluded)} AND TABLE_COMMENT <> 'VIEW'`,

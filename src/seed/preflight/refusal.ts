@@ -1,9 +1,12 @@
-/** One message names every obstacle, so that nobody has to find them one by one. */
+/** Joins all obstacles into one message, so that the user does not have to discover them one at a time. */
 
-/** The kubelet keeps 4,096 bytes of a termination message, and 12 KiB of all those of a pod. */
+/**
+ * The size limit of the refusal. The kubelet keeps 4,096 bytes of a termination message, and 12 KiB for all
+ * containers of a pod.
+ */
 export const MOST_BYTES = 2_800;
 
-/** The end stays too: it may be the remedy. */
+/** Shortens a text by removing its middle, because the end may contain the remedy. */
 function withoutMiddle(text: string, most: number): string {
   const characters = [...text];
   if (characters.length <= most) return text;
@@ -11,10 +14,12 @@ function withoutMiddle(text: string, most: number): string {
   return `${characters.slice(0, half).join('')}…${characters.slice(characters.length - half).join('')}`;
 }
 
-/** As it counts inside JSON. */
+/** Returns the size of a text when it is encoded as a JSON string. */
 const bytesOf = (text: string): number => Buffer.byteLength(JSON.stringify(text));
 
-/** Where they are too long together, the longest obstacles are shortened. */
+/**
+ * Returns one message with the numbered obstacles. If it is too long, the longest obstacles are shortened.
+ */
 export function refusalOf(host: string, obstacles: readonly string[]): string {
   const within = (most: number): string =>
     [

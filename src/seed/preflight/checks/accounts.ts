@@ -1,4 +1,4 @@
-/** Whether the source's accounts can log in here as they do there. */
+/** Checks that the source's accounts will be able to log in on the follower. */
 import { knowsNativePassword } from '../../../mysql/source/versions.ts';
 import type { OwnServer } from './facts.ts';
 import { type Check, type Finding, judge, naming, note, obstacle } from './finding.ts';

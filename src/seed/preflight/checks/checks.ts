@@ -1,4 +1,7 @@
-/** All checks, in the order of the message. The notes that matter most come first, as an Event has room for few. */
+/**
+ * The list of all preflight checks, in the order in which their findings are reported. The most important
+ * warnings come first, because an Event has room for only a few.
+ */
 
 import { checkAccounts, checkLogins } from './accounts.ts';
 import type { Facts } from './facts.ts';

@@ -1,4 +1,7 @@
-/** What the preflight has read of both servers. The checks are pure functions of it. */
+/**
+ * The facts that the preflight reads from the source and from the follower's own server. The checks are pure
+ * functions of these facts.
+ */
 
 import type { Difference } from '../../../mysql/protocol/difference.ts';
 import type { Provider } from '../../../mysql/source/providers.ts';
@@ -11,27 +14,29 @@ export type Reading<Value> = { readonly value: Value } | { readonly failure: str
 export const valueIn = <Value>(reading: Reading<Value>): Value | undefined =>
   'value' in reading ? reading.value : undefined;
 
-/** As SHOW GLOBAL VARIABLES has them. One that the server lacks is absent. */
+/** A server's variables as SHOW GLOBAL VARIABLES prints them. A variable that the server lacks is absent. */
 export type Variables = ReadonlyMap<string, string>;
 
-/** What a clock in the zone SYSTEM shows, by seconds since 1970, in ascending order. */
+/**
+ * Samples of a server's SYSTEM time zone: the local time for each Unix time in seconds, in ascending order.
+ */
 export type Clocks = ReadonlyMap<number, string>;
 
 export interface SourceFacts {
-  /** Digits and dots. */
+  /** The source's MySQL version without a suffix, such as 8.4.6. */
   readonly version: string;
   readonly variables: Variables;
-  /** The account of spec.follow, as in a GRANT statement. */
+  /** The account that spec.follow logs in with, quoted as in a GRANT statement. */
   readonly grantee: string;
   readonly grants: Grants;
   readonly provider: Reading<Provider | undefined>;
-  /** Those that the account can see, without the excluded ones. */
+  /** The schemas that the account can see, without those excluded from the copy. */
   readonly schemas: Reading<readonly string[]>;
   readonly isReplica: Reading<boolean>;
   readonly filtersLog: Reading<boolean>;
-  /** `binlog retention hours` of Amazon RDS. Undefined where it is NULL, and on other servers. */
+  /** Amazon RDS's setting `binlog retention hours`. Undefined if it is NULL or the source is not on RDS. */
   readonly rdsRetentionHours: Reading<number | undefined>;
-  /** Bytes of rows, by the server's estimate. */
+  /** The size of the row data, as the server estimates it. */
   readonly dataBytes: Reading<number>;
   readonly clocks: Reading<Clocks>;
   readonly otherEngines: Reading<readonly TableName[]>;
@@ -39,24 +44,30 @@ export interface SourceFacts {
   readonly staleViews: Reading<readonly TableName[]>;
   readonly heartbeats: Reading<readonly TableName[]>;
   readonly providerTables: Reading<readonly TableName[]>;
-  /** Of those that are copied, the ones with a password of mysql_native_password. */
+  /** The accounts to be copied that have a mysql_native_password password. */
   readonly nativeAccounts: Reading<readonly string[]>;
-  /** How its accounts would differ from even an exact copy. */
+  /**
+   * The accounts whose logins would work differently on the follower even if copied exactly, such as those
+   * with a host name.
+   */
   readonly shutOut: Reading<readonly Difference[]>;
   readonly settings: Reading<GlobalVariables>;
   readonly providerAccounts: Reading<readonly string[]>;
-  /** The user's accounts, and objects in `mysql` and `sys`, that only a clone would carry. */
+  /** The user's accounts, and objects in `mysql` and `sys`, that a clone includes but a copy by SQL omits. */
   readonly leftOut: Reading<readonly string[]>;
   readonly hasClonePlugin: Reading<boolean>;
 }
 
-/** A member of this Mysql, as it will be. */
+/** The version and settings that the members of this Mysql will have. */
 export interface OwnServer {
-  /** Digits and dots. */
+  /** The members' MySQL version without a suffix, such as 8.4.6. */
   readonly version: string;
   readonly variables: Variables;
   readonly clocks: Clocks;
-  /** Without those that spec.config sets: only a member knows what they come to. */
+  /**
+   * The members' global settings, without those that spec.config sets, whose effective values only a running
+   * member knows.
+   */
   readonly settings: GlobalVariables;
   readonly hasNativePassword: boolean;
 }
@@ -66,6 +77,6 @@ export interface Facts {
   readonly own: OwnServer;
   readonly user: string;
   readonly passwordBytes: number;
-  /** Seconds since 1970. */
+  /** The current time in seconds since 1970. */
   readonly now: number;
 }

@@ -1,4 +1,7 @@
-/** What a check finds. An obstacle stops the copy, and a note does not. Each is a sentence without its full stop. */
+/**
+ * The findings of preflight checks. An obstacle stops the copy, and a warning (the kind `note`) does not.
+ * Each text is a sentence without its full stop.
+ */
 
 import { andMore } from '../../../util/and-more.ts';
 import type { Facts, Reading } from './facts.ts';
@@ -13,7 +16,10 @@ export type Check = (facts: Facts) => readonly Finding[];
 export const obstacle = (text: string): Finding => ({ kind: 'obstacle', text });
 export const note = (text: string): Finding => ({ kind: 'note', text });
 
-/** Judges what was read. Otherwise it says that `subject` is unchecked, as the kind of finding that `unchecked` makes. */
+/**
+ * Runs `check` on a value that was read. If the read failed, reports that `subject` could not be checked;
+ * `unchecked` makes that finding an obstacle or a warning.
+ */
 export const judge = <Value>(
   subject: string,
   reading: Reading<Value>,
@@ -26,7 +32,7 @@ export const judge = <Value>(
 
 const MOST_NAMES = 8;
 
-/** One finding about all these names, or none when there are none. */
+/** Returns one finding that lists the names, or no finding if the list is empty. */
 export function naming(names: readonly string[], finding: (list: string) => Finding): readonly Finding[] {
   if (names.length === 0) return [];
   return [finding(andMore(names.slice(0, MOST_NAMES), names.length))];

@@ -1,10 +1,13 @@
-/** The lines of SHOW GRANTS, with names in backticks. They include what the active roles give. */
+/**
+ * Parses the output of SHOW GRANTS, which includes the privileges of active roles. Names must be quoted with
+ * backticks.
+ */
 
 export interface Grants {
   readonly global: ReadonlySet<string>;
-  /** By the schema's name or pattern, as it was granted. */
+  /** The schema-level privileges, by the name or pattern in the grant. */
   readonly bySchema: ReadonlyMap<string, ReadonlySet<string>>;
-  /** Partial revokes, by schema. */
+  /** The partially revoked privileges, by schema. */
   readonly revoked: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
@@ -32,6 +35,9 @@ export function parseGrants(lines: readonly string[]): Grants {
 export const includes = (privileges: ReadonlySet<string> | undefined, privilege: string): boolean =>
   privileges !== undefined && (privileges.has(privilege) || privileges.has('ALL PRIVILEGES'));
 
-/** Only a grant that names the schema counts. Of several patterns that match, the server heeds just one. */
+/**
+ * True if the privilege is granted on the schema by its exact name. Wildcard grants are ignored, because the
+ * server applies only one of several matching patterns.
+ */
 export const isGrantedOn = ({ bySchema }: Grants, schema: string, privilege: string): boolean =>
   includes(bySchema.get(schema) ?? bySchema.get(schema.replace(/[\\_%]/g, '\\$&')), privilege);

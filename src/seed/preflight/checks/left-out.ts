@@ -1,4 +1,7 @@
-/** What of the user's own a copy by SQL does not carry. No comparison finds it later. */
+/**
+ * Warns about the user's accounts and objects that a copy by SQL omits. No later comparison would detect that
+ * they are missing.
+ */
 import { type Check, judge, naming, note } from './finding.ts';
 import { canClone } from './version.ts';
 

@@ -1,4 +1,4 @@
-/** Whether the source's binary log has every change, as rows and with GTIDs. */
+/** Checks that the source's binary log has every change, in row format and with GTIDs. */
 import { type Check, judge, note, obstacle } from './finding.ts';
 
 export const checkLog: Check = ({ source: { variables } }) => {

@@ -1,4 +1,4 @@
-/** Whether the account of spec.follow can read everything, and replicate. */
+/** Checks that the account of spec.follow can read all data and replicate. */
 
 import { excludedSchemasOf } from '../../../mysql/source/providers.ts';
 import { shownName } from '../../../mysql/sql/quote.ts';
@@ -8,11 +8,15 @@ import { includes, isGrantedOn } from './grants.ts';
 
 const ON_SCHEMAS = ['SELECT', 'SHOW VIEW', 'TRIGGER', 'EVENT', 'LOCK TABLES'];
 const PRIVILEGES = [...ON_SCHEMAS, 'REPLICATION SLAVE', 'REPLICATION CLIENT'];
-/** Without one of these, the server hides objects instead of failing. */
+/** The privileges without which the server silently hides objects instead of returning an error. */
 const REVEALING = ['SELECT', 'TRIGGER', 'EVENT'];
 const LONGEST_PASSWORD_BYTES = 32;
 
-/** As DigitalOcean documents its administrator. Without SHOW DATABASES, there may be schemas that the account does not see. */
+/**
+ * True if the privilege is granted on every schema separately, as DigitalOcean documents for its
+ * administrator account. SHOW DATABASES is required too, or there could be schemas that the account does not
+ * see.
+ */
 function isGrantedOnEachSchema({ grants, schemas }: SourceFacts, privilege: string): boolean {
   const own = valueIn(schemas);
   if (!own || !ON_SCHEMAS.includes(privilege) || !includes(grants.global, 'SHOW DATABASES')) return false;
@@ -26,7 +30,10 @@ const notGlobal = ({ grants }: SourceFacts): readonly string[] =>
 const missingPrivileges = (source: SourceFacts): readonly string[] =>
   notGlobal(source).filter((privilege) => !isGrantedOnEachSchema(source, privilege));
 
-/** For a check that the copy depends on. Where SELECT is missing, that obstacle says it all. */
+/**
+ * Returns the kind of finding for an essential check whose query failed. It is an obstacle, or only a warning
+ * if SELECT is missing, because the missing privilege is already an obstacle.
+ */
 export const failedRead = (source: SourceFacts): ((text: string) => Finding) =>
   missingPrivileges(source).includes('SELECT') ? note : obstacle;
 

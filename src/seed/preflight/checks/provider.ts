@@ -1,4 +1,6 @@
-/** What is different about a managed service. Nothing is left out of the copy without being named. */
+/**
+ * The checks for a source on a managed service. They name everything of the provider's that the copy omits.
+ */
 import { shownTable } from '../../../mysql/sql/catalog.ts';
 import { valueIn } from './facts.ts';
 import { type Check, judge, naming, note } from './finding.ts';
@@ -34,7 +36,10 @@ export const checkReadOnly: Check = ({ source }) =>
       ]
     : [];
 
-/** read_only does not stop an administrator, as which a heartbeat usually writes. */
+/**
+ * Warns about heartbeat tables. A heartbeat usually writes as an administrator, so read_only does not stop it
+ * at the cutover.
+ */
 export const checkHeartbeats: Check = ({ source }) =>
   judge('heartbeats', source.heartbeats, note, (tables) => [
     ...naming(tables.filter(({ schema }) => schema !== 'mysql').map(shownTable), (list) =>

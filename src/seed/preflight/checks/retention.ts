@@ -1,12 +1,21 @@
-/** Whether the source still has its binary log when the copy ends. Otherwise replication fails only then, and the copy is lost. */
+/**
+ * Checks that the source keeps its binary log for as long as the copy takes. Otherwise replication would fail
+ * only after the copy, which would be wasted.
+ */
 import { type SourceFacts, type Variables, valueIn } from './facts.ts';
 import { type Check, type Finding, judge, note, obstacle } from './finding.ts';
 
 const HOUR_SECONDS = 3_600;
 const DAY_SECONDS = 24 * HOUR_SECONDS;
-/** Bytes a second. Only a copy that fails even at this rate is refused. */
+/**
+ * An optimistic copy rate in bytes per second. The seed is refused only if the binlog retention is too short
+ * even at this rate.
+ */
 const FASTEST_COPY = 1e9;
-/** Bytes a second, over a slow link. */
+/**
+ * The copy rate over a slow link, in bytes per second. A binlog retention that is too short at this rate
+ * gives a warning.
+ */
 const SLOWEST_COPY = 5e6;
 
 const SUBJECT = 'how long it keeps its binary log';
@@ -14,7 +23,7 @@ const ON_RDS =
   "CALL mysql.rds_set_configuration('binlog retention hours', 24), or longer than the copy takes";
 const ELSEWHERE = `set binlog_expire_logs_seconds to ${DAY_SECONDS}, or longer than the copy takes`;
 
-/** Undefined: the server never purges by itself. */
+/** Returns the source's binlog retention, or undefined if the server never purges automatically. */
 function expirySeconds(variables: Variables): number | undefined {
   if (variables.get('binlog_expire_logs_auto_purge') === 'OFF') return undefined;
   const seconds = Number(variables.get('binlog_expire_logs_seconds') ?? 0);
@@ -31,7 +40,7 @@ function judgeSeconds({ dataBytes }: SourceFacts, seconds: number, remedy: strin
   return judge('its size against the retention of its binary log', dataBytes, note, () => []);
 }
 
-/** RDS purges by its own setting, whatever the variables say. */
+/** Checks the binlog retention of Amazon RDS, which has its own setting and ignores the server variables. */
 const checkRds = (source: SourceFacts): readonly Finding[] =>
   judge(SUBJECT, source.rdsRetentionHours, note, (hours) => {
     if (hours) return judgeSeconds(source, hours * HOUR_SECONDS, ON_RDS);

@@ -1,4 +1,4 @@
-/** Whether the source's data and DDL mean the same here. */
+/** Checks that the follower's settings give the source's data and DDL the same meaning. */
 import { REPLAY_VARIABLES } from '../../../mysql/config/replay-settings.ts';
 import { differingSettings } from '../../../mysql/source/settings.ts';
 import { type Check, judge, note, obstacle } from './finding.ts';
@@ -19,7 +19,10 @@ export const checkPartialRevokes: Check = ({ source, own }) =>
     ? [obstacle('It has partial revokes: set partial_revokes: true in spec.config')]
     : [];
 
-/** Other checks cover the first two, and accounts are not replicated. */
+/**
+ * The replay variables that are not compared here. Other checks cover the first two, and the third affects
+ * only accounts, which are not replicated.
+ */
 const HARMLESS = ['partial_revokes', 'default_storage_engine', 'automatic_sp_privileges'];
 
 export const checkReplayVariables: Check = ({ source, own }) => {
@@ -34,7 +37,10 @@ export const checkReplayVariables: Check = ({ source, own }) => {
     : [obstacle(`Its DDL would give other values or tables here: set ${wanted.join(', ')} in spec.config`)];
 };
 
-/** DDL that is logged in the zone SYSTEM is applied in ours. An abbreviation does not tell a zone, so the clocks are compared. */
+/**
+ * Checks that both servers have the same system time zone, because DDL logged in the zone SYSTEM is applied
+ * in the follower's. Zone abbreviations are ambiguous, so sampled local times are compared.
+ */
 export const checkZone: Check = ({ source: { variables, clocks }, own, now }) =>
   variables.get('time_zone') !== 'SYSTEM'
     ? []
@@ -51,7 +57,10 @@ export const checkZone: Check = ({ source: { variables, clocks }, own, now }) =>
         ];
       });
 
-/** They matter only after the promotion. Those of the replay are obstacles instead. */
+/**
+ * Warns about differing settings that change query results, which matter only after the promotion. Settings
+ * that affect replication are obstacles in `checkReplayVariables` instead.
+ */
 export const checkResults: Check = ({ source, own }) =>
   judge('its settings', source.settings, note, (theirs) => {
     const cures = differingSettings(theirs, own.settings)

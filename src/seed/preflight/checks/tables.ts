@@ -1,4 +1,7 @@
-/** Whether a group can hold the source's tables, and the copy can create its views. */
+/**
+ * Checks that the source's tables meet the requirements of Group Replication, and that its views can be
+ * created.
+ */
 import { shownTable } from '../../../mysql/sql/catalog.ts';
 import { type Check, judge, naming, note, obstacle } from './finding.ts';
 import { failedRead } from './privileges.ts';
@@ -18,7 +21,10 @@ export const checkKeys: Check = ({ source }) =>
     ),
   );
 
-/** CREATE VIEW refuses them, and a clone takes them as they are. */
+/**
+ * Reports views that refer to dropped objects. CREATE VIEW refuses them, so they stop a copy by SQL, but a
+ * clone copies them as they are.
+ */
 export const checkViews: Check = (facts) =>
   judge('its views', facts.source.staleViews, note, (views) =>
     naming(views.map(shownTable), (list) =>

@@ -1,4 +1,4 @@
-/** What the versions of both servers allow. */
+/** Checks whether the MySQL versions of source and follower allow replication and cloning. */
 import { canCloneFrom, canReplicateFrom } from '../../../mysql/source/versions.ts';
 import { type Facts, valueIn } from './facts.ts';
 import { type Check, judge, note, obstacle } from './finding.ts';
