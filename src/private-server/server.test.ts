@@ -10,7 +10,7 @@ import { withPrivateServer } from './server.ts';
 
 const { signal } = new AbortController();
 
-/** serve.sh without a mysqld. `files`: by their path in the pod's folder. */
+/** Runs serve.sh without a mysqld. `files` maps paths in the pod's folder to their content. */
 function aContainer(t: TestContext, files: Record<string, string> = {}) {
   const RUN = mkdtempSync(join(tmpdir(), 'serve-'));
   mkdirSync(join(RUN, 'data'));

@@ -1,4 +1,7 @@
-/** Whatever happens to the members, the bucket and the clock: a restore brings back all that the archive promises, and never data that never were. */
+/**
+ * A property test with random faults of the members, the bucket and the clock. A restore must return
+ * everything that the archive claims to have, and only a state that really existed.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ArchiveBench, type Copy } from '../../../test/support/archive-bench.ts';
@@ -6,7 +9,7 @@ import fc from '../../../test/support/property.ts';
 
 const MINUTE = 60_000;
 
-/** What a chance may bring, `much` of it. */
+/** The events that a random scenario can contain. `much` is the size of the event. */
 const EVENTS = {
   writes: async (scenario, much) => scenario.write(much + 1),
   reconcile: (scenario) => scenario.reconcile(),
@@ -50,11 +53,11 @@ const EVENTS = {
 
 class Scenario {
   readonly bench: ArchiveBench;
-  /** All that the data ever were. */
+  /** Every state that the data has ever had. */
   readonly #states = new Set<string>();
   #backups: readonly Copy[] = [];
   #snapshot: Copy;
-  /** Nobody knows yet that the volumes went back. */
+  /** True while the archiver has not yet noticed a rollback of the volumes. */
   #isUnnoticed = false;
 
   constructor(bench: ArchiveBench) {
@@ -90,16 +93,17 @@ class Scenario {
     this.bench.goBack(this.#snapshot);
     this.#states.add(textOf(this.#snapshot));
     this.#isUnnoticed = true;
-    // the others are of data that are gone
+    // Forget the backups of data that the rollback has discarded.
     this.#backups = this.#backups.filter((copy) =>
       [...copy.data].every(([gtid, at]) => data.get(gtid) === at),
     );
   }
 
-  /** The first run comes before the first backup, also after the volumes went back. */
+  /** Takes a backup, but only after the archiver has run. The same holds after a rollback of the volumes. */
   async backUp(): Promise<void> {
     if (!this.#isEven || this.#isUnnoticed) return;
-    // a copy takes seconds, and a chain begins up to two seconds after the run that begins it
+    // A real backup takes seconds, and a chain's start time is up to two seconds after the run that starts
+    // it.
     this.bench.stage.advance(2_000);
     this.#backups = [...this.#backups, await this.bench.backup()];
   }

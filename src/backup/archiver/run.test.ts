@@ -1,4 +1,7 @@
-/** Passes over logs that are modelled, into a bucket that fails on order. Real servers are in test/mysqld/backup/archive.test.ts. */
+/**
+ * Tests archiver runs with simulated binary logs and a bucket with injected faults. Real servers are in
+ * test/mysqld/backup/archive.test.ts.
+ */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { ArchiveBench, type Copy } from '../../../test/support/archive-bench.ts';
@@ -14,7 +17,7 @@ import { formatArchiverStatus } from '../status/archiver-status.ts';
 const MINUTE = 60_000;
 const MIB = 1024 * 1024;
 
-/** The archive has begun. Returns the first copy that it can lead on from. */
+/** Starts the archive, and returns the first backup that the archive can continue. */
 async function begun(bench: ArchiveBench): Promise<Copy> {
   assert.equal((await bench.reconcile()).state, 'Archived');
   bench.stage.advance(MINUTE);
@@ -189,7 +192,7 @@ describe('the archive', () => {
     bench.write(3);
     const { model } = bench.stage.cluster;
     for (const server of bench.servers.slice(1)) model.purge(server);
-    // one member still has them
+    // One member still has the purged logs.
     assert.equal((await bench.reconcile()).state, 'Archived');
     assert.equal(bench.archiverStatus?.since, since);
     bench.write(3);
@@ -251,7 +254,7 @@ describe('the archive', () => {
       bench.write(1);
       await bench.reconcile();
       await assertWhole(bench, from);
-      // an old backup reaches what was there before the fork, and nothing is mixed
+      // An old backup restores the state before the fork, with no transaction from after it.
       assert.deepEqual(await bench.restored(first), before);
     });
 
@@ -344,7 +347,7 @@ describe('the archive', () => {
     const from = await begun(bench);
     const { since } = bench.archiverStatus ?? assert.fail();
     bench.write();
-    // the members were asked before, and the bucket is asked later
+    // Intervene after the run has queried the members and before it reads the bucket.
     bench.stage.intercept = async ({ path }) => {
       if (!path.endsWith('/secrets/s3')) return undefined;
       bench.stage.intercept = undefined;
@@ -352,7 +355,7 @@ describe('the archive', () => {
       assert.equal((await bench.reconcile()).state, 'Archived');
       return undefined;
     };
-    // the archiver status of the other one stays
+    // The status that the other archiver instance wrote is kept.
     await assert.rejects(bench.reconcile(), { name: 'Retryable' });
     assert.equal((await bench.reconcile()).state, 'Archived');
     assert.equal(bench.archiverStatus?.since, since);
@@ -366,7 +369,7 @@ describe('the archive', () => {
     const from = await begun(bench);
     for (let time = 0; time < 5; time += 1) {
       bench.write(3);
-      // one of them begins to read earlier
+      // One of the concurrent runs starts to read earlier.
       let reads = 0;
       bench.onRead = () => {
         reads += 1;

@@ -1,4 +1,7 @@
-/** How the archiver keeps and tells a transaction that is unsafe to replay. What follows from it: src/controller/reconcile.unsafe.test.ts. */
+/**
+ * Tests how the archiver records and reports a transaction that is unsafe to replay. The reconciler's
+ * reaction is tested in src/controller/reconcile.unsafe.test.ts.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ArchiveBench } from '../../../test/support/archive-bench.ts';

@@ -61,7 +61,7 @@ test('a member that answers at two addresses counts once', () => {
   const [one, two] = group(2);
   assert.ok(one && two);
   assert.deepEqual(chooseDonors([one, one, two, two]).donors, ['db-1:3306', 'db-0:3306']);
-  // nor does it make a majority by itself
+  // A member that replies twice does not form a majority.
   assert.deepEqual(chooseDonors([one, one]).donors, []);
 });
 
@@ -88,10 +88,10 @@ test('a member that wants to join goes first when only one other could serve bot
     const { donors, wait } = chooseDonors([alone, joining]);
     assert.deepEqual(donors, ['db-0:3306']);
     assert.match(wait ?? '', /wants to join goes first, as db-0:3306 can serve only one/);
-    // there is a donor for each
+    // The backup and the joining member each have a donor.
     assert.equal(chooseDonors([...group(2), joining]).wait, undefined);
   }
-  // it has its donor already
+  // The joining member already has its donor.
   const pair = group(2).map((member) => changed(member, { peers: member.answer.peers.slice(0, 2) }));
   const joining = changed(three, { state: 'OFFLINE', ...outside });
   assert.deepEqual(chooseDonors([pair[0] ?? assert.fail(), serving(pair[1] ?? assert.fail()), joining]), {

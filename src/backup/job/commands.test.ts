@@ -24,7 +24,7 @@ async function benchWithData(): Promise<BackupBench> {
   return bench;
 }
 
-/** All backups that a restore would find. Throws when one of them is not whole. */
+/** Returns all backups that a restore would find. Throws if one is incomplete. */
 async function backups(bench: BackupBench): Promise<readonly Manifest[]> {
   const { store, settings, signal } = bench.job();
   const catalogue = new Catalogue(store, settings.cluster);
@@ -97,7 +97,7 @@ describe('a backup', () => {
   });
 
   test('that cannot be read back fails, and neither it nor an old one is deleted', async () => {
-    // the list, the manifest, the data
+    // Refuse in turn the listing, the manifest and the data.
     for (const refused of [1, 2, 3]) {
       await using bench = await benchWithData();
       for (const day of ['2026-12-01', '2026-12-02']) await backupOf(bench, day);
@@ -129,7 +129,8 @@ describe('a backup', () => {
     const before = new Map<string, Buffer>();
     for (const name of await storage.names()) before.set(name, await buffer(storage.read(name)));
 
-    // From the nth request on the store hears nothing more, as from a killed process. The nth itself may still be carried out
+    // Simulate a killed process: no request after the nth reaches the store, and the nth may or may not take
+    // effect.
     for (const fault of ['cut', 'lost'] as const) {
       for (let last = 1, ended = false; !ended; last += 1) {
         for (const name of await storage.names()) await storage.remove(name);
@@ -181,7 +182,7 @@ describe('old backups', () => {
       await backupOf(bench, `2026-12-${day}`);
     }
     const { first, warning } = await backupOf(bench, '2026-12-15', { KEEP: '2d' });
-    // the state of two days ago is reached from the backup before it
+    // Restoring the state of two days ago needs the backup before that time.
     assert.deepEqual(days(await backups(bench)), ['2026-12-13', '2026-12-14', '2026-12-15']);
     assert.equal(first, '2026-12-13T03:00:41Z');
     assert.equal(warning, undefined);
@@ -290,16 +291,16 @@ test('what a killed run has left is removed when it is a day old', async () => {
   const left = 'shop/db/backups/20200101T000000Z-dead/data-00001.tar.zst';
   const { store, signal } = bench.job();
   const run = async (hours: number) => {
-    // the store has a clock of its own
+    // The store stamps objects with the real time, so start from that.
     bench.now = new Date(Date.now() + hours * 3_600_000);
     await upload(bench.job(), CHUNK_SIZE);
     return bench.fake.storage.names();
   };
   await store.put(left, Buffer.from('half'), signal);
-  // a killed process removes no parts either
+  // A killed process would not abort its upload, so refuse that request.
   bench.fake.fail('forbidden', { when: ({ method, query }) => method === 'DELETE' && query.has('uploadId') });
   const killed = async function* () {
-    // the first of three parts has arrived before the third is asked for
+    // The first of three parts has been uploaded before the third is read.
     yield Buffer.alloc(40 * 1024 * 1024);
     throw new Error('killed');
   };

@@ -36,7 +36,7 @@ test('a line tells how much is done, how fast it goes and how long it takes', as
   await promise;
   assert.equal(progress.percent, 50);
   assert.match(lines[0] ?? '', /^1\.0 MB of 2\.0 MB \(50 %\), 50 MB\/s, 0 s left$/);
-  // it stands still
+  // The transfer has stalled.
   assert.match(lines[1] ?? '', /, 0 bytes\/s, /);
 });
 

@@ -52,7 +52,7 @@ test('without a key, any zstd reads an object; with one, nobody finds the data i
   assert.deepEqual(zstdDecompressSync((await stored(plain, undefined)).bytes), plain);
   const [one, other] = [await stored(plain, KEY), await stored(plain, KEY)];
   assert.throws(() => zstdDecompressSync(one.bytes));
-  // a nonce that is used twice would give the key away
+  // Reusing a nonce would break the security of AES-GCM.
   assert.notDeepEqual(one.bytes.subarray(0, 12), other.bytes.subarray(0, 12));
 });
 

@@ -21,7 +21,7 @@ test('a fingerprint gives nothing of the key away', () => {
 
 test('all files of a mounted Secret are keys, and the one that is called "key" encrypts', () => {
   using folder = temporaryFolder();
-  // as the kubelet mounts them
+  // Arrange the files as the kubelet mounts a Secret.
   mkdirSync(join(folder.path, '..2026'));
   for (const name of ['key', 'old']) {
     writeFileSync(join(folder.path, '..2026', name), `${name}\n`);

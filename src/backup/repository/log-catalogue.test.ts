@@ -108,7 +108,7 @@ test('pruning removes what is older in every timeline, and what killed functions
 test('pruning keeps the newest segment whatever its age: it tells what is archived', async () => {
   await using bucket = await aLog([50, 40]);
   const newest = await bucket.add(hoursAgo(45), { history: LATER_TIMELINE });
-  // the segment that comes next is still under way
+  // The next segment is uploaded, but has no index yet.
   const next = aSegment({ name: newSegmentName(NOW, undefined), history: LATER_TIMELINE });
   await bucket.store.put(bucket.log.key(next), Buffer.of(1), signal);
   await bucket.log.prune(hoursAgo(30), signal);

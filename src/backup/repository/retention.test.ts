@@ -26,12 +26,12 @@ test('every state since the window’s start stays within reach, and a backup is
       const backups = backupsAt(times);
       const gone = new Set(expired(backups, new Date(start)));
       const kept = backups.filter((backup) => !gone.has(backup));
-      /** The newest backup that holds nothing later. */
+      /** Returns the time of the newest backup at or before `moment`. */
       const reach = (from: typeof backups, moment: number) =>
         Math.max(...from.map(({ time }) => time.getTime()).filter((time) => time <= moment));
       for (let moment = start; moment <= 21; moment += 1)
         assert.equal(reach(kept, moment), reach(backups, moment));
-      // none is kept without a reason
+      // No backup is kept needlessly.
       const old = kept.map(({ time }) => time.getTime()).filter((time) => time <= start);
       assert.ok(new Set(old).size <= 1);
     }),

@@ -1,6 +1,6 @@
 /**
- * Restores from the archive of a group as it may be: its members log in different orders, the clocks of its primaries differ and are set back, passes of
- * the archive run at the same time, and segments get lost.
+ * Tests restores from randomly generated archives: members log in different orders, the primaries' clocks
+ * differ and are set back, archiver runs overlap, and segments get lost.
  */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
@@ -13,7 +13,7 @@ import type { Segment } from '../repository/index-file.ts';
 import { type Chain, chainFrom } from './chain.ts';
 import { type Cutoff, Selection } from './cutoff.ts';
 
-/** Microseconds. All times below are in seconds after it. */
+/** The start of each scenario in microseconds since 1970. All times below are in seconds after it. */
 const START = Date.parse('2026-12-18T03:00:00Z') * 1_000;
 const micros = (seconds: number): number => START + Math.round(seconds * 1e6);
 const at = (seconds: number): string => microTimestamp(micros(seconds));
@@ -21,13 +21,16 @@ const setOf = (numbers: readonly number[]): GtidSet =>
   parseGtidSet(numbers.length > 0 ? `${SOURCE}:${numbers.join(':')}` : '');
 
 interface Commit {
-  /** In the order in which the group has agreed. */
+  /** The transaction's position in the order that the group agreed on. */
   readonly number: number;
-  /** When it asked the group, by the true time. Whatever was committed before, it may rest on. */
+  /**
+   * The true time at which the transaction was sent to the group. It may depend on anything committed
+   * earlier.
+   */
   readonly asked: number;
-  /** The same by the clock of its primary. */
+  /** The time `asked` as the primary's clock showed it. */
   readonly reported: number;
-  /** When the primary had written it to its log. Its client hears of it after that. */
+  /** When the primary wrote the transaction to its log. The client is acknowledged afterwards. */
   readonly logged: number;
 }
 
@@ -45,7 +48,7 @@ const endOf = (log: readonly Commit[]) => {
 
 interface World {
   readonly commits: readonly Commit[];
-  /** Some may be missing. */
+  /** The segments in the bucket, without those that were lost. */
   readonly segments: readonly Segment[];
   /** The transactions in each segment, in their order. */
   readonly logs: ReadonlyMap<string, readonly Commit[]>;
@@ -55,7 +58,10 @@ interface World {
 }
 
 interface Shape {
-  /** How much the clock is ahead, from which commit on: it is set, or there is another primary. */
+  /**
+   * The clock's offsets, each with the commit from which it applies. They model a clock change or a new
+   * primary.
+   */
   readonly skews: fc.Arbitrary<readonly (readonly [from: number, ahead: number])[]>;
   /** Of four segments, how many are lost. */
   readonly lost: number;
@@ -69,7 +75,7 @@ const worlds = ({ skews, lost }: Shape): fc.Arbitrary<World> =>
         minLength: 20,
         maxLength: 40,
       }),
-      // `late`: another reconcile has begun before the last one had ended, and does its work again
+      // With `late`, an archiver run starts before the previous one has ended, and repeats its work.
       passes: fc.array(
         fc.record({
           after: fc.nat(12_000),
@@ -135,11 +141,11 @@ const worlds = ({ skews, lost }: Shape): fc.Arbitrary<World> =>
 interface Restored {
   readonly chain: Chain;
   readonly selection: Selection;
-  /** The commits that the data rest on. */
+  /** The commits that the restored data contains. */
   readonly commits: readonly Commit[];
 }
 
-/** What `backup fetch` does. */
+/** Simulates how `backup fetch` selects transactions. */
 function restored({ base, segments, logs, commits }: World, cutoff: Cutoff): Restored {
   const chain = chainFrom(base, { segments }, cutoff);
   const selection = new Selection(parseGtidSet(base.gtidExecuted), cutoff);
@@ -154,14 +160,17 @@ function restored({ base, segments, logs, commits }: World, cutoff: Cutoff): Res
   return { chain, selection, commits: commits.filter(({ number }) => contains(data, setOf([number]))) };
 }
 
-/** Whatever was in the log before a transaction began is there, too: the data are as they were at some moment. */
+/**
+ * Asserts that the restore is consistent: it has everything that was logged before any of its transactions
+ * began.
+ */
 function assertWhole(world: World, there: readonly Commit[]): void {
   const begun = Math.max(...there.map(({ asked }) => asked));
   const missing = world.commits.filter((commit) => commit.logged < begun && !there.includes(commit));
   assert.deepEqual(missing, []);
 }
 
-/** Clients have heard of all that was in the log, and of nothing else. */
+/** Asserts that the restored commits are a consistent state as of `moment`. */
 function assertAsOf(world: World, there: readonly Commit[], moment: number): void {
   assertWhole(world, there);
   assert.deepEqual(
@@ -187,7 +196,7 @@ describe('a restore to a moment', () => {
         const { chain, commits } = restored(world, { until: micros(moment) });
         ends[chain.end.is] += 1;
         if (chain.end.is === 'cut') assertAsOf(world, commits, moment);
-        // in seconds it is no exact number, and it must not be less
+        // Add a fraction of a microsecond, so that the conversion to seconds cannot round down.
         const reached = ((chain.reached ?? START) - START + 0.4) / 1e6;
         if (chain.end.is !== 'gap' || reached < world.made) return;
         const again = restored(world, { until: micros(reached) });

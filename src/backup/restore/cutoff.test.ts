@@ -4,7 +4,9 @@ import { SOURCE } from '../../../test/support/binlog.ts';
 import { formatGtidSet, parseGtidSet } from '../../mysql/gtid.ts';
 import { type Cutoff, Selection } from './cutoff.ts';
 
-/** Of transactions that were committed at these times by these primaries: the numbers of those that are taken. The first one has number 1. */
+/**
+ * Returns the numbers of the selected transactions, counted from 1, for a log of commit times and primaries.
+ */
 function taken(cutoff: Cutoff, log: readonly (readonly [committedAt: number, origin: number])[]): string {
   const selection = new Selection(parseGtidSet(''), cutoff);
   for (const [index, [committedAt, origin]] of log.entries())
@@ -93,7 +95,7 @@ test('it is told when somebody may miss what stands behind the end', () => {
     return selection.isDoubtful;
   };
   assert.equal(isDoubtful(5_000_000, 1, 9_000_000, 3_000_000), true);
-  // a log is not quite in the order of its times
+  // Commit times in a log are slightly out of order.
   assert.equal(isDoubtful(5_000_000, 1, 5_040_000, 4_990_000), false);
   assert.equal(isDoubtful(Number.POSITIVE_INFINITY, 9_000_000, 1), false);
 });

@@ -1,6 +1,7 @@
 /**
- * The SQL script that rebuilds a restore's full-text indexes. A table is skipped if its trial build fails, which
- * changes nothing. Any other error ends the client and the run, because an index may be missing by then.
+ * The SQL script that rebuilds a restore's full-text indexes. A table is skipped if its trial build fails,
+ * which changes nothing. Any other error ends the client and the run, because an index may be missing by
+ * then.
  */
 import type { ListedTable } from '../../mysql/full-text/listing.ts';
 import {
@@ -14,7 +15,9 @@ import { shownTable } from '../../mysql/sql/catalog.ts';
 import { quoteBytes } from '../../mysql/sql/quote.ts';
 
 const EXECUTE = 'PREPARE one FROM @query; EXECUTE one';
-/** A procedure that runs `@query` and leaves its error in `@error`. Only a stored program can catch an error. */
+/**
+ * A procedure that runs `@query` and leaves its error in `@error`. Only a stored program can catch an error.
+ */
 const TRY = 'mysql.mysql_operator_try';
 const CREATE_TRY = `DELIMITER //
 CREATE PROCEDURE ${TRY}() SQL SECURITY INVOKER BEGIN

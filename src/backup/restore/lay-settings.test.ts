@@ -1,4 +1,4 @@
-/** Recorded settings on their way from the check before a backup to the server that replays its log. */
+/** Tests that replay settings get from `backup check` to the server that replays the log. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';

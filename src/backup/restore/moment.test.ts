@@ -1,4 +1,7 @@
-/** Restores to a moment between two backups, over real files and a store that speaks S3. Their logs are small ones that no server could replay. */
+/**
+ * Restores to a moment between two backups, over real files and a store that speaks S3. Their logs are small
+ * ones that no server could replay.
+ */
 import assert from 'node:assert/strict';
 import { createReadStream, existsSync, readdirSync } from 'node:fs';
 import { Readable } from 'node:stream';
@@ -42,7 +45,7 @@ async function backUp(bench: BackupBench, time: string, last: number): Promise<s
   return outcome.backup.name;
 }
 
-/** Brings segment after segment to the bucket, as the archive does when it has everything up to `last`. */
+/** Returns a function that uploads consecutive segments after transaction `last`, as the archiver would. */
 function archiveAfter(bench: BackupBench, last: number, since: string) {
   let have = parseGtidSet(`${SOURCE}:1-${last}`);
   let newest: string | undefined;
@@ -76,7 +79,10 @@ function archiveAfter(bench: BackupBench, last: number, since: string) {
   };
 }
 
-/** A night's backup and the log of the day, with a transaction a minute from 14:00 on: number 10, and so on. A segment has two of them. */
+/**
+ * A night's backup and the log of the day, with a transaction a minute from 14:00 on: number 10, and so on. A
+ * segment has two of them.
+ */
 async function aDay(bench: BackupBench): Promise<readonly [Segment, Segment, Segment, Segment]> {
   await backUp(bench, '03:00:41', 9);
   const archive = archiveAfter(bench, 9, '03:00:41');
@@ -119,7 +125,7 @@ async function fetched(bench: BackupBench, env: Env = {}): Promise<Fetched> {
 const refused = (bench: BackupBench, env: Env, message: RegExp | string): Promise<void> =>
   assert.rejects(fetched(bench, env), typeof message === 'string' ? { message } : message);
 
-/** Whether nothing but lists, manifests and indexes was asked for. */
+/** True if any data or binlog object was requested, and not only listings, manifests and indexes. */
 const downloaded = ({ fake }: BackupBench, since: number): boolean =>
   fake.requests.slice(since).some(({ key }) => /data-|binlog/.test(key));
 
@@ -181,7 +187,7 @@ describe('a restore to a moment', () => {
     await assert.rejects(restoreAt('14:05:00', to('15:02:59')), words);
     await assert.rejects(restoreAt('15:05:00', to('15:02:59')), words);
     assert.equal(bench.fake.requests.length, asked);
-    // another clock may be a little ahead
+    // The user's clock may be slightly ahead.
     await restoreAt('15:05:00', to('15:05:59'));
     await assert.rejects(restoreAt('15:05:00', to('15:06:01')), /is the time zone right/);
     await restoreAt('15:05:00', {});
@@ -222,7 +228,7 @@ describe('a restore to a moment', () => {
       /has a gap at 2026-12-17T15:00:00Z\. You can .* to 2026-12-17T14:07:00\.000500Z$/,
     );
     await refused(bench, {}, /^Permanent: the newest data cannot be reached/);
-    // the archive itself has told that, so it is no reason to doubt the backup
+    // The archiver has already reported the gap, so the verification does not fail.
     assert.deepEqual((await fetched(bench, { ADOPT: 'verify' })).log.length, 8);
   });
 
@@ -252,7 +258,7 @@ describe('a restore to a moment', () => {
       /a new timeline began at 2026-12-17T14:30:00Z, by a restore or an accepted loss\. You can .* to 2026-12-17T14:07:00\.000500Z$/,
     );
     assert.equal((await fetched(bench, to('14:29:59'))).log.length, 8);
-    // the old members went on after the others had accepted the loss
+    // The old members kept writing after the others had accepted the loss.
     const early = newTimeline(new Date(moment('14:06:30')), parseGtidSet(''), 'seed');
     await archived(bench.job(), binlogOf(), { history: early, since: moment('14:31:00') });
     await refused(bench, to('14:07:30'), /You can .* to 2026-12-17T14:06:29\.999999Z$/);
@@ -289,14 +295,14 @@ describe('a restore to a moment', () => {
     await bench.fake.storage.write(object, Readable.from([Buffer.alloc(bytes)]));
     const { table, log } = await fetched(bench, to('14:05:30'));
     assert.deepEqual([table, log], ['data of 03:00:41', [10, 11, 12, 13, 14, 15]]);
-    // the same when it is known before the download
+    // The result is the same if the damage is known before the download.
     await bench.fake.storage.remove(object);
     assert.deepEqual((await fetched(bench, to('14:05:30'))).log, log);
-    // a verification is there to find this out, and whoever names a backup wants no other
+    // There is no fallback for a verification, which must report the damage, or for a named backup.
     const words = new RegExp(`backup ${damaged} is damaged`);
     await refused(bench, { ADOPT: 'verify' }, words);
     await refused(bench, { BACKUP: damaged }, words);
-    // when the log ends before it, the older one has older data
+    // If the log ends before the damaged backup, the older backup cannot replace it.
     for (const segment of [third, fourth]) await bench.fake.storage.remove(indexOf(segment));
     await refused(bench, to('14:05:30'), words);
   });
@@ -306,7 +312,7 @@ describe('a restore to a moment', () => {
     await backUp(bench, '03:00:41', 9);
     const archive = archiveAfter(bench, 9, '03:00:41');
     await archive([written(10, '14:00:00'), written(11, '14:00:30')]);
-    // its Job ran on a node whose clock was behind
+    // This backup's Job ran on a node whose clock was behind.
     await backUp(bench, '14:00:20', 12);
     const { table, log } = await fetched(bench, to('14:00:25'));
     assert.deepEqual([table, log], ['data of 03:00:41', [10]]);
@@ -378,7 +384,7 @@ describe('a restore to before a transaction', () => {
     await aDay(bench);
     assert.deepEqual((await fetched(bench, before(13))).log, [10, 11, 12]);
     assert.deepEqual((await fetched(bench, before(10))).log, []);
-    // with a newer backup that holds the transaction
+    // Repeat with a newer backup that contains the transaction.
     await backUp(bench, '14:04:30', 14);
     assert.deepEqual((await fetched(bench, before(14))).log, [10, 11, 12, 13]);
     assert.deepEqual((await fetched(bench, before(16))).log, [15]);
@@ -406,7 +412,10 @@ describe('a restore to before a transaction', () => {
 });
 
 describe('a restore past a transaction that is unsafe to replay', () => {
-  /** It is number 11, at 14:01. The indexes do not tell of it, like those of an earlier release. */
+  /**
+   * Archives a day with `statement` as transaction 11, at 14:01. Like those of release 3b61ee4, the indexes
+   * do not mark it as unsafe.
+   */
   async function aDayWith(bench: BackupBench, statement: string, isAtomic = false): Promise<void> {
     await backUp(bench, '03:00:41', 9);
     const archive = archiveAfter(bench, 9, '03:00:41');

@@ -5,7 +5,10 @@ import { outgrownFrom } from './growth.ts';
 
 const time = '2026-01-01T00:00:00Z';
 
-/** Minutes after the backup, with gigabytes on a volume of 100. */
+/**
+ * Returns how many minutes after the last backup the next is due. `data` and `log` are gigabytes on a volume
+ * of 100 GB.
+ */
 function dueAfter(data: number, log: number, onLogGrowth = {}, status = {}) {
   const { mysql } = aCluster({
     storage: { size: '100G' },

@@ -11,7 +11,10 @@ const { signal } = new AbortController();
 const put = async (env: Readonly<Record<string, string>>): Promise<void> =>
   storeFrom(env).put('a', Buffer.from('a'), signal);
 
-/** A store with its STS, a Pod Identity agent that asks this STS, and the variables that EKS injects for either. */
+/**
+ * A store with its STS, a Pod Identity agent that asks this STS, and the variables that EKS injects for
+ * either.
+ */
 async function eks(options: StoreOptions = {}) {
   const cleanup = new AsyncDisposableStack();
   const fake = cleanup.use(await serveStore(options));

@@ -101,7 +101,7 @@ test('a role of the service account is taken once, and again before its keys end
       const store = storeFrom({ ...env, ...role, AWS_STS_ENDPOINT: fake.url });
       for (const key of ['a', 'b', 'c']) await store.put(key, Buffer.from(key), signal);
       assert.deepEqual(await fake.storage.names(), ['a', 'b', 'c']);
-      // the only requests that lead to no bucket
+      // The POST requests are those to STS.
       assert.equal(fake.requests.filter(({ method }) => method === 'POST').length, times);
     }
   } finally {

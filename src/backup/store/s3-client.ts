@@ -23,7 +23,10 @@ export type Command<Output> = (sdk: Sdk) => {
 export const BUCKET = { Bucket: 'bucket' } as const;
 
 export interface BucketAccess {
-  /** The bucket's own address, with a slash at its end: `https://s3.example/backups/` or `https://backups.s3.eu-central-1.amazonaws.com/`. */
+  /**
+   * The bucket's own address, with a slash at its end: `https://s3.example/backups/` or
+   * `https://backups.s3.eu-central-1.amazonaws.com/`.
+   */
   readonly bucket: URL;
   readonly region: string;
   readonly credentials: Credentials;

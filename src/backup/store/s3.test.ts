@@ -1,4 +1,7 @@
-/** How the client takes what goes wrong between it and a store. What it needs of a store that works is in test/contract/store.test.ts. */
+/**
+ * Tests how the S3 client handles faults. The behaviour of a working store is tested in
+ * test/contract/store.test.ts.
+ */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -27,7 +30,7 @@ for (const fault of ['busy', 'throttled', 'cut', 'lost', 'half'] as const satisf
       fake.fail(fault);
       await call();
     }
-    // an answer without a body cannot be cut in half
+    // A response without a body cannot be cut in half.
     assert.ok(fake.requests.length >= 6, `${fake.requests.length} requests`);
     assert.deepEqual(await list(store), []);
   });
@@ -36,7 +39,7 @@ for (const fault of ['busy', 'cut', 'lost', 'late'] as const satisfies readonly 
   test(`an upload in parts outlives a store that fails at every step: ${fault}`, async () => {
     await using fake = await serveStore();
     const store = storeFrom(fake.env);
-    // one order for each of: begin, part 1, part 2, put together
+    // Inject one fault into each request: create, part 1, part 2 and complete.
     if (fault !== 'late') {
       fake.fail(fault, { when: ({ query }) => query.has('uploads') });
       fake.fail(fault, { when: ({ query }) => query.get('partNumber') === '1' });
@@ -65,7 +68,7 @@ test('an upload that is refused midway removes its parts', async () => {
   fake.fail('full', { when: ({ query }) => query.get('partNumber') === '2' });
   await failureOf(store.upload('long', streamOf(70 * MIB), signal), 'refused', 'InsufficientStorage');
   assert.deepEqual(await fake.storage.names(), []);
-  // it did not go on with the rest
+  // The upload stopped before the remaining parts.
   assert.ok(!fake.requests.some(({ query }) => query.get('partNumber') === '5'));
 });
 
@@ -105,7 +108,7 @@ test('reading outlives any number of cuts, as long as more than a trickle comes 
   const store = storeFrom({ ...fake.env, STORE_RETRY_SECONDS: '1' });
   const body = Buffer.alloc(32 * MIB, 'a pattern of 23 letters');
   await store.put('a', body, signal);
-  // each answer brings half of what is left, and the pauses alone take longer than the store is given
+  // Each response delivers half of the remainder, and the retry delays alone exceed the time limit.
   fake.fail('half', { times: 8 });
   assert.ok(body.equals(await read(store, 'a')));
 });

@@ -21,7 +21,9 @@ function encoded(value: Uint8Array | null): number[] {
 const EOF = [0xfe, 0, 0, 2, 0];
 const HEAD = [[2], [3, 100, 101, 102], [3, 100, 101, 102], EOF];
 
-/** The file, and what the driver gets, when the answer arrives in pieces of `size` bytes. */
+/**
+ * Returns the LOAD DATA file and the driver's packets for a response that arrives in pieces of `size` bytes.
+ */
 function convert(rows: (Uint8Array | null)[][], size: number, recoder?: MakeRecoder, last = EOF) {
   const answer = Buffer.concat(
     [...HEAD, ...rows.map((row) => row.flatMap(encoded)), last].map((payload, at) => packet(payload, at + 1)),

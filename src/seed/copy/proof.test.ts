@@ -23,7 +23,7 @@ const table: Table = {
   bytes: 1,
 };
 
-/** Its sum is another one as soon as it covers one of `changed`. */
+/** A fake server whose checksum differs whenever the query includes a column in `changed`. */
 const server = (changed: string[], rows = 1) => ({
   query: async (sql: string) => [
     [`${rows}`, `${Number(changed.some((name) => sql.includes(`\`${name}\``)))}`, '0'],

@@ -13,7 +13,10 @@ const table = {
   bytes: 3,
 };
 
-/** The table has three rows, and each of its two ranges finds `perRange`. Resolves with what is done to the target. */
+/**
+ * The table has three rows, and each of its two ranges finds `perRange`. Resolves with what is done to the
+ * target.
+ */
 async function copied(...perRange: number[]): Promise<string[]> {
   const done: string[] = [];
   const bounds = [[['62'], ['63']], []];

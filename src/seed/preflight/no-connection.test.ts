@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { versionInGreeting } from './greeting.ts';
 import { checkSource } from './preflight.ts';
 
-/** As Debian 12's MariaDB sent it, with its default of no TLS. */
+/** The greeting of Debian 12's MariaDB, which has no TLS by default. */
 const MARIADB = Buffer.from(
   '640000000a352e352e352d31302e31312e31392d4d6172696144422d302b646562313275310003000000676f7933313a6e4000fef7080200ff81150000000000001d' +
     '000000307064262f5647404a34647b006d7973716c5f6e61746976655f70617373776f726400',
