@@ -4,6 +4,7 @@ import { totalmem } from 'node:os';
 import { join, matchesGlob } from 'node:path';
 import { command, Misused, type Values, wholeNumber } from '../src/tools/command.ts';
 import { filesOf, SUITES } from './suites.ts';
+import { scaled } from './support/eventually.ts';
 import { temporaryFolder } from './support/folder.ts';
 import { conclude, ROOT, runFiles } from './support/run-files.ts';
 
@@ -90,7 +91,7 @@ async function main({ suite, only, name, concurrency, verbose }: Values<typeof O
       files: isOnFakes && name === undefined ? together(files) : files,
       concurrency: wholeNumber('concurrency', concurrency ?? atOnce(suite)),
       pattern: name,
-      timeout: 900_000,
+      timeout: scaled(900_000),
       isVerbose: verbose,
     }),
   );

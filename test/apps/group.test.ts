@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { parse } from 'yaml';
 import { atLeast, noMysqld, without } from '../mysqld/support/installation.ts';
-import { eventually } from '../support/eventually.ts';
+import { eventuallyPasses } from '../support/eventually.ts';
 import { DATABASES, testApplications } from './applications.ts';
 import { sql } from './database.ts';
 import { liquibase, runLiquibase } from './liquibase.ts';
@@ -66,7 +66,7 @@ describe('on three members', { skip: noMysqld }, () => {
   describe('with invisible primary keys', { skip: without('invisible primary keys', '8.0.30') }, () => {
     before(async () => {
       await sample.change(parse(blockWith('sql_generate_invisible_primary_key')).spec);
-      await eventually('the primary has the setting', 400, async () => {
+      await eventuallyPasses('the primary has the setting', 400, async () => {
         assert.deepEqual(await owner('SELECT @@sql_generate_invisible_primary_key AS isOn'), [{ isOn: 1 }]);
       });
       await sample.healthy();

@@ -6,7 +6,7 @@ import { API_VERSION, KIND } from '../../src/api/names.ts';
 import { kubeconfigCredentials } from '../../src/kubernetes/credentials.ts';
 import { type Request, type Send, sender } from '../../src/kubernetes/request.ts';
 import { Start } from '../mysqld/support/start.ts';
-import { eventually } from '../support/eventually.ts';
+import { eventually, eventuallyPasses } from '../support/eventually.ts';
 import { type Database, sql } from './database.ts';
 
 const NAME = 'mysql-sample';
@@ -54,7 +54,7 @@ export class Sample {
 
   /** Waits until the Ready condition of the current spec matches, as `status reason: message`. */
   async reports(pattern: RegExp): Promise<void> {
-    await eventually(`the status matches ${pattern}`, TIMEOUT, async () => {
+    await eventuallyPasses(`the status matches ${pattern}`, TIMEOUT, async () => {
       const { metadata, status } = await this.#ask<Mysql>({ method: 'GET', path: `${MYSQLS}/${NAME}` });
       assert.equal(status?.observedGeneration, metadata.generation);
       const ready = conditionOf(status, 'Ready');
@@ -82,7 +82,7 @@ export class Sample {
 
   /** Waits until so many members are ONLINE and have applied all transactions. */
   async replicated(members: number): Promise<void> {
-    await eventually('all members have caught up', TIMEOUT, async () => {
+    await eventuallyPasses('all members have caught up', TIMEOUT, async () => {
       const rows = await this.#root(
         `SELECT MEMBER_STATE AS state, COUNT_TRANSACTIONS_REMOTE_IN_APPLIER_QUEUE AS queued
          FROM performance_schema.replication_group_members

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { noSite, Site } from '../mysqld/support/site.ts';
 import { aDatabase } from '../support/databases.ts';
-import { eventually } from '../support/eventually.ts';
+import { eventuallyPasses } from '../support/eventually.ts';
 import { type Database, sql } from './database.ts';
 import { django, manage } from './django.ts';
 import { blockWith } from './page.ts';
@@ -12,7 +12,7 @@ describe('a second database of one user', { skip: noSite || django.skip }, () =>
   let site: Site;
   let billing: Database;
   const shows = (name: string, row: RegExp) =>
-    eventually(`${name} shows ${row}`, 90, async () =>
+    eventuallyPasses(`${name} shows ${row}`, 90, async () =>
       assert.match(await site.kubectl(['get', 'mysqldatabase', name]), row),
     );
 

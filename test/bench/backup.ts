@@ -4,7 +4,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { E2eTest } from '../e2e/support/e2e.ts';
-import { eventually } from '../e2e/support/kubectl.ts';
+import { pollCluster } from '../e2e/support/kubectl.ts';
 import { s3In } from '../e2e/support/s3.ts';
 import { realMysql } from '../e2e/support/samples.ts';
 import { onNode } from '../e2e/support/tools.ts';
@@ -118,7 +118,7 @@ async function watched(
   tell: (text: string) => void,
 ): Promise<BackupCost['backup']> {
   const seen = new Map<string, Seen>();
-  return eventually(`the ${kind} has ended`, 3_600, async () => {
+  return pollCluster(`the ${kind} has ended`, 3_600, async () => {
     const selector = `mysql.example.com/job=${kind}`;
     const [[pod], [job]] = await Promise.all([at.list('pod', selector), at.list('job', selector)]);
     if (job?.status.failed) throw new Error(`the ${kind} has failed`);

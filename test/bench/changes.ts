@@ -6,7 +6,7 @@ import { collectionPath, objectPath } from '../../src/kubernetes/resources.ts';
 import { wireTo } from '../contract/http.ts';
 import { sqlClient } from '../e2e/faults/tenants/team.ts';
 import type { E2eTest } from '../e2e/support/e2e.ts';
-import { eventually } from '../e2e/support/kubectl.ts';
+import { pollCluster } from '../e2e/support/kubectl.ts';
 import { atZero, resyncNow } from '../e2e/support/operator.ts';
 import { realMysql } from '../e2e/support/samples.ts';
 import { aDatabase } from '../support/databases.ts';
@@ -47,7 +47,7 @@ export async function costOfChanges(at: E2eTest, _rounds: number, tell: (text: s
     const body = aDatabase(`${namespace}/d${index}`, { mysql: { name: 'm' }, users });
     await wire.call('POST', collectionPath('MysqlDatabase', namespace), { body });
   }
-  await eventually('all are applied', 300, async () => {
+  await pollCluster('all are applied', 300, async () => {
     const { databases, observed } = (await at.get('mysql', 'm')).status.sharing ?? {};
     return databases === DATABASES && observed;
   });

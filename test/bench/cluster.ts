@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
 import { wireTo } from '../contract/http.ts';
 import { freshNamespace } from '../e2e/support/e2e.ts';
-import { eventually, kubectl, kubectlWith } from '../e2e/support/kubectl.ts';
+import { kubectl, kubectlWith, pollCluster } from '../e2e/support/kubectl.ts';
 import { FUNCTION_PODS, NAMESPACE, TEST_LABEL } from '../e2e/support/names.ts';
 import { asleep, buildImage, functionPods, install, writeOverlay } from '../e2e/support/operator.ts';
 import { lightMysql } from '../e2e/support/samples.ts';
@@ -368,7 +368,7 @@ class Bench {
   }
 
   emptyAsleep(): Promise<true> {
-    return eventually(
+    return pollCluster(
       'the empty services are at zero',
       180,
       async () => (await podsOf(BENCH, 'serving.knative.dev/service')).length === 0,

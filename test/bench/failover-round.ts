@@ -1,6 +1,7 @@
 /** One kill of a primary, timed on the survivors. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Connection } from 'mysql2/promise';
+import { eventually } from '../support/eventually.ts';
 import { spreadOf } from '../support/spread.ts';
 
 /** Seconds from the kill. */
@@ -24,10 +25,9 @@ const GOLDEN_RATIO = 0.618;
 
 /** Resolves with the seconds from `began` until `isDone`, which may also reject. */
 export async function secondsUntil(began: number, isDone: () => Promise<unknown>): Promise<number> {
-  while (!(await isDone().catch(() => false))) {
-    if (performance.now() - began > TIMEOUT) throw new Error(`no failover within ${TIMEOUT} ms`);
-    await pause(POLL_EVERY);
-  }
+  await eventually('a failover', TIMEOUT / 1_000, () => isDone().then(Boolean), {
+    pauseMs: () => POLL_EVERY,
+  });
   return (performance.now() - began) / 1_000;
 }
 

@@ -5,7 +5,7 @@ import { textIn } from '../../src/api/secrets.ts';
 import { wireTo } from '../contract/http.ts';
 import { aTeam } from '../e2e/faults/tenants/team.ts';
 import type { E2eTest } from '../e2e/support/e2e.ts';
-import { eventually, kubectl } from '../e2e/support/kubectl.ts';
+import { kubectl, pollCluster } from '../e2e/support/kubectl.ts';
 import { local } from '../e2e/support/members.ts';
 import { FUNCTION_PODS, NAMESPACE } from '../e2e/support/names.ts';
 import { atZero } from '../e2e/support/operator.ts';
@@ -77,7 +77,7 @@ export async function costOfDatabases(at: E2eTest, rounds: number, tell: (text: 
   async function growTo(count: number) {
     const began = performance.now();
     while (made < count) await create();
-    await eventually(`${count} are applied`, 600, async () => {
+    await pollCluster(`${count} are applied`, 600, async () => {
       const { databases, observed } = (await at.get('mysql', 'm')).status.sharing;
       return databases === count && observed;
     });

@@ -4,10 +4,11 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { setTimeout as pause } from 'node:timers/promises';
 import { anEndpoint, type Endpoint } from '../support/endpoint.ts';
+import { eventually } from '../support/eventually.ts';
 import { type RawRequest, type Reply, type Wire, wireTo } from './http.ts';
 import { APPLY, configMap, freshName, JSON_PATCH, MERGE, refused, STRATEGIC } from './objects.ts';
+import { STRICT } from './until.ts';
 
 let endpoint: Endpoint;
 let wire: Wire;
@@ -644,7 +645,7 @@ describe('a deletion', () => {
     const spec = { nodeName: 'nobody', containers: [{ name: 'c', image: 'x' }] };
     await made(core('pods'), { apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec });
     const runs = async () => (await wire.call('GET', core('pods', name))).body.status.podIP !== undefined;
-    while (!endpoint.real && !(await runs())) await pause(10);
+    if (!endpoint.real) await eventually('the pod runs', 60, runs, STRICT);
     const { body } = await wire.call('DELETE', core('pods', name), { body: { gracePeriodSeconds: 100 } });
     const until = (Date.parse(body.metadata.deletionTimestamp) - Date.now()) / 1_000;
     assert.ok(until > 90 && until <= 100, `${until}`);
@@ -656,12 +657,8 @@ describe('a deletion', () => {
       { apiVersion: 'v1', kind: 'ConfigMap', name: owner.metadata.name, uid: owner.metadata.uid },
     ],
   });
-  const goneWithin = async (path: string, seconds = 15): Promise<boolean> => {
-    for (const end = performance.now() + seconds * 1_000; performance.now() < end; await pause(100)) {
-      if ((await wire.call('GET', path)).status === 404) return true;
-    }
-    return false;
-  };
+  const goneWithin = (path: string, seconds = 15): Promise<boolean> =>
+    eventually(`${path} is gone`, seconds, async () => (await wire.call('GET', path)).status === 404, STRICT);
 
   for (const propagationPolicy of ['Background', 'Foreground']) {
     test(`with ${propagationPolicy} also removes what the object owned, by uid`, async () => {

@@ -4,6 +4,7 @@ import { ModelledAgents } from '../../src/dev/fakes/agent/index.ts';
 import { KubernetesCluster } from '../../src/dev/fakes/kubernetes/index.ts';
 import { GroupModel, ModelMembers, type Server } from '../../src/dev/fakes/mysql/index.ts';
 import type { Access, Member, Members } from '../../src/mysql/members.ts';
+import type { Defined } from '../support/eventually.ts';
 
 export interface Group extends AsyncDisposable {
   readonly members: Members;
@@ -27,7 +28,7 @@ export interface Group extends AsyncDisposable {
   /** The user root leaves a transaction open on the primary, and begins an ALTER TABLE that waits for it. */
   blockDdl(primary: Member): Promise<void>;
   /** Asks until the answer is not false; throws with `what` after `seconds`. */
-  until<T>(what: string, seconds: number, ask: () => Promise<T | false>): Promise<T>;
+  until<T extends Defined>(what: string, seconds: number, ask: () => Promise<T | false>): Promise<T>;
 }
 
 export const GROUP_NAME = '5f0c1b1e-6f0a-4c39-9a35-0b7b6f8f5a01';

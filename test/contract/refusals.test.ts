@@ -4,10 +4,11 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { setTimeout as pause } from 'node:timers/promises';
 import { anEndpoint, type Endpoint } from '../support/endpoint.ts';
+import { eventually } from '../support/eventually.ts';
 import { type RawRequest, type Wire, wireTo } from './http.ts';
 import { APPLY, configMap, freshName, MERGE } from './objects.ts';
+import { STRICT } from './until.ts';
 
 let endpoint: Endpoint;
 let wire: Wire;
@@ -264,14 +265,14 @@ describe('a namespace that is being deleted', () => {
     const late = await create('late', []);
     assert.equal(late.status, 403);
     assert.match(late.body.message, /because it is being terminated$/);
-    const within = performance.now() + 60_000;
     const release = { type: MERGE, body: { metadata: { finalizers: null } } };
     // the controller has to delete the ConfigMap first; a real one looks again ever later
-    while ((await wire.call('GET', path)).status !== 404) {
-      assert.ok(performance.now() < within, 'the namespace is still there after a minute');
+    const isGone = async () => {
+      if ((await wire.call('GET', path)).status === 404) return true;
       const { body: held } = await wire.call('GET', `${path}/configmaps/held`);
       if (held.metadata?.deletionTimestamp) await wire.call('PATCH', `${path}/configmaps/held`, release);
-      await pause(200);
-    }
+      return false;
+    };
+    await eventually('the namespace is gone', 60, isGone, STRICT);
   });
 });

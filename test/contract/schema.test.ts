@@ -5,10 +5,11 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, before, describe, test } from 'node:test';
-import { setTimeout as pause } from 'node:timers/promises';
 import { anEndpoint, type Endpoint } from '../support/endpoint.ts';
+import { eventually } from '../support/eventually.ts';
 import { type Reply, type Wire, wireTo } from './http.ts';
 import { APPLY, freshName, MERGE, refused, STRATEGIC } from './objects.ts';
+import { STRICT } from './until.ts';
 
 // a group of this run's own: a real cluster may be shared
 const GROUP = `${randomBytes(4).toString('hex')}.contract.example.com`;
@@ -110,12 +111,8 @@ async function serve(): Promise<void> {
   await until(async () => (await create({ count: 0 }, { dryRun: 'All' })).status === 422);
 }
 
-async function until(holds: () => Promise<boolean>): Promise<void> {
-  const started = performance.now();
-  while (!(await holds())) {
-    if (performance.now() - started > 30_000) throw new Error('not within 30 seconds');
-    await pause(100);
-  }
+function until(holds: () => Promise<boolean>): Promise<boolean> {
+  return eventually('the change of the CRD takes effect', 30, holds, STRICT);
 }
 
 const UNCHECKED =

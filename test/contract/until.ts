@@ -1,17 +1,23 @@
 /** Waits for controllers, which act some time after a write. */
-import assert from 'node:assert/strict';
-import { setTimeout as pause } from 'node:timers/promises';
+import { eventually, type Polling } from '../support/eventually.ts';
 
-/** Milliseconds. A real controller that was refused waits longer and longer before it tries again. */
-const DEADLINE = 60_000;
+/** A real controller backs off after each refused request. */
+const TIMEOUT_SECONDS = 60;
 
-/** Asks until the answer is the expected one. Fails with the last answer. */
-export async function until<T>(ask: () => Promise<T>, isSo: (found: T) => boolean): Promise<T> {
-  const started = performance.now();
-  for (;;) {
-    const found = await ask();
-    if (isSo(found)) return found;
-    if (performance.now() - started > DEADLINE) assert.fail(`still ${JSON.stringify(found, undefined, 1)}`);
-    await pause(50);
+/** A request that throws breaks the contract, so it is not retried. */
+export const STRICT: Polling = { pauseMs: () => 50, isFatal: () => true };
+
+/** Repeats `read` until its result is the expected one. A failure shows the last result. */
+export async function until<T>(read: () => Promise<T>, isExpected: (found: T) => boolean): Promise<T> {
+  let last: T | undefined;
+  const check = async () => {
+    const found = await read();
+    last = found;
+    return isExpected(found) && { found };
+  };
+  try {
+    return (await eventually('the expected result', TIMEOUT_SECONDS, check, STRICT)).found;
+  } catch (cause) {
+    throw new Error(`still ${JSON.stringify(last, undefined, 1)}`, { cause });
   }
 }

@@ -10,7 +10,7 @@ import { commitOf, RELEASED } from '../support/release.ts';
 import { conclude, runFiles, type Tally } from '../support/run-files.ts';
 import { clusterFilesOf, FOLDERS, selectsTests } from './files.ts';
 import { collectLog } from './support/function-log.ts';
-import { eventually, KubectlFailed, kubectl } from './support/kubectl.ts';
+import { KubectlFailed, kubectl, pollCluster } from './support/kubectl.ts';
 import { NAMESPACE, type Suite, TEST_LABEL } from './support/names.ts';
 import { buildImage, install, WORK, writeOverlay } from './support/operator.ts';
 
@@ -152,7 +152,7 @@ async function cleanUp({ overlay }: Suite, keep: boolean): Promise<void> {
   progress('cleaning up');
   await kubectl('delete', 'namespace', '-l', TEST_LABEL, '--wait=false');
   const left = () => kubectl('get', 'namespace', '-l', TEST_LABEL, '-o', 'name');
-  await eventually('the namespaces of the tests are gone', 300, async () => {
+  await pollCluster('the namespaces of the tests are gone', 300, async () => {
     for (const namespace of (await left()).match(/(?<=\/).+/g) ?? []) {
       // Kubernetes removes an empty one only after half of its pods' grace period
       if (!keep || (await kubectl('get', 'pod,pvc', '-n', namespace, '-o', 'name')) !== '') return false;

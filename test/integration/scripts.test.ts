@@ -333,7 +333,7 @@ describe('run.sh, which runs the server', () => {
       await ended;
     });
     const reported = () => (existsSync(starts) ? readFileSync(starts, 'utf8').trim().split('\n') : []);
-    for (const end = Date.now() + 20_000; reported().length < 2 && Date.now() < end; ) await pause(50);
+    await eventually('the server has started twice', 20, async () => reported().length >= 2);
     assert.deepEqual(reported(), ['init file: SHUTDOWN;, clones: no', 'init file: its own, clones: yes']);
   });
 });

@@ -5,13 +5,13 @@
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
 import { KubernetesCluster, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { Permanent } from '../../src/errors.ts';
 import { kubeconfigCredentials } from '../../src/kubernetes/credentials.ts';
 import { type Request, type Send, sender } from '../../src/kubernetes/request.ts';
+import { eventually } from './eventually.ts';
 
 export interface Endpoint extends AsyncDisposable {
   /** Whether it is a real API server. */
@@ -62,18 +62,13 @@ async function installCrd(send: Endpoint['send'], namespace: string, kind: strin
   const path = `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${kind}s.example.com`;
   const query = { fieldManager: 'kubectl', force: 'true' };
   await send({ method: 'PATCH', path, query, body: crd, contentType: 'application/apply-patch+yaml' });
-  const started = performance.now();
-  for (;;) {
-    try {
-      await send({ method: 'GET', path: `/apis/example.com/v1alpha1/namespaces/${namespace}/${kind}s` });
-      return;
-    } catch (error) {
-      // the answer is 404 until the CRD is established
-      if (!(error instanceof Permanent && error.code === 404) || performance.now() - started > DEADLINE)
-        throw error;
-      await pause(100);
-    }
-  }
+  const list = {
+    method: 'GET',
+    path: `/apis/example.com/v1alpha1/namespaces/${namespace}/${kind}s`,
+  } as const;
+  await eventually('the CRD is established', DEADLINE / 1_000, () => send(list).then(() => true), {
+    isFatal: (error) => !(error instanceof Permanent && error.code === 404),
+  });
 }
 
 async function kubectl(args: readonly string[]): Promise<{ code: number; output: string }> {

@@ -3,7 +3,7 @@ import { API_VERSION, KIND } from '../../src/api/names.ts';
 import { e2eTestIn } from '../e2e/support/e2e.ts';
 import { AGENT_MIB, Cgroup } from '../mysqld/support/cgroup.ts';
 import { Site } from '../mysqld/support/site.ts';
-import { eventually } from '../support/eventually.ts';
+import { eventuallyPasses } from '../support/eventually.ts';
 import { SEED } from '../support/random.ts';
 import { PROGRAM } from './remote.ts';
 import { MEMBERS, SECRET, Workload } from './workload.ts';
@@ -16,7 +16,7 @@ export async function localWorkload(
 ): Promise<Workload> {
   const cgroups = MEMBERS.map((pod) => {
     const cgroup = new Cgroup(memoryMib - AGENT_MIB);
-    cleanup.defer(() => eventually('the cgroup is empty', 30, async () => cgroup[Symbol.dispose]()));
+    cleanup.defer(() => eventuallyPasses('the cgroup is empty', 30, async () => cgroup[Symbol.dispose]()));
     return [pod, { mount: cgroup.mount, processes: cgroup.processes }];
   });
   process.env.POD_CGROUPS = JSON.stringify(Object.fromEntries(cgroups));

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { E2eTest } from '../e2e/support/e2e.ts';
-import { eventually } from '../e2e/support/kubectl.ts';
+import { pollCluster } from '../e2e/support/kubectl.ts';
 import { inMember, podsOf } from '../e2e/support/members.ts';
 import { type AppEvent, CHECKED_TABLES, JOBS } from './app/events.ts';
 import { eventsIn, type History, isAnswer, isHeartbeat, type Span, secondsOf } from './history.ts';
@@ -55,7 +55,7 @@ export class Workload implements AsyncDisposable {
     const sizes = await this.application.call('fill', tables);
     const last = `SELECT id FROM shop.archive WHERE id = ${sizes.archived - 1}; SELECT 1 FROM shop.site_${tables - 1}`;
     for (const pod of MEMBERS)
-      await eventually(`${pod} has the data`, 600, async () => (await this.#sql(pod, last)) !== '');
+      await pollCluster(`${pod} has the data`, 600, async () => (await this.#sql(pod, last)) !== '');
     await this.application.call('serve', sizes);
     await this.untilServed();
     const [data, pool, limit] = [sizes.dataBytes, sizes.bufferPoolBytes, sizes.transactionLimitBytes].map(
@@ -71,7 +71,7 @@ export class Workload implements AsyncDisposable {
 
   async untilServed(): Promise<void> {
     const from = Date.now();
-    await eventually('both Services answer', CATCH_UP_SECONDS, async () => {
+    await pollCluster('both Services answer', CATCH_UP_SECONDS, async () => {
       const events = eventsIn(this.since(from));
       return events.some(isHeartbeat) && events.some(isAnswer);
     });
@@ -115,7 +115,7 @@ export class Workload implements AsyncDisposable {
       .filter((event) => event.kind === 'write')
       .filter(({ at }) => !this.#givenUp.some(({ from, until }) => at >= from && at <= until));
     const check = (pod: string) =>
-      eventually(`${pod} has every row`, CATCH_UP_SECONDS, async () => {
+      pollCluster(`${pod} has every row`, CATCH_UP_SECONDS, async () => {
         const stored = new Set((await this.#sql(pod, IDS)).split('\n').map(Number));
         const [violation] = noLostRow(acknowledged, pod, stored);
         if (violation) throw new Error(violation);

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { backupName, claimName, parsePodName } from '../../../src/api/names.ts';
 import type { E2eTest } from '../../e2e/support/e2e.ts';
-import { eventually, kubectl } from '../../e2e/support/kubectl.ts';
+import { kubectl, pollCluster } from '../../e2e/support/kubectl.ts';
 import { signal, switchTo } from '../../e2e/support/members.ts';
 import { power } from '../../e2e/support/tools.ts';
 import { memberPods, patch } from './mysql.ts';
@@ -51,7 +51,7 @@ export async function cause(fault: Fault, scene: Scene): Promise<Caused> {
     case 'scaling':
       await patch(at, { size: fault.size });
       return endsNow(() =>
-        eventually('the scaling has begun', 120, async () => {
+        pollCluster('the scaling has begun', 120, async () => {
           const { spec } = await at.get('statefulset', 'm');
           return spec.replicas === fault.size;
         }),
@@ -73,7 +73,7 @@ async function rollOut(at: E2eTest): Promise<Caused> {
   const [key, value] = ['rolled-out-at', `${Date.now()}`];
   await patch(at, { podTemplate: { annotations: { [key]: value } } });
   return endsNow(() =>
-    eventually('the rollout has begun', 120, async () =>
+    pollCluster('the rollout has begun', 120, async () =>
       (await memberPods(at)).some(
         ({ metadata }) => metadata.deletionTimestamp || metadata.annotations[key] === value,
       ),
@@ -130,7 +130,7 @@ async function boot(node: string): Promise<number> {
     kubectl('get', 'lease', '-n', 'kube-node-lease', node, '-o', 'jsonpath={.spec.renewTime}');
   const last = await heartbeat();
   const [first] = await Promise.all([
-    eventually(`${node} has booted`, 180, async () => {
+    pollCluster(`${node} has booted`, 180, async () => {
       const time = await heartbeat();
       return time !== last && time;
     }),
@@ -143,7 +143,7 @@ async function backUp(at: E2eTest): Promise<Caused> {
   const job = `${backupName('m')}-${Date.now().toString(36)}`;
   await at.kubectl('create', 'job', job, `--from=cronjob/${backupName('m')}`);
   return endsNow(() =>
-    eventually('the backup has begun', 120, async () => {
+    pollCluster('the backup has begun', 120, async () => {
       const [pod] = await at.list('pod', `job-name=${job}`);
       // the first container only checks the store; the second clones
       if (pod) return pod.status.initContainerStatuses?.[0]?.state.terminated !== undefined;

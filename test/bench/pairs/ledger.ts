@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import { clientsOf, WRITTEN } from '../../e2e/faults/clients.ts';
 import type { E2eTest } from '../../e2e/support/e2e.ts';
-import { eventually } from '../../e2e/support/kubectl.ts';
+import { pollCluster } from '../../e2e/support/kubectl.ts';
 import { local, primaryOf } from '../../e2e/support/members.ts';
 
 const ACCOUNTS = 500;
@@ -64,7 +64,7 @@ export type Ledger = Awaited<ReturnType<typeof openLedger>>;
 
 export async function openLedger(at: E2eTest) {
   const primary = () => primaryOf(at, 'm');
-  await eventually('the database is there', 60, async () => local(at, await primary(), 'USE orders'));
+  await pollCluster('the database is there', 60, async () => local(at, await primary(), 'USE orders'));
   await local(at, await primary(), SCHEMA);
   const clients = await clientsOf(at, ['plain']);
   const givenUp = new Set<number>();
@@ -87,7 +87,7 @@ export async function openLedger(at: E2eTest) {
     async check(pods: readonly string[]): Promise<void> {
       const expected = acknowledged();
       for (const pod of pods)
-        await eventually(`the ledger on ${pod} is right`, 60, async () => {
+        await pollCluster(`the ledger on ${pod} is right`, 60, async () => {
           assert.deepEqual(errorsIn(await booksOn(at, pod), expected), []);
           return true;
         });
@@ -95,7 +95,7 @@ export async function openLedger(at: E2eTest) {
     /** Throws unless they soon hold the same, also of transfers that were not acknowledged. The client must have stopped. */
     async compare([first = '', ...others]: readonly string[]): Promise<void> {
       for (const pod of others)
-        await eventually(`${pod} has the ledger of ${first}`, 30, async () =>
+        await pollCluster(`${pod} has the ledger of ${first}`, 30, async () =>
           isDeepStrictEqual(await booksOn(at, pod), await booksOn(at, first)),
         );
     },

@@ -4,7 +4,7 @@ import { claimName, LABEL } from '../../../src/api/names.ts';
 import { apartFromMembers } from '../../../src/controller/desired/pod-template.ts';
 import { APP } from '../../e2e/faults/clients.ts';
 import type { E2eTest } from '../../e2e/support/e2e.ts';
-import { eventually } from '../../e2e/support/kubectl.ts';
+import { pollCluster } from '../../e2e/support/kubectl.ts';
 import { local, podsOf, routesItself } from '../../e2e/support/members.ts';
 import { realMysql } from '../../e2e/support/samples.ts';
 import { specFor } from '../../workload/workload.ts';
@@ -58,10 +58,10 @@ export async function isWhole(at: E2eTest, { metadata, spec, status }: Mysql): P
 }
 
 const untilWhole = (at: E2eTest) =>
-  eventually('the Mysql is whole', 300, async () => isWhole(at, await at.get('mysql', 'm')));
+  pollCluster('the Mysql is whole', 300, async () => isWhole(at, await at.get('mysql', 'm')));
 
 export const untilNoJobRuns = (at: E2eTest): Promise<true> =>
-  eventually('no backup runs', 300, async () =>
+  pollCluster('no backup runs', 300, async () =>
     (await at.list('job')).every(({ status }) => status.conditions?.length > 0),
   );
 
@@ -76,7 +76,7 @@ export async function reset(at: E2eTest): Promise<void> {
   for (const { metadata } of await at.list('pvc'))
     if (metadata.name.startsWith('data-m-') && !claims.includes(metadata.name))
       await at.kubectl('delete', 'pvc', metadata.name);
-  await eventually('each member has a node of its own', 300, async () => {
+  await pollCluster('each member has a node of its own', 300, async () => {
     const pods = await memberPods(at);
     const sharing = pods.find(
       (pod, index) => pods.findIndex(({ spec }) => spec.nodeName === pod.spec.nodeName) < index,

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import { conditionOf, type Mysql } from '../../../src/api/mysql.ts';
 import type { E2eTest } from '../../e2e/support/e2e.ts';
-import { eventually, kubectlLines } from '../../e2e/support/kubectl.ts';
+import { kubectlLines, pollCluster } from '../../e2e/support/kubectl.ts';
 import { primaryOf } from '../../e2e/support/members.ts';
 import { cause, type Scene } from './faults.ts';
 import type { Ledger } from './ledger.ts';
@@ -48,7 +48,7 @@ export async function playRound(
   const faults = overlap(pair, scene).finally(() => {
     hasEnded = true;
   });
-  const recovery = eventually('the Mysql is whole again', TIMEOUT, async () => {
+  const recovery = pollCluster('the Mysql is whole again', TIMEOUT, async () => {
     await user.checkOffer(watch.latest);
     if (!hasEnded) return false;
     await user.acceptLoss(watch.latest());

@@ -7,7 +7,7 @@ import { contains, parseGtidSet } from '../../../src/mysql/gtid.ts';
 import { Misused } from '../../../src/tools/command.ts';
 import { archiverStatusOf } from '../../e2e/support/archive.ts';
 import { type E2eTest, saveLogs } from '../../e2e/support/e2e.ts';
-import { eventually, kubectl } from '../../e2e/support/kubectl.ts';
+import { kubectl, pollCluster } from '../../e2e/support/kubectl.ts';
 import { inLoggedNamespace } from '../../e2e/support/logged-namespace.ts';
 import { local, podsOf, primaryOf } from '../../e2e/support/members.ts';
 import { NAMESPACE, suite } from '../../e2e/support/names.ts';
@@ -68,7 +68,7 @@ export async function playPairs(
     const workload = cleanup.use(await clusterWorkload(at, seed));
     tell(await workload.start(tables));
     const ledger = cleanup.use(await openLedger(at));
-    await eventually('the first backup is made', 300, () => lastBackupOf(at));
+    await pollCluster('the first backup is made', 300, () => lastBackupOf(at));
     await workload.application.call('startJobs', JOBS_BESIDE_FAULTS);
     const rounds = await playRounds(workload, ledger, pairs, tell);
     await workload.application.call('stopJobs');
@@ -120,7 +120,7 @@ async function checkRestore(at: E2eTest, ledger: Ledger, store: object): Promise
   await ledger.stop();
   await ledger.check(MEMBERS);
   const executed = await local(at, await primaryOf(at, 'm'), "SELECT REPLACE(@@gtid_executed, '\\n', '')");
-  await eventually('the bucket has every transaction', 300, async () => {
+  await pollCluster('the bucket has every transaction', 300, async () => {
     const [archive, backup] = await Promise.all([archiverStatusOf(at, 'm'), lastBackupOf(at)]);
     if (!archive || !reachesArchive(backup, archive)) return false;
     return contains(parseGtidSet(archive.gtids), parseGtidSet(executed.trim()));

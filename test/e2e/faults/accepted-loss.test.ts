@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { ANNOTATION, agentName, LABEL } from '../../../src/api/names.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually, kubectl, kubectlLines } from '../support/kubectl.ts';
+import { kubectl, kubectlLines, pollCluster } from '../support/kubectl.ts';
 import { assertSameRows, inMember, local, podsOf, routesItself, writable } from '../support/members.ts';
 import { NAMESPACE } from '../support/names.ts';
 import { firstNode, memberNodes, onlyOn } from '../support/nodes.ts';
@@ -72,7 +72,7 @@ async function loseAndRegain(
     // after five minutes Kubernetes would evict the pods
     await at.until('m', 'FullOutage', 120);
     await at.kubectl('annotate', 'mysql', 'm', `${ANNOTATION.acceptDataLoss}=${LOST.join(',')}`);
-    await eventually('m-0 serves alone', 120, async () => {
+    await pollCluster('m-0 serves alone', 120, async () => {
       const { status } = await at.get('mysql', 'm');
       return status.primary === 'm-0' && status.nodes.length === 1;
     });
@@ -90,7 +90,7 @@ async function loseAndRegain(
   const count = `SELECT COUNT(*) FROM app.rows_ WHERE id = ${lostRow}`;
   const state = 'SELECT MEMBER_STATE FROM performance_schema.replication_group_members';
   for (const pod of LOST) {
-    const has = await eventually(`${pod} can be reached`, 60, () => local(at, pod, count));
+    const has = await pollCluster(`${pod} can be reached`, 60, () => local(at, pod, count));
     assert.equal(has.trim(), '1', `${pod} was in a group that took writes`);
     assert.equal((await local(at, pod, state)).trim(), 'OFFLINE');
   }
@@ -102,7 +102,7 @@ async function loseAndRegain(
 
 async function rebuild(at: E2eTest, pod: string): Promise<void> {
   await at.kubectl('annotate', 'mysql', 'm', `${ANNOTATION.rebuild}=${pod}`);
-  await eventually(`${pod} is a member again`, 240, async () => {
+  await pollCluster(`${pod} is a member again`, 240, async () => {
     const { metadata, status } = await at.get('mysql', 'm');
     return status.nodes.includes(pod) && metadata.annotations?.[ANNOTATION.rebuild] === undefined;
   });

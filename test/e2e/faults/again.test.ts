@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { spreadOf } from '../../support/spread.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { assertSameRows, podsOf } from '../support/members.ts';
 import { realMysql } from '../support/samples.ts';
 import { workloadOn } from '../support/workload.ts';
@@ -52,7 +52,7 @@ describe('a cluster that is deleted or hibernates', { concurrency: 1 }, () => {
 });
 
 const allGone = (at: E2eTest) =>
-  eventually('no pod of a member is left', 180, async () =>
+  pollCluster('no pod of a member is left', 180, async () =>
     (await at.list('pod')).every(({ metadata }) => metadata.labels?.app !== 'mysql'),
   );
 

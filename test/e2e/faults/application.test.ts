@@ -1,7 +1,7 @@
 /** An application that has nothing but the Secret of its user. It logs in anew for each query, and must never be refused. */
 import assert from 'node:assert/strict';
 import { e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { local, podsOf, primaryOf, signal } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { realMysql } from '../support/samples.ts';
@@ -54,7 +54,7 @@ e2eTest(
       'mysql --no-defaults -h "$host" -u "$username" -p"$password" -e "CREATE TABLE logins (id INT AUTO_INCREMENT PRIMARY KEY)" "$database"',
     );
     await inPod('(bash -c "$1") </dev/null >/dev/null 2>&1 &', LOG_IN);
-    await eventually('it gets in', 30, async () => (await logins()).length > 0);
+    await pollCluster('it gets in', 30, async () => (await logins()).length > 0);
 
     const shown = () =>
       Promise.all(
@@ -77,7 +77,7 @@ e2eTest(
       JSON.stringify([{ op: 'replace', path: '/data/tls.crt', value: '' }]),
     );
     await at.kubectl('annotate', 'mysql', 'm', 'look=now');
-    await eventually('all members show a new certificate', 240, async () =>
+    await pollCluster('all members show a new certificate', 240, async () =>
       (await shown()).every((date, at) => date !== before[at]),
     );
 
@@ -85,9 +85,9 @@ e2eTest(
       Buffer.from((await at.get('secret', 'm-app')).data.password, 'base64').toString();
     const old = await passwordOf();
     await at.kubectl('patch', 'secret', 'm-credentials', '--type=json', '-p', REMOVE('password.app'));
-    await eventually('it has a new password', 180, async () => (await passwordOf()) !== old);
+    await pollCluster('it has a new password', 180, async () => (await passwordOf()) !== old);
     const count = (await logins()).length;
-    await eventually(
+    await pollCluster(
       'it still gets in with the old one',
       30,
       async () => (await logins()).length > count + 10,
@@ -98,11 +98,11 @@ e2eTest(
     const password = await passwordOf();
     const primary = await primaryOf(at, 'm');
     const tellsOf = () => inPod(WITHOUT_TLS, 'm', password);
-    await eventually('it gets in without TLS', 30, async () => (await tellsOf()).trim() === 'in');
+    await pollCluster('it gets in without TLS', 30, async () => (await tellsOf()).trim() === 'in');
     await signal(at, primary, 'KILL');
-    await eventually('another primary', 60, async () => (await primaryOf(at, 'm')) !== primary);
+    await pollCluster('another primary', 60, async () => (await primaryOf(at, 'm')) !== primary);
     const answers: string[] = [];
-    await eventually('it gets in without TLS at the new primary', 60, async () => {
+    await pollCluster('it gets in without TLS at the new primary', 60, async () => {
       answers.push((await tellsOf()).trim());
       return answers.at(-1) === 'in';
     });

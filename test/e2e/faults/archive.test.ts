@@ -8,7 +8,7 @@ import { missing } from '../../support/requires.ts';
 import { spreadOf } from '../../support/spread.ts';
 import { archiverStatusOf } from '../support/archive.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually, kubectl } from '../support/kubectl.ts';
+import { kubectl, pollCluster } from '../support/kubectl.ts';
 import { primaryOf, signal } from '../support/members.ts';
 import { NAMESPACE, suite } from '../support/names.ts';
 import { s3In } from '../support/s3.ts';
@@ -30,7 +30,7 @@ describe('the archive', { concurrency: 1 }, () => {
       await at.until('busy', 'Healthy', 240);
       const application = await workloadOn(at, 'busy');
       await application.sql('CREATE TABLE app.moments (id INT PRIMARY KEY)');
-      await eventually('the first backup is made at once', 240, async () => {
+      await pollCluster('the first backup is made at once', 240, async () => {
         const { status } = await at.get('mysql', 'busy');
         return status.backup?.lastSuccessfulBackup;
       });
@@ -45,7 +45,7 @@ describe('the archive', { concurrency: 1 }, () => {
         await pause(5_000 + random.fraction() * 15_000);
         // microseconds
         const moment = Math.round((begun + random.fraction() * (Date.now() - begun)) * 1_000);
-        await eventually('the archive has gone past that moment', 180, async () => {
+        await pollCluster('the archive has gone past that moment', 180, async () => {
           const last = (await archiverStatusOf(at, 'busy'))?.last ?? '';
           return Date.parse(last) * 1_000 > moment + 1_000_000;
         });
@@ -73,7 +73,7 @@ describe('the archive', { concurrency: 1 }, () => {
       console.log(
         `recovery point: p50 ${median.toFixed(0)} s, p95 ${p95.toFixed(0)} s, max ${most.toFixed(0)} s`,
       );
-      await eventually('the archive function has no pod while nobody writes', 240, async () => {
+      await pollCluster('the archive function has no pod while nobody writes', 240, async () => {
         const pods = await kubectl('get', 'pods', '-n', NAMESPACE, '-l', ARCHIVE_PODS, '-o', 'name');
         return pods.trim() === '';
       });
@@ -86,7 +86,7 @@ describe('the archive', { concurrency: 1 }, () => {
     async (at) => {
       const backup = { store: await s3In(at), onLogGrowth: { minInterval: '1m' } };
       const next = (what: string, before?: { name: string }) =>
-        eventually(what, 300, async () => {
+        pollCluster(what, 300, async () => {
           const good = (await at.get('mysql', 'shop')).status?.backup?.lastSuccessfulBackup;
           return good?.name !== before?.name && good;
         });
@@ -134,7 +134,7 @@ describe('the archive', { concurrency: 1 }, () => {
       await at.apply(realMysql('shop', { size: 1, backup: { store } }));
       await at.until('shop', 'Healthy', 240);
       const application = await workloadOn(at, 'shop');
-      await eventually('the first backup is made at once', 240, async () => {
+      await pollCluster('the first backup is made at once', 240, async () => {
         const { status } = await at.get('mysql', 'shop');
         return status.backup?.lastSuccessfulBackup;
       });
@@ -145,7 +145,7 @@ describe('the archive', { concurrency: 1 }, () => {
       const beforeGtid = (
         await application.sql(`SELECT GTID_SUBTRACT(@@global.gtid_executed, '${oneLine(before)}')`)
       ).trim();
-      await eventually('the archive has it', 180, async () => {
+      await pollCluster('the archive has it', 180, async () => {
         const gtids = (await archiverStatusOf(at, 'shop'))?.gtids ?? '';
         return (await application.sql(`SELECT GTID_SUBSET('${beforeGtid}', '${gtids}')`)).trim() === '1';
       });

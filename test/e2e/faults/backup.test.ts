@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { missing } from '../../support/requires.ts';
 import { type E2eTest, e2eTest, freshNamespace } from '../support/e2e.ts';
-import { eventually, kubectl } from '../support/kubectl.ts';
+import { kubectl, pollCluster } from '../support/kubectl.ts';
 import { assertSameRows, local, podsOf } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { atZero } from '../support/operator.ts';
@@ -37,11 +37,11 @@ describe('backups', { concurrency: 1 }, () => {
       const { status } = await protectedOne(old, 'shop', 'Fresh');
       assert.ok(status.backup.lastSuccessfulBackup.bytes > 0);
       await run(old, 'shop', 'verify');
-      await eventually('the status tells of the trial', 60, async () => {
+      await pollCluster('the status tells of the trial', 60, async () => {
         const { backup } = (await old.get('mysql', 'shop')).status;
         return backup.lastVerified?.name === backup.lastSuccessfulBackup.name;
       });
-      await eventually('no scratch volume is left', 60, async () => {
+      await pollCluster('no scratch volume is left', 60, async () => {
         const claims = await old.list('persistentvolumeclaim');
         return claims.every(({ metadata }) => metadata.name.startsWith('data-shop-'));
       });
@@ -68,7 +68,7 @@ async function run(at: E2eTest, name: string, kind: 'backup' | 'verify'): Promis
 }
 
 const protectedOne = (at: E2eTest, name: string, reason: string) =>
-  eventually(`${name} says ${reason}`, 60, async () => {
+  pollCluster(`${name} says ${reason}`, 60, async () => {
     const mysql = await at.get('mysql', name);
     const { conditions } = mysql.status;
     return conditions.some((one: { reason: string }) => one.reason === reason) && mysql;

@@ -4,7 +4,7 @@
  */
 import { myCnf } from '../../../src/mysql/config/config.ts';
 import type { E2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { suite } from '../support/names.ts';
 
 const GROUP_NAME = '0b1e6e1c-3c52-4f0c-8c53-6a5a3d1f7e10';
@@ -64,7 +64,7 @@ export async function createByHand(at: E2eTest): Promise<void> {
   const sql = (pod: string, statements: string) =>
     at.kubectl('exec', pod, '--', 'mysql', '--no-defaults', '-uroot', `-S${SOCKET}`, '-NBe', statements);
   await Promise.all(
-    PODS.map((pod) => eventually(`${pod} has its accounts`, 240, () => sql(pod, ACCOUNT).then(() => true))),
+    PODS.map((pod) => pollCluster(`${pod} has its accounts`, 240, () => sql(pod, ACCOUNT).then(() => true))),
   );
   const [first, ...others] = PODS;
   await sql(
@@ -77,7 +77,7 @@ export async function createByHand(at: E2eTest): Promise<void> {
       sql(pod, `SET GLOBAL group_replication_group_seeds = '${seed}'; START GROUP_REPLICATION`),
     ),
   );
-  await eventually('three are ONLINE', 120, async () => {
+  await pollCluster('three are ONLINE', 120, async () => {
     const count =
       "SELECT COUNT(*) FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE'";
     return (await sql(first, count)).trim() === '3';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { spreadOf } from '../../support/spread.ts';
 import { clientPod } from '../support/client-pod.ts';
 import type { E2eTest } from '../support/e2e.ts';
-import { eventually, kubectlLines } from '../support/kubectl.ts';
+import { kubectlLines, pollCluster } from '../support/kubectl.ts';
 import { local, primaryOf } from '../support/members.ts';
 
 export const APP = { databases: [{ name: 'orders' }], users: [{ name: 'app', owner: ['orders'] }] };
@@ -14,7 +14,7 @@ export const POOLS = ['knex', 'sequelize', ...(HIKARI_IMAGE ? ['hikari'] : [])];
 
 export async function clientsOf(at: E2eTest, names: readonly string[]) {
   const sql = async (statement: string) => local(at, await primaryOf(at, 'm'), statement);
-  await eventually('the table is there', 60, () => sql(WRITTEN));
+  await pollCluster('the table is there', 60, () => sql(WRITTEN));
   const rows: { client: string; id: string; time: number }[] = [];
   const streams = (await start(at, names)).map((args) =>
     kubectlLines(['-n', at.namespace, ...args], (line) => {
@@ -25,7 +25,7 @@ export async function clientsOf(at: E2eTest, names: readonly string[]) {
   const timesOf = (name: string, from: number) =>
     rows.slice(from).flatMap(({ client, time }) => (client === name ? time : []));
   const write = (from = rows.length) =>
-    eventually('each client writes', 120, async () =>
+    pollCluster('each client writes', 120, async () =>
       names.every((name) => timesOf(name, from).length >= 40),
     );
   const gaps = new Map<string, number[]>();

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { spreadOf } from '../../support/spread.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { restarts } from '../support/members.ts';
 import { atZero } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
@@ -48,5 +48,5 @@ async function createMysql(at: E2eTest): Promise<void> {
 async function removeMysql(at: E2eTest): Promise<void> {
   await at.kubectl('delete', 'mysql', 'm', '--cascade=foreground');
   await at.kubectl('delete', 'pvc', '--all');
-  await eventually('all pods are gone', 60, async () => (await at.list('pod', 'app=mysql')).length === 0);
+  await pollCluster('all pods are gone', 60, async () => (await at.list('pod', 'app=mysql')).length === 0);
 }

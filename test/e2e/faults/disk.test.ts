@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { conditionOf } from '../../../src/api/mysql.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually, kubectl, kubectlWith } from '../support/kubectl.ts';
+import { kubectl, kubectlWith, pollCluster } from '../support/kubectl.ts';
 import { assertSameRows, inMember, podsOf, primaryOf } from '../support/members.ts';
 import { realMysql } from '../support/samples.ts';
 import { onNode } from '../support/tools.ts';
@@ -27,7 +27,7 @@ describe('disk', { concurrency: 1 }, () => {
         await inMember(at, small, 'cat /dev/zero >/var/lib/mysql/filler 2>/dev/null || :');
         await assert.rejects(inMember(at, small, 'echo more >/var/lib/mysql/more'), /No space left/);
         const before = Number((await application.sql('SELECT COUNT(*) FROM app.rows_')).trim());
-        await eventually('the application goes on', 60, async () => {
+        await pollCluster('the application goes on', 60, async () => {
           const now = Number((await application.sql('SELECT COUNT(*) FROM app.rows_')).trim());
           return now > before + 50;
         });
@@ -111,7 +111,7 @@ async function smallVolume(at: E2eTest, pod: string) {
       await at.kubectl('delete', 'pod', pod, '--grace-period=0', '--force', '--ignore-not-found');
       await at.kubectl('delete', 'pvc', `data-${pod}`, '--ignore-not-found');
       await kubectl('delete', 'pv', name, '--ignore-not-found');
-      await eventually('its volume is not in use', 60, () => onNode.run('umount', path).then(() => true));
+      await pollCluster('its volume is not in use', 60, () => onNode.run('umount', path).then(() => true));
       await onNode.run('rmdir', path);
     },
   };

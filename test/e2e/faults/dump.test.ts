@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { temporaryFolder } from '../../support/folder.ts';
 import { dumpFixture, exits, runPlugin } from '../../support/plugin.ts';
 import { e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { local, primaryOf, signal } from '../support/members.ts';
 import { realMysql } from '../support/samples.ts';
 
@@ -33,12 +33,12 @@ e2eTest('dump: imported rows survive a failover, and an import that it interrupt
 
   const old = await primaryOf(at, 'm');
   const interrupted = load('DO SLEEP(200);');
-  await eventually('the import runs', 60, async () =>
+  await pollCluster('the import runs', 60, async () =>
     (await local(at, old, 'SHOW PROCESSLIST')).includes('DO SLEEP(200)'),
   );
   await signal(at, old, 'KILL');
   await exits(1, interrupted, /line 1: .*incomplete/s);
-  await eventually('another member is the primary', 120, async () => (await primaryOf(at, 'm')) !== old);
+  await pollCluster('another member is the primary', 120, async () => (await primaryOf(at, 'm')) !== old);
   await at.until('m', 'Healthy', 240);
 
   const file = join(folder.path, 'shop.sql.gz');

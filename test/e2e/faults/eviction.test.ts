@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import { missing } from '../../support/requires.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually, kubectlWith } from '../support/kubectl.ts';
+import { kubectlWith, pollCluster } from '../support/kubectl.ts';
 import { local } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { nodeNames } from '../support/nodes.ts';
@@ -88,20 +88,20 @@ e2eTest(
 );
 
 const afterResyncs = (what: string, holds: () => Promise<boolean>) =>
-  eventually(what, 420, async () => {
+  pollCluster(what, 420, async () => {
     await resyncNow();
     await pause(15_000);
     return holds();
   });
 
 const backupAfter = (at: E2eTest, earlier: string | undefined): Promise<string> =>
-  eventually('the status has a new backup', 240, async () => {
+  pollCluster('the status has a new backup', 240, async () => {
     const name = (await at.get('mysql', 'shop')).status.backup?.lastSuccessfulBackup?.name;
     return name !== earlier && name;
   });
 
 const runningPod = (at: E2eTest): Promise<string> =>
-  eventually('a new pod of the Job runs', 120, async () => {
+  pollCluster('a new pod of the Job runs', 120, async () => {
     const pods = await at.list('pod', `batch.kubernetes.io/job-name=${JOB}`);
     return pods.find(
       ({ metadata, status }) =>

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { conditionOf } from '../../../src/api/mysql.ts';
 import { missing } from '../../support/requires.ts';
 import { e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { suite } from '../support/names.ts';
 import { s3In, signalStore } from '../support/s3.ts';
 import { realMysql } from '../support/samples.ts';
@@ -14,7 +14,7 @@ e2eTest(
   async (at) => {
     const store = await s3In(at, { canHang: true });
     const isProtected = () =>
-      eventually('it is Protected', 300, async () => {
+      pollCluster('it is Protected', 300, async () => {
         return conditionOf((await at.get('mysql', 'shop')).status, 'Protected')?.status === 'True';
       });
     const scale = (size: number) => at.kubectl('scale', 'mysql', 'shop', `--replicas=${size}`);

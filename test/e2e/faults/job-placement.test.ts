@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { conditionOf, type MysqlStatus } from '../../../src/api/mysql.ts';
 import { missing } from '../../support/requires.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually, kubectlLines } from '../support/kubectl.ts';
+import { kubectlLines, pollCluster } from '../support/kubectl.ts';
 import { suite } from '../support/names.ts';
 import { atZero } from '../support/operator.ts';
 import { s3In } from '../support/s3.ts';
@@ -25,7 +25,7 @@ e2eTest(
       'shop',
       'CREATE DATABASE app; CREATE TABLE app.t (id INT PRIMARY KEY); INSERT INTO app.t VALUES (7)',
     );
-    await eventually(
+    await pollCluster(
       'the first backup is made',
       240,
       async () => conditionOf(await statusOf(at, 'shop'), 'Protected')?.status === 'True',
@@ -59,12 +59,12 @@ e2eTest(
       await reported(at, 'copy', 'Ready', /The Job copy-restore has no node: .*node affinity/);
       // this backup has the row, whatever is archived by now
       await at.kubectl('wait', 'job/by-hand', '--for=condition=Complete', '--timeout=240s');
-      await eventually('the refusal is cleared', 60, async () => !(await statusOf(at, 'shop'))?.pendingJobs);
+      await pollCluster('the refusal is cleared', 60, async () => !(await statusOf(at, 'shop'))?.pendingJobs);
 
       await at.apply(copyOn('linux'));
       const { status } = await at.until('copy', 'Healthy', 300);
       assert.equal(status?.pendingJobs, undefined);
-      await eventually('the watch has seen it all', 30, async () => reasons.includes('Healthy'));
+      await pollCluster('the watch has seen it all', 30, async () => reasons.includes('Healthy'));
     } finally {
       watch.stop();
     }
@@ -101,7 +101,7 @@ const sql = (at: E2eTest, name: string, statements: string): Promise<string> =>
 async function allowCpu(at: E2eTest, cores: string): Promise<void> {
   const hard = { 'requests.cpu': cores, 'limits.cpu': cores };
   await at.apply({ apiVersion: 'v1', kind: 'ResourceQuota', metadata: { name: 'cpu' }, spec: { hard } });
-  await eventually('the quota is in force', 60, async () => {
+  await pollCluster('the quota is in force', 60, async () => {
     const { status } = await at.get('resourcequota', 'cpu');
     return status?.hard?.['limits.cpu'] === cores && status.used?.['limits.cpu'] !== undefined;
   });
@@ -109,7 +109,7 @@ async function allowCpu(at: E2eTest, cores: string): Promise<void> {
 
 async function reported(at: E2eTest, name: string, type: 'Ready' | 'Protected', why: RegExp): Promise<void> {
   const began = performance.now();
-  const message = await eventually(`${name} says ${why}`, 120, async () => {
+  const message = await pollCluster(`${name} says ${why}`, 120, async () => {
     const said = conditionOf(await statusOf(at, name), type)?.message ?? '';
     assert.match(said, why);
     return said;

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { missing } from '../../support/requires.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { assertSameRows, local, podsOf, primaryOf, restarts, signal } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { resyncNow } from '../support/operator.ts';
@@ -70,7 +70,7 @@ describe('life', { concurrency: 1 }, () => {
       await at.kubectl('scale', 'mysql', 'm', '--replicas=3');
       await at.until('m', 'Healthy', 240);
       await at.kubectl('patch', 'mysql', 'm', '--type=merge', '-p', '{"spec":{"primary":2}}');
-      await eventually('m-2 is the primary', 120, async () => (await primaryOf(at, 'm')) === 'm-2');
+      await pollCluster('m-2 is the primary', 120, async () => (await primaryOf(at, 'm')) === 'm-2');
       const outcome = await application.stop();
       assert.deepEqual(outcome.lost, []);
       assertPlanned(at, outcome, /Making m-2 the primary/);
@@ -114,7 +114,7 @@ describe('life', { concurrency: 1 }, () => {
       await at.apply(realMysql('m', { image: suite().nextMysqlImage }));
       let fewest = PODS.length;
       const order: string[] = [];
-      await eventually('all members run it', 400, async () => {
+      await pollCluster('all members run it', 400, async () => {
         const pods = await at.list('pod', 'app=mysql');
         const ready = pods.filter(({ status }) =>
           status.conditions?.some(
@@ -160,7 +160,7 @@ describe('life', { concurrency: 1 }, () => {
       for (const pod of PODS) assert.equal((await local(at, pod, 'SELECT @@max_connections')).trim(), '77');
       assert.deepEqual(await uids(), first);
       await at.apply(realMysql('m', { config: { back_log: 33 } }));
-      await eventually('all members have it', 300, async () => {
+      await pollCluster('all members have it', 300, async () => {
         const all = await Promise.all(PODS.map((pod) => local(at, pod, 'SELECT @@back_log')));
         return all.every((text) => text.trim() === '33');
       });
@@ -196,12 +196,12 @@ describe('life', { concurrency: 1 }, () => {
       const primary = await primaryOf(at, 'm');
       const { spec } = await at.get('pod', primary);
       await Promise.all(PODS.filter((pod) => pod !== primary).map((pod) => signal(at, pod, 'STOP')));
-      await eventually('it has no primary', 90, async () => !(await at.get('mysql', 'm')).status.primary);
+      await pollCluster('it has no primary', 90, async () => !(await at.get('mysql', 'm')).status.primary);
       await at.kubectl('scale', 'mysql', 'm', '--replicas=0');
       await at.until('m', 'Hibernated', spec.terminationGracePeriodSeconds);
       await at.kubectl('scale', 'mysql', 'm', '--replicas=3');
       await at.until('m', 'Healthy', 300);
-      const ids = await eventually('the Service answers', 30, () =>
+      const ids = await pollCluster('the Service answers', 30, () =>
         application.sql('SELECT id FROM app.rows_'),
       );
       assert.equal(ids.trim(), '7');
@@ -216,7 +216,7 @@ describe('life', { concurrency: 1 }, () => {
       const application = await workloadOn(at, 'm');
       await application.sql('INSERT INTO app.rows_ VALUES (8)');
       await at.kubectl('delete', 'mysql', 'm');
-      await eventually(
+      await pollCluster(
         'its pods are gone',
         180,
         async () => (await at.list('pod', 'app=mysql')).length === 0,
@@ -246,7 +246,7 @@ describe('life', { concurrency: 1 }, () => {
           '-p',
           JSON.stringify({ stringData: data }),
         );
-        await eventually('the new password works', 180, async () => {
+        await pollCluster('the new password works', 180, async () => {
           const reported = await at.kubectl(
             'exec',
             'm-0',
@@ -292,7 +292,7 @@ describe('life', { concurrency: 1 }, () => {
     await at.until('m', 'Healthy', 240);
     const secondary = PODS.find((pod) => pod !== 'm-0') ?? '';
     await signal(at, secondary, 'KILL');
-    await eventually(
+    await pollCluster(
       'it left',
       60,
       async () => !(await at.get('mysql', 'm')).status.nodes.includes(secondary),

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { assertSameRows, podsOf, primaryOf, restarts, writable } from '../support/members.ts';
 import { asleep } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
@@ -22,12 +22,12 @@ describe('network', { concurrency: 1 }, () => {
       const primary = await primaryOf(at, 'm');
       await application.start();
       await cut.run(`${at.namespace}/${primary}`);
-      const heir = await eventually('another member is the primary', 60, async () => {
+      const heir = await pollCluster('another member is the primary', 60, async () => {
         const now = await primaryOf(at, 'm');
         return now !== primary && now;
       });
       // kubectl exec still works, because it goes through the kubelet
-      await eventually('the old primary takes no writes any more', 60, async () => {
+      await pollCluster('the old primary takes no writes any more', 60, async () => {
         const now = await writable(at, PODS);
         return now.length === 1 && now[0] === heir;
       });
@@ -53,7 +53,7 @@ describe('network', { concurrency: 1 }, () => {
       await asleep();
       await application.start();
       await cut.run(`${at.namespace}/${secondary}`);
-      await eventually(
+      await pollCluster(
         'it left',
         90,
         async () => !(await at.get('mysql', 'm')).status.nodes.includes(secondary),

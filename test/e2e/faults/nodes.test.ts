@@ -1,7 +1,7 @@
 /** The node of the primary is lost while an application writes, and the function cannot help. Needs a second node. */
 import assert from 'node:assert/strict';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually, kubectl, kubectlWith } from '../support/kubectl.ts';
+import { kubectl, kubectlWith, pollCluster } from '../support/kubectl.ts';
 import { primaryOf, routesItself, switchTo } from '../support/members.ts';
 import { FUNCTION_PODS, NAMESPACE, suite } from '../support/names.ts';
 import { firstNode, memberNodes, onlyOn } from '../support/nodes.ts';
@@ -43,7 +43,7 @@ const wake = (at: E2eTest) => at.kubectl('annotate', '--overwrite', 'mysql/m', `
 
 /** Replaces those of these pods that run elsewhere. The other nodes must be cordoned. */
 const moveTo = (at: E2eTest, node: string, pods: readonly string[]) =>
-  eventually(`${pods.at(-1)} runs on ${node}`, 240, async () => {
+  pollCluster(`${pods.at(-1)} runs on ${node}`, 240, async () => {
     await kubectl(
       'delete',
       'pod',
@@ -78,7 +78,7 @@ async function loseNode(at: E2eTest, fault: keyof typeof FAULTS, knative: 'on th
       await clients.across(`${fault}, Knative ${knative}`, () => power.run(lose, victim));
       assert.equal(await primaryOf(at, 'm'), 'm-2', 'no function has seen the failover');
     }
-    await eventually('the status tells of the failover', 300, async () => {
+    await pollCluster('the status tells of the failover', 300, async () => {
       await wake(at);
       return (await primaryOf(at, 'm')) !== 'm-2';
     });
@@ -132,7 +132,7 @@ e2eTest(
 
     await power.run('off', victim);
 
-    await eventually('the status tells of the failover', 300, async () => {
+    await pollCluster('the status tells of the failover', 300, async () => {
       await wake(at);
       return (await primaryOf(at, 'm')) !== 'm-2';
     });
@@ -159,7 +159,7 @@ e2eTest(
       suite().image,
     );
     undo.defer(() => install(suite().overlay));
-    await eventually('Knative takes tolerations', 30, () => kubectlWith(overlay, 'apply', '-f', '-'));
+    await pollCluster('Knative takes tolerations', 30, () => kubectlWith(overlay, 'apply', '-f', '-'));
     const victim = await aMysqlApart(at);
     {
       await using _ = await onlyOn([victim]);
@@ -176,7 +176,7 @@ e2eTest(
     assert.ok(status?.members?.[2]?.message?.endsWith(`kubectl ${taint}`));
     await kubectl(...taint.split(' '));
     undo.defer(async () => void (await kubectl(...`${taint}-`.split(' '))));
-    await eventually(
+    await pollCluster(
       'the member has a new pod',
       120,
       async () => (await at.get('pod', 'm-2')).spec.nodeName !== victim,

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { missing } from '../../support/requires.ts';
 import { ROOT } from '../../support/run-files.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { inMember, local, podsOf } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { s3In } from '../support/s3.ts';
@@ -109,7 +109,7 @@ e2eTest(
     const { nodePort } = (await at.get('service', 'shop')).spec.ports[0];
     const verified = `MYSQL_PWD=$(</etc/mysql-credentials/root-password) timeout 5 mysql --no-defaults -uroot -h "$1" -P "$2" \\
     --ssl-mode=VERIFY_IDENTITY --ssl-ca=/etc/mysql-tls/ca.crt -NBe 'SELECT @@super_read_only'`;
-    await eventually(
+    await pollCluster(
       "a client verifies the primary by its node's address",
       180,
       async () => (await inMember(at, 'shop-1', verified, hostIP, `${nodePort}`)) === '0\n',
@@ -117,7 +117,7 @@ e2eTest(
     const labelled = () => at.list('service,secret,pvc,configmap,statefulset,pdb,role', 'team=a');
     assert.equal((await labelled()).length, 12);
     await at.apply(withSidecar(WAITS));
-    await eventually('the labels are gone', 60, async () => (await labelled()).length === 0);
+    await pollCluster('the labels are gone', 60, async () => (await labelled()).length === 0);
     assert.equal((await at.get('service', 'shop')).spec.type, 'ClusterIP');
     assert.deepEqual(await uids(), before);
 

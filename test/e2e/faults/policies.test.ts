@@ -4,7 +4,7 @@ import { textIn } from '../../../src/api/secrets.ts';
 import { STANDBY_USER } from '../../mysqld/support/standby.ts';
 import { missing } from '../../support/requires.ts';
 import { e2eTest, freshNamespace } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { local, primaryOf, routesItself, signal } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { credentials, s3In } from '../support/s3.ts';
@@ -56,7 +56,7 @@ e2eTest(
     for (const to of [direct, pooled]) assert.equal(await select(to), 'ETIMEDOUT');
     await outside.kubectl('label', 'pod', 'clients', 'role=application');
     for (const to of [direct, pooled])
-      await eventually('the client gets in', 30, async () => (await select(to))[0]?.n === 1);
+      await pollCluster('the client gets in', 30, async () => (await select(to))[0]?.n === 1);
 
     console.log('backup, restore and follower');
     await at.apply(realMysql('m', { ...spec, networkPolicy, backup: { store } }));
@@ -80,12 +80,12 @@ e2eTest(
     console.log('failover');
     await routesItself(at, 'm');
     await signal(at, await primaryOf(at, 'm'), 'KILL');
-    await eventually('a member has moved the labels', 60, async () =>
+    await pollCluster('a member has moved the labels', 60, async () =>
       (await at.list('pod', 'mysql.example.com/cluster=m')).some(
         ({ metadata }) => metadata.annotations['mysql.example.com/routed-by'],
       ),
     );
-    await eventually('the follower has a write of the new primary', 120, async () => {
+    await pollCluster('the follower has a write of the new primary', 120, async () => {
       await client.sql(pooled, 'REPLACE t VALUES (2)');
       return Number(await local(at, 'standby-0', 'SELECT COUNT(*) FROM orders.t')) === 2;
     });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { spreadOf } from '../../support/spread.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually, kubectl } from '../support/kubectl.ts';
+import { kubectl, pollCluster } from '../support/kubectl.ts';
 import { inMember, local, primaryOf, routesItself, switchTo } from '../support/members.ts';
 import { memberNodes, onlyOn } from '../support/nodes.ts';
 import { realMysql } from '../support/samples.ts';
@@ -44,7 +44,7 @@ async function leaveTransactionOpen(at: E2eTest, pod: string): Promise<void> {
   await inMember(at, pod, script, 'BEGIN; INSERT INTO orders.written VALUES (-1);');
   const row =
     'SET transaction_isolation = "READ-UNCOMMITTED"; SELECT COUNT(*) FROM orders.written WHERE id < 0';
-  await eventually('the transaction is open', 30, async () => (await local(at, pod, row)).trim() === '1');
+  await pollCluster('the transaction is open', 30, async () => (await local(at, pod, row)).trim() === '1');
 }
 
 /** A single client skips an id when a write fails. While a member joins, writes only wait. */

@@ -1,7 +1,7 @@
 /** spec.pooler with a real Knative Service as its client. */
 import assert from 'node:assert/strict';
 import { e2eTest } from '../support/e2e.ts';
-import { eventually, kubectlWith } from '../support/kubectl.ts';
+import { kubectlWith, pollCluster } from '../support/kubectl.ts';
 import { burst, deployFunction, loadsOn, pooledMysql, untilPooled } from './pooler/burst.ts';
 
 /** With pools of ten, more than the member's 61 connections. */
@@ -24,7 +24,7 @@ e2eTest('burst: function instances share a small member through its pooler', asy
   await kubectlWith(JSON.stringify(pod), '-n', at.namespace, 'create', '--dry-run=server', '-f', '-');
 
   await at.kubectl('patch', 'mysql', 'm', '--type=merge', '-p', '{"spec":{"pooler":null}}');
-  await eventually('its objects are gone', 60, async () =>
+  await pollCluster('its objects are gone', 60, async () =>
     (await at.list('deployment,service,pdb')).every(({ metadata }) => metadata.name !== 'm-pooler'),
   );
   await at.until('m', 'Healthy', 60);

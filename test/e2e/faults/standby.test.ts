@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { PRIVILEGES } from '../../mysqld/support/outside.ts';
 import { STANDBY_USER } from '../../mysqld/support/standby.ts';
 import { e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { local, primaryOf, restarts } from '../support/members.ts';
 import { realMysql } from '../support/samples.ts';
 
@@ -26,7 +26,7 @@ e2eTest(
     const first = await primaryOf(at, 'west');
     await at.kubectl('delete', 'pod', first);
     await local(at, 'east-0', 'INSERT INTO app.t VALUES (2)');
-    await eventually(
+    await pollCluster(
       'another member is the primary',
       60,
       async () => (await primaryOf(at, 'west')) !== first,

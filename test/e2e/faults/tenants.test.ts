@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { textIn } from '../../../src/api/secrets.ts';
 import { e2eTest, freshNamespace } from '../support/e2e.ts';
-import { eventually, kubectl } from '../support/kubectl.ts';
+import { kubectl, pollCluster } from '../support/kubectl.ts';
 import { ADAPTER, NAMESPACE } from '../support/names.ts';
 import { realMysql } from '../support/samples.ts';
 import { aTeam } from './tenants/team.ts';
@@ -17,10 +17,10 @@ e2eTest('tenant: a team gets a database by consent, and a deletion only locks it
   await team.says('shop', 'Ready');
   const uri = textIn(await team.get('secret', 'shop-shop'), 'uri');
   // kube-proxy may not have the new primary yet
-  await eventually('a login', 60, async () => Array.isArray(await team.sql(uri, 'SELECT 1')));
+  await pollCluster('a login', 60, async () => Array.isArray(await team.sql(uri, 'SELECT 1')));
   await team.sql(uri, 'CREATE TABLE t SELECT 7 AS id');
   await team.kubectl('delete', 'mysqldatabase', 'shop');
-  await eventually('the account is locked', 60, async () => (await team.sql(uri, 'SELECT 1')) === 3118);
+  await pollCluster('the account is locked', 60, async () => (await team.sql(uri, 'SELECT 1')) === 3118);
   await team.apply(team.database('shop'));
   await team.says('shop', 'Ready');
   assert.deepEqual(await team.sql(uri, 'SELECT id FROM t'), [{ id: 7 }]);

@@ -1,12 +1,12 @@
 /** What the token in a member's pod may do, by the real RBAC and knative/policy. */
 import assert from 'node:assert/strict';
 import { e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { lightMysql } from '../support/samples.ts';
 
 e2eTest('token: a member may move the role labels of its own cluster, and nothing else', async (at) => {
   await at.apply(lightMysql('m', { size: 2 }), lightMysql('other'));
-  await eventually('the pods are there', 120, async () => (await at.list('pod')).length === 3);
+  await pollCluster('the pods are there', 120, async () => (await at.list('pod')).length === 3);
   const asMember = (...args: string[]) =>
     at.kubectl(`--as=system:serviceaccount:${at.namespace}:m.mysql-agent`, ...args);
   const patch = (pod: string, body: object) =>

@@ -5,7 +5,7 @@ import { aDatabase } from '../../support/databases.ts';
 import { SEED } from '../../support/random.ts';
 import { asRestored, type Item, inOrder, isBackedUp } from '../../support/velero.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually, kubectlWith } from '../support/kubectl.ts';
+import { kubectlWith, pollCluster } from '../support/kubectl.ts';
 import { inMember, routesItself } from '../support/members.ts';
 import { realMysql } from '../support/samples.ts';
 
@@ -49,7 +49,7 @@ e2eTest(
     const password = textIn(await at.get('secret', 'shop-shop'), 'password');
     // kube-proxy may not have the primary yet
     const sql = (statement: string) =>
-      eventually('a login', 60, () =>
+      pollCluster('a login', 60, () =>
         inMember(
           at,
           'm-0',

@@ -1,7 +1,7 @@
 /** Clients that write without a pause, and note for each row when it was sent and when it was acknowledged. */
 
 import type { E2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 
 /** Microseconds since 1970, by the clock of the node that all pods share. */
 export interface Row {
@@ -55,6 +55,6 @@ export async function writersOn(at: E2eTest, client: string, host: string, write
     host,
     `${writers}`,
   );
-  await eventually('rows are acknowledged', 60, async () => (await rows()).some((row) => row.acknowledged));
+  await pollCluster('rows are acknowledged', 60, async () => (await rows()).some((row) => row.acknowledged));
   return { rows, stop: async () => void (await inClient('rm /tmp/writing')) };
 }

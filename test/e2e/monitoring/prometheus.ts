@@ -1,7 +1,7 @@
 /** Prometheus and kube-state-metrics in a namespace of the cluster, set up by the manifests that the project gives to its users. */
 import { parse, parseAllDocuments } from 'yaml';
 import type { E2eTest } from '../support/e2e.ts';
-import { eventually, kubectl, kubectlWith } from '../support/kubectl.ts';
+import { kubectl, kubectlWith, pollCluster } from '../support/kubectl.ts';
 import { NAMESPACE, suite } from '../support/names.ts';
 
 export interface Rule {
@@ -165,7 +165,7 @@ export async function startPrometheus(at: E2eTest, timeScale: number): Promise<P
     return JSON.parse(await kubectl('get', '--raw', url)).data.result;
   };
   const now: Prometheus['now'] = (query) => ask('query', { query });
-  await eventually('Prometheus has samples of kube-state-metrics', 120, async () => {
+  await pollCluster('Prometheus has samples of kube-state-metrics', 120, async () => {
     return (await now('kube_cronjob_info')).length > 0;
   });
   return {

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { type E2eTest, freshNamespace } from '../support/e2e.ts';
-import { eventually, kubectl } from '../support/kubectl.ts';
+import { kubectl, pollCluster } from '../support/kubectl.ts';
 import { signal } from '../support/members.ts';
 import { NAMESPACE, suite } from '../support/names.ts';
 import { asleep, install, ready, resyncNow, staysAsleep } from '../support/operator.ts';
@@ -74,7 +74,7 @@ describe('Prometheus', { concurrency: 1 }, () => {
       texts.flatMap((text) => text.match(/\b(mysql_cluster|kube|kubelet|http_client)_\w+/g) ?? []),
     );
     assert.ok(names.size > 10);
-    await eventually('each of them has a sample', 120, async () => {
+    await pollCluster('each of them has a sample', 120, async () => {
       const absent: string[] = [];
       for (const name of names) if ((await prometheus.now(name)).length === 0) absent.push(name);
       if (absent.length > 0) throw new Error(`there are no samples of ${absent.join(', ')}`);
@@ -90,9 +90,9 @@ describe('Prometheus', { concurrency: 1 }, () => {
       prometheus
         .now(`mysql_cluster_member_info{namespace="${at.namespace}", name="shop", role="PRIMARY"}`)
         .then((found) => found.map(({ metric }) => metric.member).join());
-    const before = await eventually('there is one primary', 60, primary);
+    const before = await pollCluster('there is one primary', 60, primary);
     await at.kubectl('delete', 'pod', before, '--grace-period=0', '--force');
-    await eventually('another one is the primary', 120, async () => {
+    await pollCluster('another one is the primary', 120, async () => {
       const now = await primary();
       return now !== '' && now !== before;
     });
@@ -129,7 +129,7 @@ describe('Prometheus', { concurrency: 1 }, () => {
     // a resync each minute, as it has to succeed more often than the alert is patient
     await patch('cronjob/mysql-operator-resync', '/spec/schedule', '* * * * *');
     await patch('cronjob/mysql-operator-resync', '/spec/suspend', false);
-    await eventually(
+    await pollCluster(
       'no alert that the resync fails',
       180,
       async () => !(await firing()).includes('MysqlResyncFailing'),
@@ -138,7 +138,7 @@ describe('Prometheus', { concurrency: 1 }, () => {
 
     await images('rm', lost);
     await at.apply(lightMysql('missed'));
-    await eventually('the alert', (20 * TIME_SCALE + 5) * 60, async () =>
+    await pollCluster('the alert', (20 * TIME_SCALE + 5) * 60, async () =>
       (await firing()).includes('MysqlResyncFailing'),
     );
     assert.match(

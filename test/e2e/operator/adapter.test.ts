@@ -12,7 +12,7 @@ import { serveApi } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { kubeconfigCredentials } from '../../../src/kubernetes/credentials.ts';
 import { type Request, sender } from '../../../src/kubernetes/request.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { suite } from '../support/names.ts';
 import { scaleAdapter } from '../support/operator.ts';
 
@@ -144,7 +144,7 @@ async function throughForwarder(): Promise<Recorded[]> {
   cleanup.defer(() => forwarder.stop());
   const send = sender({ server: new URL(api.url), options: async () => ({}) });
   await changeThings((request) => send(request, AbortSignal.timeout(10_000)), 'default');
-  await eventually('the forwarder has told all', 90, async () => forwarder.pending === 0);
+  await pollCluster('the forwarder has told all', 90, async () => forwarder.pending === 0);
   return recorded;
 }
 
@@ -226,7 +226,7 @@ async function throughAdapter(at: E2eTest): Promise<Recorded[]> {
       .map((line) => JSON.parse(line) as Recorded);
   // an object that is created before the adapter watches causes no event
   let probes = 0;
-  await eventually('the adapter tells of changes', 60, async () => {
+  await pollCluster('the adapter tells of changes', 60, async () => {
     probes += 1;
     await at.apply({
       apiVersion: 'v1',
@@ -241,7 +241,7 @@ async function throughAdapter(at: E2eTest): Promise<Recorded[]> {
   });
   const send = sender(await kubeconfigCredentials(process.env.KUBECONFIG));
   await changeThings((request) => send(request, AbortSignal.timeout(10_000)), at.namespace);
-  await eventually('the adapter has told all', 90, async () =>
+  await pollCluster('the adapter has told all', 90, async () =>
     (await recorded()).some((one) => nameIn(one) === LAST),
   );
   return (await recorded()).filter((one) => !nameIn(one)?.startsWith('probe-'));

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, describe } from 'node:test';
 import { parse } from 'yaml';
 import { e2eTest, freshNamespace } from '../support/e2e.ts';
-import { eventually, kubectl } from '../support/kubectl.ts';
+import { kubectl, pollCluster } from '../support/kubectl.ts';
 import { suite } from '../support/names.ts';
 import { install, resyncNow } from '../support/operator.ts';
 import { lightMysql } from '../support/samples.ts';
@@ -43,7 +43,7 @@ describe('an operator with rights in chosen namespaces', { concurrency: 1 }, () 
         () => true,
         () => false,
       );
-    await eventually('the rights are those of the overlay', 30, async () => {
+    await pollCluster('the rights are those of the overlay', 30, async () => {
       return (await mayRead(at)) && !(await mayRead(elsewhere));
     });
     await elsewhere.apply(lightMysql('foreign'));

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, describe } from 'node:test';
 import { e2eTest } from '../support/e2e.ts';
-import { eventually, kubectl } from '../support/kubectl.ts';
+import { kubectl, pollCluster } from '../support/kubectl.ts';
 import { FUNCTION_PODS, NAMESPACE, suite } from '../support/names.ts';
 import { atZero, install, resyncNow, writeOverlay } from '../support/operator.ts';
 import { lightMysql } from '../support/samples.ts';
@@ -23,7 +23,7 @@ describe('without the function', { concurrency: 1 }, () => {
     await at.until('orphan', 'WaitingForPods', 60);
     await remove();
     await at.kubectl('delete', 'mysql', 'orphan', '--timeout=30s');
-    await eventually('garbage collection', 60, async () => {
+    await pollCluster('garbage collection', 60, async () => {
       const left = await at.kubectl(
         'get',
         'statefulset,service,configmap,pdb,pod',
@@ -64,7 +64,7 @@ describe('without the function', { concurrency: 1 }, () => {
     await remove();
     await kubectl('apply', '-k', writeOverlay(join(suite().overlay, '../overlay-bad'), 'dev.local/absent:1'));
     await at.apply(lightMysql('missed'));
-    await eventually('the revision has failed', 180, async () => {
+    await pollCluster('the revision has failed', 180, async () => {
       const text = await kubectl('get', 'pods', '-n', NAMESPACE, '-l', FUNCTION_PODS, '-o', 'json');
       const waiting = JSON.parse(text).items[0]?.status?.containerStatuses?.map(
         (one: { state: { waiting?: { reason: string } } }) => one.state.waiting?.reason,
@@ -103,7 +103,7 @@ e2eTest('two revisions of the function at the same time create each object once'
     await kubectl(...patch, JSON.stringify(env));
     for (const name of names) await at.apply(lightMysql(name));
     for (const name of names) await at.until(name, 'WaitingForPods', 120);
-    await eventually('the new revision is ready', 120, async () => (await revision()) !== before);
+    await pollCluster('the new revision is ready', 120, async () => (await revision()) !== before);
     await resyncNow();
     await atZero();
   } finally {

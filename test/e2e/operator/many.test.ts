@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Mysql } from '../../../src/api/mysql.ts';
 import { e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { atZero } from '../support/operator.ts';
 import { lightMysql } from '../support/samples.ts';
 
@@ -17,7 +17,7 @@ e2eTest(
     const seconds = () => Math.round((performance.now() - started) / 100) / 10;
     await at.apply(...names.map((name) => lightMysql(name)));
     const applied = seconds();
-    await eventually('all have told their state', 300, async () => {
+    await pollCluster('all have told their state', 300, async () => {
       const all = (await at.list('mysql')) as Mysql[];
       const reported = all.filter(({ status, metadata }) => {
         const ready = status?.conditions?.find(({ type }) => type === 'Ready');

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { spreadOf } from '../../support/spread.ts';
 import { type E2eTest, e2eTest, e2eTestIn } from '../support/e2e.ts';
-import { eventually, kubectlWith } from '../support/kubectl.ts';
+import { kubectlWith, pollCluster } from '../support/kubectl.ts';
 import { TEST_LABEL } from '../support/names.ts';
 import { atZero, scaleAdapter } from '../support/operator.ts';
 import { lightMysql } from '../support/samples.ts';
@@ -13,7 +13,7 @@ const ROUNDS = Number(process.env.ROUNDS ?? 1);
 
 async function secondsUntil(at: E2eTest, resource: string, name: string): Promise<number> {
   const began = performance.now();
-  await eventually(`${resource} ${name} is there`, 60, () => at.get(resource, name));
+  await pollCluster(`${resource} ${name} is there`, 60, () => at.get(resource, name));
   return (performance.now() - began) / 1_000;
 }
 

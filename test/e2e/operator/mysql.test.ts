@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { atZero, resyncNow } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
 
@@ -39,11 +39,11 @@ describe('a cluster of real servers', { concurrency: 1 }, () => {
       await atZero();
       const before = (await at.get('mysql', 'm')).status.primary;
       await at.kubectl('delete', 'pod', before, '--wait=false');
-      const primary = await eventually('another primary', 60, async () => {
+      const primary = await pollCluster('another primary', 60, async () => {
         const now = (await at.get('mysql', 'm')).status.primary;
         return now !== before && now;
       });
-      await eventually('writes go on', 30, () =>
+      await pollCluster('writes go on', 30, () =>
         sql(at, 'm', 'INSERT IGNORE INTO d.t VALUES (2)').then(() => true),
       );
       await at.until('m', 'Healthy', 180);
@@ -63,7 +63,7 @@ describe('a cluster of real servers', { concurrency: 1 }, () => {
 
       await at.kubectl('scale', 'mysql', 'm', '--replicas=0');
       await at.until('m', 'Hibernated', 120);
-      await eventually('no pod', 120, async () => (await at.list('pod')).length === 0);
+      await pollCluster('no pod', 120, async () => (await at.list('pod')).length === 0);
       await at.kubectl('scale', 'mysql', 'm', '--replicas=1');
       await at.until('m', 'Healthy', 180);
       assert.equal((await sql(at, 'm', 'SELECT COUNT(*) FROM d.t')).trim(), '2');
@@ -79,7 +79,7 @@ describe('a cluster of real servers', { concurrency: 1 }, () => {
       const image = (to: string) =>
         at.kubectl('patch', 'mysql', 'm', '--type=merge', '-p', JSON.stringify({ spec: { image: to } }));
       await image('dev.local/absent:1');
-      await eventually('the state names the image', 120, async () => {
+      await pollCluster('the state names the image', 120, async () => {
         await resyncNow();
         return at.until('m', 'WaitingForPods', 5, /ErrImage|ImagePull/);
       });
@@ -94,7 +94,7 @@ describe('a cluster of real servers', { concurrency: 1 }, () => {
       await image(spec.image);
       await at.until('m', 'Healthy', 240);
       // the kubelet probes a new pod every second, so the pod is ready a moment after its member is ONLINE
-      await eventually('all are ready', 30, async () => (await ready()).length === 3);
+      await pollCluster('all are ready', 30, async () => (await ready()).length === 3);
     },
     { minutes: 15 },
   );
@@ -108,7 +108,7 @@ describe('a cluster of real servers', { concurrency: 1 }, () => {
       await sql(at, 'kept', 'CREATE DATABASE kept');
       const secret = (await at.get('secret', 'kept-credentials')).data;
       await at.kubectl('delete', 'mysql', 'kept', '--timeout=30s');
-      await eventually('no pod', 180, async () => (await at.list('pod')).length === 0);
+      await pollCluster('no pod', 180, async () => (await at.list('pod')).length === 0);
       assert.equal((await at.list('pvc')).length, 1);
       await at.apply(wanted);
       await at.until('kept', 'Healthy', 180);

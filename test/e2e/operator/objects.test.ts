@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { type E2eTest, e2eTest, sourceKnows } from '../support/e2e.ts';
-import { eventually, kubectl, kubectlWith } from '../support/kubectl.ts';
+import { kubectl, kubectlWith, pollCluster } from '../support/kubectl.ts';
 import { TEST_LABEL } from '../support/names.ts';
 import { resyncNow } from '../support/operator.ts';
 import { lightMysql, realMysql } from '../support/samples.ts';
@@ -26,7 +26,7 @@ e2eTest(
       readFileSync(new URL('../../../crds/samples/mysql-seed.yaml', import.meta.url), 'utf8'),
     );
     await at.apply(seed);
-    const mysql = await eventually('a status', 60, async () => {
+    const mysql = await pollCluster('a status', 60, async () => {
       const live = await at.get('mysql', 'mysql-seed');
       return live?.status?.conditions && live;
     });
@@ -52,7 +52,7 @@ e2eTest(
     assert.equal(set.spec.replicas, 3);
     assert.equal(set.spec.template.spec.containers[0].image, 'mysql:5.7');
     assert.equal(mysql.status.observedGeneration, mysql.metadata.generation);
-    const events = await eventually('an Event on the Mysql', 20, async () => {
+    const events = await pollCluster('an Event on the Mysql', 20, async () => {
       const all = await at.kubectl(
         'get',
         'events',
@@ -72,12 +72,12 @@ e2eTest('kubectl scale changes the StatefulSet, and the status says how many pod
   await at.apply(lightMysql('scaled', { size: 3 }));
   await at.until('scaled', 'WaitingForPods', 60);
   await at.kubectl('scale', 'mysql', 'scaled', '--replicas=2');
-  await eventually(
+  await pollCluster(
     'two replicas',
     60,
     async () => (await at.get('statefulset', 'scaled')).spec.replicas === 2,
   );
-  await eventually('the scale subresource says two', 60, async () => {
+  await pollCluster('the scale subresource says two', 60, async () => {
     const path = `/apis/example.com/v1alpha1/namespaces/${at.namespace}/mysqls/scaled/scale`;
     const scale = JSON.parse(await kubectl('get', '--raw', path));
     return (
@@ -102,7 +102,7 @@ e2eTest('an owned object that somebody deletes or edits is restored', async (at)
   );
   await resyncNow();
   // the resync asks for a reconcile of a Mysql that waits, so its owned objects need no watch
-  await eventually('all is as before', 60, async () => {
+  await pollCluster('all is as before', 60, async () => {
     assert.deepEqual(await owned(at), before);
     return (await at.get('configmap', 'repaired-config')).data['my.cnf'] !== 'broken';
   });
@@ -131,20 +131,20 @@ e2eTest('a quota on pods is named, and the cluster heals when it is lifted', asy
     spec: { hard: { pods } },
   });
   await at.apply(quota('1'));
-  await eventually(
+  await pollCluster(
     'the quota is in force',
     30,
     async () => (await at.get('resourcequota', 'few')).status?.hard,
   );
   await at.apply(lightMysql('many', { size: 3 }));
-  await eventually('one pod', 60, async () => (await at.list('pod')).length === 1);
+  await pollCluster('one pod', 60, async () => (await at.list('pod')).length === 1);
   // a pod that is never created causes no event: the resync has to find it
-  await eventually('the quota is named', 60, async () => {
+  await pollCluster('the quota is named', 60, async () => {
     await resyncNow();
     return at.until('many', 'WaitingForPods', 5, /exceeded quota: few/);
   });
   await at.apply(quota('10'));
-  await eventually('three pods', 240, async () => (await at.list('pod')).length === 3);
+  await pollCluster('three pods', 240, async () => (await at.list('pod')).length === 3);
   await at.until('many', 'WaitingForPods', 60, /many-0, many-1 and many-2/);
 });
 
@@ -158,20 +158,20 @@ e2eTest(
       spec: { hard: { services: '1' } },
     };
     await at.apply(quota);
-    await eventually(
+    await pollCluster(
       'the quota is in force',
       30,
       async () => (await at.get('resourcequota', 'few')).status?.hard,
     );
     await at.apply(lightMysql('refused'));
-    await eventually('the refusal is on the resource', 60, async () => {
+    await pollCluster('the refusal is on the resource', 60, async () => {
       const mysql = await at.get('mysql', 'refused');
       const degraded = mysql.status?.conditions?.find(({ type }: { type: string }) => type === 'Degraded');
       return degraded?.reason === 'Refused' && /exceeded quota: few/.test(degraded.message);
     });
     await at.kubectl('delete', 'resourcequota', 'few');
     await resyncNow();
-    await eventually('three Services', 60, async () => (await at.list('service', OURS)).length === 3);
+    await pollCluster('three Services', 60, async () => (await at.list('service', OURS)).length === 3);
   },
 );
 
@@ -198,11 +198,11 @@ e2eTest('two Mysqls of the same name in two namespaces are two clusters', async 
   await kubectlWith(there, '-n', other, 'apply', '-f', '-');
   const set = (namespace: string) =>
     kubectl('get', 'statefulset', 'twin', '-n', namespace, '-o', 'json').then(JSON.parse);
-  const made = await eventually('the other twin', 60, () => set(other));
+  const made = await pollCluster('the other twin', 60, () => set(other));
   assert.equal(made.spec.replicas, 2);
   const uid = (await set(at.namespace)).metadata.uid;
   await kubectl('delete', 'mysql', 'twin', '-n', other);
-  await eventually(
+  await pollCluster(
     'the other is gone',
     60,
     async () => (await kubectl('get', 'statefulset', '-n', other, '-o', 'name')) === '',

@@ -6,7 +6,7 @@ import { temporaryFolder } from '../../support/folder.ts';
 import { ROOT, tutorialCommands } from '../../support/pages.ts';
 import { missing } from '../../support/requires.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { local, primaryOf, signal, switchTo } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { load } from '../support/tools.ts';
@@ -61,7 +61,7 @@ async function writeThroughFaults(at: E2eTest): Promise<void> {
     );
   const writesGoOn = async () => {
     const { length } = await stored();
-    await eventually('more notes', 60, async () => (await stored()).length > length + 10);
+    await pollCluster('more notes', 60, async () => (await stored()).length > length + 10);
   };
   const faults = async () => {
     await writesGoOn();
@@ -69,7 +69,7 @@ async function writeThroughFaults(at: E2eTest): Promise<void> {
     await writesGoOn();
     const frozen = await primaryOf(at, 'shop');
     await signal(at, frozen, 'STOP');
-    await eventually('another primary', 60, async () => (await primaryOf(at, 'shop')) !== frozen);
+    await pollCluster('another primary', 60, async () => (await primaryOf(at, 'shop')) !== frozen);
     await writesGoOn();
     await signal(at, frozen, 'CONT');
     await at.until('shop', 'Healthy', 120);

@@ -1,7 +1,7 @@
 /** The function sleeps until something happens: what wakes it, what does not, and what a resync finds. */
 import assert from 'node:assert/strict';
 import { e2eTest } from '../support/e2e.ts';
-import { eventually, kubectl } from '../support/kubectl.ts';
+import { kubectl, pollCluster } from '../support/kubectl.ts';
 import { NAMESPACE, suite } from '../support/names.ts';
 import { asleep, atZero, functionPods, resyncNow, scaleAdapter, staysAsleep } from '../support/operator.ts';
 import { lightMysql } from '../support/samples.ts';
@@ -17,7 +17,7 @@ e2eTest(
     await at.until('a', 'WaitingForPods', 60);
     await at.until('b', 'WaitingForPods', 60);
     // the log is collected a moment later
-    const first = await eventually('the first pass is in the log', 60, async () => at.reconciles()[0]);
+    const first = await pollCluster('the first pass is in the log', 60, async () => at.reconciles()[0]);
     assert.match(first.trigger, /^dev\.knative\.apiserver\.ref\.add/);
     await asleep();
     const converged = await at.get('mysql', 'a');
@@ -31,13 +31,13 @@ e2eTest(
 e2eTest('events about a converged cluster cause no write', async (at) => {
   await at.apply(lightMysql('same'));
   await at.until('same', 'WaitingForPods', 60);
-  await eventually('a pass that found nothing to do', 60, async () => at.reconciles().at(-1)?.writes === 0);
+  await pollCluster('a pass that found nothing to do', 60, async () => at.reconciles().at(-1)?.writes === 0);
   const before = await at.get('mysql', 'same');
   const reconciles = at.reconciles().length;
   for (let round = 0; round < 5; round += 1) {
     await at.kubectl('annotate', 'pod', 'same-0', `round=${round}`, '--overwrite');
   }
-  await eventually('they were looked at', 60, async () => at.reconciles().length > reconciles);
+  await pollCluster('they were looked at', 60, async () => at.reconciles().length > reconciles);
   await atZero();
   const after = at.reconciles().slice(reconciles);
   assert.deepEqual(
@@ -65,7 +65,7 @@ e2eTest('without the event source the function sees nothing, and one resync make
     assert.equal(await at.get('statefulset', 'deleted'), undefined);
     await resyncNow();
     await at.until('made', 'WaitingForPods', 60);
-    await eventually(
+    await pollCluster(
       'one replica',
       60,
       async () => (await at.get('statefulset', 'changed')).spec.replicas === 1,
@@ -103,7 +103,7 @@ e2eTest('the CronJob runs by itself and causes a reconcile of a Mysql that waits
     );
   await cronJob({ suspend: false, schedule: '* * * * *' });
   try {
-    await eventually('a pass that the resync asked for', 150, async () =>
+    await pollCluster('a pass that the resync asked for', 150, async () =>
       at.reconciles().some(({ trigger }) => trigger === 'com.example.mysql.resync'),
     );
   } finally {
@@ -137,7 +137,7 @@ e2eTest('an event that a stranger posts is a hint like any other', async (at) =>
     script,
   );
   await at.kubectl('wait', '--for=jsonpath={.status.phase}=Succeeded', '--timeout=60s', 'pod/poster');
-  await eventually('it was looked at', 30, async () => at.reconciles().length > reconciles);
+  await pollCluster('it was looked at', 30, async () => at.reconciles().length > reconciles);
   assert.equal(at.reconciles()[reconciles]?.trigger, 'com.example.mysql.nudge');
   assert.ok((await functionPods()).length > 0);
 });

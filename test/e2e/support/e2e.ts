@@ -4,8 +4,9 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Mysql } from '../../../src/api/mysql.ts';
+import { scaled } from '../../support/eventually.ts';
 import { type ReconcileLine, reconcilesIn } from './function-log.ts';
-import { eventually, kubectl, kubectlWith } from './kubectl.ts';
+import { kubectl, kubectlWith, pollCluster } from './kubectl.ts';
 import { ADAPTER, FUNCTION_PODS, NAMESPACE, suite, TEST_LABEL } from './names.ts';
 import { adapterPodNames } from './operator.ts';
 
@@ -40,7 +41,7 @@ export function e2eTest(
   tell: (e2eTest: E2eTest) => Promise<void>,
   { minutes = 10, skip }: Terms = {},
 ): void {
-  test(name, { timeout: minutes * MINUTE, skip: skip ?? false }, async () => {
+  test(name, { timeout: scaled(minutes * MINUTE), skip: skip ?? false }, async () => {
     const at = await freshNamespace();
     const { namespace } = at;
     try {
@@ -67,7 +68,7 @@ export async function freshNamespace(): Promise<E2eTest> {
 
 /** Measured: every namespace that comes or goes rolls the adapter, even one that watches all of them. Events of that second are lost. */
 export async function sourceKnows(namespace: string): Promise<void> {
-  await eventually('the source has seen the namespace', 60, async () => {
+  await pollCluster('the source has seen the namespace', 60, async () => {
     const path = '{.status.namespaces}';
     const known = await kubectl(
       'get',
@@ -81,7 +82,7 @@ export async function sourceKnows(namespace: string): Promise<void> {
     return known.includes(`"${namespace}"`);
   });
   await kubectl('rollout', 'status', 'deployment', '-n', NAMESPACE, '-l', ADAPTER, '--timeout=60s');
-  await eventually('one adapter runs', 60, async () => (await adapterPodNames()).length === 1);
+  await pollCluster('one adapter runs', 60, async () => (await adapterPodNames()).length === 1);
 }
 
 export function e2eTestIn(namespace: string): E2eTest {
@@ -102,7 +103,7 @@ export function e2eTestIn(namespace: string): E2eTest {
       JSON.parse(await here('get', resource, '-l', selector, '-o', 'json')).items,
     until: (name, state, seconds, message = /./) => {
       let last = 'no status yet';
-      return eventually(`${name} is ${state}`, seconds, async () => {
+      return pollCluster(`${name} is ${state}`, seconds, async () => {
         const mysql = (await get('mysql', name)) as Mysql | undefined;
         const ready = mysql?.status?.conditions?.find(({ type }) => type === 'Ready');
         last = `${ready?.reason}: ${ready?.message}`;

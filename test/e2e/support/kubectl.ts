@@ -1,6 +1,7 @@
 /** kubectl as a user has it, on the cluster that KUBECONFIG names. */
 import { execFile, spawn } from 'node:child_process';
-import { setTimeout as pause } from 'node:timers/promises';
+import { type Defined, eventually } from '../../support/eventually.ts';
+import { isUnknownName } from '../../support/programming-error.ts';
 
 /** kubectl failed. The message has its standard error. */
 export class KubectlFailed extends Error {
@@ -47,23 +48,15 @@ export function kubectlLines(args: readonly string[], onLine: (line: string) => 
   return { ended, stop: () => void child.kill() };
 }
 
-/** Asks until the answer is neither undefined nor false; throws after `seconds`, with `what` and the last error. */
-export async function eventually<T>(
+/** Calls `eventually` with the options that suit a check which runs kubectl. */
+export const pollCluster = <T extends Defined>(
   what: string,
   seconds: number,
-  ask: () => Promise<T | undefined | false>,
-): Promise<T> {
-  const began = performance.now();
-  const end = began + seconds * 1_000;
-  for (let trouble: unknown; ; ) {
-    try {
-      const answer = await ask();
-      if (answer !== undefined && answer !== false) return answer;
-    } catch (error) {
-      trouble = error;
-    }
-    if (performance.now() > end) throw new Error(`not within ${seconds} s: ${what}`, { cause: trouble });
-    // each kubectl costs a tenth of a second of CPU, which the nodes may share
-    await pause(performance.now() - began < 5_000 ? 500 : 1_000);
-  }
-}
+  check: () => Promise<T | false | undefined>,
+): Promise<T> =>
+  eventually(what, seconds, check, {
+    // Each kubectl costs a tenth of a second of CPU, which the nodes may share.
+    pauseMs: (elapsedMs) => (elapsedMs < 5_000 ? 500 : 1_000),
+    // The output of kubectl is untyped, and checks read fields such as `status.nodes` before they exist.
+    isFatal: isUnknownName,
+  });

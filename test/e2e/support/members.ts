@@ -1,7 +1,7 @@
 /** How tests reach the members, with kubectl alone: signals, local statements, and questions about their roles. */
 import assert from 'node:assert/strict';
 import type { E2eTest } from './e2e.ts';
-import { eventually } from './kubectl.ts';
+import { pollCluster } from './kubectl.ts';
 
 /** Runs a bash script in the member's container. */
 export const inMember = (at: E2eTest, pod: string, script: string, ...args: readonly string[]) =>
@@ -50,7 +50,7 @@ export const restarts = async (at: E2eTest): Promise<number> => {
 
 /** Throws unless all members soon hold the same rows. */
 export async function assertSameRows(at: E2eTest, pods: readonly string[]): Promise<void> {
-  await eventually('all members hold the same rows', 60, async () => {
+  await pollCluster('all members hold the same rows', 60, async () => {
     const sums = await Promise.all(
       pods.map((pod) => local(at, pod, 'SELECT COUNT(*), SUM(id) FROM app.rows_')),
     );

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { eventually, kubectl } from './kubectl.ts';
+import { kubectl, pollCluster } from './kubectl.ts';
 import { ADAPTER, FUNCTION_PODS, NAMESPACE } from './names.ts';
 
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -109,11 +109,11 @@ export const functionPods = (): Promise<string[]> => podsOf(FUNCTION_PODS);
 
 /** Waits until the function has no pod. */
 export const asleep = (seconds = 180): Promise<true> =>
-  eventually('the function is at zero', seconds, async () => (await functionPods()).length === 0);
+  pollCluster('the function is at zero', seconds, async () => (await functionPods()).length === 0);
 
 /** Waits until the pods that are left are ending and get no more requests. That is half a minute earlier than `asleep`. */
 export const atZero = (seconds = 180): Promise<true> =>
-  eventually('no pod of the function takes requests', seconds, async () => {
+  pollCluster('no pod of the function takes requests', seconds, async () => {
     const columns = 'custom-columns=LEAVES:.metadata.deletionTimestamp';
     const leaves = await kubectl(
       'get',
@@ -141,7 +141,7 @@ export async function staysAsleep(seconds: number): Promise<void> {
 export const adapterPodNames = (): Promise<string[]> => podsOf(ADAPTER);
 
 async function adapterPods(count: number): Promise<void> {
-  await eventually(`${count} adapter pods`, 120, async () => {
+  await pollCluster(`${count} adapter pods`, 120, async () => {
     const text = await kubectl('get', 'deployment', '-n', NAMESPACE, '-l', ADAPTER, '-o', 'json');
     const [deployment] = JSON.parse(text).items;
     const there = (await adapterPodNames()).length;

@@ -1,7 +1,7 @@
 /** What OpenShift's restricted-v2 does to the operator's pods in a test's namespace: ids that are absent are assigned, and others must be in a range. */
 import { issue } from '../../../src/controller/issuer.ts';
 import type { E2eTest } from './e2e.ts';
-import { eventually, kubectl } from './kubectl.ts';
+import { kubectl, pollCluster } from './kubectl.ts';
 import { suite } from './names.ts';
 
 export const FIRST_UID = 1_000_650_000;
@@ -78,7 +78,7 @@ export async function enforceUidRange(at: E2eTest): Promise<AsyncDisposable> {
     })),
   );
   const overrides = JSON.stringify({ spec: { securityContext: { runAsUser: 999 } } });
-  await eventually('the range is enforced', 60, () =>
+  await pollCluster('the range is enforced', 60, () =>
     at
       .kubectl(
         'run',

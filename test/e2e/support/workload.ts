@@ -4,7 +4,7 @@
  */
 
 import type { E2eTest } from './e2e.ts';
-import { eventually } from './kubectl.ts';
+import { pollCluster } from './kubectl.ts';
 import { suite } from './names.ts';
 
 export interface Workload {
@@ -63,7 +63,7 @@ export async function workloadOn(at: E2eTest, name: string): Promise<Workload> {
       service,
       `${connectSeconds}`,
     );
-  await eventually('the table is there', 60, () =>
+  await pollCluster('the table is there', 60, () =>
     sql(
       'CREATE DATABASE IF NOT EXISTS app; CREATE TABLE IF NOT EXISTS app.rows_ (id BIGINT PRIMARY KEY)',
     ).then(() => true),
@@ -81,11 +81,15 @@ export async function workloadOn(at: E2eTest, name: string): Promise<Workload> {
         APPEND,
         name,
       );
-      await eventually('the first row is acknowledged', 60, async () => (await acknowledged()).length > 0);
+      await pollCluster('the first row is acknowledged', 60, async () => (await acknowledged()).length > 0);
     },
     stop: async () => {
       const before = (await acknowledged()).length;
-      await eventually('rows are acknowledged again', 60, async () => (await acknowledged()).length > before);
+      await pollCluster(
+        'rows are acknowledged again',
+        60,
+        async () => (await acknowledged()).length > before,
+      );
       await inClient('rm -f /tmp/append.pid');
       const list = await acknowledged();
       const stored = await sql('SELECT id FROM app.rows_', name, 30);

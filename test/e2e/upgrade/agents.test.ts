@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { agentContainerOf } from '../../../src/api/agent-container.ts';
 import { conditionOf } from '../../../src/api/mysql.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually, kubectl } from '../support/kubectl.ts';
+import { kubectl, pollCluster } from '../support/kubectl.ts';
 import { inMember, podsOf, primaryOf } from '../support/members.ts';
 import { ready, resyncNow } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
@@ -32,7 +32,7 @@ const warningsOf = async (at: E2eTest) =>
     .map(({ metadata, reason }) => ({ uid: metadata.uid, reason }));
 
 const rolledOut = (at: E2eTest, variant: Variant) =>
-  eventually(`every agent runs ${variant.image}`, 180, async () => {
+  pollCluster(`every agent runs ${variant.image}`, 180, async () => {
     const isAtRest = (await at.list('mysql')).every(
       ({ status }) =>
         status.agent.image === variant.image &&

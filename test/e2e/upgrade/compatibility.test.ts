@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { missing } from '../../support/requires.ts';
 import { archiverStatusOf } from '../support/archive.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { inMember, podsOf, primaryOf, signal } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { install } from '../support/operator.ts';
@@ -28,7 +28,7 @@ async function applicationOf(at: E2eTest, name: string) {
   const login = [data.host, data.password, data['ca.crt']].map((value) => atob(value));
   const sql = async (text: string) =>
     (await inMember(at, `${name}-0`, AS_APPLICATION, ...login, text)).trim();
-  await eventually('the application gets in', 60, () => sql('SELECT 1'));
+  await pollCluster('the application gets in', 60, () => sql('SELECT 1'));
   return sql;
 }
 
@@ -44,7 +44,7 @@ e2eTest(
     const sql = await applicationOf(at, 'shop');
     const archived = async () => {
       const executed = await sql("SELECT REPLACE(@@global.gtid_executed, '\\n', '')");
-      await eventually('the archive has everything', 180, async () => {
+      await pollCluster('the archive has everything', 180, async () => {
         const { gtids } = (await archiverStatusOf(at, 'shop')) ?? {};
         return (await sql(`SELECT GTID_SUBSET('${executed}', '${gtids}')`)) === '1';
       });
@@ -91,8 +91,8 @@ e2eTest(
     else assert.match(routing.message, /started by an earlier operator/);
     const primary = await primaryOf(at, 'shop');
     await signal(at, primary, 'KILL');
-    await eventually('another primary', 60, async () => (await primaryOf(at, 'shop')) !== primary);
-    await eventually('the application writes again', 60, () => sql('REPLACE INTO `заказы` VALUES (4)'));
+    await pollCluster('another primary', 60, async () => (await primaryOf(at, 'shop')) !== primary);
+    await pollCluster('the application writes again', 60, () => sql('REPLACE INTO `заказы` VALUES (4)'));
     await at.until('shop', 'Healthy', 180);
   },
   { minutes: 20, skip: suite().s3Image ? undefined : missing('--s3-image') },

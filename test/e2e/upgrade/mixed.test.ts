@@ -5,7 +5,7 @@ import { STANDBY_USER } from '../../mysqld/support/standby.ts';
 import { FIRST_RELEASE_OF } from '../../support/release.ts';
 import { sleepersOn, untilState, WRITE } from '../faults/sleepers.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { local, podsOf, primaryOf, signal, switchTo } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { install } from '../support/operator.ts';
@@ -24,7 +24,7 @@ async function renewSecondary(at: E2eTest, name: string, size: number, state: st
   for (const [ordinal, pod] of podsOf(name, size).entries()) {
     if (pod === primary || (await isNew(at, pod))) continue;
     await at.kubectl('delete', 'pod', pod);
-    await eventually(`${pod} is new`, 60, () => isNew(at, pod));
+    await pollCluster(`${pod} is new`, 60, () => isNew(at, pod));
     await at.kubectl('wait', '--for=condition=Ready', `pod/${pod}`, '--timeout=180s');
     await at.until(name, state, 60);
     return ordinal;
@@ -43,7 +43,7 @@ e2eTest(
     const failOver = async () => {
       const primary = await primaryOf(at, 'nap');
       await signal(at, primary, 'KILL');
-      const next = await eventually('another primary', 60, async () => {
+      const next = await pollCluster('another primary', 60, async () => {
         const now = await primaryOf(at, 'nap');
         return now !== primary && now;
       });
@@ -100,7 +100,7 @@ e2eTest(
     await at.until('west', 'Healthy', 120);
     await local(at, `west-${ordinal}`, 'INSERT INTO app.t VALUES (3)');
     const released = `west-${1 - ordinal}`;
-    await eventually(
+    await pollCluster(
       'the released member has every row',
       60,
       async () => (await rowsOn(released)) === '1,2,3',

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { STANDBY_USER } from '../../mysqld/support/standby.ts';
 import { sleepersOn, untilState, WRITE } from '../faults/sleepers.ts';
 import { e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { local } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { install } from '../support/operator.ts';
@@ -31,7 +31,7 @@ e2eTest(
     await converged();
     assert.deepEqual(await members(at), pods);
     await local(at, 'east-0', 'INSERT INTO app.t VALUES (1)');
-    await eventually(
+    await pollCluster(
       'the row reaches the follower',
       60,
       async () => (await local(at, 'west-0', 'SELECT id FROM app.t')).trim() === '1',

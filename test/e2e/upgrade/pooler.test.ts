@@ -5,7 +5,7 @@ import { FIRST_RELEASE_OF } from '../../support/release.ts';
 import { loadsOn, pooledMysql, untilPooled } from '../faults/pooler/burst.ts';
 import { startWriters, writesGoOn } from '../faults/pooler/writers.ts';
 import { e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { inMember, podsOf, primaryOf, switchTo } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { install, resyncNow } from '../support/operator.ts';
@@ -42,7 +42,7 @@ e2eTest(
 
     await install(suite().overlay);
     await resyncNow();
-    await eventually('the Deployment has the new pod', 180, async () => {
+    await pollCluster('the Deployment has the new pod', 180, async () => {
       const { template } = (await at.get('deployment', 'm-pooler')).spec;
       return template.spec.containers[0].name === POOLER_CONTAINER;
     });
@@ -51,7 +51,7 @@ e2eTest(
     const draining = await routers();
     assert.ok(draining.length > 0 && draining.every(({ metadata }) => metadata.deletionTimestamp));
     await assertUndisturbed(connected);
-    await eventually(
+    await pollCluster(
       "Router's pods end with their last client",
       60,
       async () => (await routers()).length === 0,

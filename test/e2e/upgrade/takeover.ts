@@ -3,7 +3,7 @@
 import { basename, join } from 'node:path';
 import { checkOut } from '../../support/release.ts';
 import type { E2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { routesItself } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { install, releasedImage, writeOverlay } from '../support/operator.ts';
@@ -60,11 +60,11 @@ export async function allSettled(
   names: readonly string[],
   states: Readonly<Record<string, string>> = {},
 ): Promise<void> {
-  await eventually('a pass over each Mysql that writes nothing', 180, async () => {
+  await pollCluster('a pass over each Mysql that writes nothing', 180, async () => {
     looks += 1;
     const known = at.reconciles().length;
     await at.kubectl('annotate', '--overwrite', 'mysql', '--all', `test/look=${looks}`);
-    await eventually('a pass over each Mysql', 60, async () => {
+    await pollCluster('a pass over each Mysql', 60, async () => {
       const seen = at.reconciles().slice(known);
       return names.every((name) => seen.some(({ cluster }) => cluster.endsWith(`/${name}`)));
     });

@@ -1,7 +1,7 @@
 /** Clients of both Services of a Mysql, and the endpoints of its read Service, for as long as nothing may disturb them. */
 import assert from 'node:assert/strict';
 import type { E2eTest } from '../support/e2e.ts';
-import { eventually, kubectlLines } from '../support/kubectl.ts';
+import { kubectlLines, pollCluster } from '../support/kubectl.ts';
 import { workloadOn } from '../support/workload.ts';
 
 /** $1: host. A new connection each time: one that is open outlives its endpoint. */
@@ -17,7 +17,7 @@ export async function trafficOn(at: E2eTest, name: string) {
   await workload.start();
   const inClient = (script: string, ...args: readonly string[]) =>
     at.kubectl('exec', `client-${name}`, '--', 'bash', '-c', script, 'bash', ...args);
-  await eventually('a reader has a row', 60, () =>
+  await pollCluster('a reader has a row', 60, () =>
     workload.sql('SELECT id FROM app.rows_ LIMIT 1', `${name}-read`),
   );
   await inClient('(bash -c "$1" bash "$2") </dev/null >/dev/null 2>&1 &', READ, `${name}-read`);
@@ -29,7 +29,7 @@ export async function trafficOn(at: E2eTest, name: string) {
     ['get', 'endpointslices', '-n', at.namespace, '-l', selector, '--watch', '-o', output],
     (line) => readers.push(line.split(' ').filter((ready) => ready === 'true').length),
   );
-  await eventually('the endpoints are watched', 30, async () => readers.length > 0);
+  await pollCluster('the endpoints are watched', 30, async () => readers.length > 0);
   return {
     /** Throws unless every write and read has succeeded, and no reader has ever left the read Service. */
     async assertUndisturbed(): Promise<void> {

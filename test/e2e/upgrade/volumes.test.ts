@@ -1,7 +1,7 @@
 /** It uses only what the first release could do, so that --from may name any. */
 import assert from 'node:assert/strict';
 import { e2eTest } from '../support/e2e.ts';
-import { eventually } from '../support/kubectl.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { assertSameRows, inMember, local, podsOf, primaryOf } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { install } from '../support/operator.ts';
@@ -24,7 +24,7 @@ e2eTest(
     const pods = await members(at);
     const { data: credentials } = await at.get('secret', 'm-credentials');
     const rowsWith = (id: number) =>
-      eventually('root writes with its old password', 60, async () => {
+      pollCluster('root writes with its old password', 60, async () => {
         const sql = `REPLACE INTO app.rows_ VALUES (${id}); SELECT GROUP_CONCAT(id ORDER BY id) FROM app.rows_`;
         return (await inMember(at, 'm-0', AS_ROOT, atob(credentials['root-password']), sql)).trim();
       });
@@ -36,7 +36,7 @@ e2eTest(
 
     const uids = pods.map((pod) => pod.split(' ')[1]);
     await at.kubectl('rollout', 'restart', 'statefulset', 'm');
-    await eventually('each member has a new pod', 600, async () => {
+    await pollCluster('each member has a new pod', 600, async () => {
       const now = await at.list('pod', 'app=mysql');
       return now.length === uids.length && now.every(({ metadata }) => !uids.includes(metadata.uid));
     });

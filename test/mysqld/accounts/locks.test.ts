@@ -12,7 +12,7 @@ import { lockWithDeadline } from '../../../src/mysql/locks/deadline.ts';
 import { readIdleHolder } from '../../../src/mysql/locks/idle-holder.ts';
 import { readLastingLocks } from '../../../src/mysql/locks/lasting.ts';
 import { CLIENT_ATTRIBUTE } from '../../../src/mysql/pooler/routines.ts';
-import { eventually } from '../../support/eventually.ts';
+import { eventuallyPasses } from '../../support/eventually.ts';
 import { ACCESS, membersOf } from '../support/group.ts';
 import { finds } from '../support/group-of-two.ts';
 import type { Pod } from '../support/pod.ts';
@@ -37,7 +37,7 @@ describe('beside the locks of applications', { skip: noTenants }, () => {
   const holderOf = async (database: string) =>
     holderIn(database, await own.inSession(signal, readLastingLocks));
   const until = (ask: () => Promise<unknown>, expected: unknown) =>
-    eventually(JSON.stringify(expected), 60, async () => assert.deepEqual(await ask(), expected));
+    eventuallyPasses(JSON.stringify(expected), 60, async () => assert.deepEqual(await ask(), expected));
   const statementCounts = () =>
     pod.sql(
       "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_create_db', 'Com_alter_db', 'Com_drop_db', 'Com_grant', 'Com_lock_tables')",

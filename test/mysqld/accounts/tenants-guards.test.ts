@@ -4,7 +4,7 @@ import { describe, test } from 'node:test';
 import { keyedDigest } from '../../../src/controller/desired/digest.ts';
 import { readStoredObjects } from '../../../src/mysql/accounts/definers.ts';
 import { matchesHash } from '../../../src/mysql/accounts/password-hash.ts';
-import { eventually } from '../../support/eventually.ts';
+import { eventuallyPasses } from '../../support/eventually.ts';
 import { type Pod, sqlAs } from '../support/pod.ts';
 import { live, noTenants, withTenants } from '../support/tenants.ts';
 
@@ -435,11 +435,11 @@ describe('the guards of accounts and databases', { skip: noTenants }, () => {
     await pod.sql('SET GLOBAL max_connections = 20');
     for (let count = 0; count < 20; count += 1) await connect(greedy).catch(() => undefined);
     // a short session of the agent may have held the last place
-    await eventually('the server is full', 30, async () => {
+    await eventuallyPasses('the server is full', 30, async () => {
       await connect(greedy).catch(() => undefined);
       await assert.rejects(run(modest), { errno: 1040 });
     });
-    await eventually('both are served', 30, async () => {
+    await eventuallyPasses('both are served', 30, async () => {
       const { reasons } = await apply(
         objects,
         { sharing: { perNamespace: { maxConnections: 3 } } },

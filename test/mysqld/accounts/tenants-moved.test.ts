@@ -5,7 +5,7 @@ import { readyOf } from '../../../src/api/database.ts';
 import { conditionOf } from '../../../src/api/mysql.ts';
 import { textIn } from '../../../src/api/secrets.ts';
 import { aDatabase, aNamespace } from '../../support/databases.ts';
-import { eventually } from '../../support/eventually.ts';
+import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { connectAs, sqlAs } from '../support/pod.ts';
 import { noSite, Site } from '../support/site.ts';
 import { followOf, STANDBY_USER } from '../support/standby.ts';
@@ -21,7 +21,7 @@ describe('the tenants of a Mysql that is copied', { skip: noSite }, () => {
   const passwordNow = async () => textIn(await get('a', 'secret/shop-shop'), 'password');
   async function ask(namespace: string, name: string, reason: string) {
     await site.put(aDatabase(`${namespace}/shop`, { mysql: { namespace: 'default', name } }));
-    await eventually(reason, 60, async () =>
+    await eventuallyPasses(reason, 60, async () =>
       assert.partialDeepStrictEqual(readyOf(await get(namespace, 'mysqldatabase/shop')), { reason }),
     );
   }
@@ -60,7 +60,7 @@ describe('the tenants of a Mysql that is copied', { skip: noSite }, () => {
     );
     await site.apply('copy', { size: 1, restore: { name: 'db', store }, sharing });
     await site.until('copy', 'Healthy', /./, 180);
-    await eventually('the lock', 30, async () =>
+    await eventuallyPasses('the lock', 30, async () =>
       assert.rejects(sqlAs('shop', password, await site.port('copy'), []), { errno: 3118 }),
     );
   });
@@ -72,7 +72,7 @@ describe('the tenants of a Mysql that is copied', { skip: noSite }, () => {
     for (const session of sessions) session.on('error', () => undefined);
     await assertStillOwned('copy');
     for (const session of sessions)
-      await eventually('the session ends', 30, () => assert.rejects(session.query('SELECT 1')));
+      await eventuallyPasses('the session ends', 30, () => assert.rejects(session.query('SELECT 1')));
   });
 
   test('a promoted standby knows the owner of what came after its seed', async () => {

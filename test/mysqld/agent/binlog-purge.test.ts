@@ -10,7 +10,7 @@ import { readFrom } from '../../../src/backup/archiver/function.ts';
 import { storageSettings } from '../../../src/mysql/config/config.ts';
 import { parseGtidSet } from '../../../src/mysql/gtid.ts';
 import { usageIn } from '../../../src/mysql/report/usage.ts';
-import { eventually } from '../../support/eventually.ts';
+import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { Archived } from '../support/archived.ts';
 import { contentOf } from '../support/content.ts';
 import { ACCESS, answers, membersOf } from '../support/group.ts';
@@ -249,7 +249,7 @@ describe('binary logs', {
       /asked for a restart/.test(secondary.log),
     );
     await answers(secondary, 120);
-    await eventually('it joins', 120, () => archived.join(secondary, primary));
+    await eventuallyPasses('it joins', 120, () => archived.join(secondary, primary));
     assert.deepEqual(await contentOf(secondary), await contentOf(primary));
     await write(6);
     for (const pod of archived.pods) await withinShare(pod);

@@ -6,7 +6,7 @@ import { after, before, describe, test } from 'node:test';
 import { primaryEvents } from '../../../src/agent/adapters/events/primary.ts';
 import { dialectFor } from '../../../src/mysql/dialect.ts';
 import { formatGtidSet } from '../../../src/mysql/gtid.ts';
-import { eventually } from '../../support/eventually.ts';
+import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import type { TemporaryFolder } from '../../support/folder.ts';
 import { bundles } from '../support/bundles.ts';
 import { executedOn } from '../support/content.ts';
@@ -33,7 +33,7 @@ const definitions = async (pod: Pod) =>
 const until = (pod: Pod, condition: string) =>
   eventually(condition, 90, async () => (await column(pod, `SELECT ${condition}`))[0] === 1);
 const enabled = (pod: Pod, names: readonly string[]) =>
-  eventually('these are enabled', 60, async () =>
+  eventuallyPasses('these are enabled', 60, async () =>
     assert.deepEqual(await having(pod, 'ENABLED'), names.toSorted()),
   );
 /** Volumes and backups hold these, so the form must not change. */

@@ -4,7 +4,7 @@ import { after, before, describe, test } from 'node:test';
 import { conditionOf } from '../../../src/api/mysql.ts';
 import { ANNOTATION } from '../../../src/api/names.ts';
 import { incompatibleTables } from '../../../src/mysql/report/incompatible-tables.ts';
-import { eventually } from '../../support/eventually.ts';
+import { eventuallyPasses } from '../../support/eventually.ts';
 import { Machine } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import type { Operator } from '../support/operator.ts';
@@ -24,13 +24,13 @@ describe('the tables of a group', { skip: noMysqld || without('generated primary
 
   /** `provoke` runs before each check, because a rejection expires within seconds here. */
   const rejection = (expected: RegExp, provoke?: () => Promise<void>) =>
-    eventually('the condition', 60, async () => {
+    eventuallyPasses('the condition', 60, async () => {
       await provoke?.();
       await operator.reconcile(operator.ports());
       assert.match(conditionOf(operator.status(), 'WritesRejected')?.message ?? 'none', expected);
     });
   const incompatible = (count: number, text: string) =>
-    eventually('the list', 60, async () =>
+    eventuallyPasses('the list', 60, async () =>
       assert.deepEqual(incompatibleTables(await answerOf(primary)), { count, text }),
     );
 
@@ -133,7 +133,7 @@ describe('the tables of a group', { skip: noMysqld || without('generated primary
     );
     await primary.sql(UNLOGGED, 'CREATE TABLE shop.forced (id SERIAL)', 'INSERT INTO shop.forced VALUES (7)');
     // the comparison of the rows may be first
-    await eventually('the definitions are named', 60, async () => {
+    await eventuallyPasses('the definitions are named', 60, async () => {
       const { message } = await operator.until('TablesDiffer');
       assert.match(message, /db-0: 2 in shop; tables on db-1: 1 in shop.*rebuild: db-1/);
     });

@@ -4,7 +4,7 @@ import { after, before, describe, test } from 'node:test';
 import { OPERATOR_USER } from '../../../src/api/accounts.ts';
 import { ANNOTATION } from '../../../src/api/names.ts';
 import { readValue } from '../../../src/mysql/protocol/values.ts';
-import { eventually } from '../../support/eventually.ts';
+import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { ACCESS, Machine, membersOf } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import type { Operator } from '../support/operator.ts';
@@ -64,7 +64,7 @@ describe('unlogged writes in a group', { skip }, () => {
 
   test('a rebuild of each secondary cures it, and the switchover keeps the rows', async () => {
     operator.apply({ [ANNOTATION.rebuild]: 'db-1' }, { primary: 1 });
-    await eventually('db-1 is rebuilt', 180, async () => {
+    await eventuallyPasses('db-1 is rebuilt', 180, async () => {
       const { message } = await operator.reconcile(operator.ports());
       assert.match(message, /differ: db-2 differs from db-0.*rebuild: db-2\.$/);
     });

@@ -4,7 +4,7 @@ import { after, before, beforeEach, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { compareVersions } from '../../../src/mysql/dialect.ts';
 import { prove } from '../../../src/seed/copy/proof.ts';
-import { eventually } from '../../support/eventually.ts';
+import { eventuallyPasses } from '../../support/eventually.ts';
 import fc from '../../support/property.ts';
 import { Random, SEED } from '../../support/random.ts';
 import { aTarget, copy, definitionsOn, dropDatabases, rootOn, rowsOn } from '../support/copy.ts';
@@ -299,7 +299,7 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
       // it may have to wait for a range that is being read
       const copying = copyAnd(async () => {
         running = onSource(ddl);
-        await eventually('the DDL has begun', 30, async () => {
+        await eventuallyPasses('the DDL has begun', 30, async () => {
           const waiting = source.sql(
             "SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE LIKE '%metadata lock'",
           );
@@ -335,7 +335,7 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
 
   test('needs no more than three connections of the source', async () => {
     await onSource('CREATE TABLE t (id INT PRIMARY KEY)', 'INSERT INTO t VALUES (1)');
-    await eventually('earlier copies have left', 30, async () =>
+    await eventuallyPasses('earlier copies have left', 30, async () =>
       assert.deepEqual(
         await source.sql("SELECT 1 FROM information_schema.PROCESSLIST WHERE USER = 'mover'"),
         [],

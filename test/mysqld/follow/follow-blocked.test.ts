@@ -1,7 +1,7 @@
 /** A reader on a follower's primary holds up the channel from the source. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from '../../support/eventually.ts';
+import { eventuallyPasses } from '../../support/eventually.ts';
 import { aFollower, noFollower } from '../support/follower.ts';
 
 test('a session that blocks the channel is named, and ended after its grace period', {
@@ -11,7 +11,7 @@ test('a session that blocks the channel is named, and ended after its grace peri
   const { site, source, follow } = follower;
   await follower.whileLocked(['app.t'], async () => {
     await source.sql('INSERT INTO app.t VALUES ()');
-    await eventually('the status names it', 90, async () => {
+    await eventuallyPasses('the status names it', 90, async () => {
       const { status } = await site.mysql('db');
       assert.match(JSON.stringify(status?.conditions), /waits for session \d+ of root.* s behind/);
     });

@@ -5,7 +5,7 @@ import { after, before, describe, test } from 'node:test';
 import { tenantsPort } from '../../../src/agent/adapters/follow/tenants.ts';
 import { OWN_LOG_OFF } from '../../../src/mysql/report/unlogged.ts';
 import { aDatabase } from '../../support/databases.ts';
-import { eventually } from '../../support/eventually.ts';
+import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { exits } from '../../support/plugin.ts';
 import { connectAs, sqlAs } from '../support/pod.ts';
 import { noSite, Site } from '../support/site.ts';
@@ -58,7 +58,7 @@ describe('the tenants of a standby', { skip: noSite }, () => {
       const session = await logIn(port);
       await exits(0, site.plugin('checksum', 'standby'));
       await reconnectAgent(port);
-      await eventually('the session ends', 90, () => assert.rejects(session.query('SELECT 1')));
+      await eventuallyPasses('the session ends', 90, () => assert.rejects(session.query('SELECT 1')));
       await assert.rejects(logIn(port), { errno: 3118 });
       assert.deepEqual(await sql(port, STATE), state);
     }

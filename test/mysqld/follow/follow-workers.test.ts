@@ -5,7 +5,7 @@ import { AGENT_CONTAINER } from '../../../src/api/names.ts';
 import { showsJoinDeadlock } from '../../../src/mysql/dialect.ts';
 import { CHANNEL_LOCK, FOR_CHANNEL } from '../../../src/mysql/group/channel.ts';
 import { readActivities } from '../../../src/mysql/group/server-sessions.ts';
-import { eventually } from '../../support/eventually.ts';
+import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { aFollower, type Follower, noFollower } from '../support/follower.ts';
 import { INSTALLED } from '../support/installation.ts';
 
@@ -79,7 +79,7 @@ describe('a follower with several workers', { skip }, () => {
     await follower.replicates();
     const checksums = 'CHECKSUM TABLE app.t, app.slow';
     for (const port of await site.members('db'))
-      await eventually('equal rows', 30, async () =>
+      await eventuallyPasses('equal rows', 30, async () =>
         assert.deepEqual(await site.sql('db', [checksums], port), await source.sql(checksums)),
       );
   }

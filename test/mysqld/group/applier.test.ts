@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
 import { REPLICATION_KEY } from '../../../src/mysql/protocol/applier.ts';
-import { eventually } from '../../support/eventually.ts';
+import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { ACCESS, answers, Machine } from '../support/group.ts';
 import { finds } from '../support/group-of-two.ts';
 import { noMysqld, without } from '../support/installation.ts';
@@ -166,7 +166,7 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
     const finish = await slowClone('y');
     await isApplied('ALTER TABLE app.other FORCE');
     assert.match(String(await finish()), /^Error/);
-    await eventually('the agent tells', 30, async () => assert.match(first.log, /for a clone/));
+    await eventuallyPasses('the agent tells', 30, async () => assert.match(first.log, /for a clone/));
   });
 
   test('waits for the next clone', async () => {
@@ -188,7 +188,7 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
     const pooled = await session(first);
     const dump = await session(first, 'START TRANSACTION WITH CONSISTENT SNAPSHOT');
     await primary.sql(ALTER, 'INSERT INTO app.other VALUES (1, 1)');
-    await eventually('the status names it', 60, async () => {
+    await eventuallyPasses('the status names it', 60, async () => {
       const { message = '' } = await operator.until('ReplicaLagging');
       assert.ok(
         message.includes(

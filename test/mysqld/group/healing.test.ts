@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { shareableLog } from '../../../src/plugin/report-logs.ts';
-import { eventually } from '../../support/eventually.ts';
+import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { Machine, stateOf } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import type { Operator } from '../support/operator.ts';
@@ -113,7 +113,7 @@ describe('a secondary that cannot apply', { skip: noMysqld || without('error log
     restarted.start();
     await operator.until('Healthy');
     assert.deepEqual(await rowCounts('shop.codes'), [3, 3, 0]);
-    await eventually('the advice', 60, async () =>
+    await eventuallyPasses('the advice', 60, async () =>
       assert.match(
         (await operator.until('Healthy')).message,
         /shop\.codes has rows on db-0 and db-1, which.*Dump them there/,

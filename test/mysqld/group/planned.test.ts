@@ -9,7 +9,7 @@ import type { Activity } from '../../../src/mysql/activity/activity.ts';
 import { type Change, GRACE_PERIOD_KEY } from '../../../src/mysql/activity/grace-period.ts';
 import type { MysqlMembers } from '../../../src/mysql/client/client.ts';
 import { inSession } from '../../../src/mysql/sql/session.ts';
-import { eventually } from '../../support/eventually.ts';
+import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { ACCESS, Machine, membersWith, stateOf } from '../support/group.ts';
 import { MYSQLDUMP, noMysqld, without } from '../support/installation.ts';
 import { connectAs, type Pod } from '../support/pod.ts';
@@ -42,7 +42,7 @@ describe('a planned change', { skip: noMysqld || without('timeout for a switchov
     return connection;
   }
   async function shows(pod: Pod, ...expected: string[]): Promise<void> {
-    await eventually('it shows them', 20, async () => {
+    await eventuallyPasses('it shows them', 20, async () => {
       const [report] = await members.report([pod.member], ACCESS, signal);
       assert.deepEqual(report?.answered && report.activities?.map(inWords).sort(), expected.sort());
     });
@@ -266,7 +266,9 @@ describe('a planned change', { skip: noMysqld || without('timeout for a switchov
     await shows(primary, 'app transaction');
     await assert.rejects(primary.sql(WRITE), { errno: 1290 });
     assert.ok(await isOpen(reader));
-    await eventually('it is writable', 20, () => members.setReadOnly(primary.member, ACCESS, false, signal));
+    await eventuallyPasses('it is writable', 20, () =>
+      members.setReadOnly(primary.member, ACCESS, false, signal),
+    );
   });
 
   test('by the agent of a terminating primary follows the same rule', async () => {

@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
-import { eventually } from '../../support/eventually.ts';
+import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { temporaryFolder } from '../../support/folder.ts';
 import { PAIR } from '../../support/pair.ts';
 import { noSysbench, sysbench, transactionsIn, USER } from '../../support/sysbench.ts';
@@ -120,7 +120,7 @@ describe('programs behind a pool of two', { skip: noMysqld }, () => {
 
     await assert.rejects(client, /ERROR 1317 .* Query execution was interrupted/);
     // the server sends the error before it clears the statement
-    await eventually('the statement has ended', 60, async () => assert.deepEqual(await running(), []));
+    await eventuallyPasses('the statement has ended', 60, async () => assert.deepEqual(await running(), []));
   });
 
   for (const consistency of ['--single-transaction', '--lock-tables']) {

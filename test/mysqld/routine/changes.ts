@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { passwordKey } from '../../../src/api/secrets.ts';
 import { objectsAt } from '../../../src/dev/fakes/kubernetes/index.ts';
-import { eventually } from '../../support/eventually.ts';
+import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { runNow } from '../../support/hands.ts';
 import { refOf } from '../support/released-user.ts';
 import { type Application, run } from './application.ts';
@@ -12,7 +12,7 @@ import { DB, type Installation } from './installation.ts';
 export type Change = (db: Installation, round: number, application: Application) => Promise<string[]>;
 
 const logsIn = (db: Installation, user: string, port?: number) =>
-  eventually(`${user} logs in`, 60, async () => (await db.connect(user, port)).end());
+  eventuallyPasses(`${user} logs in`, 60, async () => (await db.connect(user, port)).end());
 const finds = (db: Installation, rows: string) =>
   eventually(rows, 90, async () => (await db.sql(`SELECT 1 FROM ${rows}`)).length > 0);
 
@@ -51,7 +51,7 @@ export const CHANGES: Record<string, Change> = {
   async 'a new password for root'(db, round) {
     db.setCredential('root-password', `root-${round}`);
     for (const port of [db.ports.primary, ...db.ports.secondaries])
-      await eventually('root logs in', 90, async () => (await db.asRoot(port)).end());
+      await eventuallyPasses('root logs in', 90, async () => (await db.asRoot(port)).end());
     return ['user root'];
   },
 

@@ -5,7 +5,7 @@ import { conditionOf, type Mysql } from '../../../src/api/mysql.ts';
 import { API_VERSION, DATABASE_KIND, LABEL } from '../../../src/api/names.ts';
 import { type JsonObject, nameOf, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { aDatabase } from '../../support/databases.ts';
-import { eventually } from '../../support/eventually.ts';
+import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { editObject } from '../../support/hands.ts';
 import { connectAs } from '../support/pod.ts';
 import type { Released } from '../support/released.ts';
@@ -66,7 +66,7 @@ export async function install(operator: Released) {
     },
     /** Waits until the condition, written as "status reason: message", matches for the newest spec. */
     says: (type: Parameters<typeof conditionOf>[1], expected: RegExp) =>
-      eventually(`${type} matches ${expected}`, 120, async () => {
+      eventuallyPasses(`${type} matches ${expected}`, 120, async () => {
         const { status, reason, message, observedGeneration } = conditionOf(mysql().status, type) ?? {};
         assert.equal(observedGeneration, mysql().metadata.generation);
         assert.match(`${status} ${reason}: ${message}`, expected);

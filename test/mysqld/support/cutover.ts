@@ -1,7 +1,7 @@
 /** The application's side of a migration: steady writes, the cutover, and what it finds afterwards. */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import { eventually } from '../../support/eventually.ts';
+import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { exits } from '../../support/plugin.ts';
 import { sysbench, TABLES, USER } from '../../support/sysbench.ts';
 import { sqlAs } from './pod.ts';
@@ -76,7 +76,9 @@ export async function assertEqualData(site: Site, name: string, source: number):
   const members = await site.members(name);
   assert.equal(members.length, (await site.mysql(name)).spec.size);
   for (const port of members)
-    await eventually('equal checksums', 20, async () => assert.deepEqual(await checksumsAt(port), expected));
+    await eventuallyPasses('equal checksums', 20, async () =>
+      assert.deepEqual(await checksumsAt(port), expected),
+    );
 }
 
 /** Promotes with the plugin, and fences the source when that is awaited. Resolves with the seconds from its last write to the first one here. */

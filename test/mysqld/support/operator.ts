@@ -1,6 +1,5 @@
 /** Whole reconciles of the function over real servers. The Kubernetes API is the embedded one, and its pods stand for those of this machine. */
 import assert from 'node:assert/strict';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { MysqlSpec, MysqlStatus } from '../../../src/api/mysql.ts';
 import { API_VERSION, configMapName, KIND, LABEL, podName } from '../../../src/api/names.ts';
 import { type Ports, reconcile } from '../../../src/controller/reconcile.ts';
@@ -10,6 +9,7 @@ import { handlerFor, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { KubernetesClient } from '../../../src/kubernetes/client.ts';
 import { MysqlMembers } from '../../../src/mysql/client/client.ts';
 import type { Member, Members } from '../../../src/mysql/members.ts';
+import { eventually } from '../../support/eventually.ts';
 import { applyMysql } from '../../support/hands.ts';
 import { sendTo } from '../../support/in-process.ts';
 import { samePair } from '../../support/pair.ts';
@@ -79,11 +79,15 @@ export function operatorOf(
     reconcile: reconcileOnce,
     until: async (state) => {
       let last: ReconcileResult | undefined;
-      for (const end = performance.now() + 120_000; performance.now() < end; await pause(400)) {
+      const settled = async () => {
         last = await reconcileOnce(own);
-        if (last.state === state && last.writes === 0) return last;
+        return last.state === state && last.writes === 0 && last;
+      };
+      try {
+        return await eventually(state, 120, settled, { pauseMs: () => 400, isFatal: () => true });
+      } catch (cause) {
+        throw new Error(`not ${state}, but ${last?.state}: ${last?.message}`, { cause });
       }
-      throw new Error(`not ${state}, but ${last?.state}: ${last?.message}`);
     },
   };
 }

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import type { MysqlSpec } from '../../../src/api/mysql.ts';
 import { API_VERSION, KIND, secretName } from '../../../src/api/names.ts';
 import { type JsonObject, nameOf, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
-import { eventually } from '../../support/eventually.ts';
+import { eventuallyPasses } from '../../support/eventually.ts';
 import { applyMysql, editObject } from '../../support/hands.ts';
 import { sqlThrough } from './pod.ts';
 import type { Released } from './released.ts';
@@ -26,7 +26,7 @@ export function userOf(released: Released) {
   const create = (name: string, spec: Partial<MysqlSpec>) =>
     applyMysql(cluster, refOf(name), { size: 1, image: 'mysql', ...spec });
   const until = (name: string, state: string) =>
-    eventually(state, 180, async () => {
+    eventuallyPasses(state, 180, async () => {
       const result = released.reconciles.get(name);
       assert.deepEqual(
         [name, result?.state, result?.writes],

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { installationIn } from '../../../src/dev/fakes/processes/index.ts';
-import { eventually } from '../../support/eventually.ts';
+import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { temporaryFolder } from '../../support/folder.ts';
 import { missing } from '../../support/requires.ts';
 import { ROOT } from '../../support/run-files.ts';
@@ -56,7 +56,7 @@ describe('mysql:5.7', { skip }, () => {
     written.push({ id: written.length + 1, note });
     await sql(`INSERT INTO app.notes VALUES (${written.length}, '${note}')`);
     for (const port of await members()) {
-      await eventually('the member has all rows', 60, async () =>
+      await eventuallyPasses('the member has all rows', 60, async () =>
         assert.deepEqual(await site.sql(NAME, ['SELECT * FROM app.notes ORDER BY id'], port), written),
       );
       assert.deepEqual(await site.sql(NAME, ['SELECT @@innodb_version AS version'], port), [{ version }]);

@@ -187,7 +187,7 @@ export async function soak(options: SoakOptions): Promise<SoakReport> {
       random,
       pause: (milliseconds) => pause(milliseconds),
       enqueue: () => void postByHand(ref, AbortSignal.timeout(timeout * 1_000)),
-      eventually: async (condition) => {
+      holdsInTime: async (condition) => {
         const end = performance.now() + timeout * 1_000;
         while (!condition() && performance.now() < end) await pause(CHECK_EVERY);
         return condition();

@@ -19,7 +19,7 @@ export interface Scene {
   /** Posts an event for the Mysql by hand, after a change that causes no event. */
   readonly enqueue: () => void;
   /** Waits for the condition. False: it took longer than a Mysql may take to come to rest. */
-  readonly eventually: (condition: () => boolean) => Promise<boolean>;
+  readonly holdsInTime: (condition: () => boolean) => Promise<boolean>;
 }
 
 export interface Turn {
@@ -202,7 +202,7 @@ export const TURNS: readonly Turn[] = [
     name: 'a member with transactions of its own, rebuilt',
     weight: 1,
     act: async (scene) => {
-      const { cluster, ref, random, eventually } = scene;
+      const { cluster, ref, random, holdsInTime } = scene;
       const secondaries = membersOf(scene).filter((server) => server.role === 'SECONDARY');
       // With two members, the killed one may start the group again. Its transactions then belong to the group and are not errant.
       if (secondaries.length < 2) return;
@@ -211,7 +211,7 @@ export const TURNS: readonly Turn[] = [
       cluster.model.kill(errant);
       const mysql = cluster.api.kindOf(API_VERSION, KIND);
       const reported = () => stateOf(cluster.api.find(mysql, ref.namespace, ref.name)) === 'Errant';
-      if (!(await eventually(reported))) return () => false;
+      if (!(await holdsInTime(reported))) return () => false;
       annotateMysql(cluster, ref, { [ANNOTATION.rebuild]: errant.pod });
     },
   },

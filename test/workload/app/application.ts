@@ -1,6 +1,6 @@
 /** The application, as the commands that a test gives it. `fill` comes first. */
 import assert from 'node:assert/strict';
-import { eventually } from '../../support/eventually.ts';
+import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { Random } from '../../support/random.ts';
 import { Client } from './client.ts';
 import { attempt, type Context, repeat } from './context.ts';
@@ -30,7 +30,7 @@ export class Application {
 
   async fill(tables: number): Promise<Sizes> {
     const { uri } = this.#context;
-    await eventually('the owner can log in', 60, async () => (await Client.open(uri)).close());
+    await eventuallyPasses('the owner can log in', 60, async () => (await Client.open(uri)).close());
     return fill(uri, tables);
   }
 

@@ -1,7 +1,7 @@
 /** The occasional heavy work. Each job has connections of its own. */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
-import { eventually } from '../../support/eventually.ts';
+import { eventuallyPasses } from '../../support/eventually.ts';
 import { Random } from '../../support/random.ts';
 import { Client, errnoOf, JOB_TIMEOUT_MS } from './client.ts';
 import type { Context } from './context.ts';
@@ -85,7 +85,7 @@ export function jobsOf(context: Context, sizes: Sizes, storm: Storm): Record<Job
         .then(() => pause(STORM_MS))
         .finally(() => storm.end());
       // the servers free the connections a moment later
-      await eventually('connections are free', 30, () => readOnBoth(['DO SLEEP(0.5)']));
+      await eventuallyPasses('connections are free', 30, () => readOnBoth(['DO SLEEP(0.5)']));
     },
     'add-index': () => migrate(uri, 'items', 'INDEX by_body', '(body(20))'),
     'add-column': () => migrate(uri, 'customers', 'COLUMN note', 'INT'),

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { clientPod } from '../../support/client-pod.ts';
 import type { E2eTest } from '../../support/e2e.ts';
-import { eventually, kubectlLines, kubectlWith } from '../../support/kubectl.ts';
+import { kubectlLines, kubectlWith, pollCluster } from '../../support/kubectl.ts';
 import { local, primaryOf } from '../../support/members.ts';
 import { suite } from '../../support/names.ts';
 import { realMysql } from '../../support/samples.ts';
@@ -65,7 +65,7 @@ export async function deployFunction(at: E2eTest, pods: number): Promise<void> {
     '-f',
     '-',
   );
-  await eventually('the Secret', 60, () => at.get('secret', 'm-app'));
+  await pollCluster('the Secret', 60, () => at.get('secret', 'm-app'));
   await at.apply({
     apiVersion: 'serving.knative.dev/v1',
     kind: 'Service',
@@ -105,7 +105,7 @@ export async function burst(at: E2eTest, load: Loads, pods: number) {
   const ofFunction = 'serving.knative.dev/service=shop';
   try {
     await at.kubectl('wait', 'ksvc/shop', '--for=condition=Ready', '--timeout=120s');
-    await eventually('the function is at zero', 120, async () =>
+    await pollCluster('the function is at zero', 120, async () =>
       (await at.list('pod', ofFunction)).every(({ metadata }) => metadata.deletionTimestamp),
     );
     const result = await load('burst', `http://shop.${at.namespace}.svc.cluster.local/`, pods);

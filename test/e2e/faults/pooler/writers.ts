@@ -1,6 +1,6 @@
 /** Clients of the Mysql `m` that write until they are stopped. */
 import type { E2eTest } from '../../support/e2e.ts';
-import { eventually } from '../../support/kubectl.ts';
+import { pollCluster } from '../../support/kubectl.ts';
 import { type Loads, sqlOn } from './burst.ts';
 
 interface Written {
@@ -14,7 +14,7 @@ interface Written {
 export async function writesGoOn(at: E2eTest, rows: number): Promise<void> {
   const stored = async () => Number(await sqlOn(at, 'm', 'SELECT COUNT(*) FROM orders.visits'));
   const before = await stored();
-  await eventually('the clients write', 60, async () => (await stored()) >= before + rows);
+  await pollCluster('the clients write', 60, async () => (await stored()) >= before + rows);
 }
 
 /** Returns the way to stop them. `name` and `args` are those of a load in clients.ts. */
