@@ -1,6 +1,7 @@
 /**
- * What the archive function finds on an embedded cluster: modelled logs to read, and a modelled store for them. The function itself is the real one.
- * Each line of such a log is a transaction: its GTID, when it was committed, in microseconds since 1970, and its row if it has one.
+ * Connects the real archiver to the embedded cluster's simulated binary logs and buckets. Each line of a
+ * simulated log is one transaction: its GTID, its commit time in microseconds since 1970, and its row if it
+ * has one.
  */
 import type { Log } from '../../backup/archiver/log.ts';
 import type { Ports } from '../../backup/archiver/run.ts';
@@ -24,13 +25,19 @@ export const archiveOn = ({
 });
 
 export interface Reading {
-  /** What the reader has already. */
+  /** The transactions that the reader already has, which are skipped. */
   readonly have: GtidSet;
-  /** Bytes after which no transaction is begun. */
+  /** Reading stops at the first transaction boundary after this many bytes. */
   readonly limit: number;
-  /** In milliseconds since 1970. Undefined: the log of that time is gone. */
+  /**
+   * Returns a transaction's commit time in milliseconds since 1970. Undefined makes the transaction count as
+   * purged.
+   */
   readonly committedAt: (gtid: string) => number | undefined;
-  /** Bytes of a transaction, by its own account. Default: those of its line. */
+  /**
+   * The number of bytes to count for each transaction. The default is the length of its line in the simulated
+   * log.
+   */
   readonly each?: number;
 }
 

@@ -1,4 +1,7 @@
-/** Clients of modelled servers: they come through the Services, and a modelled doorbell holds them as src/doorbell does. */
+/**
+ * Simulates MySQL clients that connect through a Mysql's Services, and the doorbell pod that holds their
+ * connections while a sleeping Mysql wakes, as src/doorbell does.
+ */
 import { awakeServiceName, LABEL, type MysqlRef, primaryServiceName } from '../../api/names.ts';
 import type { DoorbellAnswer } from '../../api/sleep.ts';
 import {
@@ -14,7 +17,7 @@ import type { GroupModel, Server } from './mysql/index.ts';
 
 export interface Client {
   state: 'held' | 'served' | 'failed';
-  /** The one that serves it. */
+  /** The server that accepted the client's connection. */
   server?: Server;
   close(): void;
 }
@@ -24,11 +27,17 @@ interface Doorbell {
   held: number;
 }
 
-/** Milliseconds. */
+/**
+ * The doorbell's timing in milliseconds: the interval between attempts to reach the primary, the longest time
+ * that it holds a client, and the longest pause between its notifications.
+ */
 const [DIAL_EVERY, HOLD, LONGEST_PAUSE] = [250, 120_000, 15_000];
 
 export class ModelledClients implements Runtime {
-  /** What a NetworkPolicy might keep from the doorbells. */
+  /**
+   * Simulates a NetworkPolicy that blocks one kind of doorbell traffic: to the primary, to the reconciler, or
+   * the reconciler's status requests.
+   */
   blocked: 'primary' | 'function' | 'status' | undefined;
   readonly #model: GroupModel;
   readonly #api: () => Api;
@@ -40,7 +49,7 @@ export class ModelledClients implements Runtime {
     this.#api = api;
   }
 
-  /** Of doorbells. */
+  /** Sets the callback through which a doorbell notifies the reconciler of a waiting client. */
   onNotification(notify: (namespace: string, name: string) => void): void {
     this.#notify = notify;
   }
@@ -64,7 +73,10 @@ export class ModelledClients implements Runtime {
     return client;
   }
 
-  /** What the doorbell at this address tells the function. */
+  /**
+   * Returns the status that the doorbell at this address reports to the reconciler, or undefined if it cannot
+   * be reached.
+   */
   answerAt(address: string): DoorbellAnswer | undefined {
     const doorbell = this.#doorbells.get(address);
     if (!doorbell || this.blocked === 'status') return undefined;

@@ -1,4 +1,7 @@
-/** The embedded cluster put together: Kubernetes with this project's CRD, and a modelled MySQL server in each pod of a Mysql. */
+/**
+ * Assembles the embedded cluster: a fake Kubernetes with this project's CRDs, and a simulated MySQL server in
+ * each member's pod.
+ */
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { CRD, DATABASE_CRD } from '../paths.ts';
@@ -22,11 +25,11 @@ export interface EmbeddedOptions
     Pick<ModelOptions, 'speed' | 'cloneThreshold' | 'volumes'> {
   /** Where backups are kept. Default: in memory. */
   readonly buckets?: Buckets;
-  /** Runs pods instead of the models. */
+  /** A runtime that runs pods as real processes. It takes precedence over the simulation. */
   readonly processes?: Runtime;
 }
 
-/** Parsed once: tests make thousands of clusters. */
+/** The parsed CRDs, which are cached because tests create thousands of clusters. */
 let crd: readonly JsonObject[] | undefined;
 
 export class EmbeddedCluster extends KubernetesCluster {
@@ -60,7 +63,10 @@ export class EmbeddedCluster extends KubernetesCluster {
     this.#clock = clock;
   }
 
-  /** Without the ticks of the agents, which never end. */
+  /**
+   * The time of the next scheduled work of a controller or server. The agents' ticks are excluded, because
+   * they never end.
+   */
   override get nextDue(): number | undefined {
     return earliest(super.nextDue, this.model.nextDue);
   }
@@ -78,7 +84,7 @@ export class EmbeddedCluster extends KubernetesCluster {
   }
 }
 
-/** Each pod belongs to the first runtime that has something to run for it. */
+/** Combines several runtimes into one. Each pod is run by the first runtime that accepts it. */
 const together = (...runtimes: readonly Runtime[]): Runtime => ({
   start(...pod) {
     for (const runtime of runtimes) {

@@ -1,6 +1,6 @@
 /**
- * Keeps the embedded cluster in a file, so that it survives a restart: its objects, and the data of its servers. The file is written under
- * another name first and then renamed, so that a crash leaves no half of it.
+ * Saves the embedded cluster's objects and MySQL data to a file, so that they survive a restart. The file is
+ * written under a temporary name and then renamed, so that a crash cannot truncate it.
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { messageOf } from '../../util/message-of.ts';
@@ -18,10 +18,13 @@ export interface Restored {
   readonly volumes: Record<string, SavedVolume>;
 }
 
-/** Milliseconds from a change to the file: changes come in bursts. */
+/** The delay between a change and the write of the file, so that a burst of changes needs only one write. */
 const DEBOUNCE = 200;
 
-/** An empty store when there is no such file yet. Throws an Error that names the file when it cannot be read. */
+/**
+ * Loads the saved objects and volumes, which are empty if the file does not exist. Throws an Error that names
+ * the file if it cannot be read.
+ */
 export function restoreFrom(file: string): Restored {
   const store = new Store();
   if (!existsSync(file)) return { store, volumes: {} };
@@ -48,7 +51,7 @@ export function keepIn(file: string, { api, model }: EmbeddedCluster): () => voi
     const text = JSON.stringify(saved, (_key, value: unknown) =>
       value instanceof Set ? { $set: [...value] } : value,
     );
-    // it holds passwords
+    // Only the owner may read the file, because it contains passwords.
     writeFileSync(`${file}.new`, text, { mode: 0o600 });
     renameSync(`${file}.new`, file);
   };

@@ -1,6 +1,7 @@
 /**
- * On a real cluster, two sources post events to the function all the time: Knative's ApiServerSource for changes of Mysqls and their objects
- * (knative/base/source.yaml), and the watch in each member's pod. The third source, the resync, is a process of its own (resync-job.ts).
+ * Delivers the embedded cluster's events to the reconciler. They come from a fake ApiServerSource, which
+ * watches Mysqls and their objects as in knative/base/source.yaml, and from the agents and doorbells. The
+ * resync runs as a separate process (resync-job.ts).
  */
 import { randomUUID } from 'node:crypto';
 import { API_VERSION, DATABASE_KIND, KIND, type MysqlRef } from '../../api/names.ts';
@@ -12,9 +13,15 @@ import type { EmbeddedCluster } from './cluster.ts';
 import { Forwarder, type ForwarderOptions } from './knative/index.ts';
 
 export interface EventSourcesOptions extends Omit<ForwarderOptions, 'api' | 'resources'> {
-  /** Called after every notification with the status of the answer; 0: there was none. */
+  /**
+   * Called after each notification from an agent or doorbell, with the reconciler's HTTP status, or 0 if it
+   * did not respond.
+   */
   readonly onNotified?: (mysql: MysqlRef, status: number) => void;
-  /** Calls the archive function; true: everything is in the bucket. Never rejects. Absent: there is no such function. */
+  /**
+   * Calls the archiver, and resolves with true if all transactions are in the bucket. It must not reject.
+   * Without this option, every request to archive fails.
+   */
   readonly archive?: (mysql: MysqlRef) => Promise<boolean>;
 }
 
@@ -37,7 +44,7 @@ export class EventSources {
     const operator = async ({ namespace, name }: MysqlRef) => {
       const headers = notificationHeaders(namespace, name, randomUUID());
       const status = await this.#forwarder.post({ headers, body: '' });
-      // the end of the forwarder closes the connections of notifications that are under way
+      // Stopping the forwarder aborts the notifications in flight, so do not report those as failures.
       if (!this.#stopped) onNotified?.({ namespace, name }, status);
       return status;
     };
@@ -46,7 +53,7 @@ export class EventSources {
     clients.onNotification((namespace, name) => void operator({ namespace, name }));
   }
 
-  /** They post until the returned function is called. */
+  /** Returns a function that stops the event sources. They have been posting since construction. */
   run(): () => Promise<void> {
     return async () => {
       this.#stopped = true;

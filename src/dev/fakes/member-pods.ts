@@ -1,4 +1,7 @@
-/** The runtime of the embedded cluster: it starts a modelled server and its agent in each pod of a Mysql, and nothing in other pods. */
+/**
+ * The embedded cluster's runtime for member pods. It starts a simulated MySQL server and its agent in each of
+ * them, and ignores other pods.
+ */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { agentContainerOf } from '../../api/agent-container.ts';
 import { LABEL, nodesServiceName, podHost } from '../../api/names.ts';

@@ -1,4 +1,4 @@
-/** The agents of all modelled members. */
+/** Manages the agents of all simulated members, and the virtual clock that drives their ticks. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { LABEL } from '../../../api/names.ts';
 import { type Api, textAt } from '../kubernetes/index.ts';
@@ -8,14 +8,17 @@ import { AgentContainer, type AgentHooks, type Node } from './container.ts';
 import { TICKS_TO_REACT } from './pace.ts';
 import type { Sinks } from './ports/pod.ts';
 
-/** What a task does is a change too, so one reaction may lead to the next. */
+/**
+ * The maximum number of ticks that `catchUp` gives an agent. It allows for three reactions in a row, because
+ * a task's reaction to one change is itself a change.
+ */
 const CATCH_UP_TICKS = 3 * TICKS_TO_REACT;
 
 export class ModelledAgents implements Node {
   readonly model: GroupModel;
   readonly ticks: VirtualTime;
   readonly busy = new Set<AgentContainer>();
-  /** Undefined: nobody listens. */
+  /** Where the agents post their events. While this is undefined, every post fails. */
   sinks: Sinks | undefined;
   hooks: AgentHooks = {};
   changed: (server: Server) => void = () => undefined;
@@ -34,17 +37,20 @@ export class ModelledAgents implements Node {
     return this.#api();
   }
 
-  /** When the next of them ticks. They do that for ever. */
+  /** The virtual time of the next tick of any agent. A running agent always has a next tick. */
   get nextTick(): number | undefined {
     return this.ticks.next;
   }
 
-  /** For a while, none has seen a change or made one. */
+  /** True if no agent has seen or made a change within the last `AT_REST_AFTER_MS`. */
   get areAtRest(): boolean {
     return this.busy.size === 0;
   }
 
-  /** Call it once the API is there. */
+  /**
+   * Refreshes an agent's mounted files whenever its pod, or a ConfigMap or Secret of its Mysql, changes. Call
+   * this once the API server has been constructed.
+   */
   watchMounts(): void {
     this.api.onChange(({ stored: { resource, namespace, name, object } }) => {
       const cluster = textAt(object, 'metadata', 'labels', LABEL.cluster);
@@ -74,7 +80,10 @@ export class ModelledAgents implements Node {
     this.ticks.advance(this.model.now);
   }
 
-  /** For tests that move the clock in jumps: lets each agent tick now until it has seen all changes. */
+  /**
+   * Ticks each agent, without advancing the clock, until it has reacted to all changes. This is for tests
+   * that move the clock in jumps.
+   */
   async catchUp(): Promise<void> {
     await nextTurn();
     for (let round = 0; round < CATCH_UP_TICKS; round += 1) {

@@ -1,4 +1,7 @@
-/** The agent's container in the pod of a modelled member: it starts and ends processes, and lets them tick. */
+/**
+ * Simulates the agent's container in a member's pod. It starts and kills the agent's process, schedules its
+ * ticks, and plays the preStop hook.
+ */
 import type { Api, SidecarState } from '../kubernetes/index.ts';
 import type { GroupModel, Server } from '../mysql/index.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
@@ -8,37 +11,43 @@ import type { Mounts, Pod, Sinks } from './ports/pod.ts';
 import { answersLocally } from './ports/session.ts';
 import { AgentProcess, type AgentStep } from './process.ts';
 
-/** What a test can see of the agents, and do to them. */
+/** Callbacks with which a test observes the agents and injects faults. */
 export interface AgentHooks {
   readonly log?: (server: Server, message: string) => void;
-  /** Reaches the processes that start after it was set. */
+  /**
+   * Called before and after each call that an agent makes to one of its ports. Only agent processes that
+   * start after the hook was set call it.
+   */
   readonly step?: (agent: AgentContainer, step: AgentStep) => void;
-  /** Milliseconds for the next request to the API that may be late. */
+  /** Returns the delay, in milliseconds, of an agent's next read of the Mysql or patch of a pod. */
   readonly requestDelay?: () => number;
 }
 
-/** What the containers of one cluster share. */
+/** The state that all agent containers of one embedded cluster share. */
 export interface Node {
   readonly model: GroupModel;
   readonly api: Api;
-  /** Has the ticks and nothing else. */
+  /** A separate virtual clock on which only the agents' ticks are scheduled. */
   readonly ticks: VirtualTime;
-  /** Those that are not at rest. */
+  /** The containers whose agents have recently seen or made a change. */
   readonly busy: Set<AgentContainer>;
   readonly sinks: Sinks | undefined;
   readonly hooks: AgentHooks;
-  /** Tells the kubelet. */
+  /** Notifies the fake kubelet that the state of this server's pod has changed. */
   changed(server: Server): void;
 }
 
-/** Milliseconds that stop.sh waits: in all, and for an agent that has stopped ticking. */
+/**
+ * How many milliseconds the preStop hook, stop.sh, waits: in total, and for an agent that has stopped
+ * ticking.
+ */
 const [HOOK_TIMEOUT, HOOK_GIVES_UP] = [45_000, 5_000];
 
 export class AgentContainer implements Pod {
   readonly server: Server;
   readonly model: GroupModel;
   readonly api: Api;
-  /** How often a port has changed or sent something. */
+  /** The number of times that this agent has changed something or posted an event. */
   acts = 0;
   readonly #node: Node;
   readonly #remembered = new Map<string, string>();
@@ -65,7 +74,7 @@ export class AgentContainer implements Pod {
     return this.#process !== undefined;
   }
 
-  /** The tasks may not have dealt with the last change yet. */
+  /** True if the agent is able to tick now and may need more ticks to react to the last change. */
   get isBehind(): boolean {
     return this.#ticksSinceChange < TICKS_TO_REACT && this.isRunning && !this.#isTicking;
   }
@@ -87,7 +96,10 @@ export class AgentContainer implements Pod {
     return this.#node.hooks.requestDelay?.() ?? 0;
   }
 
-  /** The pod is deleted: SIGTERM for the agent, and stop.sh for the server. True: that hook has ended. */
+  /**
+   * Begins or continues the pod's graceful termination: the agent gets SIGTERM, and the server's preStop hook
+   * runs. Returns true once the hook has finished.
+   */
   stop(): boolean {
     if (this.#stop) return this.#stop === 'confirmed';
     if (!this.#process || !answersLocally(this.server)) return true;
@@ -121,15 +133,20 @@ export class AgentContainer implements Pod {
     this.noteChange();
   }
 
-  /** What is mounted may be something else now. */
+  /**
+   * Discards the cached contents of the mounted volumes, after a ConfigMap, a Secret or the pod has changed.
+   */
   refresh(): void {
-    // a terminating pod is told nothing
+    // The kubelet no longer updates the volumes of a terminating pod.
     if (this.#stop) return;
     this.#mounts = undefined;
     this.noteChange();
   }
 
-  /** The ports may see something else now. */
+  /**
+   * Records that something visible to the agent may have changed, so that the agent ticks at its full rate
+   * again.
+   */
   noteChange(): void {
     if (!this.isRunning) return;
     this.#changedAt = this.model.now;
@@ -150,7 +167,10 @@ export class AgentContainer implements Pod {
     });
   }
 
-  /** SIGKILL. The kubelet starts a new process after so many milliseconds, unless the pod is terminating. */
+  /**
+   * Kills the agent as SIGKILL would. It restarts after `downFor` milliseconds, unless the pod is
+   * terminating.
+   */
   kill(downFor: number): void {
     if (!this.isRunning) return;
     this.end();
@@ -160,7 +180,7 @@ export class AgentContainer implements Pod {
     this.#node.changed(this.server);
   }
 
-  /** As `Running.runSidecar`. */
+  /** Implements `Running.runSidecar`. A changed image restarts the agent, and an undefined image stops it. */
   run(image: string | undefined): SidecarState {
     const before = this.#image;
     this.#image = image ?? '';

@@ -1,4 +1,7 @@
-/** The tasks of a modelled member, in the order of src/agent/member.ts. README.md says which are left out. */
+/**
+ * Assembles the tasks of a simulated member's agent, in the same order as src/agent/member.ts. README.md
+ * lists the tasks that are left out.
+ */
 
 import { watchingApplier } from '../../../agent/tasks/applier/task.ts';
 import { following } from '../../../agent/tasks/follow/task.ts';
@@ -38,7 +41,9 @@ import { writablePort } from './ports/writable.ts';
 interface Ports {
   readonly pod: Pod;
   readonly session: PublishPort;
-  /** Every port goes through this, so that the process can be killed at each call. */
+  /**
+   * Wraps a port so that a test can observe each call and kill the agent at it. Every port must be wrapped.
+   */
   port<Port extends object>(name: string, port: Port): Port;
 }
 

@@ -1,4 +1,7 @@
-/** What the kubelet mounts into the agent's container. A change is there at once. */
+/**
+ * Reads the contents of the agent's mounted volumes from the fake API server. Unlike with a real kubelet,
+ * changes arrive without delay.
+ */
 import { agentName, configMapName, LABEL } from '../../../api/names.ts';
 import { type Api, at, textAt } from '../kubernetes/index.ts';
 import type { Server } from '../mysql/index.ts';
@@ -9,7 +12,8 @@ export function mountsOf(api: Api, { namespace, cluster, pod }: Server): Mounts 
   return {
     config: (at(find('ConfigMap', configMapName(cluster)), 'data') ?? {}) as Mounts['config'],
     role: textAt(find('Pod', pod), 'metadata', 'labels', LABEL.role) ?? '',
-    // nothing fills in a token here, but each Secret would get another
+    // The fake cluster issues no ServiceAccount tokens. The Secret's UID serves as one, because it also
+    // changes when the Secret is recreated.
     token: textAt(find('Secret', agentName(cluster)), 'metadata', 'uid') ?? '',
   };
 }

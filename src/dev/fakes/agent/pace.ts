@@ -1,17 +1,27 @@
 /**
- * When a modelled agent ticks. A real one ticks every second, but nearly all of those ticks find what the one before found. So the pauses grow
- * with the time since the last change. No task can tell that from a slow node: it only notices a deadline up to a third late.
+ * Decides when a simulated agent ticks. A real agent ticks every second, but nearly all of those ticks find
+ * nothing new, so here the pause grows with the time since the last change. To a task this looks like a slow
+ * node: it notices a deadline late by up to a third of that time.
  */
 
-/** Milliseconds. */
+/** The longest pause between two ticks. */
 const LONGEST_PAUSE = 30_000;
-/** Milliseconds without a change after which only rare work is left. More than the shortest spec.sleep.afterIdle, and than the archive's period. */
+/**
+ * The time without a change after which an agent counts as at rest, with only infrequent periodic work left.
+ * It exceeds both the shortest `spec.sleep.afterIdle` and the interval of binlog archiving.
+ */
 export const AT_REST_AFTER = 65_000;
 
-/** One tick notices a change, the next starts work in the background, and the third takes its result. */
+/**
+ * The number of ticks that an agent needs to react to a change. The first notices the change, the second
+ * starts work in the background, and the third collects the result.
+ */
 export const TICKS_TO_REACT = 3;
 
-/** The time of the next tick. All agents tick at multiples of `period`, so that the clock has to stop less often. */
+/**
+ * Returns the time of an agent's next tick. It is a multiple of `period`, so that agents tick together and
+ * the virtual clock advances in fewer steps.
+ */
 export function nextTickAt(now: number, changedAt: number, period: number): number {
   const pause = Math.max(period, Math.min((now - changedAt) / 3, LONGEST_PAUSE));
   return Math.floor((now + pause) / period) * period;

@@ -1,4 +1,7 @@
-/** One process of a modelled member's agent: the real tasks in the real loop. It can be killed at any call of a port. */
+/**
+ * Simulates one process of a member's agent, which runs the real tasks in the real loop. A test can kill the
+ * process before or after any call to a port.
+ */
 import { ticking } from '../../../agent/tasks/loop.ts';
 import { Publisher } from '../../../agent/tasks/publisher.ts';
 import { type Clock, type Context, Disconnected, type Tick } from '../../../agent/tasks/task.ts';
@@ -6,39 +9,42 @@ import { memberOf } from './member.ts';
 import type { Pod } from './ports/pod.ts';
 import { sessionPort } from './ports/session.ts';
 
-/** A moment just before or after a call of a port. */
+/** The moment just before or after an agent calls a port, at which a test may kill the agent. */
 export interface AgentStep {
-  /** `routing.patchPod`. */
+  /** The names of the port and the method, such as `api.patchPod`. */
   readonly call: string;
   readonly when: 'before' | 'after';
   readonly args: readonly unknown[];
-  /** Of a call that has ended: its value or its error. */
+  /** The call's return value or error. It is only set after the call. */
   readonly result?: unknown;
 }
 
 export interface ProcessOptions {
   readonly pod: Pod;
-  /** What the run folder holds, as JSON by name. */
+  /** The files in which the agent keeps state across its restarts, as JSON text by name. */
   readonly remembered: Map<string, string>;
   /** Milliseconds between two ticks of a real agent. */
   readonly period: number;
   readonly log: (message: string) => void;
-  /** It may kill the process. */
+  /** Called before and after each call to a port. The callback may kill the process. */
   readonly onStep: ((step: AgentStep) => void) | undefined;
 }
 
-/** As in the real loop. */
+/** Every fifth tick is a full one, which also runs the less frequent checks, as in the real agent. */
 const TICKS_PER_FULL = 5;
 const TICKS_PER_REPEAT = 10;
 const SECOND = 1_000;
-/** Milliseconds. A task that sleeps so briefly polls, and can find something new only after a change, which a tick follows. */
+/**
+ * A sleep up to this long counts as polling, and lasts until the next tick instead. Polling can find
+ * something new only after a change, and a tick follows every change.
+ */
 const LONGEST_POLL = 100;
 
 export class AgentProcess {
-  /** SIGTERM. */
+  /** Runs the agent's graceful shutdown, as SIGTERM does. */
   readonly finish: () => Promise<void>;
   readonly #options: ProcessOptions;
-  /** Sleeps that end with the next tick. */
+  /** Callbacks that wake the polling tasks at the next tick. */
   readonly #polls: (() => void)[] = [];
   readonly #newLoop: () => () => Promise<Tick>;
   #loop: (() => Promise<Tick>) | undefined;
@@ -72,7 +78,8 @@ export class AgentProcess {
   async tick(mustBeFull: boolean): Promise<void> {
     const { pod, period } = this.#options;
     for (const wake of this.#polls.splice(0)) wake();
-    // if a full tick was among those that were left out, this one makes up for it: a loop begins with one
+    // If a full tick fell into the pause since the last tick, make up for it by starting a new loop, whose
+    // first tick is always full.
     if (!this.#loop || mustBeFull || pod.model.now - this.#fullAt > TICKS_PER_FULL * period)
       this.#loop = this.#newLoop();
     try {
@@ -83,13 +90,18 @@ export class AgentProcess {
     }
   }
 
-  /** From now on its calls have no effect and its sleeps no end. What it has sent still arrives. */
+  /**
+   * Kills the process: its further calls to ports have no effect, and its sleeps never end. Requests that it
+   * has already sent still arrive.
+   */
   kill(): void {
     this.#isAlive = false;
     this.#options.pod.server.published = {};
   }
 
-  /** The calls of a killed process throw. */
+  /**
+   * Rethrows an error unless the process was killed, in which case every call to a port is expected to throw.
+   */
   #failWith(error: unknown): void {
     if (this.#isAlive) throw error;
   }
@@ -150,7 +162,8 @@ export class AgentProcess {
       const result = go(...args);
       if (!onStep) return result;
       const after = (outcome: unknown) => pass('after', args, outcome);
-      // beside the promise and not in its way, so that a run is the same with and without `onStep`
+      // Observe the promise but return the original, so that `onStep` does not change the order in which
+      // tasks resume.
       if (result instanceof Promise) result.then(after, after);
       else after(result);
       return result;

@@ -1,6 +1,7 @@
 /**
- * The object storage in which modelled Jobs keep backups: in memory, or in a folder with one folder for each bucket. Names tell what goes wrong, so
- * that everybody can try it. Refusals have the words of the real client.
+ * Simulates the object storage of backup Jobs, in memory or with one folder for each bucket. Special names of
+ * buckets and access keys, such as `full…` and `wrong…`, inject failures, so that a user can cause them from
+ * a manifest. The errors have the real client's messages.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +17,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 interface Refusal {
   readonly status: number;
   readonly code: string;
-  /** Reading still works. */
+  /** If true, only writes and deletions fail, and reads still work. */
   readonly writesOnly?: boolean;
 }
 
@@ -30,25 +31,33 @@ const BAD_KEY: Refusal = { status: 403, code: 'InvalidAccessKeyId' };
 const AWAY: Refusal = { status: 503, code: 'ServiceUnavailable' };
 
 export class Buckets {
-  /** A store that is opened meanwhile answers every request with 503. */
+  /** Simulates an outage: a store that is opened while this is true fails every request with 503. */
   isAway = false;
   readonly #folder: string | undefined;
-  /** By bucket, when there is no folder. */
+  /**
+   * The objects of each bucket, by its name. They are used only when the buckets are not kept in a folder.
+   */
   readonly #memory: Map<string, Memory>;
   readonly #buckets = new Map<string, BlobStorage>();
 
-  /** Undefined: in memory. Then every bucket exists. */
+  /**
+   * Each subfolder of `folder` is a bucket. Without a folder, buckets are kept in memory and created on first
+   * use.
+   */
   constructor(folder?: string, memory: Map<string, Memory> = new Map()) {
     this.#folder = folder;
     this.#memory = memory;
   }
 
-  /** Other buckets in memory with the same content. */
+  /** Returns an independent copy of the in-memory buckets. */
   copy(): Buckets {
     return new Buckets(undefined, new Map([...this.#memory].map(([name, all]) => [name, new Map(all)])));
   }
 
-  /** The store that the environment of a container describes. Throws a StoreError for settings that the real client refuses. */
+  /**
+   * Opens the store that a container's environment variables describe. Throws a StoreError for settings that
+   * the real client rejects.
+   */
   open(env: Environment): Store {
     storeFrom(env);
     const { STORE_BUCKET: bucket = '', STORE_PREFIX = '', AWS_ACCESS_KEY_ID: id = '' } = env;
@@ -66,7 +75,7 @@ export class Buckets {
     return storeOn(this.#storageOf(bucket), { prefix, bucket, refusal, origin });
   }
 
-  /** Undefined: there is no such bucket. */
+  /** Returns the storage of a bucket, or undefined if the bucket does not exist. */
   find(bucket: string): BlobStorage | undefined {
     return this.#isAbsent(bucket) || BY_BUCKET[0]?.[0].test(bucket) ? undefined : this.#storageOf(bucket);
   }
@@ -119,7 +128,7 @@ function storeOn(storage: BlobStorage, { bucket, prefix, refusal, origin }: Plac
       }
     },
     delete: async (key) => storage.remove(ask('DELETE', key)),
-    // an object comes whole or not at all
+    // Uploads are atomic here, so there are no incomplete ones to remove.
     sweep: async () => {},
   };
 }

@@ -1,4 +1,7 @@
-/** Runs the pods of backup Jobs. Their containers do their work one after the other, in the time of the modelled servers. */
+/**
+ * Simulates the pods of backup, verification and restore Jobs. A pod's containers run in sequence, on the
+ * virtual clock of the simulated servers.
+ */
 
 import { LABEL } from '../../../api/names.ts';
 import { failureOf, formatTerminationMessage } from '../../../backup/job/failure.ts';
@@ -31,17 +34,20 @@ const FAILURES: Readonly<Record<string, FailureReason>> = {
 export interface JobsOptions {
   readonly model: GroupModel;
   readonly buckets: Buckets;
-  /** As that of the modelled servers. */
+  /** The factor by which the Jobs run faster than real ones, like `ModelOptions.speed` for the servers. */
   readonly speed?: number;
 }
 
 export class ModelledJobs implements Runtime {
   readonly #options: JobsOptions;
-  /** By the address of the pod, until the pod goes. */
+  /** The Job pods by IP address. An entry stays until its pod is deleted. */
   readonly #runs = new Map<string, Run>();
-  /** By the uid of the claim: what the pods of a Job leave each other. */
+  /**
+   * The contents of each Job's volume, by the UID of its claim. They outlive a pod, so the Job's next pod
+   * finds them.
+   */
   readonly #left = new Map<string, Left>();
-  /** What containers do at this moment. */
+  /** The asynchronous work that containers have in progress. */
   readonly #underWay = new Set<Promise<void>>();
   #changed = (_namespace: string, _pod: string) => {};
 
@@ -79,18 +85,24 @@ export class ModelledJobs implements Runtime {
     return run;
   }
 
-  /** How much of a backup the pod at this address has fetched: what the real one answers over HTTP. Undefined: it does not fetch one. */
+  /**
+   * Returns the percentage of a backup that the pod at this address has downloaded, which a real pod serves
+   * over HTTP. Returns undefined if the pod is not downloading.
+   */
   percentAt(address: string): number | undefined {
     return this.#runs.get(address)?.percent;
   }
 
-  /** What `kubectl logs` shows. Empty for pods of others. */
+  /** Returns a container's log for `kubectl logs`, or '' if the pod is not a simulated Job pod. */
   logOf(namespace: string, pod: string, container: string): string {
     const run = [...this.#runs.values()].find((one) => one.isOf(namespace, pod));
     return run?.logs[container] ?? '';
   }
 
-  /** Resolves when no container is in the middle of its work. True: one was. Their work takes no modelled time, but real one. */
+  /**
+   * Waits until no container has asynchronous work in progress, and returns true if there was any. Such work
+   * takes real time but no virtual time.
+   */
   async rested(): Promise<boolean> {
     const wasBusy = this.#underWay.size > 0;
     while (this.#underWay.size > 0) await Promise.all(this.#underWay);
@@ -118,17 +130,17 @@ interface RunOptions extends JobsOptions {
   readonly gone: () => void;
 }
 
-/** Milliseconds until a container that waits for something looks again. */
+/** The delay before a container retries a step that threw Retryable. */
 const PAUSE = 1_000;
 
 class Run implements Running {
   readonly ready = true;
   readonly ended: Ended[] = [];
-  /** By container. */
+  /** The log text of each container, by its name. */
   readonly logs: Record<string, string> = {};
   readonly #options: RunOptions;
   #begun = 0;
-  /** What the container does now. */
+  /** The step that the current container is running. */
   #step: Step | undefined;
   #callOff: (() => void) | undefined;
   #isOver = false;
@@ -140,7 +152,7 @@ class Run implements Running {
 
   get percent(): number | undefined {
     const step = this.#step;
-    // first it looks whether there is what it is to fetch
+    // Only the last step of `fetch` downloads. The step before it checks that the backup exists.
     if (this.#current?.name !== 'fetch' || !step || step.next) return undefined;
     return Math.min(
       99,
@@ -148,7 +160,10 @@ class Run implements Running {
     );
   }
 
-  /** SIGTERM: what is half done is lost. The next pod begins anew. */
+  /**
+   * Stops the pod at once, as SIGTERM does. The unfinished step is lost, and the Job's next pod starts from
+   * the first container.
+   */
   stop(): boolean {
     this.vanish();
     return true;
@@ -165,13 +180,13 @@ class Run implements Running {
     return namespaceOf(pod) === namespace && nameOf(pod) === name;
   }
 
-  /** The container that runs now; undefined: all have ended. */
+  /** The running container and the name of its command, or undefined once the pod has finished. */
   get #current() {
     const { pod } = this.#options;
     const all = [...objectsAt(pod, 'spec', 'initContainers'), ...objectsAt(pod, 'spec', 'containers')];
     const container = all[this.ended.length];
     if (!container || this.#isOver) return undefined;
-    // `node /app/backup.cjs check`, `bash /etc/mysql-operator/clone.sh`
+    // Extract `check` from `node /app/backup.cjs check`, or `clone` from `bash /etc/mysql-operator/clone.sh`.
     const [, name = ''] = /([\w-]+)(?:\.sh|\.cjs)?$/.exec(textsAt(container, 'command').at(-1) ?? '') ?? [];
     return { container, name };
   }
@@ -238,7 +253,8 @@ class Run implements Running {
   #end(exitCode: number, message: string): void {
     if (this.#isOver) return;
     this.ended.push({ exitCode, message, at: this.#options.model.now });
-    // the server beside a step ends well with it, and its work is part of that step
+    // The `serve.sh` container exits successfully together with the step that it serves, whose simulation
+    // includes its work.
     if (this.#current?.name === 'serve')
       this.ended.push({ exitCode: 0, message: '', at: this.#options.model.now });
     if (exitCode === 0) this.#begin();

@@ -1,6 +1,7 @@
 /**
- * What each container of a Job does to members, volume and bucket. The data of a modelled server is its GTID set. Names, manifests, retention and
- * the choice of a backup are those of the real program.
+ * Simulates what each container of a Job does to the members, the volume and the bucket. A simulated server's
+ * data is its GTID set and its named rows. Naming, manifests, retention and the choice of a backup use the
+ * production code.
  */
 import { createHash } from 'node:crypto';
 import { text } from 'node:stream/consumers';
@@ -25,7 +26,7 @@ import { parseFollowSettings } from '../../../mysql/config/follow-settings.ts';
 import { contains, count, formatGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import { type GroupModel, type Rows, type Server, versionOf } from '../mysql/index.ts';
 
-/** A container at work. */
+/** Everything that a step can use while it runs in a Job's container. */
 export interface Desk {
   readonly model: GroupModel;
   readonly env: Readonly<Record<string, string>>;
@@ -33,25 +34,28 @@ export interface Desk {
   readonly store: Store;
   /** The Mysql that the Job belongs to. */
   readonly cluster: MysqlRef;
-  /** Uid of the claim with the data. */
+  /** The UID of the volume claim that holds the Job's data. */
   readonly volume: string;
-  /** Four letters or digits that no other run has. */
+  /** Four characters of the pod's UID, which replace the random suffix of a backup's name. */
   readonly mark: string;
   readonly started: Date;
   readonly now: Date;
-  /** What the containers leave each other on the volume. */
+  /** The contents of the Job's volume, through which a container passes its results to the next. */
   readonly left: Left;
-  /** One line in the log of the container. */
+  /** Appends a line to the container's log. */
   readonly say: (text: string) => void;
 }
 
 export interface Left {
-  /** About the server that the data comes from, or that is to open it. */
+  /**
+   * The version and settings of the server that the data was cloned from, or of the server that will open the
+   * data.
+   */
   facts?: Facts;
   data?: Data;
   outcome?: TerminationMessage;
   checksums?: Checksums | NotCompared;
-  /** When a moment was first asked for. */
+  /** The target time of a point-in-time restore, and when the Job first tried to reach that target. */
   asked?: { readonly target: number | undefined; readonly at: Date };
 }
 
@@ -62,21 +66,26 @@ interface Data {
 }
 
 export interface Step {
-  /** Milliseconds. Measured with 2 GB on two cores. */
+  /** The step's duration in milliseconds, as measured with 2 GB of data on two cores. */
   readonly takes: number;
-  /** A Retryable that it throws before this many milliseconds have passed is no failure: it tries again. */
+  /**
+   * For this many milliseconds, a Retryable error makes the step run again instead of failing the container.
+   */
   readonly timeout?: number;
   readonly run: (desk: Desk) => Promise<TerminationMessage | undefined>;
-  /** What the container does afterwards. */
+  /** The step that the same container runs after this one. */
   readonly next?: Step;
 }
 
 const signal = new AbortController().signal;
 const OBJECT = 'model.json';
-/** Milliseconds for which a verification waits until the archive has reached its checksums. */
+/**
+ * How long a verification waits for the binlog archive to reach the GTID set at which the live checksums were
+ * taken.
+ */
 const ARCHIVE_TIMEOUT = 600_000;
 
-/** By the name of the command or the script. */
+/** The first step of each container, by the name of the container's command or script. */
 export const STEPS: Readonly<Record<string, Step>> = {
   passwd: { takes: 100, run: async () => undefined },
   check: { takes: 1_000, timeout: 600_000, run: check },
@@ -88,7 +97,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
   fetch: { takes: 1_000, timeout: 2 * ARCHIVE_TIMEOUT, run: find, next: { takes: 12_000, run: fetchBackup } },
   seed: { takes: 1_000, run: seed, next: { takes: 3_000, run: adopt } },
   adopt: { takes: 1_500, run: adopt },
-  // modelled tables have no indexes
+  // Simulated tables have no full-text indexes to rebuild.
   'full-text': { takes: 100, run: async () => undefined },
 };
 
@@ -100,7 +109,7 @@ async function check({ env, store, model, say }: Desk): Promise<undefined> {
   say(`the data will be copied from ${donorIn(model, cluster).pod}`);
 }
 
-/** An ONLINE member, if possible not the primary. Throws Retryable. */
+/** Returns an ONLINE member to copy from, preferably a secondary. Throws Retryable if there is none. */
 function donorIn(model: GroupModel, { namespace, name }: MysqlRef): Server {
   const online = model
     .clusterOf(namespace, name)
@@ -127,7 +136,10 @@ async function clone({ env, model, cluster, image, left, now, started, say }: De
   say(`copied ${sizeOf(executed)} from ${donor.pod}`);
 }
 
-/** The modelled servers have the names that Kubernetes gives to Services: `db.shop.svc`, `db-0.db-nodes.shop.svc:3306`. */
+/**
+ * Returns the Mysql that a donor's Service DNS name refers to, such as `db.shop.svc` or
+ * `db-0.db-nodes.shop.svc:3306`.
+ */
 function clusterBehind(donor: string, { namespace }: MysqlRef): MysqlRef {
   const labels = donor.replace(/:\d+$/, '').split('.');
   const end = labels.indexOf('svc');
@@ -135,7 +147,10 @@ function clusterBehind(donor: string, { namespace }: MysqlRef): MysqlRef {
   return { namespace: within, name: service.replace(/-(nodes|read)$/, '') };
 }
 
-/** Only tests have modelled sources. There is no preflight check. */
+/**
+ * Copies the data of a follower's source, without the preflight checks. Only tests can create a simulated
+ * source.
+ */
 async function seed({ env, model, image, left }: Desk): Promise<undefined> {
   const { host = '' } = parseFollowSettings(env.FOLLOW_SOURCE ?? '') ?? {};
   const source = model.channels.sources.get(host);
@@ -207,12 +222,15 @@ const factsOf = (image: string): Map<string, string> =>
     ['VAR_lower_case_table_names', '0'],
   ]);
 
-/** What cannot be had is refused before anything is downloaded. */
+/** Plans the restore and discards the plan, so that an impossible restore fails before the download. */
 async function find(desk: Desk): Promise<undefined> {
   await chosen(desk);
 }
 
-/** Undefined: there is nothing to compare with. Throws Retryable while the archive is behind. */
+/**
+ * Plans a restore to exactly the GTID set of the live checksums. Returns undefined if there are no checksums
+ * or that set cannot be reached. Throws Retryable while the binlog archive may still catch up.
+ */
 async function exactly({ env, store, left, now }: Desk): Promise<RestorePlan | undefined> {
   const { checksums } = left;
   if (!checksums || 'why' in checksums) return undefined;
@@ -241,7 +259,7 @@ async function chosen(desk: Desk): Promise<RestorePlan> {
 async function fetchBackup(desk: Desk): Promise<undefined> {
   const { env, store, left, say } = desk;
   const settings = readSettings(env);
-  // anew: somebody may have deleted backups since
+  // Plan again, because backups may have been deleted since the previous step.
   const choice = await chosen(desk);
   const { name, time } = choice.backup;
   const { data, selection } = await replay(settings, store, choice);
@@ -254,7 +272,10 @@ async function fetchBackup(desk: Desk): Promise<undefined> {
   );
 }
 
-/** The data that a restore of this choice brings. In a modelled log, each line is a transaction (src/dev/fakes/archive.ts). */
+/**
+ * Applies a restore plan's binlog segments to its backup, and returns the resulting data and the selected
+ * transactions. src/dev/fakes/archive.ts describes the format of a simulated log.
+ */
 export async function replay(
   settings: ReturnType<typeof readSettings>,
   store: Store,
@@ -318,7 +339,7 @@ async function checksum({ model, cluster, left, now, say }: Desk): Promise<undef
   }
 }
 
-/** All rows of a modelled server are in one table. */
+/** Returns the table checksums of simulated data, whose rows are all in one table. */
 function tablesOf({ executed, rows = {} }: Data): TableSum[] {
   const applied = parseGtidSet(executed);
   const visible = Object.entries(rows).filter(([gtid]) => contains(applied, parseGtidSet(gtid)));

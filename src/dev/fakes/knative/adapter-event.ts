@@ -1,4 +1,7 @@
-/** The request that the adapter of Knative's ApiServerSource sends for a change, header by header as captured (test/support/fixtures/adapter). */
+/**
+ * Builds the HTTP request that Knative's ApiServerSource adapter sends for a changed object. The headers
+ * match the captures in test/support/fixtures/adapter.
+ */
 import { apiVersionOf, type JsonObject, type Kind, sorted, textAt } from '../kubernetes/index.ts';
 
 export type Verb = 'add' | 'update' | 'delete';
@@ -6,7 +9,7 @@ export type Verb = 'add' | 'update' | 'delete';
 export interface AdapterEvent {
   readonly kind: Kind;
   readonly verb: Verb;
-  /** As the API server returns it, with managedFields. */
+  /** The changed object as the API server returns it, including managedFields. */
   readonly object: JsonObject;
 }
 

@@ -1,12 +1,17 @@
-/** Reads the objects of a YAML text. Where the cause of an error cannot be seen in an editor, the message names it. */
+/**
+ * Parses a YAML manifest into Kubernetes objects. Its errors point out causes that are invisible in an
+ * editor, such as a no-break space.
+ */
 import { parseAllDocuments } from 'yaml';
 import { at, isObject, type JsonObject, textAt } from './api/json.ts';
 
-/** In the indentation, or after the colon of a key or the dash of an item. */
+/**
+ * Matches a special Unicode space in a line's indentation, after a key's colon or after a list item's dash.
+ */
 const ODD_SPACE = /^[ -]*(?:[\w./-]+: *)?([\u00a0\u2000-\u200b\u202f\u3000])/;
 
 export function parseManifest(text: string): JsonObject[] {
-  // YAML allows CR alone as a line break, and the parser does not
+  // Normalise the line breaks, because YAML allows a lone CR as one but the parser does not.
   const lines = text.split(/\r\n?|\n/);
   const documents = parseAllDocuments(lines.join('\n'), { merge: true });
   const [cause] = documents.flatMap(({ errors }) => errors);
@@ -22,7 +27,10 @@ export function parseManifest(text: string): JsonObject[] {
   throw new Error(oddSpaceIn(lines) ?? `metadata.name is empty or no string: give the ${kind} a name`);
 }
 
-/** The API server refuses these without naming the key. */
+/**
+ * Returns an error message for each label or annotation whose value is not a string. The API server rejects
+ * those without naming the key.
+ */
 const marksWithoutText = (object: JsonObject): string[] =>
   ['labels', 'annotations'].flatMap((field) => {
     const marks = at(object, 'metadata', field);
@@ -34,7 +42,10 @@ const marksWithoutText = (object: JsonObject): string[] =>
       );
   });
 
-/** To the parser, such a space is part of the key. */
+/**
+ * True if any nested key begins with a special Unicode space. The parser reads such indentation as part of
+ * the key.
+ */
 const hasIndentedKey = (value: unknown): boolean =>
   typeof value === 'object' &&
   value !== null &&

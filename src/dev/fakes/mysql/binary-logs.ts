@@ -1,11 +1,14 @@
-/** The files of a volume's binary log. Transactions take no room in them unless a test says so (`GroupModel.fillLog`). */
+/**
+ * Simulates the binary log files on a volume. Transactions use no space in them unless a test calls
+ * `GroupModel.fillLog`.
+ */
 import { formatGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import type { Volume } from './server.ts';
 
-/** Bytes of a file without transactions. */
+/** The size of a binary log file that contains no transactions. */
 const HEADER = 200;
 
-/** Oldest first, with the open one. */
+/** Lists a volume's binary log files, from the oldest to the one being written. */
 export const logsOf = ({ closedLogs = [], openLog = 1 }: Volume) => [
   ...closedLogs.map(({ number, size }) => ({ number, size })),
   { number: openLog, size: HEADER },
@@ -17,7 +20,7 @@ export function rotate(volume: Volume, size: number): void {
   volume.openLog = openLog + 1;
 }
 
-/** PURGE BINARY LOGS TO. */
+/** Simulates PURGE BINARY LOGS TO, which removes the files before the one with this number. */
 export function purgeBefore(volume: Volume, log: number): void {
   const { closedLogs = [] } = volume;
   const last = closedLogs.findLast(({ number }) => number < log);

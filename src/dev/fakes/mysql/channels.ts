@@ -1,12 +1,21 @@
-/** The replication channels of followers. A transaction is received and applied in the moment of its commit, unless a fault is in the way. */
+/**
+ * Simulates the replication channels of followers. A transaction is received and applied as soon as the
+ * source commits it, unless an injected fault prevents that.
+ */
 import { contains, EMPTY, type GtidSet, subtract, union } from '../../../mysql/gtid.ts';
 import { OutsideServer } from './outside.ts';
 import type { Rows, Server, Volume } from './server.ts';
 
-/** CR_CONN_HOST_ERROR, ER_SOURCE_FATAL_ERROR_READING_BINLOG and ER_RUN_HOOK_ERROR. */
+/**
+ * The MySQL errors that can stop a channel: CR_CONN_HOST_ERROR, ER_SOURCE_FATAL_ERROR_READING_BINLOG and
+ * ER_RUN_HOOK_ERROR.
+ */
 export const [UNREACHABLE, PURGED, TOO_LARGE] = [2003, 13114, 3100];
 
-/** It is on the volume with its relay log. Its threads end when its server stops being the primary. */
+/**
+ * A follower's replication channel. The channel and its relay log belong to the volume, so they survive a
+ * restart. Its threads stop when its server is no longer the primary.
+ */
 export class Channel {
   readonly host: string;
   received: GtidSet = EMPTY;
@@ -15,7 +24,7 @@ export class Channel {
   isApplying = false;
   workers = 1;
   receiverError: number | undefined;
-  /** The transaction at which the applier has stopped. */
+  /** The GTID of the transaction on which the applier failed. */
   failed: string | undefined;
   server: Server;
   life: number;
@@ -28,21 +37,23 @@ export class Channel {
 }
 
 export interface ChannelsOptions {
-  /** Commits a transaction of the source in the group. False: there is no majority. */
+  /**
+   * Commits a transaction of the source in the follower's group. Returns false if the group has no majority.
+   */
   readonly commit: (primary: Server, gtid: string, row: string | undefined) => boolean;
   /** Called when a channel or its source has changed. */
   readonly changed: (server: Server) => void;
 }
 
 interface Faults {
-  /** Appliers run, and wait for a lock. */
+  /** If true, the appliers keep running but apply nothing, as if they waited for a lock. */
   isBlocked: boolean;
-  /** Appliers stop at this transaction. */
+  /** The GTID of a transaction on which the appliers fail, as if it exceeded the group's size limit. */
   tooLarge: string | undefined;
 }
 
 export class Channels {
-  /** By host name. */
+  /** The external servers that followers can replicate from, by host name. */
   readonly sources = new Map<string, OutsideServer>();
   readonly #channels = new Map<Volume, Channel>();
   readonly #faults: Faults = { isBlocked: false, tooLarge: undefined };
@@ -58,7 +69,7 @@ export class Channels {
     return source;
   }
 
-  /** Undefined: this server cannot connect to it now. */
+  /** Returns the source at `host`, or undefined if `server` cannot connect to it now. */
   reach(server: Server, host: string): OutsideServer | undefined {
     const source = this.sources.get(host);
     return server.partitioned || source?.condition.isAway ? undefined : source;
@@ -94,7 +105,10 @@ export class Channels {
     this.#touchAll();
   }
 
-  /** Lets all threads do what they can now. */
+  /**
+   * Lets every channel receive and apply all available transactions, and stops the channels of former
+   * primaries.
+   */
   replicate(): void {
     for (const channel of this.#channels.values()) {
       const { server } = channel;

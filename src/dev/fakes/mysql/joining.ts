@@ -1,4 +1,7 @@
-/** Distributed recovery: a server that joins gets the data of the group from binary logs or by a clone. */
+/**
+ * Simulates distributed recovery, in which a joining server gets the group's data from binary logs or by a
+ * clone.
+ */
 import { dialectFor } from '../../../mysql/dialect.ts';
 import { NO_DONOR } from '../../../mysql/group/start-trouble.ts';
 import { count, EMPTY, isEmpty, subtract } from '../../../mysql/gtid.ts';
@@ -12,10 +15,10 @@ export interface JoiningOptions {
   readonly time: VirtualTime;
   readonly times: Times;
   readonly views: Views;
-  /** Transactions that a joiner may lack before it clones. */
+  /** A joining server clones if it lacks more than this number of transactions. */
   readonly cloneThreshold: number;
   readonly changed: (server: Server) => void;
-  /** Ends mysqld and starts it again in place. */
+  /** Restarts mysqld within its pod. */
   readonly restart: (server: Server) => void;
 }
 
@@ -23,14 +26,20 @@ const DONOR_IS_BUSY = 'clone failed: Too many concurrent clone operations. Maxim
 
 export class Joining {
   readonly #options: JoiningOptions;
-  /** The last server that each donor has begun to clone, and its life then. */
+  /**
+   * The latest clone recipient of each donor. The saved `Server.life` shows whether the recipient has
+   * restarted or left the group since.
+   */
   readonly #recipients = new WeakMap<Server, { readonly server: Server; readonly life: number }>();
 
   constructor(options: JoiningOptions) {
     this.#options = options;
   }
 
-  /** Begins the recovery of a server that the group of `donor` has just admitted. It can clone only a member of its own series. */
+  /**
+   * Begins the recovery of a server that the group of `donor` has just admitted. The server can clone only
+   * from a member of the same MySQL release series.
+   */
   recover(server: Server, donor: Server): void {
     if (server.volume.unappliable) return this.#options.views.failApplier(server, server.volume.unappliable);
     const missing = subtract(donor.transactions, server.transactions);
@@ -49,7 +58,10 @@ export class Joining {
     else this.#options.views.fail(server, 'needs transactions that no member has in its binary log any more');
   }
 
-  /** Drops the data of the server first. After the clone, the server restarts in place and waits, OFFLINE, for the command to join. */
+  /**
+   * Drops the server's data and clones the donor's. Afterwards the server restarts, and stays OFFLINE until
+   * it is told to join.
+   */
   clone(server: Server, donor: Server): void {
     const { time, times, views, changed, restart } = this.#options;
     if (this.#isBusy(donor)) return views.fail(server, DONOR_IS_BUSY);

@@ -1,4 +1,7 @@
-/** The operator's `Members` port on the model. For real servers, the adapter is src/mysql/client/client.ts. */
+/**
+ * Implements the operator's `Members` interface for simulated servers. src/mysql/client/client.ts implements
+ * it for real ones.
+ */
 import { Permanent, Retryable } from '../../../errors.ts';
 import { type Ending, endOverdue } from '../../../mysql/activity/ending.ts';
 import { dialectFor } from '../../../mysql/dialect.ts';
@@ -42,7 +45,7 @@ export class ModelMembers implements Members {
     });
   }
 
-  /** The model has no firewall. */
+  /** Always reports the administrative port as reachable, because the simulation has no firewall. */
   async probeAdminPort(_member: Member, _access: Access, _peers: readonly Member[]): Promise<boolean> {
     return true;
   }
@@ -53,7 +56,8 @@ export class ModelMembers implements Members {
     { expected, history: timeline, standalone, readOnly }: BeginningData,
   ): Promise<void> {
     const server = this.#connect(member);
-    // A group that has started since the decision may have new transactions already: `expected` need not match, and nothing is left to do.
+    // The group may have started since the reconciler decided to bootstrap it, and may have new transactions.
+    // Nothing is left to do then, so `expected` is not checked.
     if (server.view) return;
     const executed = formatGtidSet(server.volume.executed);
     if (executed !== expected) {
@@ -92,7 +96,7 @@ export class ModelMembers implements Members {
     this.#model.leave(this.#connect(member));
   }
 
-  /** No modelled statement hangs. */
+  /** Does nothing, because a simulated statement never hangs and so needs no cancelling. */
   async cancel(): Promise<void> {}
 
   endSessions({ on, wait }: SessionsToEnd): Promise<Ending> {
@@ -128,7 +132,10 @@ export class ModelMembers implements Members {
     if (readOnly !== 'untilRestart') this.#model.fence(server, readOnly);
   }
 
-  /** The model keeps no databases and users, only the digest. It reaches the other members as their transaction does. */
+  /**
+   * Commits the digest of the wanted databases and users, which is all that the simulation stores of them.
+   * The digest replicates like any transaction.
+   */
   async setUsers(primary: Member, { groupName }: Access, { digest }: WantedUsers): Promise<void> {
     const server = this.#connect(primary);
     if (!dialectFor(server.version).users) {
@@ -207,7 +214,10 @@ export class ModelMembers implements Members {
   }
 }
 
-/** As src/mysql/report/agent.ts reads it: a list of tables from before the last DDL does not count. */
+/**
+ * Returns the values that a server's agent has published. As in src/mysql/report/agent.ts, a list of
+ * incompatible tables is ignored if it predates the last DDL statement.
+ */
 function publishedBy({ published, ddlCount }: Server): Texts {
   const isStale = (readValue(published, 'ddl_count') ?? ddlCount) !== ddlCount;
   return isStale ? { ...published, incompatible_tables: '' } : published;

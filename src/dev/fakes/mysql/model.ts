@@ -1,6 +1,7 @@
 /**
- * A model of MySQL servers in Group Replication, one server for each pod, in memory. It reaches every state that the operator decides
- * about, after times that were measured on real servers. Time moves only when `advance` is called, so a test does not wait for it.
+ * An in-memory model of MySQL servers in Group Replication, with one server for each pod. It can reach every
+ * state that the operator handles, with delays that were measured on real servers. Time moves only when
+ * `advance` is called, so tests never wait.
  */
 
 import { mayBeMadePrimary } from '../../../mysql/dialect.ts';
@@ -23,13 +24,13 @@ import { isDonor, Views } from './views.ts';
 export interface ModelOptions {
   /** Milliseconds since the epoch at which the model begins. */
   readonly now?: number;
-  /** 1: as quick as real servers; 10: ten times as quick. */
+  /** The factor by which the model runs faster than real servers. The default is 1. */
   readonly speed?: number;
-  /** Transactions that a joiner may lack before it clones. */
+  /** A joining server clones if it lacks more than this number of transactions. */
   readonly cloneThreshold?: number;
   /** Makes the server_uuid of a new volume. */
   readonly uuid?: () => string;
-  /** The data of an earlier model, from its `volumes`. */
+  /** The volumes to start with, as saved from another model's `volumes`. */
   readonly volumes?: Readonly<Record<string, SavedVolume>>;
 }
 
@@ -56,11 +57,17 @@ export class GroupModel {
   readonly #useListeners = new Set<(server: Server) => void>();
   readonly #purgeListeners = new Set<(server: Server) => void>();
   readonly #uuid: () => string;
-  /** As `namespace/pod`. The next pod of that name runs on the same node, where its volume is. */
+  /**
+   * The pods behind a network partition, as `namespace/pod`. A replacement pod is partitioned too, because
+   * its volume keeps it on the same node.
+   */
   readonly #partitioned = new Set<string>();
-  /** By `namespace/cluster`: why Group Replication does not start. */
+  /** The injected error with which Group Replication fails to start, by `namespace/cluster`. */
   readonly #unstartable = new Map<string, string>();
-  /** Must stay empty: moments at which two servers of one cluster could both acknowledge writes. */
+  /**
+   * Describes each split brain that has occurred, in which two servers of one cluster could both acknowledge
+   * writes. Tests expect this list to stay empty.
+   */
   readonly violations: string[] = [];
   readonly channels: Channels = new Channels({
     commit: (primary, gtid, row) => this.commitAs(primary, gtid, row),
@@ -85,28 +92,28 @@ export class GroupModel {
     this.#transactions = new Transactions([...this.#volumes.values()].map(({ executed }) => executed));
   }
 
-  // --- time ------------------------------------------------------------------------------------------------------------------------
+  // The following methods read and advance the virtual clock.
 
   get now(): number {
     return this.#time.now;
   }
 
-  /** When the next change is due; undefined: none is. */
+  /** The virtual time of the next scheduled change, or undefined if there is none. */
   get nextDue(): number | undefined {
     return this.#time.next;
   }
 
-  /** Runs `run` after so many milliseconds. The returned function calls it off. */
+  /** Schedules `run` after `delay` milliseconds of virtual time. Returns a function that cancels it. */
   after(delay: number, run: () => void): () => void {
     return this.#time.after(delay, run);
   }
 
-  /** Lets everything happen that is due up to `now`, in order. */
+  /** Advances the virtual clock to `now`, and runs the changes that become due in their order. */
   advance(now: number): void {
     this.#time.advance(now);
   }
 
-  // --- pods ------------------------------------------------------------------------------------------------------------------------
+  // The following methods manage the servers and volumes of pods.
 
   /** Starts the server of a pod. The same volume always has the same data and the same server_uuid. */
   start(pod: PodOfServer): Server {
@@ -126,27 +133,31 @@ export class GroupModel {
     return server;
   }
 
-  /** SIGTERM: the server leaves the group, which elects another primary at once, and ends. */
+  /** Shuts the server down as SIGTERM does. It leaves the group first, so a primary is replaced at once. */
   stop(server: Server): void {
     this.#views.depart(server);
     this.#end(server);
   }
 
-  /** The server is gone at once, as when its node dies. The group has to notice it. */
+  /**
+   * Removes the server without warning, as when its node dies. The other members notice only after a timeout.
+   */
   vanish(server: Server): void {
     const { view } = server;
     this.#end(server);
     if (view) this.#views.fellSilent(server, view);
   }
 
-  /** The data of every volume. Another model can begin with it. */
+  /**
+   * The data of every volume in serialisable form, by the UID of its claim. A new model can start from it.
+   */
   get volumes(): Record<string, SavedVolume> {
     return Object.fromEntries([...this.#volumes].map(([uid, volume]) => [uid, savedVolume(volume)]));
   }
 
   /**
-   * Puts the data of a backup on the volume of a member that is to start the cluster. A volume that an earlier restore has filled stays as it is.
-   * False: it holds other data.
+   * Restores a backup to the volume of the bootstrap member, and begins a new timeline. A volume that an
+   * earlier restore has filled is left unchanged. Returns false if the volume holds other data.
    */
   restore(
     uid: string,
@@ -185,7 +196,10 @@ export class GroupModel {
     return () => this.#listeners.delete(listener);
   }
 
-  /** `listener` is called when a server has executed a client's statement or login, which changes nothing that Kubernetes sees. */
+  /**
+   * Registers a listener for client activity on a server, such as a statement or a login. Unlike the changes
+   * of `onChange`, such activity is invisible to Kubernetes.
+   */
   onUse(listener: (server: Server) => void): void {
     this.#useListeners.add(listener);
   }
@@ -194,18 +208,21 @@ export class GroupModel {
     this.#purgeListeners.add(listener);
   }
 
-  // --- faults ----------------------------------------------------------------------------------------------------------------------
+  // The following methods inject faults.
 
-  /** SIGKILL of mysqld. The script in the pod starts it again in place. */
+  /** Kills mysqld as SIGKILL does, and restarts it within the same pod, as the pod's script would. */
   kill(server: Server): void {
     const { view } = server;
     server.forget();
-    // the other members keep it in their view until they expel it
+    // The other members keep the killed server in their view until they expel it.
     if (view) this.#views.fellSilent(server, view);
     this.#boot(server);
   }
 
-  /** SIGKILL in the moment in which the server joins. A group of one is halted by that. */
+  /**
+   * Kills the server while it is joining. If the group has only one other member, the group loses its
+   * majority and halts.
+   */
   killWhileJoining(server: Server): void {
     const [alone, ...more] = server.view?.members.filter((member) => member !== server) ?? [];
     this.#views.depart(server);
@@ -215,7 +232,7 @@ export class GroupModel {
     this.#changed(alone);
   }
 
-  /** SIGSTOP: the server is silent and keeps its memory. */
+  /** Freezes the server as SIGSTOP does. It stops responding but keeps its in-memory state. */
   pause(server: Server): void {
     if (server.process !== 'running') return;
     server.process = 'paused';
@@ -223,7 +240,10 @@ export class GroupModel {
     this.#changed(server);
   }
 
-  /** SIGCONT: for a while, the server still believes its old view. */
+  /**
+   * Resumes a paused server as SIGCONT does. If it was expelled meanwhile, it still reports its old group
+   * view for a while.
+   */
   resume(server: Server): void {
     if (server.process !== 'paused') return;
     server.process = 'running';
@@ -262,7 +282,7 @@ export class GroupModel {
     for (const server of servers) this.#changed(server);
   }
 
-  /** Ends the partition of a cluster. A group that has formed on either side goes on. */
+  /** Ends the network partition of a cluster. A group that has formed on either side keeps running. */
   healPartition(namespace: string, cluster: string): void {
     for (const key of this.#partitioned)
       if (key.replace(/-\d+$/, '') === `${namespace}/${cluster}`) this.#partitioned.delete(key);
@@ -273,33 +293,39 @@ export class GroupModel {
     for (const server of servers) this.#changed(server);
   }
 
-  /** START GROUP_REPLICATION fails on every server of the cluster, as with a setting that it does not accept. Undefined: it works again. */
+  /**
+   * Makes START GROUP_REPLICATION fail with `why` on every server of the cluster, as an invalid setting
+   * would. Pass undefined to remove the fault.
+   */
   failGroupStart(namespace: string, cluster: string, why: string | undefined): void {
     if (why === undefined) this.#unstartable.delete(`${namespace}/${cluster}`);
     else this.#unstartable.set(`${namespace}/${cluster}`, why);
   }
 
-  /** The server takes connections and does not answer. */
+  /** Makes the server accept connections but never respond. Pass false to remove the fault. */
   hang(server: Server, hangs = true): void {
     server.hangs = hangs;
     this.#changed(server);
   }
 
-  /** The server receives transactions and does not execute them. With `lags` false, it executes all that it has received. */
+  /** Makes the server receive transactions without applying them. Pass false to let it apply its backlog. */
   lag(server: Server, lags = true): void {
     server.lags = lags;
     if (!lags) server.catchUp();
     this.#changed(server);
   }
 
-  // --- commands, as a client of the server gives them --------------------------------------------------------------------------------
+  // The following methods simulate administrative SQL statements.
 
-  /** An empty transaction with the GTID of a timeline marker (src/mysql/group/timeline.ts). */
+  /** Commits the empty transaction that marks the start of a timeline (src/mysql/group/timeline.ts). */
   mark(server: Server, timeline: string): void {
     this.#transactions.mark(server, `${timeline}:1`, this.now);
   }
 
-  /** START GROUP_REPLICATION with bootstrap_group = ON. A standalone server is modelled as a group that nobody can join. */
+  /**
+   * Simulates START GROUP_REPLICATION with bootstrap_group = ON. A standalone server is modelled as a group
+   * that no other server can join.
+   */
   bootstrap(server: Server, standalone = false): void {
     if (server.view) return;
     const { unappliable } = server.volume;
@@ -311,7 +337,7 @@ export class GroupModel {
     this.#refuse(server, why);
   }
 
-  /** START GROUP_REPLICATION with seeds (host names). */
+  /** Simulates START GROUP_REPLICATION, which joins the group through one of the host names in `seeds`. */
   join(server: Server, seeds: readonly string[]): void {
     if (server.view || server.cloning) return;
     server.startedAt = this.now;
@@ -339,20 +365,26 @@ export class GroupModel {
     this.#joining.recover(server, seed);
   }
 
-  /** CLONE INSTANCE, on a server outside every group. It replaces all data, also errant transactions. */
+  /**
+   * Simulates CLONE INSTANCE on a server that is in no group. The clone replaces all data, including errant
+   * transactions.
+   */
   clone(server: Server, donor: Server): void {
     if (server.view || server.cloning) return;
     this.#joining.clone(server, donor);
   }
 
-  /** STOP GROUP_REPLICATION. */
+  /** Simulates STOP GROUP_REPLICATION. */
   leave(server: Server): void {
     this.#views.depart(server);
     server.forget();
     this.#changed(server);
   }
 
-  /** group_replication_set_as_primary(uuid). False: the target is not an ONLINE member, or the group has a member of a lower version. */
+  /**
+   * Simulates group_replication_set_as_primary(uuid). Returns false if the target is not an ONLINE member, or
+   * if the group lacks a majority or has a member of a lower version.
+   */
   setPrimary(via: Server, uuid: string): boolean {
     const target = via.view?.members.find((member) => member.volume.uuid === uuid);
     if (!via.view || !target || !isDonor(target) || !via.hasMajority) return false;
@@ -364,14 +396,20 @@ export class GroupModel {
     return true;
   }
 
-  // --- transactions ----------------------------------------------------------------------------------------------------------------
+  // The following methods simulate transactions and other client activity.
 
-  /** A client of the server writes a transaction. True: it was acknowledged, because a majority has it. `row` shows in `Server.rows`. */
+  /**
+   * Commits a client's transaction. Returns true if a majority has it, so that it was acknowledged. The
+   * optional `row` then appears in `Server.rows`.
+   */
   write(server: Server, groupName: string, row?: string): boolean {
     return this.#commit(server, groupName, { row });
   }
 
-  /** A write that these secondaries receive and cannot apply. They leave the group. */
+  /**
+   * Commits a transaction that these secondaries receive but fail to apply with `errno`, which makes them
+   * leave the group.
+   */
   writeUnappliable(primary: Server, groupName: string, errno: number, secondaries: readonly Server[]): void {
     const before = primary.volume.executed;
     const failing = secondaries.filter((one) => one !== primary && one.view === primary.view && isDonor(one));
@@ -384,7 +422,10 @@ export class GroupModel {
     }
   }
 
-  /** A session turns the binary log off and writes to these tables. Returns what ends it. */
+  /**
+   * Simulates a session that turns the binary log off and writes to these tables. Returns a function that
+   * ends the session.
+   */
   writeUnlogged(server: Server, ...tables: readonly string[]): () => void {
     server.logSwitches += 1;
     server.isLogOff = true;
@@ -396,14 +437,17 @@ export class GroupModel {
     };
   }
 
-  /** A transaction with a given GTID, which no fence refuses: one of a follower's source, or its promotion. True: a majority has it. */
+  /**
+   * Commits a transaction with a given GTID, even on a fenced server. Followers use this for their source's
+   * transactions and for their promotion. Returns true if a majority has the transaction.
+   */
   commitAs(server: Server, gtid: string, row?: string): boolean {
     const isAcknowledged = this.#transactions.commitAs(server, gtid, this.now, row);
     this.#used(server);
     return isAcknowledged;
   }
 
-  /** A client logs in. The returned function ends its session. */
+  /** Opens a client session. Returns a function that closes it. */
   login(server: Server, user: string): () => void {
     const { sessions } = server;
     const session = sessions.login(user);
@@ -414,7 +458,10 @@ export class GroupModel {
     };
   }
 
-  /** DDL after which these tables lack a primary key. Without them, it begins and does not end. */
+  /**
+   * Simulates a DDL statement after which `keylessTables` lack a primary key. Without that argument, the
+   * statement starts and keeps running.
+   */
   alterTables(server: Server, keylessTables?: readonly string[]): void {
     server.ddlCount += 1;
     server.isDdlRunning = keylessTables === undefined;
@@ -422,7 +469,10 @@ export class GroupModel {
     this.#used(server);
   }
 
-  /** The last transactions were so large: each ONLINE member of the server's group closes a binary log of that many bytes. */
+  /**
+   * Simulates large transactions: each ONLINE member of the server's group closes a binary log file of this
+   * size.
+   */
   fillLog(server: Server, bytes: number): void {
     for (const member of (server.view?.members ?? []).filter(isDonor)) {
       rotate(member.volume, bytes);
@@ -430,29 +480,44 @@ export class GroupModel {
     }
   }
 
-  /** Disables or enables the member action that makes a primary writable, in the server's whole view. */
+  /**
+   * Fences or unfences every member of the server's group. A fence disables the Group Replication member
+   * action that makes a primary writable.
+   */
   fence(server: Server, isFenced: boolean): void {
     for (const { volume } of server.view?.members ?? [server])
       if (isFenced !== (volume.fenced ?? false)) volume.fenced = isFenced;
   }
 
-  /** Sets the databases and users that this digest stands for. True: it was acknowledged. */
+  /**
+   * Commits a transaction that sets the databases and users, represented by their digest. Returns true if it
+   * was acknowledged.
+   */
   setUsers(server: Server, groupName: string, digest: string): boolean {
     return this.#commit(server, groupName, { users: digest });
   }
 
-  /** Those that the server has executed last. */
+  /**
+   * Returns the digest of the databases and users that the server applied last, or undefined if it has
+   * applied none.
+   */
   usersOf(server: Server): SetUsers | undefined {
     const digest = this.#transactions.digestOf('users', server);
     return digest === undefined ? undefined : { digest, refused: {} };
   }
 
-  /** True: it was acknowledged. */
+  /**
+   * Commits a transaction that sets up the pooler's account and routines. Returns true if it was
+   * acknowledged.
+   */
   setUpPooler(server: Server, groupName: string, accountDigest: string): boolean {
     return this.#commit(server, groupName, { pooler: accountDigest });
   }
 
-  /** The model keeps no accounts, so none lacks a grant. */
+  /**
+   * Reports whether the pooler's account and routines exist on the server. The model has no user accounts, so
+   * none is listed as lacking a grant.
+   */
   poolerSetupOf(server: Server): PoolerSetup {
     const accountDigest = this.#transactions.digestOf('pooler', server);
     const isSetUp = accountDigest !== undefined;
@@ -460,39 +525,47 @@ export class GroupModel {
     return { probe, hasGate: isSetUp, accountDigest, ungranted: [], hasGrants: isSetUp };
   }
 
-  /** When a transaction was committed, in milliseconds since 1970. Undefined for one of an earlier model. */
+  /**
+   * Returns a transaction's commit time in milliseconds since 1970, or undefined if the transaction was
+   * loaded with saved data.
+   */
   committedAt(gtid: string): number | undefined {
     return this.#transactions.committedAt(gtid);
   }
 
-  /** A transaction that the other members received; the primary dies before it commits and acknowledges it. */
+  /**
+   * Sends a transaction to the other members without committing or acknowledging it on the primary, as if the
+   * primary died at that moment.
+   */
   writeUnfinished(server: Server, groupName: string): void {
     this.#transactions.broadcast(server, groupName, this.now);
   }
 
-  /** An errant transaction: a user with too many rights writes outside the group. */
+  /** Commits an errant transaction, as when a privileged user writes to one server outside the group. */
   writeErrant(server: Server): void {
     this.#transactions.outsideTheGroup(server);
   }
 
-  /** PURGE BINARY LOGS TO the file with this number. */
+  /** Simulates PURGE BINARY LOGS TO, which removes the files before the one with this number. */
   purgeBefore(server: Server, log: number): void {
     purgeBefore(server.volume, log);
     for (const listener of this.#purgeListeners) listener(server);
   }
 
-  /** Removes the binary logs: a joiner that lacks a transaction in them has to clone. */
+  /** Purges all binary logs, so that a joining server that lacks any of their transactions has to clone. */
   purge(server: Server): void {
     server.volume.purged = server.volume.executed;
   }
 
-  /** GTID set of the acknowledged transactions that the primary does not have; '': there are none, or there is no primary. */
+  /**
+   * Returns the GTID set of the acknowledged transactions that the primary lacks. Returns '' if none are lost
+   * or there is no primary.
+   */
   lostWrites(namespace: string, cluster: string): string {
     const primary = this.#writable(namespace, cluster)[0];
     return primary ? this.#transactions.missingOn(primary) : '';
   }
 
-  // -----------------------------------------------------------------------------------------------------------------------------------
 
   #commit(server: Server, groupName: string, content: Content): boolean {
     const isAcknowledged = this.#transactions.commit(server, groupName, this.now, content);
@@ -511,7 +584,8 @@ export class GroupModel {
     server.sessions = new Sessions();
     server.logSwitches = 0;
     server.isLogOff = false;
-    // the operator counts refusals in the error log, which begins anew
+    // The operator counts failed starts of Group Replication in the error log, which is empty after a
+    // restart.
     server.refusals = 0;
     server.applierError = undefined;
     server.hangs = false;
@@ -543,7 +617,10 @@ export class GroupModel {
     for (const listener of this.#listeners) listener(server);
   }
 
-  /** The servers whose writes are acknowledged: never more than one. No client reaches those behind a partition. */
+  /**
+   * Returns the servers that can acknowledge writes. More than one is a split brain. Servers behind a
+   * partition are excluded, because no client reaches them.
+   */
   #writable(namespace: string, cluster: string): Server[] {
     return this.clusterOf(namespace, cluster).filter(
       (one) => one.believesWritable && one.hasMajority && !one.partitioned,
@@ -551,7 +628,10 @@ export class GroupModel {
   }
 }
 
-/** `mysql:8.4` → 8.4.0. A tag without a version means the newest. */
+/**
+ * Returns the MySQL version of an image, such as 8.4.0 for `mysql:8.4`. A tag without a version counts as
+ * 9.0.0.
+ */
 export function versionOf(image: string): string {
   const [, major, minor = '0', patch = '0'] =
     /:(\d+)(?:\.(\d+))?(?:\.(\d+))?[^/:@]*(?:@.*)?$/.exec(image) ?? [];

@@ -1,17 +1,17 @@
-/** A modelled server outside the cluster, without Group Replication: the source of a follower. */
+/** Simulates the source of a follower: a MySQL server outside the cluster, without Group Replication. */
 import { count, EMPTY, type GtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import type { Rows } from './server.ts';
 
 interface Condition {
   isReadOnly: boolean;
-  /** Connections fail, and those that it had are broken. */
+  /** If true, the server is unreachable: new connections fail and existing ones break. */
   isAway: boolean;
 }
 
 export class OutsideServer {
   readonly uuid = '5e11fa47-71ca-11e1-9e33-c80aa9429562';
   readonly serverId = 1;
-  /** It begins with the transaction that made its tables. */
+  /** The server's gtid_executed. The initial transaction represents the creation of its tables. */
   executed: GtidSet = parseGtidSet(`${this.uuid}:1`);
   purged: GtidSet = EMPTY;
   rows: Rows = {};
@@ -22,13 +22,20 @@ export class OutsideServer {
     this.#changed = changed;
   }
 
-  /** The GTID of the write, if it was acknowledged. */
+  /**
+   * Writes a row as an ordinary client and returns its GTID, or undefined if the server is read-only or
+   * unreachable.
+   */
   write(row: string): string | undefined {
     if (this.condition.isReadOnly || this.condition.isAway) return undefined;
     return this.commit(row);
   }
 
-  /** As an administrator can, also under read_only. Without a row it is a provider's heartbeat, which a follower's filter empties. */
+  /**
+   * Commits a transaction even under read_only, as an administrator can, and returns its GTID. Without a row,
+   * it represents a cloud provider's heartbeat, which the follower's replication filter turns into an empty
+   * transaction.
+   */
   commit(row?: string): string {
     const gtid = `${this.uuid}:${count(this.executed) + 1}`;
     this.executed = union(this.executed, parseGtidSet(gtid));
@@ -37,7 +44,7 @@ export class OutsideServer {
     return gtid;
   }
 
-  /** Removes all of its binary log. */
+  /** Purges all of the server's binary logs. */
   purge(): void {
     this.purged = this.executed;
   }

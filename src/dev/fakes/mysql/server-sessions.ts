@@ -1,8 +1,13 @@
+/** Implements `ServerSessions`, which lists and kills long-running sessions, for a simulated server. */
+
 import type { ServerSessions } from '../../../mysql/activity/ending.ts';
 import type { GroupModel } from './model.ts';
 import type { Server } from './server.ts';
 
-/** `connect` throws when the server does not answer. */
+/**
+ * Returns access to the sessions of the server that `connect` returns. `connect` must throw if the server
+ * does not respond.
+ */
 export const modelledSessions = (model: GroupModel, connect: () => Server): ServerSessions => ({
   activities: async () => connect().sessions.activitiesAt(model.now),
   isPrimary: async () => connect().role === 'PRIMARY',

@@ -7,7 +7,10 @@ import type { Texts } from '../../../mysql/protocol/values.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 import { Sessions } from './sessions.ts';
 
-/** By GTID: the row that the transaction wrote. After a loss or a restore, one GTID stands for different rows on different volumes. */
+/**
+ * The row that each transaction wrote, by GTID. After a data loss or a restore, the same GTID can have
+ * different rows on different volumes.
+ */
 export type Rows = Readonly<Record<string, string>>;
 
 /** The data directory. It outlives pods, and belongs to one volume claim. */
@@ -18,45 +21,55 @@ export interface Volume {
   received: GtidSet;
   /** Executed transactions that are no longer in the binary log. A joiner that lacks one of them must clone. */
   purged: GtidSet;
-  /** A clone has dropped the data and has not finished. */
+  /** True if a clone has dropped the data and has not finished. */
   halfCloned: boolean;
-  /** The server that opened it last; '' for none. */
+  /** The MySQL version that last opened the volume, or '' if none has. */
   version: string;
-  /** A restore has put the data there. */
+  /** True if the data came from a restore. */
   readonly restored: boolean;
-  /** As the primary, its server refuses writes. */
+  /** True if the volume's server refuses writes even as the primary. */
   fenced?: boolean;
-  /** Of executed and received transactions. Only those of clients that name their rows. */
+  /**
+   * The rows of the executed and received transactions. A transaction has a row only if its writer named one.
+   */
   rows?: Rows;
-  /** Tables that were written with the binary log off. Only a clone carries them. */
+  /**
+   * The tables that were written with the binary log off. Those writes reach another member only by a clone.
+   */
   unloggedTables?: readonly string[];
-  /** The transaction that does not fit this data. Only a clone gets past it. */
+  /** The error of a transaction that cannot be applied to this data. Only a clone clears it. */
   unappliable?: ApplierError;
-  /** What the agent keeps beside the data. */
+  /** The agent's saved evidence of unlogged writes, which it keeps on the data volume. */
   marks?: Marks;
-  /** Of the binary log, oldest first. */
+  /** The binary log files that have been rotated and not purged, oldest first. */
   closedLogs?: readonly ClosedLog[];
-  /** The number of the file that is being written. Default: 1. */
+  /** The number of the binary log file that is being written. The default is 1. */
   openLog?: number;
 }
 
 interface ClosedLog {
   readonly number: number;
-  /** Bytes. */
+  /** The file's size in bytes. */
   readonly size: number;
-  /** The GTIDs in it and before it. */
+  /** The GTID set of this file and all earlier ones. */
   readonly upTo: string;
 }
 
-/** The view of a group. Members may hold different views for a while; the newest one is right. */
+/**
+ * A group's membership view. Members may hold different views for a while, of which the newest is
+ * authoritative.
+ */
 export interface View {
   /** The group, and a number that goes up with each of its views: `group1:7`. */
   readonly id: string;
   readonly members: readonly Server[];
   primary: Server | undefined;
-  /** A member that died while it joined counts for the majority, although the view does not show it: the group agrees on nothing. */
+  /**
+   * True if the group cannot reach consensus because a member died while joining. That member counts towards
+   * the majority, although the view does not list it.
+   */
   halted?: boolean;
-  /** Its one member runs without Group Replication. */
+  /** True if the view's only member runs without Group Replication. */
   standalone?: boolean;
 }
 
@@ -78,54 +91,75 @@ export class Server {
   readonly address: string;
   readonly version: string;
   readonly volume: Volume;
-  /** Only a `running` server answers. A `paused` one (SIGSTOP) keeps its memory. */
+  /**
+   * The state of the mysqld process. Only a `running` server responds. A `paused` one (SIGSTOP) keeps its
+   * in-memory state.
+   */
   process: 'starting' | 'running' | 'paused' | 'stopped' = 'starting';
   state: MemberState = 'OFFLINE';
   view: View | undefined;
-  /** As of its last bootstrap or join. */
+  /** True if the server's last bootstrap or join was told that the administrative port is unreachable. */
   isAdminPortClosed = false;
-  /** The view in which it waited for a majority until it gave up. In ERROR, it still lists the members of that view as UNREACHABLE. */
+  /**
+   * The view in which the server timed out waiting for a majority. While in ERROR, the server still lists the
+   * members of that view as UNREACHABLE.
+   */
   declaredLost: View | undefined;
   cloning = false;
   clonedAt: number | undefined;
   trouble = '';
-  /** Stays until the server starts again. */
+  /** The last error of the Group Replication applier. It stays set until the server restarts. */
   applierError: ApplierError | undefined;
-  /** Why it ends each time it is started. */
+  /** The reason why mysqld exits at every start, or undefined if it can start. */
   failure: string | undefined;
-  /** How many starts of replication failed since it was last ONLINE, and when the last one was. */
+  /**
+   * The number of failed starts of Group Replication since the server was last ONLINE. `startedAt` is the
+   * time of the last attempt.
+   */
   refusals = 0;
   startedAt = 0;
-  /** No other member can reach it. The operator still can. */
+  /** True if no other member can reach this server, although the operator still can. */
   cut = false;
-  /** It is behind a partition: only the servers that are there too reach it. The operator and the clients do not. */
+  /**
+   * True if the server is behind a network partition. Other partitioned servers can reach it, but the
+   * operator and clients cannot.
+   */
   partitioned = false;
-  /** A partition is between it and the majority of its view. */
+  /** True if a network partition has left the server on a side without a majority of its group. */
   outvoted = false;
-  /** It takes connections and never answers. Its group does not notice. */
+  /** True if the server accepts connections but never responds. Its group does not notice. */
   hangs = false;
-  /** It receives transactions and does not execute them. */
+  /** True if the server receives transactions without applying them. */
   lags = false;
-  /** group_replication_member_weight. */
+  /** The server's priority in primary elections, group_replication_member_weight. */
   weight = 50;
-  /** Tables without a primary key, as `shop.shelf`. */
+  /** The tables without a primary key, each as `database.table`. */
   keylessTables: readonly string[] = [];
-  /** DDL statements that have begun. */
+  /** The number of DDL statements that have started on this server. */
   ddlCount = 0;
   isDdlRunning = false;
   sessions = new Sessions();
-  /** How often a session has turned the binary log off since the start, and whether one still has. */
+  /**
+   * How many times a session has turned the binary log off since mysqld started. `isLogOff` is true while
+   * such a session is open.
+   */
   logSwitches = 0;
   isLogOff = false;
-  /** The variables of its agent's session. */
+  /** The values that the member's agent publishes as user variables of its session. */
   published: Texts = {};
-  /** How often the process has started. No session outlives it. */
+  /** The number of times that mysqld has started. A change means that all earlier sessions have ended. */
   starts = 0;
-  /** Since when the other members have not heard from it; undefined: they hear it. */
+  /** The time since which the other members have not heard from this server, or undefined while they do. */
   silentSince: number | undefined;
-  /** Goes up when the process ends or leaves its group. Work that was under way in an earlier life is void. */
+  /**
+   * A generation counter that increases when mysqld exits or leaves its group. Work that was scheduled under
+   * an earlier value is discarded.
+   */
   life = 0;
-  /** The life in which it was made read-only without a fence. */
+  /**
+   * The value of `life` when the server was made read-only without a persistent fence. The server stays
+   * read-only until it restarts or leaves its group.
+   */
   readOnlyInLife: number | undefined;
 
   constructor({ namespace, cluster, pod, host, address, version, volume }: ServerOptions) {
@@ -149,17 +183,17 @@ export class Server {
     };
   }
 
-  /** Whether it refuses writes even as the primary. */
+  /** True if the server refuses writes even as the primary. */
   get isReadOnly(): boolean {
     return this.volume.fenced === true || this.readOnlyInLife === this.life;
   }
 
-  /** Whether the other members can reach it. */
+  /** True if the other members can reach this server. */
   get listens(): boolean {
     return this.process === 'running' && !this.cut && !this.outvoted;
   }
 
-  /** Whether a group hears it. */
+  /** True if the server is in a group and the other members can reach it. */
   get talks(): boolean {
     return this.listens && this.view !== undefined;
   }
@@ -169,12 +203,15 @@ export class Server {
     return this.view.primary === this ? 'PRIMARY' : 'SECONDARY';
   }
 
-  /** Whether it believes that it is the primary. Only a majority can acknowledge its writes. */
+  /**
+   * True if the server considers itself the primary. Its writes are acknowledged only if it also has a
+   * majority.
+   */
   get believesWritable(): boolean {
     return this.process === 'running' && this.state === 'ONLINE' && this.role === 'PRIMARY';
   }
 
-  /** All transactions that it would bring into a group. */
+  /** All transactions that the server has, whether executed or only received. */
   get transactions(): GtidSet {
     return union(this.volume.executed, this.volume.received);
   }
@@ -185,7 +222,10 @@ export class Server {
     return Object.entries(rows).flatMap(([gtid, row]) => (isIn(executed, gtid) ? [row] : []));
   }
 
-  /** Takes the rows of transactions that it is about to receive. As MySQL does, it skips a GTID that it has, whatever the row. */
+  /**
+   * Stores the rows of transactions that the server is about to receive. Like MySQL, the server skips a GTID
+   * that it already has, even if the row differs.
+   */
   receiveRows(rows: Rows | undefined): void {
     if (!rows) return;
     const { transactions } = this;
@@ -193,7 +233,10 @@ export class Server {
     this.volume.rows = { ...this.volume.rows, ...Object.fromEntries(news) };
   }
 
-  /** Whether more than half of its view talks and holds the same view. Only then are its writes acknowledged, and can others join. */
+  /**
+   * True if more than half of the members in this server's view are reachable and hold the same view. Only
+   * then are writes acknowledged and joins possible.
+   */
   get hasMajority(): boolean {
     const { view } = this;
     if (!view || view.halted || !this.talks) return false;
@@ -201,7 +244,10 @@ export class Server {
     return hearing.length * 2 > view.members.length;
   }
 
-  /** The group as this member sees it. A member in ERROR sees only itself, and the members that it lost when it gave up. */
+  /**
+   * Lists the group's members as this server sees them. A server in ERROR lists only itself and, if it timed
+   * out waiting for a majority, its former peers as UNREACHABLE.
+   */
   peersAt(now: number, unreachableAfter: number): Peer[] {
     const { view } = this;
     if (view) return view.members.map((one) => peer(one, this.#sees(one, now, unreachableAfter), view));
@@ -212,8 +258,9 @@ export class Server {
   }
 
   /**
-   * A silent member becomes UNREACHABLE after a while. A member that is cut off sees all others UNREACHABLE. Until then, the last known
-   * state counts.
+   * Returns the state that this server reports for `member`. A member that has been silent for
+   * `unreachableAfter` milliseconds is UNREACHABLE, and so are all others if this server has been cut off for
+   * that long. Until then, the last known state is reported.
    */
   #sees(member: Server, now: number, unreachableAfter: number): MemberState {
     if (member === this) return this.state;
@@ -222,7 +269,10 @@ export class Server {
     return member.state === 'RECOVERING' ? 'RECOVERING' : 'ONLINE';
   }
 
-  /** Runs `run` after `delay`, unless the process has ended or left its group by then. A paused process runs it after it goes on. */
+  /**
+   * Runs `run` after `delay`, unless mysqld has exited or left its group by then. While the server is paused,
+   * the call is postponed.
+   */
   whileItLives(time: VirtualTime, delay: number, run: () => void): void {
     const { life } = this;
     time.after(delay, () => {
@@ -232,7 +282,7 @@ export class Server {
     });
   }
 
-  /** The process ends or leaves its group: the state in its memory is gone. */
+  /** Clears the in-memory state of Group Replication, when mysqld exits or leaves its group. */
   forget(): void {
     this.life += 1;
     this.state = 'OFFLINE';
@@ -243,7 +293,7 @@ export class Server {
     this.trouble = '';
   }
 
-  /** Executes all transactions that it has received. */
+  /** Applies all received transactions, unless the applier has failed on one. */
   catchUp(): void {
     if (!this.volume.unappliable) this.volume.executed = this.transactions;
   }

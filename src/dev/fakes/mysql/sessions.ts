@@ -6,13 +6,13 @@ export interface Session {
   readonly user: string;
 }
 
-/** What a session keeps doing until it ends. */
+/** A long-running activity, such as a transaction or a DDL statement, that lasts until its session ends. */
 export type Work = Pick<Activity, 'kind'> &
   Partial<Pick<Activity, 'statement' | 'isOwn' | 'blocksReadOnly' | 'blocks'>>;
 
 export class Sessions {
   readonly open = new Set<Session>();
-  /** By user, since the server's start. */
+  /** The number of logins of each user since the server started. */
   readonly logins = new Map<string, number>();
   readonly #work = new WeakMap<Session, Work & { readonly id: number; readonly since: number }>();
   #lastId = 0;
@@ -24,7 +24,7 @@ export class Sessions {
     return session;
   }
 
-  /** `now`: milliseconds. */
+  /** Opens a session that starts a long-running activity at `now`, in milliseconds of virtual time. */
   begin(user: string, work: Work, now: number): Session {
     const session = this.login(user);
     this.#lastId += 1;

@@ -1,11 +1,17 @@
-/** The `Tenants` port for modelled servers, with the real plan. The state belongs to a group's name and not to its data, and there are no sessions. */
+/**
+ * Implements the `Tenants` interface for simulated servers, using the production planner. The tenants are
+ * stored by group name rather than on the volumes, and they have no sessions.
+ */
 import { ownersByKey } from '../../../mysql/accounts/owners.ts';
 import type { PlannedAccount, ServerState, Step } from '../../../mysql/tenants/model.ts';
 import { planTenants } from '../../../mysql/tenants/plan.ts';
 import type { Tenants } from '../../../mysql/tenants/port.ts';
 import { runPlan, withoutClaims } from '../../../mysql/tenants/run.ts';
 
-/** `before` may throw, as a server does that refuses the step. */
+/**
+ * Returns a `Tenants` that keeps each group's tenants in `states`. `before` is called before each step, and
+ * can throw to simulate a server that rejects the step.
+ */
 export function modelledTenants(
   states: Map<string, ServerState> = new Map(),
   before?: (step: Step) => void,

@@ -1,23 +1,31 @@
+/** Defines the delays of the simulated Group Replication. */
+
 /**
- * How long a real group takes, in milliseconds. Measured on MySQL 9.7 with group_replication_member_expel_timeout = 0 on two cores. The
- * model divides these times by its speed.
+ * The durations of events in a real group, in milliseconds. They were measured on MySQL 9.7 with
+ * group_replication_member_expel_timeout = 0, on two cores. The model divides them by its speed.
  */
 export interface Times {
-  /** From the start of the process until it answers. */
+  /** The time from the start of mysqld until it accepts queries. */
   readonly start: number;
-  /** From the silence of a member until the others see it UNREACHABLE. */
+  /** How long a member must be silent before the others report it as UNREACHABLE. */
   readonly unreachable: number;
-  /** From the silence of a member until the others expel it and, if it was the primary, elect another one. */
+  /**
+   * How long a member must be silent before the others expel it and, if it was the primary, elect another
+   * one.
+   */
   readonly expel: number;
-  /** From START GROUP_REPLICATION to ONLINE, when the missing transactions come from binary logs. */
+  /** The time from START GROUP_REPLICATION to ONLINE, when the missing transactions come from binary logs. */
   readonly recover: number;
-  /** A clone, until the server restarts. */
+  /** The time from the start of a clone until the recipient restarts. */
   readonly clone: number;
-  /** How long a member still believes its old view after SIGCONT. */
+  /** How long an expelled member still reports its old group view after SIGCONT. */
   readonly delusion: number;
-  /** group_replication_unreachable_majority_timeout. */
+  /**
+   * How long a member waits for a majority before it goes to ERROR:
+   * group_replication_unreachable_majority_timeout.
+   */
   readonly unreachableMajority: number;
-  /** Between two ticks of a member's agent. */
+  /** The interval between two ticks of a member's agent. */
   readonly tick: number;
 }
 

@@ -1,4 +1,4 @@
-/** The transactions that clients write: which members have them, and which ones were acknowledged. */
+/** Commits and replicates simulated transactions, and records which of them were acknowledged to clients. */
 import {
   contains,
   count,
@@ -14,7 +14,9 @@ import type { Server } from './server.ts';
 export interface Content {
   /** The digest of the databases and users that the transaction sets. */
   readonly users?: string;
-  /** The digest of the pooler's account, which it sets up with the routines. */
+  /**
+   * The digest of the pooler's account, if the transaction sets up that account and the pooler's routines.
+   */
   readonly pooler?: string;
   readonly row?: string | undefined;
 }
@@ -22,22 +24,28 @@ export interface Content {
 export class Transactions {
   readonly #acknowledged = new Map<string, GtidSet>();
   /**
-   * One counter for all groups, so that a GTID identifies a write. A write that names its row needs no such help: it gets the next number of its
-   * primary, as in MySQL, and two groups may give one GTID to different rows.
+   * The highest transaction number so far. All groups share this counter, so that a GTID identifies one
+   * write. A write that names its row is identified by the row instead: it gets its primary's next number, as
+   * in MySQL, so two groups may give the same GTID to different rows.
    */
   #last = 0;
-  /** By GTID: when it was committed, in milliseconds since 1970. */
+  /** The commit time of each transaction, by GTID, in milliseconds since 1970. */
   readonly #times = new Map<string, number>();
 
-  /** By GTID, in the order of the commits: the digests that the transactions set. */
+  /**
+   * The digests of users and of the pooler's account that transactions have set, by GTID and in commit order.
+   */
   readonly #digests = { users: new Map<string, string>(), pooler: new Map<string, string>() };
 
-  /** `executed`: what the servers have at the beginning. */
+  /** `executed` holds the GTID sets of the initial volumes. New transactions are numbered after them. */
   constructor(executed: Iterable<GtidSet>) {
     for (const set of executed) this.#countOn(set);
   }
 
-  /** True: a majority has the transaction, so the client gets its acknowledgement. */
+  /**
+   * Commits a client's transaction on the primary. Returns true if a majority has it, so that the client gets
+   * an acknowledgement.
+   */
   commit(primary: Server, groupName: string, now: number, { users, pooler, row }: Content = {}): boolean {
     const transaction = this.broadcast(primary, groupName, now, row);
     if (!transaction) return false;
@@ -47,7 +55,10 @@ export class Transactions {
     return true;
   }
 
-  /** Sends a transaction to all other members. Undefined: there is no majority, and nobody gets it. */
+  /**
+   * Sends a new transaction to the other members and returns its GTID. Sends nothing and returns undefined if
+   * the primary is not writable or has no majority.
+   */
   broadcast(primary: Server, groupName: string, now: number, row?: string): GtidSet | undefined {
     if (!primary.believesWritable || primary.isReadOnly || !primary.hasMajority) return undefined;
     const source = primary.view?.standalone ? primary.volume.uuid : groupName;
@@ -59,7 +70,10 @@ export class Transactions {
     return transaction;
   }
 
-  /** As `commit`, with a given GTID, and past the fence: a transaction of a follower's source, or its promotion. */
+  /**
+   * Commits a transaction with a given GTID, even on a fenced primary. Followers use this for their source's
+   * transactions and for their promotion.
+   */
   commitAs(primary: Server, gtid: string, now: number, row?: string): boolean {
     if (!primary.believesWritable || !primary.hasMajority) return false;
     const transaction = parseGtidSet(gtid);
@@ -84,18 +98,20 @@ export class Transactions {
     }
   }
 
-  /** An empty transaction with a GTID of its own. */
+  /** Commits an empty transaction with the given GTID on this server only. */
   mark(server: Server, gtid: string, now: number): void {
     server.volume.executed = union(server.volume.executed, parseGtidSet(gtid));
     this.#times.set(gtid, now);
   }
 
-  /** Undefined when it has executed none of the transactions that set it. */
+  /**
+   * Returns the latest digest of this kind that the server has applied, or undefined if it has applied none.
+   */
   digestOf(what: 'users' | 'pooler', { volume: { executed } }: Server): string | undefined {
     return [...this.#digests[what]].findLast(([gtid]) => contains(executed, parseGtidSet(gtid)))?.[1];
   }
 
-  /** Undefined for one that was in the data from the beginning. */
+  /** Returns a transaction's commit time, or undefined if the transaction was part of the initial data. */
   committedAt(gtid: string): number | undefined {
     return this.#times.get(gtid);
   }
@@ -108,13 +124,16 @@ export class Transactions {
     );
   }
 
-  /** The cluster begins with the data of a backup: what it acknowledged after that is not there, and nobody expects it. */
+  /**
+   * Resets a cluster's acknowledged transactions to those of a restored backup, so that writes after that
+   * backup do not count as lost.
+   */
   beginWith(namespace: string, cluster: string, executed: GtidSet): void {
     this.#acknowledged.set(nameOf({ namespace, cluster }), executed);
     this.#countOn(executed);
   }
 
-  /** No number is given to two transactions. */
+  /** Advances the transaction counter past this GTID set, so that no number is used twice. */
   #countOn(executed: GtidSet): void {
     for (const [, last] of [...executed.values()].flat()) this.#last = Math.max(this.#last, last);
   }

@@ -1,6 +1,7 @@
 /**
- * Membership in Group Replication. All members that agree hold the same view, and every change makes a new one. A silent member becomes
- * UNREACHABLE, and a majority of the others then expels it. Without a majority, nothing changes until the survivors give up.
+ * Simulates the membership views of Group Replication. Members that agree hold the same view, and each change
+ * of membership creates a new one. A silent member becomes UNREACHABLE, and the majority then expels it.
+ * Without a majority, the view stays unchanged until the survivors time out.
  */
 
 import { compareVersions } from '../../../mysql/dialect.ts';
@@ -30,7 +31,7 @@ export class Views {
     this.#changed = changed;
   }
 
-  /** The server starts a group with itself as the only member. */
+  /** Starts a new group with this server as its only member. */
   found(server: Server, standalone: boolean): void {
     server.trouble = '';
     server.state = 'ONLINE';
@@ -42,7 +43,7 @@ export class Views {
     server.view.standalone = standalone;
   }
 
-  /** The server becomes a member, in state RECOVERING. */
+  /** Adds the server to the group, in state RECOVERING. */
   admit(view: View, server: Server): void {
     server.trouble = '';
     server.state = 'RECOVERING';
@@ -51,13 +52,16 @@ export class Views {
     this.#install([...view.members, server], view.primary);
   }
 
-  /** The server leaves in good order. A group without a majority cannot agree on that, and sees a silent member. */
+  /**
+   * Removes the server from its group gracefully. A group without a majority cannot agree on a new view, so
+   * it treats the server as a silent member.
+   */
   depart(server: Server): void {
     const { view } = server;
     if (!view) return;
     const agreed = server.hasMajority;
     server.view = undefined;
-    // a silent member stays listed, also when it was restarted and no longer knows the view
+    // A silent member stays listed, even if it has restarted and no longer holds the view.
     const rest = view.members.filter(
       (member) => member !== server && (member.view === view || member.silentSince !== undefined),
     );
@@ -65,7 +69,10 @@ export class Views {
     else this.fellSilent(server, view);
   }
 
-  /** The server died, was paused or was cut off. The other members notice it after a while, and give up when they have no majority. */
+  /**
+   * Handles a server that has died, was paused or was cut off. After a delay, the other members expel it, or
+   * go to ERROR if they have no majority.
+   */
   fellSilent(server: Server, view: View): void {
     server.silentSince ??= this.#time.now;
     const since = server.silentSince;
@@ -80,10 +87,13 @@ export class Views {
     });
   }
 
-  /** The server can talk again. If the others have expelled it, it finds out after `delusion` milliseconds and is in ERROR. */
+  /**
+   * Handles a silent server that can communicate again. If the others have expelled it, it goes to ERROR
+   * after `staleViewMs`. Otherwise it catches up.
+   */
   spokeAgain(server: Server, delusion: number): void {
     const { view, life } = server;
-    // a server outside every group stays silent to the members that still list it
+    // A server that is in no group remains silent to the members that still list it.
     if (!view) return this.#changed(server);
     const newer = view.members.find((member) => member.view && member.view !== view)?.view;
     if (newer && !newer.members.includes(server)) {
@@ -95,7 +105,7 @@ export class Views {
     } else {
       server.silentSince = undefined;
       server.view = newer ?? view;
-      // the group repeats the transactions that it missed
+      // The group resends the transactions that the server missed.
       const donor =
         server.hasMajority && server.view?.members.find((member) => member !== server && isDonor(member));
       if (donor) receiveFrom(donor, server);
@@ -104,7 +114,7 @@ export class Views {
     this.#changed(server);
   }
 
-  /** The server leaves its group and is in ERROR. */
+  /** Removes the server from its group and puts it in state ERROR. */
   fail(server: Server, why: string): void {
     if (server.state === 'RECOVERING') server.refusals += 1;
     this.depart(server);
@@ -120,7 +130,10 @@ export class Views {
     this.fail(server, applierTrouble(error));
   }
 
-  /** group_replication_unreachable_majority_timeout. */
+  /**
+   * Puts the server in state ERROR if it still has no majority after
+   * group_replication_unreachable_majority_timeout.
+   */
   #giveUpWithoutMajority(server: Server): void {
     const { view, life } = server;
     const stuck = () => server.process === 'running' && server.view !== undefined && !server.hasMajority;
@@ -133,7 +146,10 @@ export class Views {
     });
   }
 
-  /** With this server, the group may have a majority again. It can then expel the members that are still silent. */
+  /**
+   * Schedules another attempt to expel the members that are still silent, because this server's return may
+   * have restored the majority.
+   */
   #suspectAgain({ view }: Server): void {
     const { unreachable, expel } = this.#times;
     for (const member of view?.members ?? []) {
@@ -172,10 +188,11 @@ export class Views {
     this.#views += 1;
     const [group] = members.find((member) => member.view)?.view?.id.split(':') ?? [];
     const view: View = { id: `${group}:${this.#views}`, members, primary };
-    // A member that cannot listen learns of the view later. A member that was restarted is listed and knows of no group.
+    // An unreachable member learns of the new view later. A restarted member is listed in the view but does
+    // not receive it.
     for (const member of members)
       if (member.view && (member.listens || members.length === 1)) member.view = view;
-    // a new primary executes all that it has received before it takes writes
+    // A new primary applies its backlog before it accepts writes.
     primary?.catchUp();
     for (const member of members) this.#changed(member);
   }
@@ -183,7 +200,7 @@ export class Views {
 
 export const isDonor = (member: Server): boolean => member.talks && member.state === 'ONLINE';
 
-/** The server receives all transactions of the donor, and executes them unless it lags. */
+/** Gives the server all of the donor's transactions, and applies them unless the server lags. */
 export function receiveFrom(donor: Server, server: Server): void {
   server.receiveRows(donor.volume.rows);
   server.volume.received = donor.transactions;

@@ -1,10 +1,15 @@
+/** Connects the agent's applier task, which measures replica lag, to a simulated server. */
+
 import type { ApplierPort } from '../../../../agent/tasks/applier/port.ts';
 import { count, subtract } from '../../../../mysql/gtid.ts';
 import { REPLICATION_KEY, replicationSettingsIn } from '../../../../mysql/protocol/applier.ts';
 import type { Pod } from './pod.ts';
 import { connected } from './session.ts';
 
-/** No session ever blocks a modelled applier. */
+/**
+ * Returns the port of the applier task. It reports no blockers, because no simulated session blocks an
+ * applier.
+ */
 export const applierPort = (pod: Pod): ApplierPort => ({
   settings: () => replicationSettingsIn(pod.config(REPLICATION_KEY)),
   isFollower: () => false,

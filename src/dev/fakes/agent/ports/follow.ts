@@ -1,4 +1,7 @@
-/** A follower's modelled server, channel and source. They have no accounts, events or passwords, and nobody holds the channel's lock. */
+/**
+ * Connects the agent's follow task to a simulated server, its replication channel and its source. The
+ * simulation has no accounts, scheduled events or passwords, and the channel's lock is always free.
+ */
 import {
   type ChannelPort,
   type ChannelStatus,
@@ -19,10 +22,10 @@ import type { Pod } from './pod.ts';
 import { connected } from './session.ts';
 import { stallPort } from './stall.ts';
 
-/** Bytes of the relay log. */
+/** The size that each unapplied transaction is assumed to have in the relay log. */
 const TRANSACTION_BYTES = 1_000;
 const PORT = 3306;
-/** Milliseconds, as the real port allows the source. */
+/** The longest delay of the source's response. It equals the timeout of the real adapter. */
 const SLOWEST_ANSWER = 5_000;
 
 const SETUP: Setup = {
@@ -64,7 +67,7 @@ function memberPort(pod: Pod): MemberPort {
     },
     setup: async () => SETUP,
     async logSince(from) {
-      // a transaction without a row is an empty one
+      // The number of rows serves as the binlog offset, so a transaction without a row counts as empty.
       const position = { file: 'binlog', offset: connected(pod).rows.length };
       return { position, hasWrites: from?.offset !== position.offset };
     },
@@ -144,7 +147,8 @@ function sourcePort(pod: Pod): SourcePort {
   let last = { state: '', since: model.now };
   return {
     async status({ host }) {
-      // a promotion that waits for hours asks four times a second. As with the ticks, the answers get slower while nothing changes
+      // A pending promotion polls the source four times a second, possibly for hours. To keep the simulation
+      // fast, the responses get slower while nothing changes, as the ticks do.
       const delay = Math.min((model.now - last.since) / 3, SLOWEST_ANSWER);
       if (delay >= 1_000 && (pod.config('promotion') || !pod.config('follow').startsWith('follow')))
         await new Promise<void>((resolve) => model.after(Math.floor(delay), resolve));
@@ -165,7 +169,11 @@ function sourcePort(pod: Pod): SourcePort {
   };
 }
 
-/** All rows are in one table. Only transactions that both sides have are compared, as the real port waits for the others. */
+/**
+ * Returns the port that compares a follower's rows with its source's. All simulated rows are in one table.
+ * Only transactions that both servers have are compared, because the real adapter waits for the others to
+ * arrive.
+ */
 function rowsPort(pod: Pod): RowsPort {
   const table = { schema: 'app', name: 't' };
   return {
@@ -186,7 +194,7 @@ function rowsPort(pod: Pod): RowsPort {
 
 type InSteps = <Port extends object>(name: string, port: Port) => Port;
 
-/** `inSteps` is given each of its parts. */
+/** Returns the port of the follow task. `instrument` wraps the port and each of its nested ports. */
 export const followPort = (pod: Pod, inSteps: InSteps = (_, port) => port): FollowPort =>
   inSteps('follow', {
     followerGroup: () => followerGroupIn(pod.config('my.cnf')),

@@ -1,3 +1,7 @@
+/**
+ * Connects the agent's handover task, which switches the primary before its pod stops, to a simulated group.
+ */
+
 import type { HandoverPort } from '../../../../agent/tasks/handover.ts';
 import { DEFAULT_GRACE_PERIOD, GRACE_PERIOD_KEY } from '../../../../mysql/activity/grace-period.ts';
 import { modelledSessions, type Server } from '../../mysql/index.ts';
@@ -34,7 +38,7 @@ export const handoverPort = (pod: Pod): HandoverPort => ({
       }));
     return { isPrimary: server.role === 'PRIMARY', secondaries };
   },
-  // no modelled pooler has clients
+  // Simulated poolers have no clients, so they need no notice of the stop.
   announceStop: async () => ({}),
   async handOver(successor) {
     pod.acted();

@@ -1,3 +1,5 @@
+/** Gives the agent's idle task the logins and open sessions of a simulated server. */
+
 import type { IdlePort } from '../../../../agent/tasks/idle.ts';
 import type { Pod } from './pod.ts';
 import { connected } from './session.ts';

@@ -1,10 +1,15 @@
+/** Connects the agent's task for `spec.initSql` to a simulated server. */
+
 import { type InitSqlPort, WHOLE } from '../../../../agent/tasks/init-sql/port.ts';
 import type { Pod } from './pod.ts';
 import { connected } from './session.ts';
 
 const noSql = (): Promise<never> => Promise.reject(new Error('a modelled server runs no SQL'));
 
-/** The record of every modelled server says that the files were skipped. */
+/**
+ * Returns a port that always reports the `spec.initSql` files as skipped, because a simulated server runs no
+ * SQL.
+ */
 export const initSqlPort = (pod: Pod): InitSqlPort => ({
   isSecret: false,
   settings: () => ({ when: 'now', database: '' }),

@@ -1,3 +1,5 @@
+/** Lets the notify task of a simulated agent post events to the reconciler. */
+
 import type { NotifyPort } from '../../../../agent/tasks/notify.ts';
 import type { Pod } from './pod.ts';
 

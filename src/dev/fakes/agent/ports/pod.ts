@@ -1,20 +1,26 @@
-/** What the ports of a modelled agent stand on. It outlives the agent, as the run folder does. */
+/**
+ * Declares the view of a simulated pod on which all of the agent's ports are built. The pod's state survives
+ * a restart of the agent, as the run directory of a real pod does.
+ */
 import type { MysqlRef } from '../../../../api/names.ts';
 import type { Api } from '../../kubernetes/index.ts';
 import type { GroupModel, Server } from '../../mysql/index.ts';
 
-/** The functions. Each resolves with the HTTP status of the answer; 0: there was none. */
+/**
+ * The receivers of an agent's events: the reconciler and the archiver. Each call resolves with the HTTP
+ * status, or with 0 if there was no response.
+ */
 export interface Sinks {
   readonly operator: (mysql: MysqlRef) => Promise<number>;
   readonly archiver: (mysql: MysqlRef) => Promise<number>;
 }
 
 export interface Mounts {
-  /** The data of the ConfigMap. */
+  /** The data of the Mysql's ConfigMap. */
   readonly config: Readonly<Record<string, string>>;
-  /** The pod's label; empty when it has none. */
+  /** The value of the pod's role label, or '' if it has none. */
   readonly role: string;
-  /** For the API; empty when there is none. */
+  /** The agent's token for the Kubernetes API, or '' if it has none. */
   readonly token: string;
 }
 
@@ -23,15 +29,21 @@ export interface Pod {
   readonly model: GroupModel;
   readonly api: Api;
   readonly mounts: Mounts;
-  /** The preStop hook waits. */
+  /** True while the preStop hook waits for the agent to confirm that the server may stop. */
   readonly isStopRequested: boolean;
   confirmStop(): void;
-  /** Milliseconds that the next request is on its way to the API. */
+  /** Returns how many milliseconds the next request takes to reach the API server. */
   requestDelay(): number;
-  /** The text under this key of the ConfigMap; empty when there is none. */
+  /** Returns the value of this key in the mounted ConfigMap, or '' if the key is missing. */
   config(key: string): string;
-  /** Resolves with the HTTP status if that is 2xx. */
+  /**
+   * Posts an event to the reconciler or the archiver. Resolves with a 2xx status, and rejects after any other
+   * status or `timeout` milliseconds.
+   */
   post(sink: keyof Sinks, timeout: number): Promise<number>;
-  /** A port has changed something, or has a result. The agent ticks without pauses again, to follow it up. */
+  /**
+   * Records that a port has changed something or produced a result. The agent then ticks at its full rate
+   * again, so that its tasks can react.
+   */
   acted(): void;
 }

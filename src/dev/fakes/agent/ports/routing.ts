@@ -1,3 +1,8 @@
+/**
+ * Connects the agent's routing task, which sets the role labels of pods, to a simulated group and the fake
+ * API server.
+ */
+
 import { ApiError, type RoutingApi } from '../../../../agent/tasks/relabel.ts';
 import type { RoutingPort } from '../../../../agent/tasks/routing.ts';
 import { API_VERSION, agentName, KIND } from '../../../../api/names.ts';
@@ -5,10 +10,13 @@ import { at, type JsonObject, objectsAt, StatusError, textAt, textsAt } from '..
 import type { Pod } from './pod.ts';
 import { answersLocally, connected } from './session.ts';
 
-/** Milliseconds, as in the real adapter. */
+/** The timeout of a request to the API server, as in the real adapter. */
 const REQUEST_TIMEOUT = 5_000;
 
-/** `inSteps`: for the requests within `withApi`. */
+/**
+ * Returns the port of the routing task. `instrument` wraps the API client that `withApi` passes to its
+ * callback.
+ */
 export function routingPort(pod: Pod, inSteps: (api: RoutingApi) => RoutingApi): RoutingPort {
   const { server } = pod;
   const api = inSteps(apiOf(pod));
@@ -38,7 +46,10 @@ function apiOf(pod: Pod): RoutingApi {
   const roles = api.kindOf('rbac.authorization.k8s.io/v1', 'Role');
   const noAnswer = () => new ApiError('no answer', undefined);
 
-  /** A request that is late arrives all the same, also after its timeout and after the end of the agent. */
+  /**
+   * Simulates a request that reaches the API server after `delay` milliseconds. The request takes effect even
+   * if it has timed out or the agent has been killed by then.
+   */
   const request = <Value>(serve: () => Value, delay = 0) =>
     new Promise<Value>((resolve, reject) => {
       const arrive = (): void => {
@@ -54,7 +65,10 @@ function apiOf(pod: Pod): RoutingApi {
       if (delay > REQUEST_TIMEOUT) model.after(REQUEST_TIMEOUT, () => reject(noAnswer()));
     });
 
-  /** The embedded API has no RBAC, so the Role is read here. */
+  /**
+   * Returns `name` if the agent's Role covers that object, and throws a 403 otherwise. The check is here
+   * because the fake API server has no RBAC.
+   */
   function allowed(resource: string, name: string): string {
     const rules = objectsAt(api.find(roles, namespace, agentName(cluster)), 'rules');
     const covers = (rule: JsonObject) =>

@@ -1,14 +1,22 @@
-/** The agent's session on its modelled server. */
+/**
+ * Simulates the agent's own MySQL session, through which it reads the member's state and publishes values.
+ */
 import type { StatusPort } from '../../../../agent/tasks/loop.ts';
 import type { PublishPort } from '../../../../agent/tasks/publisher.ts';
 import { Disconnected } from '../../../../agent/tasks/task.ts';
 import type { Server } from '../../mysql/index.ts';
 import type { Pod } from './pod.ts';
 
-/** The agent comes through the socket, so no partition is in its way. */
+/**
+ * True if the server responds to its own agent. The agent uses the Unix socket, so a network partition does
+ * not matter.
+ */
 export const answersLocally = ({ process, hangs }: Server): boolean => process === 'running' && !hangs;
 
-/** The server, for a statement. Throws if that would fail. */
+/**
+ * Returns the pod's server so that a port can run a statement on it. Throws Disconnected if the server does
+ * not respond.
+ */
 export function connected({ server }: Pod): Server {
   if (!answersLocally(server)) throw new Disconnected(`${server.pod} does not answer`);
   return server;
@@ -17,7 +25,10 @@ export function connected({ server }: Pod): Server {
 export function sessionPort(pod: Pod): StatusPort & PublishPort {
   const { server, model } = pod;
   let connection = 0;
-  /** The start of mysqld that has the session. */
+  /**
+   * The value of `server.starts` when the session was opened. If the two differ, a restart has ended the
+   * session.
+   */
   let openIn: number | undefined;
 
   return {
@@ -34,7 +45,7 @@ export function sessionPort(pod: Pod): StatusPort & PublishPort {
       return {
         state: server.state,
         role: server.role,
-        // outside a group, a server lists itself
+        // A server that is in no group still lists itself as a member.
         total: Math.max(peers.length, 1),
         unreachable: peers.filter(({ state }) => state === 'UNREACHABLE').length,
         standalone: server.view?.standalone ?? false,

@@ -1,8 +1,13 @@
+/** Lets the agent's sessions task close the client sessions of a simulated server. */
+
 import type { SessionsPort } from '../../../../agent/tasks/sessions.ts';
 import type { Pod } from './pod.ts';
 import { connected } from './session.ts';
 
-/** A modelled client writes outside its session, so none is known as refused. */
+/**
+ * Returns the port of the sessions task. It reports no refused writes, because simulated writes belong to no
+ * session.
+ */
 export const sessionsPort = (pod: Pod): SessionsPort => ({
   routeLag: 2_000,
   roleLabel: () => pod.mounts.role,

@@ -1,3 +1,5 @@
+/** Lets the agent's stall task detect a halted group and kill its simulated server. */
+
 import type { StallPort } from '../../../../agent/tasks/stall.ts';
 import { dialectFor } from '../../../../mysql/dialect.ts';
 import type { Pod } from './pod.ts';

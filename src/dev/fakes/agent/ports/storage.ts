@@ -1,3 +1,5 @@
+/** Connects the agent's storage and archive tasks to a simulated volume and its binary logs. */
+
 import type { ArchivePort } from '../../../../agent/tasks/storage/archive.ts';
 import type { FileSizes } from '../../../../agent/tasks/storage/file-sizes.ts';
 import type { StoragePort } from '../../../../agent/tasks/storage/storage.ts';
@@ -12,7 +14,10 @@ const DEFAULT_SIZES: FileSizes = { max_binlog_size: 1_024 * MIB, innodb_max_undo
 
 const hasArchive = (pod: Pod): boolean => pod.config('archive-url') !== '';
 
-/** A volume is as large as the operator wants it, and only binary logs take room on it. */
+/**
+ * Returns the size and free space of a simulated volume. It has the size that the operator requests, and only
+ * binary logs use space on it.
+ */
 export function fileSystemOf(pod: Pod): FileSystem {
   const size = storageSettingsLine.read(pod.config('storage'))?.claimBytes ?? 0;
   return { size, free: Math.max(size - sizeOf(logsOf(pod.server.volume)), 0) };
@@ -27,7 +32,10 @@ export const archivePort = (pod: Pod): ArchivePort => ({
   },
 });
 
-/** Nobody reads a modelled log for long, and nothing depends on the sizes of files or on the reserve. */
+/**
+ * Returns the port of the storage task. In the simulation, no reader keeps a binary log open, and neither the
+ * file size settings nor the reserved space have any effect.
+ */
 export function storagePort(pod: Pod): StoragePort {
   const { volume } = pod.server;
   let sizes = DEFAULT_SIZES;

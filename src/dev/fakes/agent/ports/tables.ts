@@ -1,10 +1,12 @@
+/** Lets the agent's tables task scan a simulated server for tables without a primary key. */
+
 import type { TablesPort } from '../../../../agent/tasks/tables/scanner.ts';
 import { formatGtidSet } from '../../../../mysql/gtid.ts';
 import type { FaultyTable } from '../../../../mysql/protocol/tables.ts';
 import type { Pod } from './pod.ts';
 import { connected } from './session.ts';
 
-/** The model has no definitions, so those of all members are alike. */
+/** The summary of table definitions that every member reports, since the simulation has no definitions. */
 const DEFINITIONS = { count: 0, digest: '0', databases: [] };
 const MOST_NAMED = 5;
 

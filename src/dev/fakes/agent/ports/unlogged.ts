@@ -1,3 +1,5 @@
+/** Lets the agent find evidence of unlogged writes on a simulated server, and compare the members' tables. */
+
 import type { ComparingPort } from '../../../../agent/tasks/unlogged/comparing.ts';
 import type { SignsPort } from '../../../../agent/tasks/unlogged/signs.ts';
 import { formatGtidSet } from '../../../../mysql/gtid.ts';

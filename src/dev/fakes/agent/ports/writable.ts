@@ -1,9 +1,14 @@
+/** Lets the agent check whether a simulated primary accepts writes. */
+
 import type { WritablePort } from '../../../../agent/tasks/writable.ts';
 import type { Pod } from './pod.ts';
 import { connected } from './session.ts';
 import { fileSystemOf } from './storage.ts';
 
-/** No commit ever waits on a modelled server. */
+/**
+ * Returns a port that detects a read-only primary and a full volume. It reports no blocked commits, because
+ * simulated commits never wait.
+ */
 export const writablePort = (pod: Pod): WritablePort => ({
   async checkPrimary() {
     const { isReadOnly, volume } = connected(pod);
