@@ -73,7 +73,7 @@ function aCluster(options: EmbeddedOptions = {}) {
   return { cluster, model, pod, pods, server, claims, reconcile, apply, remove };
 }
 
-/** All members are ONLINE; db-0 is the primary. */
+/** Starts a group in which all members are ONLINE and db-0 is the primary. */
 function aGroup() {
   const world = aCluster();
   world.apply(aSet());

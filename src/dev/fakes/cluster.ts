@@ -71,7 +71,10 @@ export class EmbeddedCluster extends KubernetesCluster {
     return earliest(super.nextDue, this.model.nextDue);
   }
 
-  /** Lets the servers, the controllers and the garbage collector do all that they can do now. The agents begin the ticks that are due. */
+  /**
+   * Lets the servers, the controllers and the garbage collector do all that they can do now. The agents begin
+   * the ticks that are due.
+   */
   override settle(): void {
     this.model.advance(this.#clock().getTime());
     super.settle();

@@ -1,19 +1,25 @@
-/** Stands for the CronJob: runs the resync at regular times, as a process of its own, and never two at once. */
+/**
+ * Replaces the resync CronJob in the embedded cluster. It runs the resync program periodically as a child
+ * process, one run at a time.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { programPath } from '../paths.ts';
 
 export interface ResyncJobOptions {
   readonly kubeconfig: string;
   readonly sink: string;
-  /** Address of the archive function. Default: there is none. */
+  /** The archiver's URL. By default, the resync sends no events to an archiver. */
   readonly archiveSink?: string;
-  /** Milliseconds. */
+  /** The interval between two runs of the resync, in milliseconds. */
   readonly every: number;
   /** Called after each run with the last line that it printed. */
   readonly onEnd: (line: string) => void;
 }
 
-/** The returned function stops it, and ends a run that is under way. */
+/**
+ * Starts running the resync periodically. Returns a function that stops the timer and kills a run in
+ * progress.
+ */
 export function resyncEvery({
   kubeconfig,
   sink,

@@ -1,4 +1,7 @@
-/** An embedded cluster with the CRD, served over HTTP, and the operator's client on it. `npm start` and most tests begin with one. */
+/**
+ * Starts an embedded cluster with the CRDs installed, serves it over HTTP, and connects the operator's client
+ * to it. `npm start` and most tests begin this way.
+ */
 import type { KubernetesClient } from '../../kubernetes/client.ts';
 import { clientOf } from './client.ts';
 import { EmbeddedCluster, type EmbeddedOptions } from './cluster.ts';
@@ -10,7 +13,10 @@ export interface ServedCluster extends AsyncDisposable {
   readonly client: KubernetesClient;
 }
 
-/** Pods and controllers do nothing before `cluster.settle()` or `cluster.run()` is called. */
+/**
+ * Creates an embedded cluster and serves its API. Pods and controllers do nothing until `cluster.settle()` or
+ * `cluster.run()` is called.
+ */
 export async function serveCluster(options: EmbeddedOptions & ServerOptions = {}): Promise<ServedCluster> {
   const cluster = new EmbeddedCluster(options);
   cluster.installCrd();

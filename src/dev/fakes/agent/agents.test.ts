@@ -6,7 +6,10 @@ import { GroupModel } from '../mysql/index.ts';
 import { ModelledAgents } from './agents.ts';
 import type { AgentHooks } from './container.ts';
 
-/** Two members of shop/db. `pass` moves the time, and gives the second of each notification. */
+/**
+ * Starts two members of shop/db. The returned `pass` advances the clock, and returns the second at which each
+ * notification was sent.
+ */
 async function aGroup(hooks: AgentHooks = {}) {
   const model = new GroupModel();
   const { api } = new KubernetesCluster();

@@ -75,7 +75,9 @@ export class ModelledAgents implements Node {
     return this.#containers.get(server);
   }
 
-  /** Starts the ticks that are due by the model's clock. After a jump of that clock, each agent ticks once. */
+  /**
+   * Starts the ticks that are due by the model's clock. After a jump of that clock, each agent ticks once.
+   */
   advance(): void {
     this.ticks.advance(this.model.now);
   }

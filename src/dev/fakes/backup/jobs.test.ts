@@ -1,4 +1,7 @@
-/** Backup Jobs on modelled members, from the order to the restored data. The Jobs are written as the operator writes them. */
+/**
+ * Tests the simulated backup Jobs from their creation to the restored data. The Jobs have the form that the
+ * operator gives them.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,7 +35,10 @@ async function aWorld(options: EmbeddedOptions = {}) {
     cluster.applyYaml(JSON.stringify(object));
     cluster.settle();
   };
-  /** Goes on from one event to the next, and gives the Jobs' work its turn in between. */
+  /**
+   * Advances the clock from one scheduled event to the next, and lets the Jobs' asynchronous work run in
+   * between.
+   */
   const reconcile = async (milliseconds: number) => {
     const end = now + milliseconds;
     do {
@@ -56,7 +62,7 @@ async function aWorld(options: EmbeddedOptions = {}) {
     metadata: { name: 's3' },
     stringData: { AWS_ACCESS_KEY_ID: 'me', AWS_SECRET_ACCESS_KEY: 'secret' },
   });
-  /** Why the newest pod of a Job ended, or what it did. */
+  /** Returns the termination message of a Job's newest pod. */
   const terminationMessage = (job: string): string => {
     const pod = pods(job).at(-1);
     const statuses = ['initContainerStatuses', 'containerStatuses'].flatMap((at) =>
@@ -235,7 +241,7 @@ test('a restore to a moment takes the backup before it and the log up to there, 
     AWS_SECRET_ACCESS_KEY: 'secret',
   });
   const clock = () => new Date(model.now);
-  /** Writes a transaction, and brings the log to the bucket. Resolves with the time. */
+  /** Writes a transaction and archives the binary log to the bucket. Resolves with the time. */
   const archived = async (): Promise<string> => {
     write();
     const { address, host } = server();
@@ -261,7 +267,7 @@ test('a restore to a moment takes the backup before it and the log up to there, 
     );
     return clock().toISOString();
   };
-  /** What its Job says, and the transactions that it has put on the volume. */
+  /** Runs a restore to `time`, and returns the Job's message and the transactions on the restored volume. */
   const restored = async (name: string, time: string): Promise<readonly [words: string, data: string]> => {
     apply({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data-db-0' }, spec: claim });
     apply(aJob(name, 'restore', { env: { TARGET_TIME: time } }));
@@ -353,13 +359,14 @@ describe('a backup', () => {
     const { apply, reconcile, terminationMessage } = await aWorld({ buckets: new Buckets(buckets) });
     apply(aJob('backup', 'backup', { bucket: 'mine', env: { STORE_PREFIX: 'prod' } }));
     apply(aJob('other', 'backup', { bucket: 'other' }));
-    // files take real time, which no turn of the modelled clock waits for
+    // File I/O takes real time, which the virtual clock does not wait for.
     while (!terminationMessage('backup') || !terminationMessage('other')) {
       context.signal.throwIfAborted();
       await reconcile(100);
     }
     const folder = join(buckets, 'mine/prod/default/db/backups');
-    // a backup is a folder, beside the file of the first request, which tries whether the store takes writes
+    // The backup is the only directory here. The file next to it is from the check that the store accepts
+    // writes.
     const [{ name } = assert.fail('no backup')] = readdirSync(folder, { withFileTypes: true }).filter(
       (entry) => entry.isDirectory(),
     );

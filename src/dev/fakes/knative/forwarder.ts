@@ -1,6 +1,7 @@
 /**
- * Forwards changes as the adapter of Knative's ApiServerSource does: one event at a time for each kind, with the same retries. It tells
- * nothing of objects that existed before it started, nor of changes while it was away.
+ * Posts a CloudEvent for each changed object, as the adapter of Knative's ApiServerSource does: one event at
+ * a time for each kind, with the same retries. It reports neither objects that existed before it started nor
+ * changes made while it was stopped.
  */
 import { randomUUID } from 'node:crypto';
 import { Agent, request } from 'node:http';
@@ -13,31 +14,37 @@ export interface ForwardedEvent {
   readonly namespace: string;
   readonly name: string;
   readonly verb: Verb;
-  /** Status of the answer to the last try; 0: there was none. */
+  /** The HTTP status of the last attempt, or 0 if there was no response. */
   readonly status: number;
   readonly tries: number;
 }
 
 export interface ForwarderOptions {
   readonly api: Api;
-  /** The API server's address: ce-source. */
+  /** The API server's URL, which is sent in the Ce-Source header. */
   readonly source: string;
   readonly sink: string;
   readonly resources: readonly { readonly kind: Kind; readonly labelSelector?: string }[];
   readonly mode?: 'Reference' | 'Resource';
-  /** Namespace of the source itself (header Kn-Namespace). */
+  /** The namespace of the ApiServerSource, which is sent in the Kn-Namespace header. */
   readonly namespace?: string;
   readonly onForwarded?: (event: ForwardedEvent) => void;
   readonly clock?: () => Date;
-  /** Milliseconds between two tries. */
+  /** Waits between two delivery attempts. The default waits in real time. */
   readonly pause?: (milliseconds: number) => Promise<unknown>;
-  /** Sends one request instead of HTTP to `sink`; gives the status of the answer, 0: there was none. */
+  /** Replaces the HTTP request to `sink`. Resolves with the HTTP status, or with 0 for no response. */
   readonly post?: (request: AdapterRequest) => Promise<number>;
 }
 
-/** Milliseconds before each try. Measured: six tries, at 0, 0.1, 0.3, 0.7, 1.5 and 3.1 s. */
+/**
+ * The delay before each attempt to deliver an event. The real adapter was measured to make six attempts, at
+ * 0, 0.1, 0.3, 0.7, 1.5 and 3.1 s.
+ */
 export const PAUSES: readonly number[] = [0, 100, 200, 400, 800, 1_600];
-/** Measured: after any other status, the adapter drops the event at once. 0: the connection was refused, or reset before the answer. */
+/**
+ * The HTTP statuses after which the real adapter was observed to retry. After any other, it drops the event.
+ * 0 means that the connection was refused, or reset before the response.
+ */
 const RETRIED: ReadonlySet<number> = new Set([0, 404, 413, 425, 429, 502, 503, 504]);
 
 const VERBS = { ADDED: 'add', MODIFIED: 'update', DELETED: 'delete' } as const;
@@ -45,7 +52,7 @@ const VERBS = { ADDED: 'add', MODIFIED: 'update', DELETED: 'delete' } as const;
 export class Forwarder {
   readonly #options: ForwarderOptions;
   readonly #agent = new Agent({ keepAlive: true });
-  /** For each kind, the delivery of its last event: the next event of the kind waits for it. */
+  /** The delivery of the last queued event of each kind. The next event of that kind waits for it. */
   readonly #lines = new Map<string, Promise<void>>();
   readonly #stopWatching: () => void;
   #stopped = false;
@@ -63,12 +70,12 @@ export class Forwarder {
     };
   }
 
-  /** How many events wait or are being delivered. */
+  /** The number of events that are queued or being delivered. */
   get pending(): number {
     return this.#pending;
   }
 
-  /** Finishes the delivery that is under way and loses the events that wait, as the adapter does at SIGTERM. */
+  /** Finishes the deliveries in progress and drops the queued events, as the real adapter does on SIGTERM. */
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#stopWatching();
@@ -76,7 +83,7 @@ export class Forwarder {
     this.#agent.destroy();
   }
 
-  /** Resolves when no event waits and none is being delivered. */
+  /** Resolves when no event is queued or being delivered. */
   async idle(): Promise<void> {
     while (this.#pending > 0) await Promise.all(this.#lines.values());
   }
@@ -97,7 +104,7 @@ export class Forwarder {
   async #deliver(event: AdapterEvent): Promise<void> {
     const { source, mode = 'Reference', namespace = 'mysql-operator' } = this.#options;
     const { clock = () => new Date(), pause = wait, onForwarded } = this.#options;
-    // made once for all tries: it is one event, so its id stays the same
+    // Build the request only once, so that all attempts carry the same event ID.
     const sent = requestFor(event, { source, mode, namespace, id: randomUUID(), time: clock() });
     let status = 0;
     let tries = 0;
@@ -118,8 +125,8 @@ export class Forwarder {
   }
 
   /**
-   * Sends a request once. Gives the status of the answer; 0: there was none. There is no time limit: as in production, a sink that hangs
-   * holds up all events of the kind.
+   * Sends a request once, and resolves with the HTTP status, or with 0 if there was no response. There is no
+   * timeout: as in production, a sink that hangs blocks all events of the kind.
    */
   post(request: AdapterRequest): Promise<number> {
     return this.#options.post?.(request) ?? this.#overHttp(request);
@@ -133,7 +140,7 @@ export class Forwarder {
         response.on('end', () => resolve(response.statusCode ?? 0));
         response.on('error', () => resolve(0));
       });
-      // Go's client keeps the connection open without a header that says so
+      // Go's HTTP client, which the real adapter uses, keeps connections alive without sending this header.
       sent.removeHeader('Connection');
       sent.on('error', () => resolve(0));
       sent.end(body);

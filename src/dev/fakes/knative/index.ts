@@ -1,3 +1,3 @@
-/** The adapter of Knative's ApiServerSource: it posts an event for each change. */
+/** A fake of Knative's ApiServerSource adapter, which posts an event for each changed object. */
 export type { AdapterRequest } from './adapter-event.ts';
 export { type ForwardedEvent, Forwarder, type ForwarderOptions } from './forwarder.ts';

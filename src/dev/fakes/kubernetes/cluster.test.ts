@@ -104,7 +104,10 @@ describe('a pod without a runtime', () => {
 });
 
 describe('a runtime', () => {
-  /** A runtime whose containers become ready and end when the test says so. `asked` lists what the kubelet asked of it. */
+  /**
+   * A runtime whose containers become ready and end when the test says so. `asked` lists what the kubelet
+   * asked of it.
+   */
   function aRuntime() {
     const asked: string[] = [];
     const state = { ready: false, ended: false };

@@ -1,6 +1,7 @@
 /**
- * A Kubernetes cluster in one process: API server, controllers for StatefulSets, Deployments, Jobs and CronJobs, garbage collector and one node. It runs in real time (`run`), or
- * tests move it step by step (`settle`).
+ * A Kubernetes cluster in one process: API server, controllers for StatefulSets, Deployments, Jobs and
+ * CronJobs, garbage collector and one node. It runs in real time (`run`), or tests move it step by step
+ * (`settle`).
  */
 
 import { Api, type ApiOptions } from './api/api.ts';
@@ -18,11 +19,17 @@ import { parseManifest } from './manifest.ts';
 export interface KubernetesOptions extends ApiOptions {
   /** Runs the pods. Without a runtime, a pod is ready as soon as it is on its node. */
   readonly runtime?: Runtime;
-  /** Pods get addresses of this machine. For whoever really connects to them: the default ones may be somebody else's. */
+  /**
+   * Gives pods loopback addresses. Set this if anything opens real connections to pods, because the default
+   * 10.x addresses may belong to other hosts.
+   */
   readonly hasLoopbackPods?: boolean;
 }
 
-/** Milliseconds between two steps: some things change with time alone. */
+/**
+ * The interval at which the controllers run in real time even without a change, so that they notice schedules
+ * and deadlines.
+ */
 const TICK = 50;
 
 export class KubernetesCluster {
@@ -32,7 +39,10 @@ export class KubernetesCluster {
   readonly #jobs: JobController;
   readonly #cronJobs: CronJobController;
   readonly #kubelet: Kubelet;
-  /** Whether there may be garbage: after a deletion, or when an object is created after its owner is gone. */
+  /**
+   * True if the garbage collector needs to run: after a deletion, or after the creation of an object whose
+   * owner may be gone.
+   */
   #garbage = true;
 
   constructor(options: KubernetesOptions = {}) {
@@ -50,12 +60,14 @@ export class KubernetesCluster {
     });
   }
 
-  /** When something happens although nothing has changed by then: a schedule, a deadline, a pause. Milliseconds since the epoch. */
+  /** The time of the next CronJob start or Job deadline, retry or expiry, in milliseconds since the epoch. */
   get nextDue(): number | undefined {
     return earliest(this.#jobs.nextDue, this.#cronJobs.nextDue);
   }
 
-  /** Lets the controllers and the garbage collector do all that they can do now. */
+  /**
+   * Runs the controllers and the garbage collector until they have nothing left to do at the current time.
+   */
   settle(): void {
     for (let busy = true; busy; ) {
       const steps = [this.#sets, this.#deployments, this.#cronJobs, this.#jobs, this.#kubelet].map((one) =>
@@ -65,7 +77,7 @@ export class KubernetesCluster {
     }
   }
 
-  /** Runs in real time until the returned function is called. */
+  /** Runs the controllers in real time until the returned function is called. */
   run(): () => void {
     let soon: NodeJS.Immediate | undefined;
     const settle = () => {
@@ -83,12 +95,15 @@ export class KubernetesCluster {
     };
   }
 
-  /** Applies every object of a YAML text, as `kubectl apply --server-side` does; returns them. Throws StatusError. */
+  /**
+   * Applies every object of a YAML text, as `kubectl apply --server-side` does; returns them. Throws
+   * StatusError.
+   */
   applyYaml(text: string, namespace = 'default'): JsonObject[] {
     return this.applyAll(parseManifest(text), namespace);
   }
 
-  /** The same for objects that are parsed already. */
+  /** Applies parsed objects as `kubectl apply --server-side` does, and returns the stored results. */
   applyAll(objects: readonly JsonObject[], namespace = 'default'): JsonObject[] {
     return objects.map((object) => {
       const kind = this.api.kindOf(textAt(object, 'apiVersion') ?? '', textAt(object, 'kind') ?? '');

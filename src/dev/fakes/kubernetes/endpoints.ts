@@ -1,8 +1,12 @@
+/** Resolves a Service of the fake cluster to the pods that receive its traffic. */
+
 import type { Api } from './api/api.ts';
 import { at, type JsonObject, textAt } from './api/json.ts';
 import { isLeaving, isReady } from './api/objects.ts';
 
-/** The addresses of the pods behind a Service: those that are ready, or all when it publishes the others too. */
+/**
+ * Returns the IP addresses of a Service's ready pods, or of all its pods if it sets publishNotReadyAddresses.
+ */
 export function endpointsOf(api: Api, namespace: string, name: string): string[] {
   const service = api.find(api.kindOf('v1', 'Service'), namespace, name);
   const selector = Object.entries(

@@ -1,4 +1,7 @@
-/** Jobs from their schedule to the end of their pods. Only the test moves the time. The rest is in test/contract/jobs.test.ts. */
+/**
+ * Jobs from their schedule to the end of their pods. Only the test moves the time. The rest is in
+ * test/contract/jobs.test.ts.
+ */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { type JsonObject, textAt } from './api/json.ts';
@@ -9,7 +12,7 @@ import type { Ended, Runtime } from './controllers/runtime.ts';
 
 const START = Date.parse('2026-01-01T00:00:00Z');
 
-/** Containers of a pod end when the test says so. */
+/** Creates a cluster in which containers exit only when the test tells them to. */
 function aWorld() {
   let now = START;
   const started: string[] = [];
@@ -52,7 +55,7 @@ function aWorld() {
       api.delete(api.kindOf(apiVersion, kind), 'default', name, { propagation: 'Background' });
       cluster.settle();
     },
-    /** The container that runs in the newest pod ends. */
+    /** Makes the running container of the newest pod exit. */
     end: (exitCode: number, message = '') => {
       const pod = nameOf(pods().find((one) => textAt(one, 'status', 'phase') !== 'Failed') ?? {});
       ended.get(pod)?.push({ exitCode, message, at: now });

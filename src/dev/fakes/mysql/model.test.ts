@@ -1,4 +1,4 @@
-/** The facts about Group Replication on which the operator relies: the model has each of them. */
+/** Tests that the model shows each behaviour of Group Replication on which the operator relies. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { parseGtidSet } from '../../../mysql/gtid.ts';
@@ -35,7 +35,7 @@ function aModel({
   return { model, start, server, servers, reconcile, seeds };
 }
 
-/** All members are ONLINE; db-0 is the primary. */
+/** Starts a group in which all members are ONLINE and db-0 is the primary. */
 function aGroup(options: Parameters<typeof aModel>[0] = {}) {
   const world = aModel(options);
   const [first, ...others] = world.servers;
@@ -173,7 +173,9 @@ describe('forming a group', () => {
 });
 
 describe('a clone', () => {
-  /** db-1 joins after db-0 has written and purged. */
+  /**
+   * Starts a group that db-1 must join by a clone, because db-0 has written and then purged its binary logs.
+   */
   function aCloner(options: Parameters<typeof aModel>[0] = {}) {
     const world = aModel(options);
     world.model.bootstrap(world.server(0));
@@ -341,7 +343,7 @@ describe('failover', () => {
 });
 
 describe('a survivor without a majority', () => {
-  /** db-1 and db-2 are killed at once. */
+  /** Starts a group and kills db-1 and db-2 together, which leaves db-0 without a majority. */
   function aSurvivor() {
     const world = aGroup();
     world.model.kill(world.server(1));

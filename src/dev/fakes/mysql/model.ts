@@ -263,8 +263,8 @@ export class GroupModel {
   }
 
   /**
-   * Cuts these servers off from everything but each other: from the other members, the operator and the clients. The side with the majority of a
-   * group keeps that group.
+   * Cuts these servers off from everything but each other: from the other members, the operator and the
+   * clients. The side with the majority of a group keeps that group.
    */
   partition(servers: readonly Server[]): void {
     for (const server of servers) {

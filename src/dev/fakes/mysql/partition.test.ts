@@ -1,4 +1,6 @@
-/** Two groups of one cluster, and rows that tell their writes apart. */
+/**
+ * Tests partitions that leave one cluster with two groups. Named rows distinguish the writes of each group.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GroupModel } from './model.ts';

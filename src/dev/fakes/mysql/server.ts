@@ -1,4 +1,6 @@
-/** One modelled mysqld: its volume, which outlives the process, and the state in its memory, which does not. */
+/**
+ * One modelled mysqld: its volume, which outlives the process, and the state in its memory, which does not.
+ */
 
 import { EMPTY, formatGtidSet, type GtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import type { ApplierError, MemberRole, MemberState, Peer } from '../../../mysql/members.ts';
@@ -19,7 +21,9 @@ export interface Volume {
   executed: GtidSet;
   /** Certified transactions in the relay log. The server may not have executed them yet. */
   received: GtidSet;
-  /** Executed transactions that are no longer in the binary log. A joiner that lacks one of them must clone. */
+  /**
+   * Executed transactions that are no longer in the binary log. A joiner that lacks one of them must clone.
+   */
   purged: GtidSet;
   /** True if a clone has dropped the data and has not finished. */
   halfCloned: boolean;
@@ -98,7 +102,7 @@ export class Server {
   process: 'starting' | 'running' | 'paused' | 'stopped' = 'starting';
   state: MemberState = 'OFFLINE';
   view: View | undefined;
-  /** True if the server's last bootstrap or join was told that the administrative port is unreachable. */
+  /** True if the server's last bootstrap or join was told that the administrative port may be blocked. */
   isAdminPortClosed = false;
   /**
    * The view in which the server timed out waiting for a majority. While in ERROR, the server still lists the

@@ -172,8 +172,9 @@ export class Views {
   }
 
   /**
-   * Makes a new view of exactly these members. If the old primary is not among them, the ONLINE member with the lowest version becomes the
-   * primary, and of those the one with the highest weight, then the lowest uuid.
+   * Makes a new view of exactly these members. If the old primary is not among them, the ONLINE member with
+   * the lowest version becomes the primary, and of those the one with the highest weight, then the lowest
+   * uuid.
    */
   #install(members: readonly Server[], before: Server | undefined): void {
     const [first] = members

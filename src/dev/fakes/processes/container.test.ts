@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Container } from './container.ts';
 
 const env = { PATH: process.env.PATH };
-/** Starts a process in the background, tells its pid, and waits for it. */
+/** A script that starts a background process, prints its PID, and waits for it. */
 const SCRIPT = 'sleep 1000 & echo $!; wait';
 
 const isRunning = (pid: number): boolean => {

@@ -1,6 +1,6 @@
 /**
- * The processes of a container, as a process group of their own. They all end when the first one does, and also when this process ends, however it ends:
- * nothing is left behind on the machine.
+ * Runs a container's command as a local process group. The group is killed when its main process exits, and
+ * also when this Node process ends for any reason, so that no process is left behind.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,18 +9,21 @@ import { setTimeout as pause } from 'node:timers/promises';
 export interface ContainerOptions {
   readonly command: readonly string[];
   readonly env: NodeJS.ProcessEnv;
-  /** Gets the output as it comes. */
+  /** Receives the container's stdout and stderr as they are written. */
   readonly log: (text: string) => void;
-  /** A process that writes its pid into this file gets the memory of the container. */
+  /** The path of a cgroup.procs file. The container joins that cgroup, and so gets its memory limit. */
   readonly cgroup?: string | undefined;
 }
 
-/** The guard reads from a pipe that this process holds. The pipe closes with this process, even when that is killed, and then the guard kills the group. */
+/**
+ * A shell wrapper that starts a watchdog before the command. The watchdog reads from a pipe that this Node
+ * process holds, and kills the process group when the pipe closes, which happens even if Node is killed.
+ */
 const GUARDED = `(cat <&3; kill -KILL 0) >/dev/null 2>&1 &
 [ -z "$0" ] || echo $$ >"$0"
 exec "$@" 3<&-`;
 
-/** A process group that ends with its first process, and with this process. */
+/** Spawns a command in a new process group, which is killed when the command or this Node process exits. */
 export function spawnGuarded(
   command: readonly string[],
   env: NodeJS.ProcessEnv,
@@ -30,19 +33,19 @@ export function spawnGuarded(
   const child = spawn('sh', ['-c', GUARDED, cgroup, ...command], { env, detached: true, stdio: [...stdio] });
   const guard = child.stdio[3];
   guard?.on('error', () => undefined);
-  // the guard ends what the first process has left running
+  // Closing the pipe makes the watchdog kill any processes that the command left running.
   child.once('exit', () => guard?.destroy());
   return child;
 }
 
 const [FIRST_BACKOFF_MS, LONGEST_BACKOFF_MS] = [10_000, 300_000];
 
-/** Milliseconds until a container that has ended is started again, after a wait of `last`. */
+/** Returns the delay before a container's next restart, given the previous delay, both in milliseconds. */
 export const nextBackoff = (last: number): number =>
   Math.min(Math.max(2 * last, FIRST_BACKOFF_MS), LONGEST_BACKOFF_MS);
 
 export class Container {
-  /** Resolves with the exit code of the first process; null: a signal ended it. */
+  /** Resolves with the exit code of the main process, or with null if a signal killed it. */
   readonly ended: Promise<number | null>;
   readonly #child: ChildProcess;
 
@@ -62,12 +65,12 @@ export class Container {
     return this.#child.pid;
   }
 
-  /** To the first process. */
+  /** Sends a signal to the container's main process only. */
   signal(name: NodeJS.Signals): void {
     if (this.running) this.#child.kill(name);
   }
 
-  /** SIGTERM, and SIGKILL when its time is over. */
+  /** Sends SIGTERM, and then SIGKILL after a grace period of `seconds`. */
   async stop(seconds: number): Promise<void> {
     if (!this.running) return;
     if (seconds > 0) {

@@ -1,4 +1,4 @@
-/** Real MySQL servers in the pods of the embedded cluster: processes of this machine. */
+/** Runs the embedded cluster's pods as local processes, with real MySQL servers. */
 export { Container } from './container.ts';
 export { podsFolder } from './folder.ts';
 export { type Installation, installationIn } from './installation.ts';

@@ -1,4 +1,4 @@
-/** The MySQL server that is installed on this machine. */
+/** Finds the MySQL binaries on this machine, and the options that they need. */
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,13 +6,16 @@ import { join } from 'node:path';
 export interface Installation {
   readonly mysqld: string;
   readonly mysql: string;
-  /** For example 8.0.36. */
+  /** The version of mysqld, such as 8.0.36. */
   readonly version: string;
-  /** Options of mysqld, `name=value`, without which it does not start here. */
+  /** The options, each as `name=value`, that mysqld needs to start on this machine. */
   readonly options: readonly string[];
 }
 
-/** Undefined when no mysqld runs there. Without a folder, the programs are on the PATH. */
+/**
+ * Describes the MySQL installation in `folder`, or on the PATH if no folder is given. Returns undefined if
+ * its mysqld cannot be executed.
+ */
 export function installationIn(folder: string | undefined): Installation | undefined {
   const [mysqld = '', mysql = ''] = ['mysqld', 'mysql'].map((name) => (folder ? join(folder, name) : name));
   try {
@@ -24,7 +27,10 @@ export function installationIn(folder: string | undefined): Installation | undef
   }
 }
 
-/** Binaries that were unpacked into a folder do not find their own files. */
+/**
+ * Returns the options that mysqld needs to run as root, and to find its plugins and messages if its package
+ * was only unpacked into a folder.
+ */
 const optionsFor = (folder: string | undefined): readonly string[] => [
   ...(folder && existsSync(join(folder, 'root/usr'))
     ? [

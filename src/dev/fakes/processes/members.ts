@@ -1,4 +1,7 @@
-/** The operator's own calls to servers on this machine, where members differ by their ports and not by their addresses and names. */
+/**
+ * Adapts the operator's real MySQL client to members that run as local processes. These share one address and
+ * host name, and differ only by their ports.
+ */
 import { MysqlMembers } from '../../../mysql/client/client.ts';
 import type { Member, MemberReport, Members } from '../../../mysql/members.ts';
 import { HERE, type PortBook, type Ports } from './ports.ts';
@@ -16,7 +19,10 @@ export function membersHere(book: PortBook): Members {
     xcomPortOf: (member) => ports.get(member)?.group ?? 0,
     deadline: DEADLINE,
   });
-  /** The names of members by their uuid. The others still speak of one that is gone. */
+  /**
+   * The members' host names by server_uuid. Entries are never removed, because a group can still list a
+   * member that is gone.
+   */
   const names = new Map<string, string>();
   const named = (report: MemberReport): MemberReport =>
     report.answered
@@ -48,5 +54,8 @@ export function membersHere(book: PortBook): Members {
   };
 }
 
-/** Milliseconds. All servers share this machine, so they may need longer than in a cluster. */
+/**
+ * The timeout of a request to a member. It is generous, because servers that share one machine can be slower
+ * than in a cluster.
+ */
 const DEADLINE = 5_000;

@@ -1,4 +1,7 @@
-/** Keeps a folder like a mounted ConfigMap or Secret. All files change in one moment, as with a real kubelet: a reader never finds half of a change. */
+/**
+ * Maintains a directory like a mounted ConfigMap or Secret. As with a real kubelet, all files change
+ * atomically, so a reader never sees a partial update.
+ */
 import {
   mkdirSync,
   readdirSync,
@@ -12,7 +15,7 @@ import { join } from 'node:path';
 
 export type Files = Readonly<Record<string, string | Buffer>>;
 
-/** What the names in the folder lead to. */
+/** The name of the symlink to the current version of the files. Each visible file is a link through it. */
 const CURRENT = '..data';
 
 export class Mount {
@@ -25,7 +28,7 @@ export class Mount {
     mkdirSync(folder, { recursive: true });
   }
 
-  /** Does nothing when the folder has these files already. */
+  /** Replaces the directory's files atomically, unless they are unchanged. */
   update(files: Files): void {
     if (isSame(files, this.#files)) return;
     this.#version += 1;

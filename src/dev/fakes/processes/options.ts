@@ -1,18 +1,24 @@
-/** What the processes of all pods have in common. */
+/** Declares the options that apply to all pods that run as local processes. */
 import type { Installation } from './installation.ts';
 
 export interface ProcessesOptions {
   readonly installation: Installation;
-  /** For what the pods write at run time. Its path must be short: that of a socket has at most 107 bytes. */
+  /**
+   * The directory for the pods' runtime files. Its path must be short, because a Unix socket's path is
+   * limited to 107 bytes.
+   */
   readonly folder: string;
-  /** Where the data of claims lie. */
+  /** The directory that holds the data of volume claims. */
   readonly volumes: string;
-  /** Puts addresses in place of names. */
+  /** Replaces cluster DNS names with local addresses in an environment variable or a mounted URL. */
   readonly resolve: (text: string) => string;
-  /** A port of this machine that follows the selector of a Service. */
+  /** Returns a local port that forwards connections to the pods of a Service. */
   readonly reach?: (namespace: string, service: string) => Promise<number>;
-  /** Real memory limits for the container mysqld, by pod: its /sys/fs/cgroup, and its cgroup.procs. */
+  /**
+   * The cgroups that give mysqld containers a real memory limit, by pod name. `mount` replaces the
+   * container's /sys/fs/cgroup, and `processes` is the path of cgroup.procs.
+   */
   readonly cgroups?: Readonly<Record<string, { readonly mount: string; readonly processes: string }>>;
-  /** More variables for all containers. */
+  /** Returns additional environment variables for all containers. */
   readonly env: () => Readonly<Record<string, string>>;
 }

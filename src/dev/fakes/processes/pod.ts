@@ -1,4 +1,4 @@
-/** One pod: its folder, its containers and its probe. */
+/** Runs one pod as local processes, with its mounted files, containers, hooks and readiness probe. */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
@@ -33,19 +33,22 @@ export interface PodOptions
   readonly pod: JsonObject;
   readonly address: string;
   readonly book: PortBook;
-  /** Folder of its claim, and the claim's uid. */
+  /** The directory of the pod's data volume. `volume` is the UID of its claim. */
   readonly data: string;
   readonly volume: string;
   readonly environments: Environments;
   readonly files: () => MountedFiles;
-  /** Until then, another pod may still write to the volume. */
+  /** Resolves when all earlier pods on the same volume have stopped, so that this pod may start. */
   readonly isFree: Promise<unknown>;
   readonly changed: () => void;
-  /** All processes have ended. */
+  /** Called once all of the pod's processes have exited. */
   readonly gone: () => void;
 }
 
-/** The variables by which scripts and programs find what a container finds in fixed places. */
+/**
+ * Maps each fixed mount path of a container to the environment variable that points scripts and programs to a
+ * local directory instead.
+ */
 const PLACES: Readonly<Record<string, string>> = {
   '/etc/mysql-operator': 'CONFIG',
   '/etc/mysql-credentials': 'CREDENTIALS',
@@ -66,14 +69,19 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   '/app/pooler.cjs': programPath('pooler'),
   '/app/seed.cjs': programPath('seed'),
 };
-/** Node needs WebAssembly to run TypeScript, and versions after the image's refuse the pooler's scavenger flag. */
+/**
+ * False for a Node flag of the image that cannot be used locally. `--jitless` disables WebAssembly, which
+ * Node needs to run TypeScript, and versions newer than the image's reject the pooler's scavenger flag.
+ */
 const worksOnThisNode = (arg: string): boolean =>
   arg !== '--jitless' && (process.versions.node.startsWith('24.') || !arg.startsWith('--scavenger-'));
-/** The servers size themselves to it when the Mysql names no limit: three of them fit on a laptop. */
+/**
+ * The memory to which a server sizes itself if its Mysql sets no limit. Three such servers fit on a laptop.
+ */
 const MEMORY = 512 * 2 ** 20;
-/** Characters of a log that are kept. */
+/** The number of characters that are kept from the end of each container's log. */
 const LOG = 1_000_000;
-/** Characters at the end of its log that stand for the termination message of a sidecar. */
+/** The number of characters from the end of a container's log that serve as its termination message. */
 const LAST_WORDS = 2_048;
 
 export class PodProcesses implements Running {
@@ -85,7 +93,7 @@ export class PodProcesses implements Running {
   readonly #mounts = new Map<string, Mount>();
   readonly #logs = new Map<string, string>();
   readonly #leaving = new AbortController();
-  /** No container runs any more, and none will. */
+  /** Resolves when the pod's main containers have exited and will not be restarted. */
   readonly over: Promise<void>;
   #isGone = false;
   #cleared: Promise<void> | undefined;
@@ -94,7 +102,7 @@ export class PodProcesses implements Running {
   readonly #prepared = Promise.withResolvers<void>();
   /** For a doorbell or pooler: the local address of the primary's Service. */
   #primary: string | undefined;
-  /** What `kubectl exec` runs here. */
+  /** The processes that `kubectl exec` is running in this pod. */
   readonly #execs = new Set<ChildProcess>();
 
   constructor(options: PodOptions) {
@@ -118,13 +126,15 @@ export class PodProcesses implements Running {
     return this.#logs.get(container) ?? '';
   }
 
-  /** Undefined: there is no such container, or it does not run. */
+  /**
+   * Starts a command for `kubectl exec`. Returns undefined if the container does not exist or is not running.
+   */
   exec({ container: name, command, tty }: ExecRequest): ExecRun | undefined {
     const containers = objectsAt(this.#options.pod, 'spec', 'containers');
     const container = name ? containers.find((one) => textAt(one, 'name') === name) : containers[0];
     const isRunning = this.#sidecars.get(name ?? '')?.isRunning ?? this.#container?.running;
     if (!container || !isRunning) return undefined;
-    // also as in --socket=/var/run/…
+    // Translate container paths to local ones, including those in options such as --socket=/var/run/….
     const whole = command.map((part, index) =>
       index === 0 && part === 'node'
         ? process.execPath
@@ -133,11 +143,12 @@ export class PodProcesses implements Running {
             (_, option = '', path) => option + this.#here(container, path),
           ),
     );
-    // as in an image, the server's programs are on the PATH
+    // Put the MySQL programs on the PATH, as they are in the image.
     const folder = dirname(this.#options.installation.mysqld);
     const PATH = folder === '.' ? process.env.PATH : `${folder}:${process.env.PATH}`;
     const quoted = whole.map((part) => `'${part.replaceAll("'", "'\\''")}'`).join(' ');
-    // `script` waits for all of its children, so a shell stays in between: the guard of the group must not be one of them
+    // `script` waits for all of its children. The extra shell keeps the process group's watchdog from
+    // becoming one of them.
     const onTerminal = ['sh', '-c', 'script -qec "$0" /dev/null; exit', quoted];
     const env = { ...this.#environment(container), PATH, TERM: process.env.TERM };
     const child = spawnGuarded(tty ? onTerminal : whole, env, { stdin: 'pipe' });
@@ -151,7 +162,10 @@ export class PodProcesses implements Running {
     return { stdin, stdout, stderr, ended, kill: () => killGroup(child) };
   }
 
-  /** Only the operator's own programs are on this machine. */
+  /**
+   * Runs a sidecar if its command is one of the operator's programs. Other sidecars are skipped, because
+   * their programs are not on this machine.
+   */
   runSidecar(name: string, image: string | undefined): SidecarState | undefined {
     const { pod, changed } = this.#options;
     const container = objectsAt(pod, 'spec', 'containers').find((one) => one.name === name);
@@ -194,8 +208,8 @@ export class PodProcesses implements Running {
   }
 
   /**
-   * As the kubelet ends a pod: all containers at once, each by its hook, SIGTERM, and SIGKILL when its time is over. Without the hook, no other
-   * member takes anything over.
+   * Terminates all containers in parallel, as the kubelet does: the preStop hook, SIGTERM, and SIGKILL after
+   * the grace period. If `hasHook` is false, the hook is skipped, so a primary does not hand over its role.
    */
   async end({ hasHook = true, seconds = this.#grace } = {}): Promise<void> {
     this.#leaving.abort();
@@ -230,7 +244,10 @@ export class PodProcesses implements Running {
     return Number(at(this.#options.pod, 'spec', 'terminationGracePeriodSeconds') ?? 30);
   }
 
-  /** Once, whoever asks for it. */
+  /**
+   * Releases the pod's directory and ports after its containers have exited. Repeated calls share one
+   * cleanup.
+   */
   #clear(): Promise<void> {
     this.#cleared ??= this.#removeAll();
     return this.#cleared;
@@ -246,7 +263,9 @@ export class PodProcesses implements Running {
     this.#options.changed();
   }
 
-  /** Runs the container of a member again and again, until the pod leaves. */
+  /**
+   * Runs the first container of a long-running pod, and restarts it with backoff until the pod is deleted.
+   */
   async #serve(): Promise<void> {
     const { signal } = this.#leaving;
     const [container = {}] = objectsAt(this.#options.pod, 'spec', 'containers');
@@ -271,7 +290,9 @@ export class PodProcesses implements Running {
     }
   }
 
-  /** Runs the init containers of a Job one after the other, until one fails, and then its containers together. */
+  /**
+   * Runs the init containers of a Job one after the other, until one fails, and then its containers together.
+   */
   async #work(ended: Ended[]): Promise<void> {
     const { pod, changed } = this.#options;
     this.ready = true;
@@ -281,7 +302,8 @@ export class PodProcesses implements Running {
       if (this.#leaving.signal.aborted) return;
       const running = containers.map((container) => this.#run(container, textsAt(container, 'command')));
       this.#container = running[0];
-      // the first reports for all. The others end with it, unless it was killed before it reached them
+      // The first container writes the termination message for all. The others normally exit with it, but
+      // must be killed if the pod was deleted before the first had connected to them.
       void running[0]?.ended.then(() => {
         if (this.#leaving.signal.aborted) for (const one of running.slice(1)) void one.kill();
       });
@@ -296,7 +318,10 @@ export class PodProcesses implements Running {
     }
   }
 
-  /** Often until the first yes, and then rarely. */
+  /**
+   * Runs the readiness probe while the container runs. It uses the startup probe's period until the first
+   * success, and the readiness probe's afterwards.
+   */
   async #probe(container: JsonObject, running: Container): Promise<void> {
     const periodOf = (probe: string) => Number(at(container, probe, 'periodSeconds') ?? 10) * 1_000;
     const command = textsAt(container, 'readinessProbe', 'exec', 'command');
@@ -324,7 +349,10 @@ export class PodProcesses implements Running {
     );
   }
 
-  /** What the container finds when it starts. */
+  /**
+   * Waits until the volume is free, and then sets up the ports, directories and files that a starting
+   * container expects.
+   */
   async #prepare(): Promise<void> {
     const { folder, address, book, isFree, environments, reach } = this.#options;
     await isFree;
@@ -367,7 +395,7 @@ export class PodProcesses implements Running {
     });
     return {
       PATH: process.env.PATH,
-      // or each agent strips the types of its source anew
+      // Without the compile cache, every agent would strip the types from its TypeScript source again.
       NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
       ...Object.fromEntries(given.map(([name, value]) => [name, resolve(value)])),
       ...Object.fromEntries(places),
@@ -388,7 +416,7 @@ export class PodProcesses implements Running {
     };
   }
 
-  /** Where on this machine the path of a container is. */
+  /** Translates a path inside a container to the corresponding local path. */
   #here(container: JsonObject, path: string): string {
     const mount = objectsAt(container, 'volumeMounts').find((one) => {
       const within = textAt(one, 'mountPath') ?? '';
@@ -400,7 +428,10 @@ export class PodProcesses implements Running {
     return folder + path.slice((textAt(mount, 'mountPath') ?? '').length);
   }
 
-  /** The scripts post to the addresses in these files. */
+  /**
+   * Returns a mounted file's content. In `*-url` files, which name the receivers of a pod's events, cluster
+   * DNS names are replaced with local addresses.
+   */
   #localized(name: string, content: Buffer): string | Buffer {
     return name.endsWith('-url') ? this.#options.resolve(content.toString()) : content;
   }

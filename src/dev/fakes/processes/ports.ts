@@ -1,6 +1,6 @@
 /**
- * All pods share the address of this machine, so each one has ports of its own. Group Replication accepts no other loopback address than 127.0.0.1, and
- * some systems have no other.
+ * Allocates TCP ports to pods that run as local processes. All pods share 127.0.0.1, because Group
+ * Replication accepts no other loopback address and some systems have no other.
  */
 
 import { once } from 'node:events';
@@ -15,7 +15,10 @@ export interface Ports {
   readonly progress: number;
 }
 
-/** Below the ephemeral ports of Linux and macOS, which any process may get while a server is down. */
+/**
+ * The range of ports to allocate. It lies below the ephemeral ports of Linux and macOS, which any process
+ * could take while a server is down.
+ */
 const [FIRST_PORT, LAST_PORT] = [20_000, 29_999];
 const BLOCK_PORTS = 50;
 
@@ -27,7 +30,10 @@ function listenOn(port: number): Promise<Server | undefined> {
   );
 }
 
-/** A process owns a block of ports for as long as it listens on the first of them. */
+/**
+ * Yields every second port of the blocks that this process reserves. A process holds a block for as long as
+ * it listens on the block's first port.
+ */
 async function* ownPorts(): AsyncGenerator<number, undefined> {
   for (let first = FIRST_PORT; first < LAST_PORT; first += BLOCK_PORTS) {
     if (!(await listenOn(first))?.unref()) continue;
@@ -37,8 +43,9 @@ async function* ownPorts(): AsyncGenerator<number, undefined> {
 const unused = ownPorts();
 
 /**
- * Free ports that no other caller gets, also in another process. When those are used up, the system chooses.
- * The port after each is free too, for a server's administrative interface.
+ * Returns free ports that no other caller gets, even in another process. Once the reserved range is
+ * exhausted, the operating system chooses them. The port after each is free too, for a server's
+ * administrative interface.
  */
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
@@ -55,10 +62,10 @@ export async function freePorts(count: number): Promise<number[]> {
   return ports;
 }
 
-/** Nobody listens there. */
+/** A port on which nothing listens, so that connections to an unknown pod are refused. */
 const NONE = 1;
 
-/** By the address that the pod has in the cluster. */
+/** Maps each pod's cluster IP address to its local ports. */
 export class PortBook {
   readonly #known = new Map<string, Ports>();
 

@@ -1,6 +1,7 @@
 /**
- * Runs the containers of the operator's pods as processes of this machine, with the commands, variables and files of their manifests. Only what a
- * container has and this machine lacks is replaced: paths, names that DNS would know, and the programs of the images.
+ * Runs the containers of the operator's pods as local processes, with the commands, variables and files from
+ * their manifests. Only container paths, cluster DNS names and the images' programs are replaced with local
+ * equivalents.
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,16 +24,18 @@ import type { ProcessesOptions } from './options.ts';
 import { PodProcesses } from './pod.ts';
 import { PortBook } from './ports.ts';
 
-/** Seconds. */
+/** The grace period that pods get when the whole runtime shuts down. */
 const LAST = 5;
 
 export class Processes implements Runtime, AsyncDisposable {
-  /** Where each pod listens. */
+  /** The local ports on which each pod listens. */
   readonly book = new PortBook();
   readonly #options: ProcessesOptions;
-  /** Those that have not ended. */
+  /** The pods that have been started and not yet cleaned up. */
   readonly #pods = new Set<PodProcesses>();
-  /** Uids of claims that were deleted while a pod ran on them. */
+  /**
+   * The UIDs of claims that were deleted while a pod used them. Their data is removed when that pod stops.
+   */
   readonly #deleted = new Set<string>();
   #changed = (_namespace: string, _pod: string) => {};
   #started = 0;
@@ -75,13 +78,13 @@ export class Processes implements Runtime, AsyncDisposable {
     return started;
   }
 
-  /** What `kubectl logs` shows. */
+  /** Returns a container's log for `kubectl logs`. */
   logOf(namespace: string, pod: string, container: string): string {
     const found = [...this.#pods].findLast((one) => one.isOf(namespace, pod));
     return found?.logOf(container) ?? '';
   }
 
-  /** What `kubectl exec` does. */
+  /** Starts a command for `kubectl exec`. Returns undefined if the container is not running. */
   exec(request: ExecRequest): ExecRun | undefined {
     return [...this.#pods].findLast((one) => one.isOf(request.namespace, request.pod))?.exec(request);
   }
@@ -96,13 +99,16 @@ export class Processes implements Runtime, AsyncDisposable {
     this.#changed = changed;
   }
 
-  /** Ends all servers at once. A person waits for it, and their data stand a kill. */
+  /**
+   * Stops all pods in parallel, without hooks and with a short grace period. A user is waiting for the exit,
+   * and MySQL's data survives a kill.
+   */
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([...this.#pods].map((pod) => pod.end({ hasHook: false, seconds: LAST })));
   }
 }
 
-/** Their containers run scripts of the ConfigMap, or the operator's own program. */
+/** True if the pod's first container runs one of the operator's scripts or programs. */
 const isOperators = (pod: JsonObject): boolean => {
   const command = textsAt(objectsAt(pod, 'spec', 'containers')[0], 'command');
   return (

@@ -1,4 +1,7 @@
-/** A port of this machine that leads to the pods behind a Service, as kube-proxy does: each new connection goes to a pod that is ready now. */
+/**
+ * Forwards a local port to the pods behind a Service. As with kube-proxy, each new connection goes to a pod
+ * that is ready at that moment.
+ */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
@@ -9,7 +12,7 @@ export interface ServicePort extends AsyncDisposable {
   readonly port: number;
 }
 
-/** Begins with `port` and takes the next free one. */
+/** Starts a TCP proxy for a Service. It listens on `port`, or on the next free port if that one is taken. */
 export async function forward(
   api: Api,
   book: PortBook,
@@ -27,7 +30,7 @@ export async function forward(
       open.add(socket);
       socket.once('close', () => open.delete(socket));
     }
-    // either side ends as it likes
+    // Ignore stream errors, because either side may close the connection at any time.
     for (const way of [pipeline(near, far), pipeline(far, near)]) way.catch(() => undefined);
   });
   for (let next = port; ; next += 1) {
@@ -49,6 +52,6 @@ export async function forward(
   };
 }
 
-/** Where the pods behind a Service listen. */
+/** Returns the local MySQL ports of the pods behind a Service. */
 export const portsOf = (api: Api, book: PortBook, namespace: string, name: string): number[] =>
   endpointsOf(api, namespace, name).map((address) => book.of(address).sql);

@@ -4,7 +4,9 @@ import { test } from 'node:test';
 import { Container } from './container.ts';
 import { Sidecar } from './sidecar.ts';
 
-/** A shell that says when it is up and when it gets SIGTERM. */
+/**
+ * Creates a sidecar that runs a shell script. The default script prints a line at its start and on SIGTERM.
+ */
 function aSidecar(script = 'trap "echo term; exit" TERM; echo up; sleep 60 & wait') {
   const events = new EventEmitter();
   const state = { log: '' };

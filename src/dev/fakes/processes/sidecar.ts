@@ -1,10 +1,13 @@
-/** A container beside the first one of its pod. It is started again when it ends, and replaced when its image changes. */
+/**
+ * Runs a pod's sidecar container as a local process. The sidecar is restarted when it exits, and replaced
+ * when its image changes.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SidecarState } from '../kubernetes/index.ts';
 import { type Container, nextBackoff } from './container.ts';
 
 export interface SidecarOptions {
-  /** The pod's folders and ports are there. */
+  /** Resolves when the pod's directories and ports are set up. */
   readonly isPrepared: Promise<unknown>;
   readonly start: () => Container;
   readonly lastWords: () => string;
@@ -17,12 +20,12 @@ export class Sidecar implements SidecarState {
   readonly #options: SidecarOptions;
   #image: string | undefined;
   #container: Container | undefined;
-  /** The last one that was told to end. */
+  /** The container that was most recently told to stop, which may still be running. */
   #ending: Container | undefined;
   #starts = 0;
-  /** Aborted when the pod no longer wants the current image. */
+  /** Aborted to end the restart loop, when the sidecar is stopped or its image changes. */
   #wanted = new AbortController();
-  /** The containers of all images so far have ended. */
+  /** Resolves when the containers of all images so far have exited. */
   #over: Promise<unknown>;
 
   constructor(options: SidecarOptions) {
@@ -38,7 +41,10 @@ export class Sidecar implements SidecarState {
     return Math.max(0, this.#starts - 1);
   }
 
-  /** Undefined: it has no image that could run. */
+  /**
+   * Restarts the sidecar if `image` has changed. Undefined means that there is no usable image, and stops the
+   * sidecar.
+   */
   runFrom(image: string | undefined): void {
     if (image === this.#image) return;
     this.#image = image;
@@ -49,7 +55,7 @@ export class Sidecar implements SidecarState {
     this.#over = this.#over.then(() => this.#keepRunning(signal));
   }
 
-  /** SIGTERM, and SIGKILL after so many seconds. */
+  /** Stops the sidecar with SIGTERM, and with SIGKILL after a grace period of `seconds`. */
   async end(seconds: number): Promise<void> {
     this.#wanted.abort();
     this.#ending = this.#container ?? this.#ending;

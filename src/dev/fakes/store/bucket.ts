@@ -1,4 +1,4 @@
-/** The verbs of S3 on one bucket: what our client uses of them, and no more. */
+/** Implements the S3 operations that the operator's client uses, for one bucket. */
 import { createHash } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { text } from 'node:stream/consumers';
@@ -7,7 +7,7 @@ import type { BlobStorage, Kept } from './storage.ts';
 
 export interface Call {
   readonly method: string;
-  /** Empty: the bucket itself. */
+  /** The object's key, or '' for a request on the bucket itself. */
   readonly key: string;
   readonly query: URLSearchParams;
   readonly headers: IncomingHttpHeaders;
@@ -20,9 +20,9 @@ export interface Reply {
   readonly body?: string | AsyncIterable<Uint8Array>;
 }
 
-/** Parts lie beside the objects until they are put together or given up. */
+/** The key prefix under which the parts of a multipart upload are stored until it is completed or aborted. */
 const PARTS = '.parts/';
-/** Bytes that each part but the last must have. */
+/** The minimum size of each part of a multipart upload except the last. */
 const LEAST_PART = 5 * 1024 * 1024;
 
 export class Bucket {
@@ -36,7 +36,7 @@ export class Bucket {
     this.#pageSize = pageSize;
   }
 
-  /** Throws Refusal. */
+  /** Handles one S3 request. Throws S3Error for an error response. */
   async answer(call: Call): Promise<Reply> {
     const { method, key, query } = call;
     const upload = query.get('uploadId');
@@ -120,7 +120,7 @@ export class Bucket {
       page.map(async (name) => {
         const found = await this.#storage.find(name);
         const key = query.get('encoding-type') === 'url' ? encodeURIComponent(name) : name;
-        // removed since the names were read
+        // The object was deleted after the names were listed.
         if (!found) return '';
         const { at, bytes } = found;
         return element('Contents', {

@@ -1,22 +1,27 @@
-/** What can go wrong with a store, on order. */
+/**
+ * Defines the faults that a test can inject into the fake S3 server, and selects the requests that get them.
+ */
 
 /**
- * - forbidden, quota, full, busy, throttled: an answer in the words of S3, and nothing is done. The words for `quota` and `full` are those of
- *   versitygw.
+ * A way in which a request to the fake S3 server fails.
+ *
+ * - forbidden, quota, full, busy, throttled: the request has no effect and gets an S3 error. The messages for
+ *   `quota` and `full` are those of versitygw.
  * - idp: STS cannot reach the cluster's OIDC provider.
- * - cut: the connection is closed, and nothing is done.
- * - lost: everything is done, and the connection is closed in place of an answer.
- * - half: the answer ends in the middle of its body, which is shorter than its Content-Length says.
- * - stalled: the same, but the connection stays open, and nothing more comes.
- * - late: the answer begins with 200 and has an error in its body, as Amazon's when it could not put the parts together.
- * - silent: the request is taken, and no answer comes.
- * - a number: everything is done as usual, but so many milliseconds later.
+ * - cut: the connection is closed, and the request has no effect.
+ * - lost: the request takes effect, but the connection is closed before the response.
+ * - half: the connection is closed halfway through the response body.
+ * - stalled: the response stops halfway through its body, and the connection stays open.
+ * - late: the response has status 200 and an error in its body, as when Amazon S3 fails to complete a
+ *   multipart upload.
+ * - silent: the request is accepted but never gets a response.
+ * - a number: the request is handled normally after a delay of that many milliseconds.
  */
 export type Fault = keyof typeof REFUSALS | 'cut' | 'lost' | 'half' | 'stalled' | 'late' | 'silent' | number;
 
 export interface Asked {
   readonly method: string;
-  /** Empty: the bucket itself. */
+  /** The object's key, or '' for a request on the bucket itself. */
   readonly key: string;
   readonly query: URLSearchParams;
 }
@@ -44,7 +49,9 @@ export class Faults {
     this.#injections.push({ fault, when, left: times });
   }
 
-  /** The first order that is open and matches. */
+  /**
+   * Returns the first injected fault that matches this request and is not used up, and counts one use of it.
+   */
   next(request: Asked): Fault | undefined {
     const injection = this.#injections.find(({ left, when }) => left > 0 && when(request));
     if (injection) injection.left -= 1;

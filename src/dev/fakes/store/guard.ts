@@ -1,4 +1,6 @@
-/** Lets in whoever signs with a key that the store knows, and says no in the words of S3. */
+/**
+ * Authenticates requests to the fake S3 server by their signature, and rejects others with the errors of S3.
+ */
 
 import { createHash, createHmac } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
@@ -6,14 +8,14 @@ import { Refusal } from './refusal.ts';
 
 export interface Key {
   readonly secretAccessKey: string;
-  /** Keys of a role have one, and end. */
+  /** The session token of a role's temporary credentials, which also have an expiry time. */
   readonly sessionToken?: string;
   readonly expires?: Date;
 }
 
 export type Keys = ReadonlyMap<string, Key>;
 
-/** Signs the request again with what we know, and compares. Throws Refusal. */
+/** Verifies a request's access key, region, session token and signature. Throws S3Error if one is invalid. */
 export function admit({ method = '', url = '', headers }: IncomingMessage, keys: Keys, region: string): void {
   const { authorization = '' } = headers;
   const [, accessKeyId = '', theirs = '', signed = ''] =
@@ -32,7 +34,7 @@ export function admit({ method = '', url = '', headers }: IncomingMessage, keys:
     throw new Refusal(400, 'InvalidToken', 'The provided token is malformed or otherwise invalid.');
   if (key.expires && key.expires.getTime() < Date.now())
     throw new Refusal(400, 'ExpiredToken', 'The provided token has expired.');
-  // Signature Version 4, without the client's own signer
+  // Compute Signature Version 4 independently of the client's signer.
   const [path, search = ''] = url.split('?');
   const canonical = [
     method,

@@ -1,8 +1,12 @@
-/** An answer that says no, in the words of S3. */
+/**
+ * Defines the error that the fake S3 server sends as an error response, and a helper that writes XML
+ * elements.
+ */
+
 export class Refusal extends Error {
   readonly status: number;
   readonly code: string;
-  /** Further elements of the answer. */
+  /** Additional XML elements of the error response, such as Region. */
   readonly details: Readonly<Record<string, string>>;
   constructor(status: number, code: string, message: string, details: Readonly<Record<string, string>> = {}) {
     super(message);

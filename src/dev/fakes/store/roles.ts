@@ -1,4 +1,7 @@
-/** Security Token Service: gives keys to whoever shows the token of a service account. Like the real one, it wants no signature. */
+/**
+ * A fake AWS Security Token Service, which issues temporary credentials for any ServiceAccount token. Like
+ * the real AssumeRoleWithWebIdentity, it requires no signature.
+ */
 import type { Reply } from './bucket.ts';
 import type { Key } from './guard.ts';
 import { element, Refusal } from './refusal.ts';
@@ -8,7 +11,7 @@ export class Roles {
   readonly #seconds: number;
   #given = 0;
 
-  /** The keys are put into `keys`, and end after so many seconds. */
+  /** Issued credentials are added to `keys`, and expire after `seconds`. */
   constructor(keys: Map<string, Key>, seconds: number) {
     this.#keys = keys;
     this.#seconds = seconds;

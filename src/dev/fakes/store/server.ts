@@ -1,4 +1,4 @@
-/** An S3 server on loopback that fails on order. */
+/** Serves a fake S3 API on loopback, with injectable faults. */
 import * as http from 'node:http';
 import * as https from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -14,32 +14,37 @@ import { Roles } from './roles.ts';
 import { type BlobStorage, inFolder, inMemory } from './storage.ts';
 
 export interface StoreOptions {
-  /** Where the objects lie as files, under their keys. Default: in memory. */
+  /**
+   * The folder in which objects are stored as files named by their keys. By default, they are kept in memory.
+   */
   readonly folder?: string;
-  /** Serves these buckets to everybody, whatever the key, instead of one bucket. Undefined: there is no such bucket. */
+  /**
+   * Looks up a bucket by name, and returns undefined if it does not exist. With this option, the server
+   * serves these buckets instead of its single default one, and checks no credentials.
+   */
   readonly buckets?: (name: string) => BlobStorage | undefined;
-  /** Default: any free one. */
+  /** The port to listen on. The default is any free port. */
   readonly port?: number;
   readonly region?: string;
-  /** Objects on one page of a list. Default: 1,000, as with Amazon. */
+  /** The maximum number of objects on one page of a listing. The default is 1,000, as in Amazon S3. */
   readonly pageSize?: number;
-  /** Serves https. */
+  /** The private key and certificate with which to serve HTTPS instead of HTTP. */
   readonly tls?: { readonly key: string; readonly cert: string };
-  /** How long the keys of a role are good for. Default: an hour. */
+  /** The lifetime of a role's temporary credentials. The default is an hour. */
   readonly roleSeconds?: number;
 }
 
 export interface FakeStore extends AsyncDisposable {
   readonly url: string;
-  /** The environment that leads a client to this store. */
+  /** The environment variables that configure a client for this server. */
   readonly env: Readonly<Record<string, string>>;
-  /** The objects themselves, to look at and to damage. */
+  /** Direct access to the stored objects, so that a test can inspect or corrupt them. */
   readonly storage: BlobStorage;
-  /** All requests that came, in order. */
+  /** All requests that the server has received, in order. */
   readonly requests: readonly Asked[];
-  /** Lets the next request fail, or those that the order describes. */
+  /** Injects a fault into the next request, or into the requests that `injection` selects. */
   fail(fault: Fault, injection?: Injection): void;
-  /** Ends all orders. */
+  /** Removes all injected faults. */
   heal(): void;
   close(): Promise<void>;
 }
@@ -52,7 +57,10 @@ export async function serveStore(options: StoreOptions = {}): Promise<FakeStore>
   const storage = options.folder === undefined ? inMemory() : inFolder(options.folder);
   const open = (found: BlobStorage) => new Bucket(found, options.pageSize ?? 1_000);
   const own = open(storage);
-  /** Those of `options.buckets` that were asked for. A bucket knows the uploads that are under way. */
+  /**
+   * The buckets from `options.buckets` that have been accessed. They are cached because each tracks its
+   * multipart uploads in progress.
+   */
   const others = new Map<string, Bucket>();
   const find = (name: string): Bucket | undefined => {
     if (!options.buckets) return name === BUCKET ? own : undefined;
@@ -69,7 +77,7 @@ export async function serveStore(options: StoreOptions = {}): Promise<FakeStore>
 
   const answer = async (request: http.IncomingMessage, response: http.ServerResponse): Promise<void> => {
     const [path = '', search = ''] = (request.url ?? '').split('?');
-    // virtual-hosted style
+    // A virtual-hosted-style request names the bucket in its host instead of its path.
     const hosted = request.headers.host?.startsWith(`${BUCKET}.`) ? `/${BUCKET}` : '';
     const [, name = '', ...rest] = (hosted + path).split('/').map(decodeURIComponent);
     const asked = { method: request.method ?? '', key: rest.join('/'), query: new URLSearchParams(search) };
@@ -105,7 +113,7 @@ export async function serveStore(options: StoreOptions = {}): Promise<FakeStore>
     answer(request, response).catch(() => response.destroy());
   };
   const server = tls ? https.createServer(tls, listener) : http.createServer(listener);
-  // a client that was stalled must not find its idle connection reset
+  // Never close idle connections, so that a client that was stalled does not find its connection reset.
   server.keepAliveTimeout = 0;
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
@@ -163,6 +171,6 @@ async function send(
     left -= Math.min(left, chunk.length);
     if (left === 0) break;
   }
-  // what was written must arrive before the connection ends
+  // Close the socket gracefully, so that the bytes already written still arrive.
   if (fault === 'half') response.socket?.end();
 }

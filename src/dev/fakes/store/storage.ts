@@ -1,4 +1,7 @@
-/** Where the fake keeps its bytes: in memory, or as files in a folder, where a person can look at them. */
+/**
+ * Stores the objects of a fake bucket, either in memory or as files in a folder where a user can inspect
+ * them.
+ */
 import { createReadStream, createWriteStream } from 'node:fs';
 import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
@@ -8,21 +11,21 @@ import { pipeline } from 'node:stream/promises';
 export interface Kept {
   readonly bytes: number;
   readonly at: Date;
-  /** Another one after each write. */
+  /** A value that changes with each write of the object, and serves as its ETag. */
   readonly tag: string;
 }
 
 export interface BlobStorage {
-  /** Appears whole or not at all. */
+  /** Writes an object atomically, so that a failed write leaves no partial object. */
   write(name: string, body: AsyncIterable<Uint8Array>): Promise<Kept>;
-  /** From byte `from` up to, but without, `to`. */
+  /** Reads an object's bytes from offset `from` (inclusive) to `to` (exclusive). */
   read(name: string, from?: number, to?: number): AsyncIterable<Uint8Array>;
   find(name: string): Promise<Kept | undefined>;
   remove(name: string): Promise<void>;
   names(): Promise<readonly string[]>;
 }
 
-/** By name. */
+/** The objects of an in-memory bucket, by key. */
 export type Memory = Map<string, Kept & { readonly content: Buffer }>;
 
 export function inMemory(all: Memory = new Map()): BlobStorage {
@@ -45,12 +48,14 @@ export function inMemory(all: Memory = new Map()): BlobStorage {
   };
 }
 
-/** As on most file systems, there can be no `a` beside an `a/b`. */
+/**
+ * Returns a storage that keeps each object as a file. Unlike S3, it cannot hold both the keys `a` and `a/b`.
+ */
 export function inFolder(folder: string): BlobStorage {
   const find = async (name: string): Promise<Kept | undefined> => {
     const found = await stat(join(folder, name), { bigint: true }).catch(() => undefined);
     if (!found?.isFile()) return undefined;
-    // a new file takes the old one's place, so its number is another one
+    // Each write replaces the file with a new one, so the inode number changes.
     return { bytes: Number(found.size), at: found.mtime, tag: `${found.ino}-${found.mtimeNs}` };
   };
   let writes = 0;
@@ -82,5 +87,5 @@ export function inFolder(folder: string): BlobStorage {
   };
 }
 
-/** What a file is called while it is written. */
+/** The name prefix of a temporary file that is still being written. */
 const HALF = '.half-';

@@ -1,4 +1,6 @@
-/** Time that moves only when `advance` is called. Everything that is due then happens in order. */
+/**
+ * A virtual clock with timers. Time moves only when `advance` is called, which runs the due timers in order.
+ */
 
 interface Due {
   readonly at: number;
@@ -7,10 +9,12 @@ interface Due {
 
 export class VirtualTime {
   #now: number;
-  /** Sorted by time. Two that are due at the same moment stay in the order in which they were added. */
+  /**
+   * The pending timers, sorted by time. Timers for the same moment keep the order in which they were added.
+   */
   readonly #due: Due[] = [];
 
-  /** Milliseconds since the epoch. */
+  /** Starts the clock at `now`, in milliseconds since the epoch. */
   constructor(now: number) {
     this.#now = now;
   }
@@ -19,12 +23,12 @@ export class VirtualTime {
     return this.#now;
   }
 
-  /** When the next one is due; undefined: nothing is. */
+  /** The time of the next timer, or undefined if there is none. */
   get next(): number | undefined {
     return this.#due[0]?.at;
   }
 
-  /** The returned function calls it off. */
+  /** Schedules `run` after `delay` milliseconds. Returns a function that cancels it. */
   after(delay: number, run: () => void): () => void {
     const due = { at: this.#now + delay, run };
     this.#due.splice(this.#due.findLastIndex((one) => one.at <= due.at) + 1, 0, due);
@@ -38,7 +42,10 @@ export class VirtualTime {
     return new Promise((resolve) => void this.after(delay, resolve));
   }
 
-  /** Runs everything that is due up to `now`, each at its own time, also if it was only added on the way. */
+  /**
+   * Advances the clock to `now`, and runs each due timer at its own time, including timers that are added
+   * meanwhile.
+   */
   advance(now: number): void {
     for (let due = this.#due[0]; due && due.at <= now; due = this.#due[0]) {
       this.#due.shift();

@@ -1,4 +1,7 @@
-/** The API server checks an object and fills in defaults before it stores it. For custom resources, their schema says how. */
+/**
+ * Prunes, defaults and validates an object before the fake API server stores it. Custom resources follow
+ * their CRD's schema.
+ */
 import { builtInFaults } from './built-in.ts';
 import { builtInDefaults } from './defaults.ts';
 import { dropEmpties } from './empties.ts';
@@ -9,7 +12,10 @@ import { applyDefaults, prune } from './schema.ts';
 import { invalid, StatusError } from './status-error.ts';
 import { validate } from './validate.ts';
 
-/** Changes `object` in place; `onDropped` gets the fields that it removed. Throws Invalid or BadRequest. */
+/**
+ * Removes unknown fields from `object`, fills in its defaults and validates it, all in place. `onDropped`
+ * receives the removed fields. Throws Invalid or BadRequest.
+ */
 export function admit(
   kind: Kind,
   object: JsonObject,
@@ -32,7 +38,10 @@ export function admit(
   if (faults.length > 0) throw invalid(kind.kind, kind.group, name, faults);
 }
 
-/** Throws for an apply that names an unknown field. Measured: the answer is 500, not 422. */
+/**
+ * Throws if a server-side apply contains a field that the schema lacks. A real API server was observed to
+ * respond with 500, not 422.
+ */
 export function refuseUnknown(kind: Kind, intent: JsonObject): void {
   const [unknown] = kind.schema ? prune(kind.schema, copy(intent)) : [];
   if (unknown === undefined) return;
@@ -43,7 +52,7 @@ export function refuseUnknown(kind: Kind, intent: JsonObject): void {
   );
 }
 
-/** Throws BadRequest when the object in the body is of another kind than the address. */
+/** Throws BadRequest if the kind or apiVersion in the request body does not match the URL. */
 export function checkType(kind: Kind, object: JsonObject): void {
   const wanted = apiVersionOf(kind);
   if (

@@ -1,4 +1,4 @@
-/** JSON over HTTP, as the API server sends it. */
+/** Writes a JSON response in the form that the Kubernetes API server uses. */
 import type { ServerResponse } from 'node:http';
 import type { JsonObject } from './json.ts';
 

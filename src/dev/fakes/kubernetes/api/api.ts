@@ -1,6 +1,7 @@
 /**
- * The Kubernetes API without HTTP: its verbs over the store. Controllers and tests call it in process, and server.ts serves it. The objects
- * that it returns are frozen. It refuses a request by throwing a StatusError.
+ * Implements the verbs of the Kubernetes API on an in-memory store. Controllers and tests call them in
+ * process, and server.ts serves them over HTTP. Returned objects are frozen, and a rejected request throws a
+ * StatusError.
  */
 import { randomUUID } from 'node:crypto';
 import { admit, checkType, refuseUnknown } from './admission.ts';
@@ -41,7 +42,9 @@ export interface WriteOptions {
 }
 
 export interface PatchOptions extends WriteOptions {
-  /** Server-side apply only: takes fields away from their managers. */
+  /**
+   * Makes a server-side apply take over conflicting fields from their managers. Other patch types ignore it.
+   */
   readonly force?: boolean;
 }
 
@@ -53,7 +56,10 @@ export class Api {
   readonly #uid: () => string;
   readonly #deletion: Deletion;
   #kinds: { readonly of: unknown; readonly all: readonly Kind[] } = { of: undefined, all: BUILT_IN };
-  /** With a node, a deleted pod stays until the kubelet has stopped it. Without a node, it is gone at once. */
+  /**
+   * True if a fake kubelet is attached. A deleted pod then remains until the kubelet has stopped it, and
+   * otherwise it is removed at once.
+   */
   nodePresent = false;
 
   constructor({ clock = () => new Date(), uid = randomUUID, store = new Store() }: ApiOptions = {}) {
@@ -63,17 +69,17 @@ export class Api {
     this.#deletion = new Deletion(this, () => this.#now());
   }
 
-  /** All kinds that are served at this moment. */
+  /** Returns the built-in kinds and those of the currently installed CRDs. */
   kinds(): readonly Kind[] {
     const crds = this.store.list('customresourcedefinitions.apiextensions.k8s.io', undefined);
-    // the store returns the same array until a CRD changes
+    // The store returns the same array until a CRD changes, so the array serves as the cache key.
     if (crds !== this.#kinds.of) {
       this.#kinds = { of: crds, all: [...BUILT_IN, ...crds.flatMap(({ object }) => customKinds(object))] };
     }
     return this.#kinds.all;
   }
 
-  /** Throws NotFound when no such kind is served. */
+  /** Looks up a kind by the parts of its URL. Throws NotFound if it is not served. */
   kind(group: string, version: string, plural: string): Kind {
     const found = this.kinds().find(
       (one) => one.group === group && one.version === version && one.plural === plural,
@@ -82,14 +88,14 @@ export class Api {
     return found;
   }
 
-  /** By the apiVersion and kind that stand in an object. Throws NotFound. */
+  /** Looks up a kind by an object's `apiVersion` and `kind` fields. Throws NotFound if it is not served. */
   kindOf(apiVersion: string, name: string): Kind {
     const found = this.kinds().find((one) => apiVersionOf(one) === apiVersion && one.kind === name);
     if (!found) throw new StatusError('NotFound', `no matches for kind "${name}" in version "${apiVersion}"`);
     return found;
   }
 
-  /** Throws NotFound. */
+  /** Returns an object, or throws NotFound if it does not exist. */
   get(kind: Kind, namespace: string, name: string): JsonObject {
     return presented(kind, this.#stored(kind, namespace, name).object);
   }
@@ -126,8 +132,8 @@ export class Api {
   }
 
   /**
-   * Replaces the object, or only its status when that is the subresource. A resourceVersion in the body is a precondition; an update of a
-   * custom resource must have one.
+   * Replaces the object, or only its status when that is the subresource. A resourceVersion in the body is a
+   * precondition; an update of a custom resource must have one.
    */
   update(
     kind: Kind,
@@ -166,14 +172,19 @@ export class Api {
     return this.#replace(kind, stored, patched, options);
   }
 
-  /** Undefined: the object is gone. Otherwise the object as it is while it waits for its finalizers or its kubelet. */
+  /**
+   * Deletes an object. Returns undefined if it was removed at once, or the terminating object if it has to
+   * wait for finalizers or the kubelet.
+   */
   delete(kind: Kind, namespace: string, name: string, options: DeleteOptions = {}): JsonObject | undefined {
     const stored = this.#stored(kind, namespace, name);
     checkDelete(kind, stored, options);
     return options.dryRun ? undefined : this.#deletion.delete(kind, stored, options);
   }
 
-  /** Deletes all objects whose owners are gone, as the garbage collector does; returns how many there were. */
+  /**
+   * Deletes all objects whose owners are gone, as the garbage collector does; returns how many there were.
+   */
   collectGarbage(): number {
     return this.#deletion.collectGarbage();
   }
@@ -186,7 +197,6 @@ export class Api {
     return this.#find(kind, namespace, name)?.managers ?? [];
   }
 
-  // --- writing -------------------------------------------------------------------------------------------------------------------
 
   #apply(kind: Kind, namespace: string, name: string, body: Json, options: PatchOptions): JsonObject {
     if (!isObject(body)) throw new StatusError('BadRequest', 'an apply configuration must be an object');
@@ -220,7 +230,10 @@ export class Api {
     );
   }
 
-  /** managedFields are kept beside the object. Only a JSON Patch can address them, so they are added only for a patch that does. */
+  /**
+   * Returns the live object for a patch to modify. managedFields are stored separately, and are included only
+   * for a JSON Patch that refers to them.
+   */
   #withManagedFields(kind: Kind, stored: Stored, type: PatchType, body: Json): JsonObject {
     const live = presented(kind, stored.object);
     const reaches = type === 'json' && JSON.stringify(body).includes('"/metadata/managedFields');
@@ -229,7 +242,10 @@ export class Api {
       : live;
   }
 
-  /** For an update or a patch: the manager owns every field that it changed. */
+  /**
+   * Stores the result of an update or of a patch other than an apply. The field manager becomes the owner of
+   * every field that it changed.
+   */
   #replace(kind: Kind, stored: Stored, body: JsonObject, options: WriteOptions): JsonObject {
     const part = partOf(kind, body, options.subresource);
     const kept = options.subresource
@@ -251,7 +267,10 @@ export class Api {
     });
   }
 
-  /** Every write ends here: admission, generation, and the store. When nothing changed, nothing is written. */
+  /**
+   * The last step of every write: runs admission, sets the server's metadata and stores the object. A write
+   * that changes nothing is skipped.
+   */
   #write(
     kind: Kind,
     before: Stored | undefined,
@@ -261,7 +280,7 @@ export class Api {
   ): JsonObject {
     object.apiVersion = apiVersionOf(kind);
     object.kind = kind.kind;
-    // admission puts the uid of a Job into its labels
+    // Assign the UID before admission, which copies a Job's UID into its labels.
     if (!before) object.metadata = { ...metadataOf(object), uid: this.#uid() };
     admit(kind, object, before && presented(kind, before.object), options.onDropped ?? (() => {}));
     const final = this.#withServerMetadata(kind, before?.object, object);
@@ -269,7 +288,8 @@ export class Api {
     const next = storedForm(kind, final);
     if (before && isUnchanged(before, next, managers)) return presented(kind, before.object);
     if (options.dryRun) return final;
-    // Its last finalizer is gone. Measured: watchers see the object deleted, and no change before that.
+    // Removing the last finalizer of a terminating object deletes it. As observed on a real API server,
+    // watchers get DELETED without a preceding MODIFIED.
     const ends = isLeaving(final) && !hasFinalizers(final) && kind.kind !== 'Namespace';
     if (before && ends && !(kind.kind === 'Pod' && this.nodePresent)) {
       this.#deletion.remove(before);
@@ -337,7 +357,7 @@ export class Api {
   }
 }
 
-/** Fields that an update cannot change: the server ignores them in the body. */
+/** The metadata fields that an update cannot change. Their values in the request body are ignored. */
 const OF_THE_SERVER = [
   'uid',
   'creationTimestamp',
@@ -349,7 +369,10 @@ const OF_THE_SERVER = [
   'resourceVersion',
 ];
 
-/** Only the status, or everything but the status. */
+/**
+ * Returns the part of an object that a write may change: the status for the status subresource, and otherwise
+ * everything else.
+ */
 function partOf(kind: Kind, object: JsonObject, subresource: 'status' | undefined): JsonObject {
   if (!kind.status) return object;
   if (subresource)
@@ -363,10 +386,15 @@ function pick(object: JsonObject, key: string): JsonObject {
   return value === undefined ? {} : { [key]: value };
 }
 
-/** The generation counts changes of this part. */
+/**
+ * Returns an object without its metadata and status. A change of this part increments metadata.generation.
+ */
 const specOf = ({ metadata, status, ...rest }: JsonObject): JsonObject => rest;
 
-/** Equal parts change no ownership. Most writes are to the status alone, so this leaves out most of the object. */
+/**
+ * Drops the top-level fields that are equal in both objects, since they cannot change field ownership. This
+ * saves work, because most writes change only the status.
+ */
 function withoutEqualParts(before: JsonObject, after: JsonObject): readonly [JsonObject, JsonObject] {
   const differing = (object: JsonObject, other: JsonObject): JsonObject =>
     Object.fromEntries(Object.entries(object).filter(([key, value]) => !same(value, other[key])));
@@ -381,7 +409,10 @@ function isUnchanged(before: Stored, next: JsonObject, managers: Managers): bool
   return same(withoutVersion(before.object), withoutVersion(next)) && sameManagers(before.managers, managers);
 }
 
-/** Kubernetes adds five random characters, and cuts what is in front of them so that the name can be a label. */
+/**
+ * Returns an unused name for `metadata.generateName`. Like Kubernetes, it appends five random characters, and
+ * truncates the prefix so that the name fits in a label.
+ */
 function generatedName(
   kind: Kind,
   metadata: JsonObject,

@@ -1,4 +1,7 @@
-/** Server-side apply: merges the intent of a manager into the live object, by ownership (Kubernetes documentation, "Server-Side Apply"). */
+/**
+ * Implements server-side apply, which merges a field manager's intent (its applied configuration) into the
+ * live object according to field ownership. See "Server-Side Apply" in the Kubernetes documentation.
+ */
 import { byDepth, elementsOf, type FieldSet, fieldsOf, humanPath, type Path } from './fields.ts';
 import { copy, isObject, type Json, type JsonObject, same } from './json.ts';
 import { itemKey, type Shape } from './list-types.ts';
@@ -7,13 +10,19 @@ import { StatusError } from './status-error.ts';
 
 export interface Merged {
   readonly object: JsonObject;
-  /** The fields of the intent: the manager owns these and no others. */
+  /** The fields of the applied configuration, which are exactly those that the manager now owns. */
   readonly owned: FieldSet;
-  /** Fields that other managers lose: taken by force, or removed with the map or item around them. */
+  /**
+   * The fields that other managers lose, because they were taken by force or removed with their enclosing map
+   * or list item.
+   */
   readonly taken: readonly Path[];
 }
 
-/** Throws Conflict, with manager and field, when another manager owns a field that would change, unless `force` is given. */
+/**
+ * Merges an applied configuration into the live object. Unless `force` is set, throws a Conflict that names
+ * the manager and field if a field of another manager would change.
+ */
 export function applyIntent(
   live: JsonObject,
   intent: JsonObject,
@@ -25,7 +34,8 @@ export function applyIntent(
   const wanted = fieldsOf(intent, shape);
   const current = fieldsOf(live, shape);
   const contested = [...wanted].filter(([path, value]) => {
-    // null stands for an empty map or an item itself: to want it there contradicts no other manager
+    // Null represents the mere presence of an empty map or a list item, which never conflicts with another
+    // manager.
     const differs = value !== null && !same(value, current.get(path));
     return differs && othersOwning(managers, path, id).length > 0;
   });
@@ -71,7 +81,10 @@ interface FieldConflict {
   readonly field: string;
 }
 
-/** One conflict is one line; several are grouped by owner. */
+/**
+ * Formats field conflicts for the error message: a single one on one line, and several grouped by their
+ * owner.
+ */
 function listed(conflicts: readonly FieldConflict[]): string {
   const [only, ...others] = conflicts;
   if (only && others.length === 0) return `1 conflict: conflict with ${only.owner}: ${only.field}`;
@@ -86,7 +99,7 @@ const described = ({ name, subresource, operation, apiVersion }: Manager): strin
   (subresource ? ` with subresource ${JSON.stringify(subresource)}` : '') +
   (operation === 'Update' ? ` using ${apiVersion}` : '');
 
-/** Writes every field of `intent` over `base`; lists are merged by their types. */
+/** Merges `intent` into `base` in place. Each list is merged according to its list type. */
 function mergeInto(base: JsonObject, intent: JsonObject, shape: Shape): JsonObject {
   for (const [key, value] of Object.entries(intent)) {
     if (value !== null || shape.keepsNull) base[key] = merged(base[key], value, shape.child(key));
@@ -120,8 +133,8 @@ function mergedList(base: Json[], intent: Json[], shape: Shape): Json[] {
 }
 
 /**
- * The items of both lists in the order of the intent, as Kubernetes merges them: an item that is only in the live list stays before the
- * next item that both lists have.
+ * Merges two lists as Kubernetes does. The items follow the order of `intent`, and an item that is only in
+ * the live list stays before the next item that both lists have.
  */
 function mergedItems(
   base: readonly Json[],
@@ -158,7 +171,8 @@ function remove(node: Json | undefined, path: readonly string[], shape: Shape): 
   if (element.startsWith('f:') && isObject(node)) {
     const key = element.slice(2);
     if (rest.length === 0) {
-      // The manager applied an empty map. Fields that others have put into it since belong to them, so the map stays.
+      // If the manager had applied an empty map and others have since added fields to it, keep the map,
+      // because they own those fields.
       if (isEmpty(node[key]) || !isObject(node[key]) || shape.child(key).atomicMap) delete node[key];
     } else {
       const child = node[key];

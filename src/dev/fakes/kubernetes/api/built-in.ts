@@ -1,11 +1,17 @@
-/** Checks of the built-in kinds: only those that the operator or its users can notice (limits: docs/reference/embedded-cluster.md). */
+/**
+ * Validates objects of the built-in kinds, with only the rules that the operator or its users can notice.
+ * docs/reference/embedded-cluster.md lists the limits.
+ */
 import { quantity } from '../../../../kubernetes/quantity.ts';
 import { at, isObject, type Json, type JsonObject, same, textAt } from './json.ts';
 import type { Kind } from './kinds.ts';
 import { scheduleFault } from './schedule.ts';
 import { type Fault, StatusError } from './status-error.ts';
 
-/** Throws BadRequest for an object that cannot even be parsed. */
+/**
+ * Returns the validation errors of a built-in object. Throws BadRequest for an object that a real API server
+ * could not decode.
+ */
 export function builtInFaults(kind: Kind, object: JsonObject, before: JsonObject | undefined): Fault[] {
   switch (kind.kind) {
     case 'StatefulSet':
@@ -30,7 +36,7 @@ const required = (object: JsonObject, ...fields: readonly string[]): Fault[] =>
     .filter((field) => [undefined, ''].includes(at(object, ...field.split('.')) as undefined | ''))
     .map((field) => ({ field, message: 'Required value', reason: 'FieldValueRequired' }));
 
-/** Fields of a live StatefulSet that may change (Kubernetes API reference). */
+/** The spec fields of an existing StatefulSet that an update may change (Kubernetes API reference). */
 const MUTABLE = [
   'replicas',
   'ordinals',
@@ -54,7 +60,10 @@ function statefulSetChanges(object: JsonObject, before: JsonObject | undefined):
   return [{ field: 'spec', reason: 'FieldValueForbidden', message }];
 }
 
-/** The server adds defaults to claim templates when it stores them. Without them, an unchanged template does not look changed. */
+/**
+ * Strips the fields that an API server adds to volume claim templates, so that an unchanged template compares
+ * as equal.
+ */
 const withoutDefaults = (value: Json): Json => {
   if (Array.isArray(value)) return value.map(withoutDefaults);
   if (!isObject(value)) return value;
@@ -79,7 +88,10 @@ function claimChanges(object: JsonObject, before: JsonObject | undefined): Fault
   return [{ field: 'spec.resources.requests.storage', reason: 'FieldValueForbidden', message }];
 }
 
-/** A Job ends, so its containers may not be started again for ever. */
+/**
+ * Returns an error unless a Job's pod template has the restartPolicy OnFailure or Never, which lets the Job
+ * finish.
+ */
 function restarting(object: JsonObject, template: string): Fault[] {
   const field = `${template}.spec.restartPolicy`;
   if (['OnFailure', 'Never'].includes(textAt(object, ...field.split('.')) ?? '')) return [];
@@ -111,7 +123,10 @@ function scheduleFaults(cronJob: JsonObject): Fault[] {
 const MICROSECONDS = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z$/;
 const LONGEST_NOTE = 1_024;
 
-/** Measured: times need microseconds, reporter and reason are required, and of an existing Event only the series may change. */
+/**
+ * Validates an events.k8s.io Event as a real API server was observed to: its time needs microseconds, the
+ * reporter and reason are required, and an update may change only the series.
+ */
 function eventFaults(event: JsonObject, before: JsonObject | undefined): Fault[] {
   const time = textAt(event, 'eventTime') ?? '';
   if (!MICROSECONDS.test(time)) {

@@ -1,11 +1,17 @@
-/** CEL rules of a schema (`x-kubernetes-validations`), with those of Kubernetes' functions for quantities that CRDs use. */
+/**
+ * Evaluates the CEL rules of a CRD's schema (`x-kubernetes-validations`), including the Kubernetes quantity
+ * functions that our CRDs use.
+ */
 import { type CelInput, CelScalar, celEnv, celFunc, celMethod, isCelError, parse, plan } from '@bufbuild/cel';
 import { quantity } from '../../../../kubernetes/quantity.ts';
 import { isObject, type Json, typeOf } from './json.ts';
 import { propertyOf, type Rule, type Schema } from './schema.ts';
 import type { Fault } from './status-error.ts';
 
-/** A quantity is a double here: rules only compare them. */
+/**
+ * The CEL environment with the quantity functions. A double is enough to represent a quantity, because rules
+ * only compare quantities.
+ */
 const env = celEnv({
   funcs: [
     celFunc('quantity', [CelScalar.STRING], CelScalar.DOUBLE, (text) => {
@@ -21,7 +27,7 @@ const env = celEnv({
 });
 
 type Program = (variables: Record<string, CelInput>) => unknown;
-/** Compiled rules by their text: few rules are checked on many objects. */
+/** A cache of compiled CEL rules by their text, since the same few rules run on many objects. */
 const programs = new Map<string, Program>();
 
 function compiled(rule: string): Program {
@@ -32,7 +38,10 @@ function compiled(rule: string): Program {
   return program;
 }
 
-/** The last input that each schema's rules have passed. Most writes leave the spec as it is. */
+/**
+ * The last input that passed each schema's rules. Most writes leave the spec unchanged, so they can skip the
+ * evaluation.
+ */
 const lastValid = new WeakMap<Schema, string>();
 
 export function celFaults(schema: Schema, value: Json, before: Json | undefined, path: string): Fault[] {
@@ -44,7 +53,10 @@ export function celFaults(schema: Schema, value: Json, before: Json | undefined,
   return faults;
 }
 
-/** As in Kubernetes, a rule that mentions oldSelf is checked only when there is an old value. */
+/**
+ * Evaluates the CEL rules of a value and its children. As in Kubernetes, a rule that mentions oldSelf runs
+ * only if there is an old value.
+ */
 function ruleFaults(schema: Schema, value: Json, before: Json | undefined, path: string): Fault[] {
   const { 'x-kubernetes-validations': rules = [] } = schema;
   const self = toCel(value);
@@ -68,7 +80,7 @@ function ruleFaults(schema: Schema, value: Json, before: Json | undefined, path:
 
 function messageOf({ rule, message, messageExpression }: Rule, variables: Record<string, CelInput>): string {
   const said = messageExpression === undefined ? undefined : compiled(messageExpression)(variables);
-  // as in Kubernetes, the plain message stands in for an expression that fails
+  // As in Kubernetes, fall back to the plain message if messageExpression fails.
   return typeof said === 'string' ? said : (message ?? `failed rule: ${rule}`);
 }
 
@@ -86,7 +98,10 @@ function childFaults(schema: Schema, value: Json, before: Json | undefined, path
   });
 }
 
-/** A reserved word of CEL. Kubernetes 1.29 knows such a field only in this form. */
+/**
+ * Escapes the field name `namespace`, which is a reserved word in CEL. Kubernetes 1.29 accepts only the
+ * escaped form.
+ */
 const escaped = (key: string): string => (key === 'namespace' ? '__namespace__' : key);
 
 function toCel(value: Json): CelInput {

@@ -1,9 +1,12 @@
-/** Defaults of the built-in kinds: only those that the operator or its users can notice. */
+/** Fills in those defaults of the built-in kinds that the operator or its users can notice. */
 import { at, isObject, type Json, type JsonObject, metadataOf } from './json.ts';
 import { customKinds, type Kind } from './kinds.ts';
 import { StatusError } from './status-error.ts';
 
-/** Changes `object` in place. Throws BadRequest for an object that cannot be parsed. */
+/**
+ * Fills in the defaults of a built-in object in place. Throws BadRequest for an object that a real API server
+ * could not decode.
+ */
 export function builtInDefaults({ kind }: Kind, object: JsonObject, before: JsonObject | undefined): void {
   if (kindHasSpec(kind)) object.spec ??= {};
   const spec = isObject(object.spec) ? object.spec : undefined;
@@ -72,7 +75,7 @@ const kindHasSpec = (kind: string): boolean =>
     'CronJob',
   ].includes(kind);
 
-/** A new Job also gets labels by which it finds its pods. */
+/** Fills in a Job's defaults. A new Job also gets the selector and labels that identify its pods. */
 function jobDefaults(job: JsonObject, spec: JsonObject, isNew: boolean): void {
   if (spec.completions === undefined && spec.parallelism === undefined) spec.completions = 1;
   spec.parallelism ??= 1;
@@ -92,7 +95,7 @@ function jobDefaults(job: JsonObject, spec: JsonObject, isNew: boolean): void {
     template.metadata = { ...metadataOf(template), labels };
     spec.selector = { matchLabels: found };
   }
-  // measured: a Job without labels takes all those of its pods
+  // As observed on a real API server, a Job without labels inherits those of its pod template.
   if (!at(job, 'metadata', 'labels'))
     job.metadata = { ...metadataOf(job), labels: { ...labelsOf(template) } };
 }
@@ -102,14 +105,19 @@ const labelsOf = (object: JsonObject): JsonObject => {
   return isObject(labels) ? labels : {};
 };
 
-/** `serviceAccount` is the old name of `serviceAccountName`: the server fills in the one that is missing. */
+/**
+ * Sets both `serviceAccountName` and its deprecated alias `serviceAccount` if either is given, as a real API
+ * server does.
+ */
 function nameAccountTwice(podSpec: Json | undefined): void {
   if (!isObject(podSpec)) return;
   const account = podSpec.serviceAccountName || podSpec.serviceAccount;
   if (account) Object.assign(podSpec, { serviceAccountName: account, serviceAccount: account });
 }
 
-/** A client may write plain text into `stringData`; the server stores it as base64 in `data`. */
+/**
+ * Moves a Secret's plain `stringData` into `data` as base64. Throws BadRequest if `data` is not valid base64.
+ */
 function encodeStringData(secret: JsonObject): void {
   const { stringData, data } = secret;
   for (const value of Object.values(isObject(data) ? data : {})) {

@@ -1,6 +1,6 @@
 /**
- * Deletion. An object that somebody has to release first (finalizers, a kubelet) gets a deletionTimestamp and waits; then it is removed,
- * and the objects that it owned are deleted.
+ * Implements deletion and garbage collection. An object that must wait for finalizers or the kubelet first
+ * gets a deletionTimestamp. When it is removed, the objects that it owned are deleted too.
  */
 import { at, type JsonObject, metadataOf, textAt } from './json.ts';
 import { customKinds, type Kind, resourceKey } from './kinds.ts';
@@ -31,14 +31,17 @@ export class Deletion {
     this.#now = now;
   }
 
-  /** Undefined: the object is gone. Otherwise the object as it is while it waits. */
+  /**
+   * Deletes an object. Returns undefined if it was removed at once, or the terminating object if it has to
+   * wait.
+   */
   delete(kind: Kind, stored: Stored, options: DeleteOptions): JsonObject | undefined {
     const { store } = this.#api;
     const uid = uidOf(stored.object);
     if ((options.propagation ?? defaultPropagation(kind)) === 'Orphan') this.#orphanDependents(uid);
     const held = hasFinalizers(stored.object);
     const grace = kind.kind === 'Pod' ? (options.gracePeriodSeconds ?? graceOf(stored.object)) : 0;
-    // a pod without an address runs nowhere: there is nothing to stop
+    // A pod without an IP address has not started, so the kubelet has nothing to stop.
     const running = this.#api.nodePresent && at(stored.object, 'status', 'podIP') !== undefined && grace > 0;
     if (kind.kind === 'Namespace') return this.#deleteNamespace(stored);
     if (options.propagation === 'Foreground') this.#deleteDependents(stored);
@@ -52,7 +55,7 @@ export class Deletion {
     return undefined;
   }
 
-  /** Removes the object at once, also when it still has finalizers. */
+  /** Removes the object at once, even if it still has finalizers, and deletes its dependents. */
   remove(stored: Stored): void {
     const { store } = this.#api;
     store.remove(stored);
@@ -74,12 +77,15 @@ export class Deletion {
     return orphans.length;
   }
 
-  /** Writes the deletionTimestamp on the object, when `needed`. Pods always get one: watchers see a pod leave before it is gone. */
+  /**
+   * Sets the object's deletionTimestamp if `needed`. Pods always get one, so that watchers see a pod
+   * terminate before it disappears.
+   */
   #mark(stored: Stored, grace: number, needed: boolean): Stored {
     if (!needed) return stored;
     const metadata = {
       ...metadataOf(stored.object),
-      // as on a real server, the time by which it must have ended
+      // As on a real API server, the timestamp is the end of the grace period.
       deletionTimestamp: timestamp(new Date(Date.parse(this.#now()) + grace * 1_000)),
       deletionGracePeriodSeconds: grace,
     };
@@ -107,12 +113,16 @@ export class Deletion {
     }
   }
 
-  /** The namespace takes no new objects from now on, and is removed with the last one in it. */
+  /**
+   * Marks a namespace as Terminating and deletes its contents. It accepts no new objects, and is removed once
+   * it is empty.
+   */
   #deleteNamespace(stored: Stored): JsonObject | undefined {
     if (isLeaving(stored.object)) return stored.object;
     const object = { ...stored.object, status: { phase: 'Terminating' } };
     const marked = this.#mark({ ...stored, object }, 0, true);
-    // The real namespace controller may delete the Secrets first. The operator has to cope with that, so it happens here every time.
+    // The real namespace controller may delete the Secrets first. The operator has to cope with that, so it
+    // happens here every time.
     const order = ({ resource }: Stored) => (resource === 'secrets.' ? 0 : 1);
     const inside = this.#inside(stored.name).sort((a, b) => order(a) - order(b));
     for (const one of inside) this.#deleteIfThere(one);
@@ -130,7 +140,7 @@ export class Deletion {
     return [...this.#api.store.all()].filter((stored) => stored.namespace === namespace);
   }
 
-  /** The object may be gone already, together with another one. */
+  /** Deletes an object unless a cascading deletion has already removed it. */
   #deleteIfThere({ resource, namespace, name }: Stored): void {
     const kind = this.#api.kinds().find((one) => resourceKey(one) === resource);
     const stored = this.#api.store.get(resource, namespace, name);
@@ -138,14 +148,16 @@ export class Deletion {
   }
 }
 
-/** What happens to the objects that the deleted one owns, when the client does not say it. The Jobs API is older than this question. */
+/**
+ * Returns the propagation policy for a deletion that specifies none. Kubernetes orphans a Job's pods by
+ * default, for backward compatibility.
+ */
 export const defaultPropagation = ({ kind }: Kind) => (kind === 'Job' ? 'Orphan' : 'Background');
 
-/** Finalizers name those that the deletion has to wait for. */
 export function hasFinalizers(object: JsonObject): boolean {
   const finalizers = at(object, 'metadata', 'finalizers');
   return Array.isArray(finalizers) && finalizers.length > 0;
 }
 
-/** terminationGracePeriodSeconds; Kubernetes' default is 30. */
+/** Returns a pod's terminationGracePeriodSeconds, or the Kubernetes default of 30. */
 const graceOf = (pod: JsonObject): number => Number(at(pod, 'spec', 'terminationGracePeriodSeconds') ?? 30);

@@ -1,4 +1,7 @@
-/** Discovery: kubectl asks for groups, versions and resources before it does anything. */
+/**
+ * Builds the discovery documents of API groups, versions and resources, which kubectl requests before any
+ * command.
+ */
 import type { JsonObject } from './json.ts';
 import { apiVersionOf, type Kind } from './kinds.ts';
 
@@ -26,7 +29,7 @@ export function groupList(kinds: readonly Kind[]): JsonObject {
   return { kind: 'APIGroupList', apiVersion: 'v1', groups: [...groups.values()].map(groupOf) };
 }
 
-/** Undefined: the group is not served. */
+/** Returns the APIGroup discovery document, or undefined if the group is not served. */
 export function group(kinds: readonly Kind[], name: string): JsonObject | undefined {
   const own = kinds.filter((kind) => kind.group === name);
   return own.length > 0 ? { kind: 'APIGroup', apiVersion: 'v1', ...groupOf(own) } : undefined;
@@ -40,7 +43,7 @@ function groupOf(kinds: readonly Kind[]): JsonObject {
   return { name: kinds[0]?.group ?? '', versions, preferredVersion: versions[0] ?? {} };
 }
 
-/** Undefined: the version is not served. */
+/** Returns the APIResourceList of an API version, or undefined if that version is not served. */
 export function resourceList(kinds: readonly Kind[], apiVersion: string): JsonObject | undefined {
   const own = kinds.filter((kind) => apiVersionOf(kind) === apiVersion);
   if (own.length === 0) return undefined;

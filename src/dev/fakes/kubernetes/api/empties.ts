@@ -1,11 +1,14 @@
 /**
- * Measured: a real API server drops empty values from the spec of a workload or a Pod when it stores it, because its own types leave
- * them out. Custom resources keep theirs.
+ * Drops empty values from the spec of a workload or pod. A real API server was observed to do so, because its
+ * Go types omit empty fields. Custom resources keep their empty values.
  */
 import { isObject, type Json, type JsonObject } from './json.ts';
 import type { Kind } from './kinds.ts';
 
-/** Maps with keys that users choose: an empty value in such a map stays, an empty map goes. */
+/**
+ * The fields that are maps with user-defined keys. An empty value inside such a map is kept, but an empty map
+ * is dropped.
+ */
 const MAPS: ReadonlySet<string> = new Set([
   'labels',
   'annotations',
@@ -17,7 +20,7 @@ const MAPS: ReadonlySet<string> = new Set([
 
 const WITH_PODS: ReadonlySet<string> = new Set(['StatefulSet', 'Deployment', 'Job', 'CronJob', 'Pod']);
 
-/** Changes `object` in place. */
+/** Removes empty strings, lists and maps from the spec of a workload or pod, in place. */
 export function dropEmpties({ kind }: Kind, object: JsonObject): void {
   if (WITH_PODS.has(kind)) dropWithin(object.spec ?? null);
 }
@@ -31,7 +34,10 @@ function dropWithin(value: Json): void {
   }
 }
 
-/** Any other empty object has a meaning, as in `emptyDir: {}`, and stays. */
+/**
+ * True for an empty string, an empty list, or an empty map with user-defined keys. Other empty objects are
+ * kept, because they have a meaning, as in `emptyDir: {}`.
+ */
 const isDropped = (key: string, value: Json): boolean =>
   value === '' ||
   (Array.isArray(value) && value.length === 0) ||

@@ -1,14 +1,17 @@
-/** Events are served by two APIs, core/v1 and events.k8s.io/v1, with different names for the same fields. They are stored as core/v1. */
+/**
+ * Converts Events between core/v1 and events.k8s.io/v1, which have different names for the same fields. All
+ * Events are stored as core/v1.
+ */
 import { at, type JsonObject } from './json.ts';
 import type { Kind } from './kinds.ts';
 
 const isNew = ({ kind, group }: Kind): boolean => kind === 'Event' && group === 'events.k8s.io';
 
-/** The form in which an object of this kind is stored. */
+/** Converts an object to its stored form. Only an events.k8s.io Event changes, to core/v1. */
 export const stored = (kind: Kind, object: JsonObject): JsonObject =>
   isNew(kind) ? toCoreEvent(object) : object;
 
-/** A stored object in the form of `kind`. */
+/** Converts a stored object to the API version of `kind`. Only Events change. */
 export const presented = (kind: Kind, object: JsonObject): JsonObject =>
   isNew(kind) ? fromCoreEvent(object) : object;
 

@@ -1,4 +1,7 @@
-/** Serves one request to a resource: finds the verb for address and method, and answers with JSON, a Table or a stream. */
+/**
+ * Handles one HTTP request for a Kubernetes resource. It maps the URL and method to an API verb, and responds
+ * with JSON, a Table or a watch stream.
+ */
 import type { ServerResponse } from 'node:http';
 import { send } from './answer.ts';
 import type { Api, WriteOptions } from './api.ts';
@@ -18,11 +21,14 @@ import { bookmark, type WatchEvent, watch } from './watch.ts';
 
 export interface ExchangeOptions {
   readonly clock?: () => Date;
-  /** Text of a container's log. */
+  /** Returns a container's log for `kubectl logs`. */
   readonly logOf?: (namespace: string, pod: string, container: string) => string;
 }
 
-/** A real API server ends every watch after a while, and clients must connect again. So does this one. */
+/**
+ * The default timeout of a watch. As on a real API server, every watch ends eventually and the client must
+ * reconnect.
+ */
 const WATCH_SECONDS = 1_800;
 
 export class Exchange {
@@ -70,7 +76,7 @@ export class Exchange {
     else throw notAllowed();
   }
 
-  // --- collections ---------------------------------------------------------------------------------------------------------------
+  // The following methods handle requests for a collection.
 
   #collection(method: string): void {
     const { namespace } = this.#route;
@@ -157,7 +163,7 @@ export class Exchange {
     this.#response.write(`${JSON.stringify({ type, object })}\n`);
   }
 
-  // --- single objects --------------------------------------------------------------------------------------------------------------
+  // The following methods handle requests for a single object.
 
   #get(name: string): void {
     const live = this.#live(name);
@@ -221,7 +227,6 @@ export class Exchange {
       .end(this.#options.logOf?.(namespace, name, container) ?? '');
   }
 
-  // --- forms -----------------------------------------------------------------------------------------------------------------------
 
   #live(name: string): JsonObject {
     return this.#api.get(this.#kind, this.#route.namespace ?? '', name);
@@ -232,7 +237,7 @@ export class Exchange {
     return this.#route.subresource === 'status' ? { ...options, subresource: 'status' } : options;
   }
 
-  /** managedFields are kept beside the objects; answers have them in the metadata. */
+  /** Adds an object's managedFields, which are stored separately, to its metadata for a response. */
   #withManagedFields(object: JsonObject): JsonObject {
     const { namespace, name } = metadataOf(object);
     const managers = this.#api.managersOf(this.#kind, String(namespace ?? ''), String(name));
@@ -240,7 +245,7 @@ export class Exchange {
     return { ...object, metadata: { ...metadataOf(object), managedFields: toManagedFields(managers) } };
   }
 
-  /** One object in the form that the client asked for. */
+  /** Returns an object in the form that the client requested: as a Table, or in full. */
   #shown(object: JsonObject): JsonObject {
     if (!this.#asked.wantsTable) return this.#withManagedFields(object);
     const metadata = { resourceVersion: textAt(object, 'metadata', 'resourceVersion') ?? '' };

@@ -19,7 +19,7 @@ const run = ({ command: [program = '', ...args] }: ExecRequest): ExecRun => {
   };
 };
 
-/** What a client is sent, by the number of the stream. */
+/** Runs a command over WebSocket, and returns what the client received, by stream number. */
 async function exec(input: string, ...command: readonly string[]): Promise<Readonly<Record<number, string>>> {
   const server = await serveApi(new Api(), { exec: run });
   const query = new URLSearchParams(command.map((part): [string, string] => ['command', part]));

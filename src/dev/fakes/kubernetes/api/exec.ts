@@ -1,4 +1,7 @@
-/** `kubectl exec` over WebSocket (v5.channel.k8s.io). The first byte of each message names its stream. */
+/**
+ * Serves `kubectl exec` over WebSocket (v5.channel.k8s.io). The first byte of each message identifies its
+ * stream.
+ */
 import type { Server } from 'node:http';
 import type { Readable, Writable } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
@@ -7,7 +10,7 @@ import { isFromHere } from './loopback.ts';
 export interface ExecRequest {
   readonly namespace: string;
   readonly pod: string;
-  /** Undefined: the first one. */
+  /** The container's name, or undefined for the pod's first container. */
   readonly container: string | undefined;
   readonly command: readonly string[];
   readonly tty: boolean;
@@ -22,7 +25,7 @@ export interface ExecRun {
   kill(): void;
 }
 
-/** Undefined: there is no such container. */
+/** Starts a command in a container. Returns undefined if the container does not exist or is not running. */
 export type Exec = (request: ExecRequest) => ExecRun | undefined;
 
 const PATH = /^\/api\/v1\/namespaces\/([^/]+)\/pods\/([^/]+)\/exec$/;
@@ -63,7 +66,7 @@ async function connect(client: WebSocket, run: ExecRun): Promise<void> {
   const send = (stream: number, content: Buffer) => client.send(Buffer.concat([Buffer.of(stream), content]));
   run.stdout.on('data', (chunk: Buffer) => send(STREAM.stdout, chunk));
   run.stderr.on('data', (chunk: Buffer) => send(STREAM.stderr, chunk));
-  // the command may end before it has read everything
+  // Ignore write errors, because the command may exit before it has read all of its input.
   run.stdin.on('error', () => undefined);
   client.on('message', (message: Buffer) => {
     if (message[0] === STREAM.stdin) run.stdin.write(message.subarray(1));

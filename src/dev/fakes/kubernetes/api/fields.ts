@@ -1,6 +1,7 @@
 /**
- * The fields of an object, for ownership. A field set is a set of paths. A path is made of FieldsV1 elements (`f:name`, `k:{…}`, `v:…`),
- * joined by a separator that no element contains. A path that ends with `.` is the map or list item itself.
+ * Represents an object's fields as a set of paths, for tracking field ownership. A path consists of FieldsV1
+ * elements (`f:name`, `k:{…}`, `v:…`), joined by a separator that no element contains. A path that ends with
+ * `.` refers to the map or list item itself.
  */
 import { isObject, type Json, type JsonObject } from './json.ts';
 import { itemKey, type Shape } from './list-types.ts';
@@ -9,7 +10,7 @@ export type Path = string;
 export type FieldSet = ReadonlySet<Path>;
 
 const SEPARATOR = '\u0001';
-/** Only the server writes these, so no manager owns them. */
+/** The metadata fields that the API server controls, which no field manager owns. */
 const SERVER_METADATA: ReadonlySet<string> = new Set([
   'name',
   'namespace',
@@ -24,7 +25,10 @@ const SERVER_METADATA: ReadonlySet<string> = new Set([
   'generateName',
 ]);
 
-/** The leaves of an object with their values. Empty maps and items with a key can be owned themselves: their value is null. */
+/**
+ * Returns the leaf fields of an object, by path. Empty maps and keyed list items can be owned too, so they
+ * are included with the value null.
+ */
 export function fieldsOf(object: JsonObject, shape: Shape): Map<Path, Json> {
   const found = new Map<Path, Json>();
   for (const [key, value] of Object.entries(object)) {
@@ -59,7 +63,10 @@ function collect(value: Json, shape: Shape, path: Path, into: Map<Path, Json>): 
 
 export const elementsOf = (path: Path): string[] => path.split(SEPARATOR);
 
-/** The order in which Kubernetes lists fields: at each level, the fields that end there come first. */
+/**
+ * Compares two paths in the order in which Kubernetes lists fields: at each level, leaves come before nested
+ * fields.
+ */
 export function byDepth(a: Path, b: Path): number {
   const [left, right] = [elementsOf(a), elementsOf(b)];
   const at = left.findIndex((element, index) => element !== right[index]);
@@ -68,7 +75,7 @@ export function byDepth(a: Path, b: Path): number {
   return (left[at] ?? '') < (right[at] ?? '') ? -1 : 1;
 }
 
-/** `.spec.containers[name="mysqld"].image`: the form in which kubectl prints a conflict. */
+/** Formats a path as kubectl prints it in a conflict, such as `.spec.containers[name="mysqld"].image`. */
 export function humanPath(path: Path): string {
   return elementsOf(path)
     .filter((element) => element !== '.')
@@ -83,7 +90,7 @@ export function humanPath(path: Path): string {
     .join('');
 }
 
-/** FieldsV1, the form that managedFields have on the wire. */
+/** Converts a field set to FieldsV1, the wire format of managedFields. */
 export function toFieldsV1(set: FieldSet): JsonObject {
   const root: JsonObject = {};
   for (const path of [...set].sort()) {
@@ -98,7 +105,7 @@ export function toFieldsV1(set: FieldSet): JsonObject {
   return root;
 }
 
-/** The leaves of a FieldsV1 tree, for a client that writes managedFields itself. */
+/** Converts a FieldsV1 tree to a field set, for a client that writes managedFields itself. */
 export function fromFieldsV1(tree: JsonObject, path: readonly string[] = []): Set<Path> {
   const found = new Set<Path>();
   for (const [element, child] of Object.entries(tree)) {

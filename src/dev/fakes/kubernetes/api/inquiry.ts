@@ -1,4 +1,4 @@
-/** Reads from query, headers and body what a client asks for. */
+/** Parses the query, headers and body of a request to the fake API server. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { parse as parseYaml } from 'yaml';
 import { messageOf } from '../../../../util/message-of.ts';
@@ -17,7 +17,7 @@ const MEDIA: Readonly<Record<string, PatchType>> = {
   'application/strategic-merge-patch+json': 'strategic',
 };
 
-/** Formats of whole objects. */
+/** The media types in which a client may send a complete object, as opposed to a patch. */
 const WHOLE = ['application/json', 'application/yaml', PROTOBUF];
 
 export class Inquiry {
@@ -37,17 +37,23 @@ export class Inquiry {
     return (this.#headers.accept ?? '').includes('as=Table');
   }
 
-  /** Throws UnsupportedMediaType. */
+  /**
+   * The patch type that the Content-Type header names. Throws UnsupportedMediaType if the kind does not
+   * accept it.
+   */
   get patchType(): PatchType {
     const media = this.#media;
     const type = MEDIA[media];
-    // as on a real server, custom resources have no strategic merge patch
+    // As on a real API server, custom resources do not support strategic merge patches.
     const accepted = Object.keys(MEDIA).filter((one) => !this.#kind.schema || MEDIA[one] !== 'strategic');
     if (type && accepted.includes(media)) return type;
     throw unknownFormat(accepted);
   }
 
-  /** Undefined: the client asks for all objects. Throws BadRequest. */
+  /**
+   * The request's label and field selectors as one predicate, or undefined if it has neither. Throws
+   * BadRequest if one is invalid.
+   */
   get selector(): Selector | undefined {
     const labels = this.query.get('labelSelector');
     const fields = this.query.get('fieldSelector');
@@ -57,7 +63,10 @@ export class Inquiry {
     return (object) => byLabel(object) && byField(object);
   }
 
-  /** Parsed from JSON, from YAML, which an apply may send, or from protobuf. Throws BadRequest. */
+  /**
+   * The request body, parsed from JSON, protobuf or YAML, which an apply may send. Throws BadRequest if it is
+   * malformed.
+   */
   get body(): Json {
     if (this.#media === PROTOBUF) return fromProtobuf(this.#body);
     const text = this.#body.toString();
@@ -68,7 +77,7 @@ export class Inquiry {
     }
   }
 
-  /** Throws UnsupportedMediaType or BadRequest. */
+  /** The request body as a complete object. Throws UnsupportedMediaType or BadRequest if it is not one. */
   get object(): JsonObject {
     const media = this.#media;
     if (media && !WHOLE.includes(media)) throw unknownFormat(WHOLE);
@@ -77,10 +86,14 @@ export class Inquiry {
     return body;
   }
 
-  /** `warn` is called for each dropped field, unless the client wants an error for it or ignores it. */
+  /**
+   * Parses the options of a write. `warn` is called for each unknown field, unless fieldValidation is Strict
+   * or Ignore.
+   */
   writeOptions(warn: (text: string) => void): WriteOptions {
     const validation = this.query.get('fieldValidation');
-    // as on a real server: an apply must name its manager; for other writes the name of the client is the default
+    // As on a real API server, an apply must name its field manager, while other writes default to the
+    // client's User-Agent.
     const agent = MEDIA[this.#media] === 'apply' ? undefined : this.#headers['user-agent']?.split('/')[0];
     const manager = this.query.get('fieldManager') ?? agent;
     return {
@@ -99,7 +112,9 @@ export class Inquiry {
     };
   }
 
-  /** kubectl sends them in the body; other clients may use the query. */
+  /**
+   * Parses the options of a deletion. kubectl sends them in the body, and other clients may use the query.
+   */
   deleteOptions(): DeleteOptions {
     const body = this.#body.length === 0 ? {} : this.object;
     const grace = body.gracePeriodSeconds ?? this.query.get('gracePeriodSeconds');

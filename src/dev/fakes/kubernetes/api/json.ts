@@ -1,4 +1,7 @@
-/** Plain JSON. The API server takes objects of any kind and trusts nothing in them that it has not checked. */
+/**
+ * Types and helpers for untyped JSON. The fake API server accepts objects of any kind, so it checks each
+ * value's type when reading it.
+ */
 import { isRecord } from '../../../../util/is-record.ts';
 
 export type Json = null | boolean | number | string | Json[] | JsonObject;
@@ -8,7 +11,7 @@ export interface JsonObject {
 
 export const isObject = (value: unknown): value is JsonObject => isRecord(value);
 
-/** The value at a path of field names; undefined: there is none. */
+/** Returns the value at a path of field names, or undefined if there is none. */
 export function at(value: Json | undefined, ...path: readonly string[]): Json | undefined {
   return path.reduce<Json | undefined>((node, key) => (isObject(node) ? node[key] : undefined), value);
 }
@@ -31,7 +34,10 @@ export function typeOf(value: Json): string {
   return typeof value;
 }
 
-/** Several times as quick as structuredClone, as JSON has neither Dates nor cycles. */
+/**
+ * Returns a deep copy. It is several times faster than structuredClone, because JSON has neither Dates nor
+ * cycles.
+ */
 export function copy<T extends Json>(value: T): T;
 export function copy(value: Json): Json {
   if (Array.isArray(value)) return value.map((item) => copy(item));

@@ -1,4 +1,7 @@
-/** The kinds that are served: the built-in ones that the operator and its users need, and those of CustomResourceDefinitions. */
+/**
+ * Describes the kinds that the fake API server serves: the built-in ones that the operator and its users
+ * need, and those of CustomResourceDefinitions.
+ */
 import { at, isObject, type Json, type JsonObject, textAt } from './json.ts';
 import type { Schema } from './schema.ts';
 
@@ -11,9 +14,12 @@ export interface Kind {
   readonly shortNames: readonly string[];
   readonly categories: readonly string[];
   readonly namespaced: boolean;
-  /** Status is a subresource: a write to the object does not change it, and a write to the status changes nothing else. */
+  /**
+   * True if the kind has a status subresource. A write to the object then ignores the status, and a write to
+   * the status changes nothing else.
+   */
   readonly status: boolean;
-  /** Paths of the scale subresource. */
+  /** The JSON paths of the fields behind the scale subresource, or undefined if the kind has none. */
   readonly scale:
     | {
         readonly specReplicas: string;
@@ -21,7 +27,7 @@ export interface Kind {
         readonly selector: string | undefined;
       }
     | undefined;
-  /** Only custom resources have one. */
+  /** The OpenAPI schema of a custom resource. It is undefined for built-in kinds. */
   readonly schema: Schema | undefined;
   readonly columns: readonly Column[];
 }
@@ -37,7 +43,10 @@ export interface Column {
 export const apiVersionOf = ({ group, version }: Pick<Kind, 'group' | 'version'>): string =>
   group ? `${group}/${version}` : version;
 
-/** Key of a kind in the store: all versions are stored together, and so are the Events of both APIs. */
+/**
+ * Returns the key under which a kind's objects are stored. All versions share one key, and so do the Events
+ * of both API groups.
+ */
 export const resourceKey = ({ group, plural }: Pick<Kind, 'group' | 'plural'>): string =>
   `${plural}.${group === 'events.k8s.io' ? '' : group}`;
 

@@ -1,6 +1,7 @@
 /**
- * How lists and maps merge (Kubernetes API reference, x-kubernetes-list-type and -map-keys). The schema of a custom resource says it; for
- * the built-in kinds it is written here, as far as they are served. Every other list is atomic.
+ * Determines how lists and maps are merged (Kubernetes API reference, x-kubernetes-list-type and
+ * x-kubernetes-list-map-keys). Custom resources declare this in their schema, and tables here cover the
+ * served built-in kinds. Every other list is atomic.
  */
 import type { Kind } from './kinds.ts';
 import type { Schema } from './schema.ts';
@@ -32,7 +33,7 @@ const BUILT_IN: Readonly<Record<string, ListType>> = {
   secrets: map('name'),
 };
 
-/** A write replaces these maps as a whole. */
+/** The map fields of built-in kinds that an apply replaces as a whole instead of merging. */
 const ATOMIC_MAPS: ReadonlySet<string> = new Set([
   'selector',
   'nodeSelector',
@@ -43,11 +44,14 @@ const ATOMIC_MAPS: ReadonlySet<string> = new Set([
   'resourceFieldRef',
 ]);
 
-/** How the value at one place of an object merges. Unknown fields are atomic lists and granular maps. */
+/**
+ * Describes how the value at one position in an object is merged. By default, lists are replaced as a whole
+ * and maps are merged key by key.
+ */
 export interface Shape {
   readonly list: ListType;
   readonly atomicMap: boolean;
-  /** Null is a value in the unknown fields of this map. */
+  /** True if an apply keeps null values in this map, because its schema preserves unknown fields. */
   readonly keepsNull?: boolean;
   child(field: string): Shape;
   item(): Shape;
@@ -65,7 +69,7 @@ function builtInShape(field: string, kind: string): Shape {
           ? map('port', 'protocol')
           : map('containerPort', 'protocol')
         : (BUILT_IN[field] ?? ATOMIC),
-    // the selector of a Service is a plain map of strings, and it is atomic too
+    // A Service's selector is a plain map of strings, but it is atomic like a LabelSelector.
     atomicMap: ATOMIC_MAPS.has(field),
     child: (name) => builtInShape(name, kind),
     item: () => builtInShape('', kind),
@@ -103,10 +107,13 @@ function customShape(schema: Schema | undefined, root = false): Shape {
   };
 }
 
-/** Kubernetes fills in these keys before it compares items. */
+/** The defaults that Kubernetes gives to the key fields of list items before it compares the items. */
 const DEFAULT_KEYS: Readonly<Record<string, string>> = { protocol: 'TCP' };
 
-/** Identifies an item of a list of type `map`: two items with the same keys give the same text. */
+/**
+ * Returns a string that identifies an item in a list of type `map`. Items with equal key fields get the same
+ * string.
+ */
 export function itemKey(item: unknown, keys: readonly string[]): string {
   const record = typeof item === 'object' && item !== null ? (item as Record<string, unknown>) : {};
   return JSON.stringify(

@@ -1,4 +1,4 @@
-/** Lists in pages. */
+/** Implements paginated lists with `limit` and continue tokens. */
 import type { Api } from './api.ts';
 import { type JsonObject, metadataOf } from './json.ts';
 import type { Kind } from './kinds.ts';
@@ -20,8 +20,8 @@ export interface Page {
 }
 
 /**
- * A page begins after the last name of the page before, so objects that come or go meanwhile move no other object to another page. Throws
- * Expired for a token from before a compaction.
+ * Returns one page of a list. A page starts after the last name of the previous one, so creations and
+ * deletions in between do not shift other objects. Throws Expired for a token from before a compaction.
  */
 export function listPage(
   api: Api,
@@ -40,7 +40,8 @@ export function listPage(
     items,
     resourceVersion: `${version}`,
     next: remaining > 0 && last ? encode({ version, after: keyOf(last) }) : undefined,
-    // measured: not told when there is a selector, as the server would have to read all of them
+    // A real API server was observed to omit this count when there is a selector, since it would have to read
+    // all objects.
     remaining: remaining > 0 && !matches ? remaining : undefined,
   };
 }
@@ -59,7 +60,7 @@ function decode(token: string): { version: number; after: string } {
     const { version, after } = parsed as { version: unknown; after: unknown };
     if (typeof version === 'number' && typeof after === 'string') return { version, after };
   } catch {
-    // the error below tells it
+    // An unparsable token gets the same error as an incomplete one, below.
   }
   throw new StatusError('BadRequest', 'continue key is not valid');
 }

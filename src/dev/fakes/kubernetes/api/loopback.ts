@@ -1,10 +1,13 @@
 /**
- * Who may speak to a server that is for the person on this machine. A web page that is open in the same browser reaches loopback, too: it shows by its
- * Origin, or by a name of its own that leads here.
+ * Protects the local development servers from web pages. Any page in the user's browser can reach loopback,
+ * but its requests have a foreign Origin header or, with DNS rebinding, a foreign Host header.
  */
 import type { IncomingMessage } from 'node:http';
 
-/** `ownPage`: the server has a page, which may speak to it. */
+/**
+ * True if the request names a loopback host and does not come from a web page. With `ownPage`, requests from
+ * the server's own page are accepted too.
+ */
 export function isFromHere({ headers }: IncomingMessage, ownPage = false): boolean {
   const host = headers.host ?? '';
   if (!/^(127\.0\.0\.1|localhost|\[::1\])(:\d+)?$/.test(host)) return false;

@@ -1,4 +1,7 @@
-/** The managers of one object and the fields that each of them owns. They are kept beside the object and sent as managedFields. */
+/**
+ * Tracks an object's field managers and the fields that each owns. They are stored separately from the
+ * object, and sent to clients as managedFields.
+ */
 import { type FieldSet, fromFieldsV1, type Path, toFieldsV1 } from './fields.ts';
 import { isObject, type Json, type JsonObject, same, textAt } from './json.ts';
 
@@ -13,17 +16,20 @@ export interface Manager {
 
 export type Managers = readonly Manager[];
 
-/** Identifies an entry: a manager has one for each operation and subresource. */
+/** Identifies an entry of managedFields. A manager has one entry for each operation and subresource. */
 export type ManagerId = Pick<Manager, 'name' | 'operation' | 'subresource'>;
 
 export const isSame = (a: ManagerId, b: ManagerId): boolean =>
   a.name === b.name && a.operation === b.operation && a.subresource === b.subresource;
 
-/** All other managers that own the field. */
+/** Returns the managers other than `id` that own the field at `path`. */
 export const othersOwning = (managers: Managers, path: Path, id: ManagerId): Managers =>
   managers.filter((manager) => !isSame(manager, id) && manager.fields.has(path));
 
-/** Replaces the entry of `manager` and takes the fields `taken` from all others. Entries without a field are dropped. */
+/**
+ * Replaces the entry of `manager` and takes the fields `taken` from all others. Entries without a field are
+ * dropped.
+ */
 export function withManager(managers: Managers, manager: Manager, taken: Iterable<Path> = []): Managers {
   const lost = new Set(taken);
   const others = managers
@@ -32,7 +38,9 @@ export function withManager(managers: Managers, manager: Manager, taken: Iterabl
   return [...others, manager].filter((one) => one.fields.size > 0);
 }
 
-/** After an update or a patch, the manager owns every field that it changed. */
+/**
+ * Returns an object's managers after an update or patch, which gives `manager` every field that it changed.
+ */
 export function afterUpdate(
   managers: Managers,
   manager: Manager,
@@ -56,7 +64,10 @@ export const sameManagers = (a: Managers, b: Managers): boolean =>
 
 export const sameFields = (a: FieldSet, b: FieldSet): boolean => a.size === b.size && a.isSubsetOf(b);
 
-/** Every read of an object needs its managedFields, and few writes change them: each set is converted once. */
+/**
+ * A cache of the FieldsV1 form of each field set. Every read of an object needs its managedFields, and few
+ * writes change them.
+ */
 const written = new WeakMap<FieldSet, JsonObject>();
 
 function fieldsV1Of(fields: FieldSet): JsonObject {
@@ -76,7 +87,10 @@ export const toManagedFields = (managers: Managers): Json =>
     ...(subresource ? { subresource } : {}),
   }));
 
-/** From managedFields that a client wrote: in this way kubectl moves from client-side to server-side apply. */
+/**
+ * Parses managedFields that a client wrote, as kubectl does when it migrates from client-side to server-side
+ * apply.
+ */
 export const fromManagedFields = (entries: Json | undefined): Managers =>
   (Array.isArray(entries) ? entries : []).filter(isObject).map((entry) => ({
     name: textAt(entry, 'manager') ?? 'unknown',

@@ -1,4 +1,4 @@
-/** Checks names, labels and annotations of every object. The messages are Kubernetes' own. */
+/** Validates the name, labels and annotations of every object, with the same messages as Kubernetes. */
 import { at, isObject, type JsonObject, metadataOf } from './json.ts';
 import type { Kind } from './kinds.ts';
 import { type Fault, StatusError } from './status-error.ts';
@@ -21,7 +21,10 @@ const FIELDS: ReadonlySet<string> = new Set([
   'uid',
 ]);
 
-/** Removes unknown metadata in place; returns the paths. Throws BadRequest when a label or an annotation is not a string. */
+/**
+ * Removes unknown metadata in place; returns the paths. Throws BadRequest when a label or an annotation is
+ * not a string.
+ */
 export function pruneMetadata(kind: Kind, object: JsonObject): string[] {
   const metadata = metadataOf(object);
   for (const field of ['labels', 'annotations']) {

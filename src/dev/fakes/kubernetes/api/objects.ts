@@ -1,4 +1,4 @@
-/** Reads common fields of objects. */
+/** Reads common fields of untyped Kubernetes objects. */
 import { at, isObject, type Json, type JsonObject, textAt } from './json.ts';
 
 export const nameOf = (object: JsonObject): string => textAt(object, 'metadata', 'name') ?? '';
@@ -7,13 +7,13 @@ export const uidOf = (object: JsonObject): string => textAt(object, 'metadata', 
 export const isLeaving = (object: JsonObject): boolean =>
   at(object, 'metadata', 'deletionTimestamp') !== undefined;
 
-/** The objects of a list; empty when there is no list. */
+/** Returns the objects in the list at `path`, or an empty array if there is no list. */
 export function objectsAt(value: Json | undefined, ...path: readonly string[]): JsonObject[] {
   const list = at(value, ...path);
   return Array.isArray(list) ? list.filter(isObject) : [];
 }
 
-/** The strings of a list; empty when there is no list. */
+/** Returns the strings in the list at `path`, or an empty array if there is no list. */
 export function textsAt(value: Json | undefined, ...path: readonly string[]): string[] {
   const list = at(value, ...path);
   return Array.isArray(list) ? list.filter((item) => typeof item === 'string') : [];
@@ -24,5 +24,5 @@ export const conditionOf = (object: JsonObject, type: string): JsonObject | unde
 
 export const isReady = (pod: JsonObject): boolean => conditionOf(pod, 'Ready')?.status === 'True';
 
-/** Kubernetes writes times without fractions of a second. */
+/** Formats a time as Kubernetes does, without fractions of a second. */
 export const timestamp = (date: Date): string => date.toISOString().replace(/\.\d+Z$/, 'Z');

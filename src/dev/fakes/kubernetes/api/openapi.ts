@@ -1,11 +1,14 @@
-/** OpenAPI v3, as far as kubectl needs it: for `kubectl explain`, and to see that the server validates fields. */
+/**
+ * Builds the OpenAPI documents that kubectl needs for `kubectl explain`, and to detect that the server
+ * validates fields.
+ */
 import type { Json, JsonObject } from './json.ts';
 import { apiVersionOf, type Kind } from './kinds.ts';
 import type { Schema } from './schema.ts';
 
 /**
- * kubectl validates the items of a List itself, by OpenAPI v2 in protobuf, and fails without that. This document has only `swagger: "2.0"`, which
- * leaves the validation to the server.
+ * A protobuf OpenAPI v2 document that contains only `swagger: "2.0"`. kubectl validates the items of a List
+ * on the client, and fails without such a document. An empty one leaves the validation to the server.
  */
 export const EMPTY_V2 = '\x0a\x032.0';
 
@@ -20,7 +23,9 @@ export function index(kinds: readonly Kind[]): JsonObject {
   };
 }
 
-/** Undefined: the version is not served. */
+/**
+ * Returns the OpenAPI v3 document of the API version at `path`, or undefined if that version is not served.
+ */
 export function document(kinds: readonly Kind[], path: string): JsonObject | undefined {
   const own = kinds.filter((kind) => rootOf(apiVersionOf(kind)) === path);
   if (own.length === 0) return undefined;

@@ -1,10 +1,15 @@
-/** JSON Patch, JSON Merge Patch, and strategic merge patch, which kubectl's client-side apply sends for built-in kinds. */
+/**
+ * Implements JSON Patch, JSON Merge Patch and strategic merge patch. kubectl's client-side apply uses the
+ * last for built-in kinds.
+ */
 import fastJsonPatch, { type Operation } from 'fast-json-patch';
 import { copy, isObject, type Json, type JsonObject, same } from './json.ts';
 import { itemKey, type Shape } from './list-types.ts';
 import { StatusError } from './status-error.ts';
 
-/** Throws BadRequest or Invalid as the API server does. */
+/**
+ * Applies a JSON Patch to a copy of the live object. Throws BadRequest or Invalid, as a real API server does.
+ */
 export function jsonPatch(live: JsonObject, operations: Json): JsonObject {
   if (!Array.isArray(operations))
     throw new StatusError('BadRequest', 'a JSON Patch must be a list of operations');
@@ -25,7 +30,10 @@ export function jsonPatch(live: JsonObject, operations: Json): JsonObject {
   }
 }
 
-/** RFC 7396: objects merge, null removes, everything else replaces. */
+/**
+ * Applies a JSON Merge Patch (RFC 7396): objects are merged, null removes a field, and any other value
+ * replaces it.
+ */
 export function jsonMergePatch(live: Json | undefined, patch: Json): Json {
   if (!isObject(patch)) return copy(patch);
   const result: JsonObject = isObject(live) ? { ...live } : {};

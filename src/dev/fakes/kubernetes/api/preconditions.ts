@@ -1,4 +1,7 @@
-/** A request may name the object that it is meant for, by uid and resourceVersion. These checks compare that with the live object. */
+/**
+ * Checks the preconditions of a write: any name, UID or resourceVersion in the request must match the live
+ * object.
+ */
 import { type JsonObject, metadataOf, textAt } from './json.ts';
 import type { Kind } from './kinds.ts';
 import { conflict, invalid, StatusError } from './status-error.ts';
@@ -7,10 +10,10 @@ import type { Stored } from './store.ts';
 const MODIFIED =
   'the object has been modified; please apply your changes to the latest version and try again';
 
-/** An update of these kinds must name the resourceVersion that it replaces; so must one of a custom resource. */
+/** The built-in kinds whose updates must include a resourceVersion, as those of all custom resources must. */
 const CONDITIONAL: ReadonlySet<string> = new Set(['PodDisruptionBudget', 'CustomResourceDefinition']);
 
-/** Throws BadRequest when the body names another object than the address. */
+/** Throws BadRequest if the name or namespace in the request body differs from the URL's. */
 export function checkAddress(
   kind: Kind,
   namespace: string,
@@ -30,7 +33,10 @@ export function checkAddress(
   }
 }
 
-/** Throws Conflict, or Invalid when a required resourceVersion is missing. */
+/**
+ * Throws Conflict if an update's UID or resourceVersion differs from the live object's, or Invalid if a
+ * required resourceVersion is missing.
+ */
 export function checkUpdate(kind: Kind, stored: Stored, body: JsonObject): void {
   const { uid, resourceVersion } = metadataOf(body);
   const live = metadataOf(stored.object);
@@ -46,7 +52,10 @@ export function checkUpdate(kind: Kind, stored: Stored, body: JsonObject): void 
   }
 }
 
-/** Throws Invalid for another uid and Conflict for another resourceVersion. The request may leave out both. */
+/**
+ * Throws Invalid if a patch's UID differs from the live object's, or Conflict if its resourceVersion does.
+ * Both are optional.
+ */
 export function checkPatch(kind: Kind, stored: Stored, body: JsonObject): void {
   const { uid, resourceVersion } = metadataOf(body);
   const live = metadataOf(stored.object);
@@ -59,7 +68,10 @@ export function checkPatch(kind: Kind, stored: Stored, body: JsonObject): void {
   if (resourceVersion && resourceVersion !== live.resourceVersion) throw modified(kind, stored.name);
 }
 
-/** Throws Conflict when an apply would create the object and is meant for an existing one. Measured. */
+/**
+ * Throws Conflict if an apply gives a UID or resourceVersion for an object that does not exist, as observed
+ * on a real API server.
+ */
 export function checkAbsent(kind: Kind, name: string, body: JsonObject): void {
   const { uid, resourceVersion } = metadataOf(body);
   if (uid) {
@@ -69,7 +81,9 @@ export function checkAbsent(kind: Kind, name: string, body: JsonObject): void {
   if (resourceVersion) throw modified(kind, name);
 }
 
-/** Throws Conflict. */
+/**
+ * Throws Conflict if the UID or resourceVersion in a deletion's preconditions differs from the live object's.
+ */
 export function checkDelete(
   kind: Kind,
   stored: Stored,

@@ -1,8 +1,12 @@
 /**
- * The numbers that fields have in protobuf, from `generated.proto` of Kubernetes 1.34: as many as `kubectl create` and clients in Go need. `2 spec JobSpec` is field 2.
- * Without a type it is a string. `[]` marks a list, `{}` a map, `?` a field that is left out when it is 0 or false, and `~` a message whose fields
- * stand in the object around it.
+ * Lists the protobuf field numbers that `kubectl create` and Go clients need, from `generated.proto` of
+ * Kubernetes 1.34.
+ *
+ * `2 spec JobSpec` means that field 2 is named `spec` and has the type JobSpec. A field without a type is a
+ * string. `[]` marks a list, `{}` a map, `?` a field that is omitted when it is 0 or false, and `~` a message
+ * whose fields are inlined into the enclosing object.
  */
+
 export const MESSAGES = `
 Job: 1 metadata ObjectMeta, 2 spec JobSpec, 3 status ignored
 ObjectMeta: 1 name, 2 generateName, 3 namespace, 5 uid, 6 resourceVersion, 7 generation ignored, 8 creationTimestamp ignored,

@@ -1,4 +1,7 @@
-/** Reads objects in Kubernetes' protobuf: `kubectl create` sends nothing else for built-in kinds. Answers are JSON, which it takes as well. */
+/**
+ * Decodes Kubernetes objects from protobuf, the only format that `kubectl create` sends for built-in kinds.
+ * No encoder is needed, because kubectl accepts JSON responses.
+ */
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
 import { isObject, type Json, type JsonObject } from './json.ts';
 import { MESSAGES } from './protobuf-messages.ts';
@@ -28,9 +31,13 @@ function fieldFrom(text: string): readonly [number, Field] {
   return [Number(number), { name, type, mark }];
 }
 
-/** Throws UnsupportedMediaType for an object or a field that is not in the list, with a way that works. */
+/**
+ * Decodes a protobuf request body. For a kind or field that protobuf-messages.ts lacks, it throws
+ * UnsupportedMediaType with a workaround.
+ */
 export function fromProtobuf(bytes: Uint8Array): JsonObject {
-  // four bytes of mark, then the type of the object (1) and the object itself (2)
+  // Skip the four magic bytes. In the envelope that follows, field 1 is the object's type and field 2 is the
+  // object.
   const outer = valuesOf(bytes.subarray(4));
   const [apiVersion = '', kind = ''] = valuesOf(outer[0]?.value).map(({ value }) => textFrom(value));
   const ofGroup = `${kind}@${apiVersion.split('/')[0]}`;
@@ -54,7 +61,7 @@ function objectFrom(bytes: Value | undefined, message: string): JsonObject {
   for (const { number, value } of valuesOf(bytes)) {
     const { name, type, mark } = messages.get(message)?.get(number) ?? { name: '', type: '', mark: '' };
     const isEmpty = typeof value === 'number' ? value === 0 : value.length === 0;
-    // kubectl also writes fields that nobody has set
+    // Skip unset fields, which kubectl encodes as zero values.
     if (isEmpty && (type === '' || mark === '?' || (type === 'string' && mark === ''))) continue;
     if (type === '') throw unreadable(`${message} with field ${number}`);
     const before = result[name];
@@ -94,7 +101,7 @@ function jsonFrom(value: Value | undefined, type: string): Json {
   }
 }
 
-/** Null: nobody has set it. */
+/** Decodes a protobuf timestamp to RFC 3339 with `digits` fractional digits. Returns null if it is unset. */
 function timeFrom(value: Value | undefined, digits: number): Json {
   const parts = new Map(valuesOf(value).map((part) => [part.number, Number(part.value)]));
   const [seconds, nanos = 0] = [parts.get(1), parts.get(2)];

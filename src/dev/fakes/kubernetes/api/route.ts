@@ -1,4 +1,5 @@
-/** The parts of a path of the Kubernetes API. */
+/** Splits a Kubernetes API path into its group, version, namespace, resource, name and subresource. */
+
 export interface Route {
   readonly group: string;
   readonly version: string;
@@ -8,7 +9,10 @@ export interface Route {
   readonly subresource: string | undefined;
 }
 
-/** Takes `/api/v1/namespaces/ns/pods/name/status`, `/apis/group/version/plural` and the like; undefined for every other path. */
+/**
+ * Parses a resource path such as `/api/v1/namespaces/ns/pods/name/status` or `/apis/group/version/plural`.
+ * Returns undefined for any other path.
+ */
 export function parseRoute(path: string): Route | undefined {
   const parts = path
     .split('/')
@@ -19,7 +23,7 @@ export function parseRoute(path: string): Route | undefined {
   if (!core && root !== 'apis') return undefined;
   const [group, version, ...rest] = core ? ['', ...parts.slice(1)] : parts.slice(1);
   if (group === undefined || version === undefined || rest.length === 0) return undefined;
-  // `/api/v1/namespaces/x` and `/api/v1/namespaces/x/status` mean the Namespace itself
+  // The paths `/api/v1/namespaces/x` and `/api/v1/namespaces/x/status` refer to the Namespace object itself.
   const inNamespace =
     rest[0] === 'namespaces' &&
     rest.length > 2 &&

@@ -1,4 +1,6 @@
-/** The scale subresource: the replicas of every kind that has some, in one common form. */
+/**
+ * Implements the scale subresource, which presents the replica count of any scalable kind as a Scale object.
+ */
 import { at, copy, isObject, type Json, type JsonObject, metadataOf, textAt } from './json.ts';
 import type { Kind } from './kinds.ts';
 import { StatusError } from './status-error.ts';
@@ -19,7 +21,10 @@ export function toScale(kind: Kind, object: JsonObject): JsonObject {
   };
 }
 
-/** A custom resource has the selector as text, a built-in kind as a LabelSelector. */
+/**
+ * Returns a selector as a string. A custom resource already stores a string, while a built-in kind has a
+ * LabelSelector.
+ */
 function selectorText(selector: Json | undefined): string | undefined {
   if (typeof selector === 'string') return selector;
   const labels = at(selector, 'matchLabels');
@@ -30,7 +35,10 @@ function selectorText(selector: Json | undefined): string | undefined {
     .join();
 }
 
-/** The object with the replicas of the Scale, and with its resourceVersion if it has one. Throws BadRequest. */
+/**
+ * Returns a copy of the object with the Scale's replica count and, if given, its resourceVersion. Throws
+ * BadRequest if the count is not a number.
+ */
 export function withScale(kind: Kind, object: JsonObject, scale: JsonObject): JsonObject {
   const replicas = at(scale, 'spec', 'replicas') ?? 0;
   if (typeof replicas !== 'number') throw new StatusError('BadRequest', 'spec.replicas must be a number');

@@ -1,7 +1,10 @@
-/** Schedules of CronJobs: five fields. Croner reads them, but it also takes much that Kubernetes refuses, so they are checked here first. */
+/**
+ * Validates and parses the five-field schedules of CronJobs. The Croner library parses them, but it accepts
+ * much that Kubernetes rejects, so they are validated here first.
+ */
 import { Cron } from 'croner';
 
-/** Times of a valid schedule; in UTC when there is no time zone. */
+/** Parses a cron schedule that has already been validated. The default time zone is UTC. */
 export const scheduleOf = (text: string, timezone = 'UTC'): Cron =>
   new Cron(text, { mode: '5-part', timezone, sloppyRanges: true });
 
@@ -19,9 +22,9 @@ const FIELDS: readonly {
   { least: 0, most: 6, names: DAYS },
 ];
 
-/** What Kubernetes says against a schedule, in its own words; undefined: nothing. */
+/** Returns the error message of Kubernetes for an invalid cron schedule, or undefined for a valid one. */
 export function scheduleFault(text: string): string | undefined {
-  // words such as @daily
+  // Macros such as @daily are accepted without a check.
   if (text.startsWith('@')) return undefined;
   const fields = text.trim().split(/\s+/);
   if (fields.length !== FIELDS.length)
@@ -30,7 +33,10 @@ export function scheduleFault(text: string): string | undefined {
   return parts.map(({ part, index }) => partFault(part, index)).find((fault) => fault !== undefined);
 }
 
-/** A part is a number, a range or a star, and may have a step: `5`, `1-5`, `*`, `0-30/10`. */
+/**
+ * Returns the error in one comma-separated part of a cron field, if any. A part is a number, a range or a
+ * star, with an optional step: `5`, `1-5`, `*`, `0-30/10`.
+ */
 function partFault(part: string, index: number): string | undefined {
   const { least = 0, most = 0, names = [] } = FIELDS[index] ?? {};
   const [range = '', step, ...slashes] = part.split('/');

@@ -1,10 +1,11 @@
 /**
- * Structural schemas of custom resources: defaults and pruning; the checks are in validate.ts. All three depend on each other, so they are
- * small functions of our own and not a library. CEL is a library (cel.ts).
+ * Applies the defaults of a CRD's structural schema, and prunes unknown fields. Validation is in validate.ts.
+ * These three steps depend on each other, so they are implemented here rather than by a library. Only CEL
+ * uses one (cel.ts).
  */
 import { copy, isObject, type Json } from './json.ts';
 
-/** One of `x-kubernetes-validations`. */
+/** One CEL rule in `x-kubernetes-validations`. */
 export interface Rule {
   readonly rule: string;
   readonly message?: string;
@@ -41,8 +42,8 @@ export interface Schema {
 }
 
 /**
- * Fills in defaults in place. Parents come before children, so that an object that is a default itself gets its own defaults. A null in a
- * field that is not nullable counts as absent.
+ * Fills in a schema's defaults in place. Parents come before children, so that a defaulted object also gets
+ * the defaults of its fields. A null in a field that is not nullable counts as absent.
  */
 export function applyDefaults(schema: Schema, value: Json): void {
   if (isObject(value)) {
@@ -62,7 +63,10 @@ export function applyDefaults(schema: Schema, value: Json): void {
   }
 }
 
-/** Removes fields that the schema does not know, in place; returns their paths. metadata.ts checks the metadata. */
+/**
+ * Removes fields that the schema does not know, in place; returns their paths. metadata.ts checks the
+ * metadata.
+ */
 export function prune(schema: Schema, value: Json, path = ''): string[] {
   if (Array.isArray(value)) {
     const { items } = schema;

@@ -1,4 +1,4 @@
-/** Label selectors and field selectors, as they stand in a query. */
+/** Parses the label selectors and field selectors of a request's query. */
 import { at, type Json, type JsonObject, textAt } from './json.ts';
 import type { Kind } from './kinds.ts';
 import { StatusError } from './status-error.ts';
@@ -7,7 +7,10 @@ export type Selector = (object: JsonObject) => boolean;
 
 export const everything: Selector = () => true;
 
-/** `a=b,c!=d,e,!f,g in (x,y),h notin (z)`. Throws BadRequest. */
+/**
+ * Parses a label selector such as `a=b,c!=d,e,!f,g in (x,y),h notin (z)`. Throws BadRequest if it is
+ * malformed.
+ */
 export function labelSelector(text: string | undefined): Selector {
   if (!text) return everything;
   const terms = text.split(/,(?![^(]*\))/).map((term) => labelTerm(term.trim()));
@@ -39,7 +42,10 @@ function labelTerm(term: string): (lookup: Lookup) => boolean {
   return (lookup) => (lookup(key) === undefined) === (not === '!');
 }
 
-/** `metadata.name=x,involvedObject.kind!=y`. Throws BadRequest, also for a field that selects no objects of this kind. */
+/**
+ * Parses a field selector such as `metadata.name=x,involvedObject.kind!=y`. Throws BadRequest if it is
+ * malformed or uses a field that the kind does not support.
+ */
 export function fieldSelector(kind: Kind, text: string | undefined): Selector {
   if (!text) return everything;
   const terms = text.split(',').map((term) => {
@@ -54,7 +60,7 @@ export function fieldSelector(kind: Kind, text: string | undefined): Selector {
   return (object) => terms.every((term) => term(object));
 }
 
-/** Kubernetes selects by few fields only, and by different ones for each kind. */
+/** The fields that each kind supports in a field selector, besides its name and namespace. */
 const SELECTABLE: Readonly<Record<string, RegExp>> = {
   Pod: /^(spec\.(nodeName|restartPolicy|schedulerName|serviceAccountName)|status\.(phase|podIP))$/,
   Event: /^((involvedObject|regarding)\.\w+|reason|reportingComponent|reportingController|source|type)$/,

@@ -1,4 +1,4 @@
-/** The API over HTTP on loopback: for kubectl, and for every other client of Kubernetes. */
+/** Serves the fake Kubernetes API over HTTP on loopback, for kubectl and any other client. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import {
   createServer,
@@ -24,19 +24,25 @@ import { parseRoute } from './route.ts';
 import { StatusError } from './status-error.ts';
 
 export interface ServerOptions extends ExchangeOptions {
-  /** Without it, `kubectl exec` is answered 501. */
+  /** Runs the commands of `kubectl exec`. Without this option, such requests get a 501. */
   readonly exec?: Exec;
   readonly port?: number;
-  /** Path of a kubeconfig that is written and kept. Without it, the server writes one of its own and removes it when it closes. */
+  /**
+   * The path at which to write a kubeconfig, which is then kept. By default, the server writes a temporary
+   * one and removes it on close.
+   */
   readonly kubeconfig?: string;
-  /** Called with every request before it is served, to count it or to let it fail. An answer that it gives replaces that of the API. */
+  /**
+   * Called before each request is served, so that a test can count or fail it. If it returns a response, the
+   * request never reaches the API.
+   */
   readonly intercept?: (request: {
     readonly method: string;
     readonly path: string;
   }) => Promise<Interception | undefined> | Interception | undefined;
 }
 
-/** `drop` closes the connection without an answer. */
+/** A response that replaces the API's, or `drop` to close the connection without a response. */
 export type Interception =
   | { readonly status: number; readonly body?: JsonObject; readonly headers?: Record<string, string> }
   | 'drop';
@@ -44,7 +50,7 @@ export type Interception =
 export interface ApiServer {
   readonly url: string;
   readonly port: number;
-  /** Path of the file. */
+  /** The path of a kubeconfig file that points to this server. */
   readonly kubeconfig: string;
   close(): Promise<void>;
 }
@@ -73,14 +79,16 @@ export async function serveApi(api: Api, options: ServerOptions = {}): Promise<A
   return { port, url, kubeconfig, close };
 }
 
-/** The API as a request listener, for servers that differ from serveApi's (TLS). */
+/**
+ * Returns the API as a request listener, for callers that need their own HTTP server, such as one with TLS.
+ */
 export const handlerFor =
   (api: Api, options: ServerOptions = {}): RequestListener =>
   (request, response) => {
     serve(api, options, request, response).catch((error: unknown) => sendError(response, error));
   };
 
-/** The text of a kubeconfig. */
+/** Returns the text of a kubeconfig for the unauthenticated API server at `url`. */
 export const kubeconfigFor = (url: string): string => `apiVersion: v1
 kind: Config
 clusters:

@@ -1,4 +1,6 @@
-/** Errors with code, reason, message and details, all in Kubernetes' own words. */
+/**
+ * Defines the fake API server's errors, with the same codes, reasons, messages and details as in Kubernetes.
+ */
 import type { Json, JsonObject } from './json.ts';
 
 export type Reason =
@@ -61,7 +63,7 @@ export class StatusError extends Error {
   }
 }
 
-/** One thing that is wrong with a field. */
+/** A validation error in one field of an object. */
 export interface Fault {
   readonly field: string;
   readonly message: string;
@@ -84,7 +86,10 @@ export function invalid(kind: string, group: string, name: string, faults: reado
   return new StatusError('Invalid', `${what} "${name}" is invalid: ${text}`, { name, group, kind, causes });
 }
 
-/** Names an object in a message (`mysqls.example.com "name"`) and in `details`. */
+/**
+ * Returns how an error refers to an object, in its message (`mysqls.example.com "name"`) and in its
+ * `details`.
+ */
 const named = (plural: string, group: string, name: string) => ({
   text: `${group ? `${plural}.${group}` : plural} "${name}"`,
   details: { name, ...(group ? { group } : {}), kind: plural },

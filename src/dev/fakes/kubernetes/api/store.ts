@@ -1,13 +1,14 @@
 /**
- * The objects, the counter of resource versions, and the history from which watches resume. Stored objects are frozen: all readers share
- * one object, and every write makes a new one.
+ * The fake API server's replacement for etcd. It holds the objects, the resource version counter, and the
+ * recent changes from which watches resume. Stored objects are frozen, because all readers share them, and
+ * every write creates a new one.
  */
 import { type JsonObject, textAt } from './json.ts';
 import type { Managers } from './managers.ts';
 import { StatusError } from './status-error.ts';
 
 export interface Stored {
-  /** Key of the kind (kinds.ts, resourceKey). */
+  /** The storage key of the object's kind, such as `jobs.batch`, from `resourceKey` in kinds.ts. */
   readonly resource: string;
   readonly namespace: string;
   readonly name: string;
@@ -29,11 +30,14 @@ export interface Snapshot {
 }
 
 export class Store {
-  /** By kind, then namespace, then name: most reads are of one namespace. */
+  /** All objects, indexed by kind, namespace and name, because most reads are for one namespace. */
   readonly #objects = new Map<string, Map<string, Map<string, Stored>>>();
-  /** All objects of a kind in order, kept until one of them changes: a client that reads page by page needs them many times. */
+  /**
+   * A cache of each kind's sorted objects, which is valid until one of them changes. A paginated list needs
+   * them for every page.
+   */
   readonly #sorted = new Map<string, readonly Stored[]>();
-  /** By the uid of the owner. */
+  /** The dependents of each owner, by the owner's UID. */
   readonly #owned = new Map<string, Set<Stored>>();
   readonly #uids = new Set<string>();
   readonly #listeners = new Set<(change: Change) => void>();
@@ -54,7 +58,7 @@ export class Store {
     return this.#objects.get(resource)?.get(namespace)?.get(name);
   }
 
-  /** Sorted by namespace and name, as etcd returns them. */
+  /** Lists a kind's objects, sorted by namespace and name as etcd returns them. */
   list(resource: string, namespace: string | undefined): readonly Stored[] {
     const kind = this.#objects.get(resource);
     if (namespace !== undefined) return sorted([...(kind?.get(namespace)?.values() ?? [])]);
@@ -103,13 +107,13 @@ export class Store {
     this.#tell({ type: 'DELETED', version: this.#version, stored, before: before.object });
   }
 
-  /** `listener` is called for every change, within the call that made the change, until the returned function is called. */
+  /** Calls `listener` synchronously for every change. Returns a function that unsubscribes it. */
   onChange(listener: (change: Change) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  /** All changes after a version. Throws Expired when the history does not go back that far. */
+  /** Returns all changes after a resource version. Throws Expired if some of them have been compacted. */
   since(version: number): readonly Change[] {
     if (version < this.#compacted) {
       throw new StatusError('Expired', `too old resource version: ${version} (${this.#compacted})`);
@@ -117,7 +121,7 @@ export class Store {
     return this.#history.filter((change) => change.version > version);
   }
 
-  /** Forgets the history, as etcd's compaction does. */
+  /** Discards the recorded changes, as etcd's compaction does. */
   compact(): void {
     this.#history.length = 0;
     this.#compacted = this.#version;
@@ -127,7 +131,7 @@ export class Store {
     return { version: this.#version, objects: [...this.all()] };
   }
 
-  /** Only for an empty store. */
+  /** Loads a snapshot into this store, which must be empty. */
   restore({ version, objects }: Snapshot): void {
     for (const stored of objects) this.#index(undefined, stored);
     this.#version = version;

@@ -1,4 +1,7 @@
-/** Server-side printing: `kubectl get` asks for tables, and shows the printer columns of a CRD as on a real cluster. */
+/**
+ * Builds the Table responses that `kubectl get` prints, including a CRD's printer columns, as on a real
+ * cluster.
+ */
 import { at, isObject, type Json, type JsonObject, textAt } from './json.ts';
 import type { Column, Kind } from './kinds.ts';
 import { conditionOf, objectsAt } from './objects.ts';
@@ -71,7 +74,9 @@ const count =
 
 const age = column('Age', (object, now) => duration(textAt(object, 'metadata', 'creationTimestamp'), now));
 
-/** Kinds that have columns of their own. All others show name and age. */
+/**
+ * The extra `kubectl get` columns of built-in kinds. A kind that is not listed shows only its name and age.
+ */
 const BUILT_IN: Readonly<Record<string, readonly PrintedColumn[]>> = {
   Pod: [
     column('Ready', (pod) => {
@@ -177,7 +182,7 @@ function podStatus(pod: JsonObject): Json {
   return reason ?? textAt(pod, 'status', 'phase') ?? 'Unknown';
 }
 
-/** Why a container waits, or how it has ended; undefined: it runs. */
+/** Returns the reason of a waiting or terminated container, or undefined for a running one. */
 const reasonOf = (container: JsonObject | undefined): string | undefined =>
   textAt(container, 'state', 'waiting', 'reason') ?? textAt(container, 'state', 'terminated', 'reason');
 
@@ -198,7 +203,10 @@ function fromCrd({ name, type, jsonPath, priority, description }: Column): Print
   );
 }
 
-/** The part of JSONPath that printer columns use: `.a.b`, `.a[0]`, `.a[?(@.type=="Ready")].status`. */
+/**
+ * Evaluates the subset of JSONPath that printer columns use: `.a.b`, `.a[0]` and
+ * `.a[?(@.type=="Ready")].status`.
+ */
 export function evaluate(jsonPath: string, object: Json): Json | undefined {
   const steps = jsonPath.matchAll(/\.([A-Za-z0-9_-]+)|\[(\d+)\]|\[\?\(@\.([A-Za-z0-9_-]+)=="([^"]*)"\)\]/g);
   let node: Json | undefined = object;

@@ -1,18 +1,22 @@
-/** Checks a custom resource against its schema. Users see the messages, so they are Kubernetes' own. */
+/**
+ * Validates a custom resource against its schema. Users see the messages, so they match those of Kubernetes.
+ */
 import { celFaults } from './cel.ts';
 import { isObject, type Json, type JsonObject, same, typeOf } from './json.ts';
 import { itemKey } from './list-types.ts';
 import { propertyOf, type Schema } from './schema.ts';
 import type { Fault } from './status-error.ts';
 
-/** All faults. As in Kubernetes, CEL rules are checked only when there is no other fault. */
+/**
+ * Returns all validation errors of a value. As in Kubernetes, CEL rules run only if there is no other error.
+ */
 export function validate(schema: Schema, value: Json, before: Json | undefined): Fault[] {
   const faults = check(schema, value, '');
   if (faults.length === 0) return celFaults(schema, value, before, '');
   return faults.some(({ reason }) => BLOCKING.has(reason)) ? [...faults, UNCHECKED] : faults;
 }
 
-/** After one of these faults, Kubernetes adds that it did not check the rules. */
+/** The types of validation error after which Kubernetes adds a message that it skipped the CEL rules. */
 const BLOCKING: ReadonlySet<Fault['reason']> = new Set([
   'FieldValueRequired',
   'FieldValueNotSupported',
@@ -107,7 +111,10 @@ const tooMany = (count: number, most: number, path: string): Fault[] =>
     ? [fault(path, 'FieldValueTooMany', `Too many: ${count}: must have at most ${most} items`)]
     : [];
 
-/** In a set, no item may stand twice; in a list of type `map`, no key. */
+/**
+ * Returns an error for each repeated item in a list of type `set`, and each repeated key in a list of type
+ * `map`.
+ */
 function duplicates(schema: Schema, value: readonly Json[], path: string): Fault[] {
   const type = schema['x-kubernetes-list-type'] ?? 'atomic';
   if (type === 'atomic') return [];
@@ -130,7 +137,7 @@ function checkObject(schema: Schema, value: JsonObject, path: string): Fault[] {
       .map((key) => fault(within(key), 'FieldValueRequired', 'Required value')),
     ...tooMany(Object.keys(value).length, maxProperties, path),
     ...Object.entries(value).flatMap(([key, child]) => {
-      // metadata.ts checks the metadata
+      // Skip the object's metadata, which metadata.ts validates.
       const property = path === '' && key === 'metadata' ? undefined : propertyOf(schema, key);
       return property ? check(property, child, within(key)) : [];
     }),

@@ -7,7 +7,7 @@ import { everything } from './selectors.ts';
 import { Store } from './store.ts';
 import { watch } from './watch.ts';
 
-/** With `count` ConfigMaps. */
+/** Creates an API server that holds `count` ConfigMaps. */
 function anApi(count: number, historyLimit?: number) {
   const api = new Api({ store: new Store(historyLimit) });
   api.create(api.kindOf('v1', 'Namespace'), '', { metadata: { name: 'ns' } });

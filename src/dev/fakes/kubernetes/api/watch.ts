@@ -1,4 +1,7 @@
-/** Watches: a client gets the objects that exist or the changes since a version, and then every new change. */
+/**
+ * Implements watches. A client first gets the existing objects or the changes since a resource version, and
+ * then every new change.
+ */
 import type { Api } from './api.ts';
 import { presented } from './event-forms.ts';
 import { type JsonObject, metadataOf } from './json.ts';
@@ -11,9 +14,15 @@ import type { Change } from './store.ts';
 export interface WatchQuery {
   readonly namespace: string | undefined;
   readonly matches: Selector;
-  /** The watch tells changes after this version. Empty or `0`: it begins with the objects that exist. */
+  /**
+   * The watch reports the changes after this resource version. If it is empty or `0`, the watch starts with
+   * the existing objects.
+   */
   readonly resourceVersion: string;
-  /** Begins with the objects that exist, and marks their end with a bookmark. */
+  /**
+   * If true, the watch starts with the existing objects and marks their end with a bookmark
+   * (sendInitialEvents).
+   */
   readonly initialEvents: boolean;
 }
 
@@ -25,8 +34,8 @@ export interface SeenChange {
 export type WatchEvent = SeenChange | { readonly type: 'BOOKMARK'; readonly object: JsonObject };
 
 /**
- * Calls `listener` for the events that the query asks for, and then for every new one until the returned function is called. Throws
- * Expired, before any call, when the history does not go back to the version.
+ * Calls `listener` for the initial events that the query requests, and then for every new change until the
+ * returned function is called. Throws Expired, before any event, if the resource version has been compacted.
  */
 export function watch(
   api: Api,
@@ -52,11 +61,11 @@ export function watch(
 function versionOf(text: string): number {
   const version = Number(text);
   if (Number.isSafeInteger(version) && version >= 0) return version;
-  // measured: an invalid version is answered with 500
+  // A real API server was observed to respond to an invalid version with 500.
   throw new StatusError('Unknown', `resourceVersion: Invalid value: ${JSON.stringify(text)}: invalid syntax`);
 }
 
-/** Tells the watcher a version from which it can resume, without a change. */
+/** Returns a BOOKMARK event, which gives the watcher a current resource version to resume from. */
 export const bookmark = (api: Api, kind: Kind, metadata: JsonObject = {}): WatchEvent => ({
   type: 'BOOKMARK',
   object: {
@@ -67,8 +76,8 @@ export const bookmark = (api: Api, kind: Kind, metadata: JsonObject = {}): Watch
 });
 
 /**
- * Calls `listener` for every new change of the kind, until the returned function is called. The objects have their managedFields. `labels`
- * is a label selector.
+ * Calls `listener` for every new change of the kind, until the returned function is called. The objects have
+ * their managedFields. `labels` is a label selector.
  */
 export function follow(
   api: Api,
@@ -89,8 +98,8 @@ export function follow(
 }
 
 /**
- * A change as a watcher sees it: an object that begins to match the selector is ADDED, an object that no longer matches is DELETED.
- * Undefined: the watcher does not see the change.
+ * Converts a change to the event that a watcher gets, or to undefined if it gets none. An object that starts
+ * to match the selector is ADDED, and one that stops matching is DELETED.
  */
 function seenAs(
   { type, stored, before }: Change,

@@ -1,4 +1,7 @@
-/** Starts Jobs by the schedules of CronJobs, and removes old ones. Level-triggered, as the real controller. */
+/**
+ * The fake CronJob controller, which starts Jobs on schedule and removes old ones. It is level-triggered,
+ * like the real controller.
+ */
 import type { Api } from '../api/api.ts';
 import { at, isObject, type JsonObject, same, textAt } from '../api/json.ts';
 import type { Kind } from '../api/kinds.ts';
@@ -12,7 +15,7 @@ import { Work } from './work.ts';
 const MANAGER = { manager: 'kube-controller-manager' };
 
 interface Start {
-  /** For when it was planned; undefined: nothing was started. */
+  /** The scheduled time of the Job that was started, or undefined if none was. */
   readonly started?: Date;
   readonly active: readonly JsonObject[];
 }
@@ -35,12 +38,12 @@ export class CronJobController {
     for (const one of api.list(this.#kinds.cronJob)) this.#work.add(`${namespaceOf(one)}/${nameOf(one)}`);
   }
 
-  /** When the next Job starts. */
+  /** The next scheduled time of any CronJob, in milliseconds since the epoch. */
   get nextDue(): number | undefined {
     return this.#work.nextDue;
   }
 
-  /** True: there was something to sync. */
+  /** Syncs the CronJobs that have changed or are due. Returns true if there were any. */
   step(): boolean {
     return this.#work.drain(this.#clock().getTime());
   }
@@ -70,7 +73,10 @@ export class CronJobController {
     });
   }
 
-  /** `active` are the Jobs that the schedule has started and that still run. Those that people make from the CronJob do not count. */
+  /**
+   * Starts a Job if one is due and the concurrency policy allows it. `active` lists the running Jobs that the
+   * schedule started, without those that were created manually from the CronJob.
+   */
   #startIfDue(key: string, cronJob: JsonObject, active: readonly JsonObject[]): Start {
     const now = this.#clock();
     if (at(cronJob, 'spec', 'suspend') === true) return { active };
@@ -80,7 +86,8 @@ export class CronJobController {
     );
     const next = schedule.nextRun(now);
     if (next) this.#work.addAt(key, next.getTime());
-    // only the newest of the starts that were missed is made up for; one at this very moment counts
+    // Only the most recent missed start is made up for. The extra millisecond includes a start that is due
+    // right now.
     const [due] = schedule.previousRuns(1, new Date(now.getTime() + 1));
     if (!due || !isWanted(cronJob, due, now)) return { active };
     const policy = textAt(cronJob, 'spec', 'concurrencyPolicy');
@@ -97,7 +104,10 @@ export class CronJobController {
     return { started: due, active: [...(policy === 'Replace' ? [] : active), listed] };
   }
 
-  /** The name says for which minute the Job is. So no start happens twice, not even when the status was lost. */
+  /**
+   * Creates the Job for a scheduled time. Its name contains that minute, so it is not created twice even if
+   * the CronJob's status was lost.
+   */
   #start(cronJob: JsonObject, due: Date): JsonObject {
     const namespace = namespaceOf(cronJob);
     const name = `${nameOf(cronJob)}-${due.getTime() / 60_000}`;
@@ -143,7 +153,7 @@ export class CronJobController {
   }
 }
 
-/** Whether no Job was started for this time yet, and it is not too late for it. */
+/** True if no Job has been started for this scheduled time, and startingDeadlineSeconds has not passed. */
 function isWanted(cronJob: JsonObject, due: Date, now: Date): boolean {
   const since =
     textAt(cronJob, 'status', 'lastScheduleTime') ?? textAt(cronJob, 'metadata', 'creationTimestamp') ?? '';

@@ -1,4 +1,7 @@
-/** Keeps the pods of each Deployment, and replaces them once their successors are ready. There are no ReplicaSets: the Deployment owns its pods. */
+/**
+ * The fake Deployment controller. It creates each Deployment's pods, and deletes outdated ones once their
+ * replacements are ready. There are no ReplicaSets, so a Deployment owns its pods directly.
+ */
 import { hash } from 'node:crypto';
 import type { Api } from '../api/api.ts';
 import { at, type JsonObject, same } from '../api/json.ts';
@@ -22,7 +25,7 @@ export class DeploymentController {
     });
   }
 
-  /** True: there was something to sync. */
+  /** Syncs the Deployments that have changed. Returns true if there were any. */
   step(): boolean {
     return this.#work.drain();
   }

@@ -1,11 +1,17 @@
-/** The environment of containers, as the kubelet puts it together from fields of the pod and keys of Secrets. */
+/**
+ * Resolves the environment variables of containers from literal values, pod fields and Secret keys, as the
+ * kubelet does.
+ */
 import { at, type JsonObject, textAt } from '../api/json.ts';
 import { namespaceOf, objectsAt } from '../api/objects.ts';
 
-/** By the name of the container. */
+/** The environment variables of each container of a pod, by container name. */
 export type Environments = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** A text: why a container cannot start, in the words of a real kubelet. */
+/**
+ * Returns the environment variables of a pod's containers. If a required Secret or key is missing, it returns
+ * the real kubelet's error message instead.
+ */
 export function environmentsOf(
   pod: JsonObject,
   address: string,

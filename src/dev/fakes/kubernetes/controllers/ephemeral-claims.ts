@@ -1,4 +1,6 @@
-/** A generic ephemeral volume: a claim that a pod brings with it. It belongs to the pod and goes with it. */
+/**
+ * Creates the claims of generic ephemeral volumes. Such a claim is owned by its pod and is deleted with it.
+ */
 import type { Api } from '../api/api.ts';
 import { at, type JsonObject, textAt } from '../api/json.ts';
 import { nameOf, namespaceOf, objectsAt, uidOf } from '../api/objects.ts';
@@ -6,13 +8,16 @@ import { controllerOf, fromTemplate } from './owner.ts';
 
 const MANAGER = { manager: 'kube-controller-manager' };
 
-/** The name of the claim behind a volume; undefined: the volume has none. */
+/** Returns the name of the claim behind a pod's volume, or undefined if the volume uses no claim. */
 export const claimNameOf = (pod: JsonObject, volume: JsonObject): string | undefined =>
   volume.ephemeral
     ? `${nameOf(pod)}-${textAt(volume, 'name')}`
     : textAt(volume, 'persistentVolumeClaim', 'claimName');
 
-/** A claim of that name may belong to somebody else. The pod must not get that one. */
+/**
+ * True if the pod may mount this claim. The claim of an ephemeral volume must be owned by the pod, since an
+ * unrelated claim could have the same name.
+ */
 export const mayUse = (pod: JsonObject, volume: JsonObject, claim: JsonObject): boolean =>
   !volume.ephemeral || controllerOf(claim)?.uid === uidOf(pod);
 

@@ -1,18 +1,25 @@
-/** Images that a container cannot get. The messages are those of a real kubelet (measured). */
+/**
+ * Simulates images that are invalid, cannot be pulled or crash. The messages were observed on a real kubelet.
+ */
 
-/** Images with such a name or tag do not exist, so that everybody can try what happens then. */
+/**
+ * Matches the image names and tags that fail to pull, so that a user can cause that failure from a manifest.
+ */
 const UNPULLABLE = /(^|[/:])(bad|missing)/;
 
-/** A sidecar from such an image ends each time it is started. */
+/** True if the image's name or tag begins with `crash`. A sidecar with such an image exits at every start. */
 export const crashes = (image: string): boolean => /(^|[/:])crash/.test(image);
 
 const PART = '[a-z0-9]+(?:(?:\\.|__?|-+)[a-z0-9]+)*';
-/** `[host[:port]/]name[/name…][:tag][@digest]` */
+/** Matches a valid image reference: `[host[:port]/]name[/name…][:tag][@digest]`. */
 const REFERENCE = new RegExp(
   `^(?:[A-Za-z0-9.-]+(?::\\d+)?/)?${PART}(?:/${PART})*(?::\\w[\\w.-]{0,127})?(?:@[a-z0-9]+:[0-9a-f]{32,})?$`,
 );
 
-/** Undefined: the image runs. */
+/**
+ * Returns the waiting reason and message for an image that is invalid or cannot be pulled, or undefined for a
+ * usable image.
+ */
 export function imageTrouble(image: string): { reason: string; message: string } | undefined {
   if (!REFERENCE.test(image)) {
     const why = `couldn't parse image name "${image}": invalid reference format`;

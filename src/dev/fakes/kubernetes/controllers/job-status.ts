@@ -1,17 +1,19 @@
-/** What a Job and its pods say about how far the work is. */
+/** Computes a Job's status and conditions from its pods. */
 import { at, isObject, type JsonObject, textAt } from '../api/json.ts';
 import { conditionOf, isLeaving, isReady, objectsAt, textsAt, timestamp, uidOf } from '../api/objects.ts';
 import { hasEnded, phaseOf } from './pod-status.ts';
 
-/** The controller takes it from a pod that it has counted. Until then the pod cannot vanish, even when somebody deletes it. */
+/** The finalizer that keeps a Job's pod, even a deleted one, until the Job controller has counted it. */
 export const TRACKING = 'batch.kubernetes.io/job-tracking';
 
-/** The pods that matter for the next status. */
+/** A Job's pods, grouped by how they affect its next status. */
 export interface Tally {
   readonly active: readonly JsonObject[];
-  /** Somebody has deleted them, and they have not ended yet. */
+  /** The pods that have been deleted but have not finished yet. */
   readonly terminating: readonly JsonObject[];
-  /** They have ended, and the status does not count them yet. */
+  /**
+   * The pods that have succeeded and are not yet counted in the status. `failed` is the same for failed pods.
+   */
   readonly succeeded: readonly JsonObject[];
   readonly failed: readonly JsonObject[];
 }
@@ -33,7 +35,7 @@ export function tallyOf(pods: readonly JsonObject[]): Tally {
     active: pods.filter((pod) => !hasEnded(pod) && !isLeaving(pod)),
     terminating: pods.filter((pod) => !hasEnded(pod) && isLeaving(pod)),
     succeeded: uncounted.filter((pod) => phaseOf(pod) === 'Succeeded'),
-    // a pod that was deleted may never tell how it ended
+    // A deleted pod counts as failed, because it may never report a final phase.
     failed: uncounted.filter((pod) => phaseOf(pod) !== 'Succeeded' && (hasEnded(pod) || isLeaving(pod))),
   };
 }
@@ -44,7 +46,10 @@ const countIn = (job: JsonObject, field: string): number => Number(at(job, 'stat
 export const missingIn = (job: JsonObject, { succeeded }: Tally): number =>
   Number(at(job, 'spec', 'completions') ?? 1) - countIn(job, 'succeeded') - succeeded.length;
 
-/** Milliseconds since the epoch. */
+/**
+ * Returns when a Job's activeDeadlineSeconds expires, in milliseconds since the epoch, or Infinity if it has
+ * none.
+ */
 export function deadlineOf(job: JsonObject, now: Date): number {
   const limit = Number(at(job, 'spec', 'activeDeadlineSeconds') ?? Number.POSITIVE_INFINITY);
   return Date.parse(startTimeOf(job, now)) + limit * 1_000;
@@ -53,7 +58,10 @@ export function deadlineOf(job: JsonObject, now: Date): number {
 const startTimeOf = (job: JsonObject, now: Date): string =>
   textAt(job, 'status', 'startTime') ?? timestamp(now);
 
-/** The condition that says how the Job is going to end. The final one follows when no pod is left. Undefined: the work goes on. */
+/**
+ * Returns the SuccessCriteriaMet or FailureTarget condition once the Job's outcome is decided, and undefined
+ * before that. Complete or Failed follows when no pod is left.
+ */
 export function outcomeOf(job: JsonObject, tally: Tally, now: Date): JsonObject | undefined {
   const known = conditionOf(job, 'SuccessCriteriaMet') ?? conditionOf(job, 'FailureTarget');
   if (known) return known;
@@ -89,13 +97,14 @@ const condition = (type: string, reason: string, message: string, now: Date): Js
   lastTransitionTime: timestamp(now),
 });
 
-/** Undefined: the Job has not ended. */
+/** Returns the Job's Complete or Failed condition, or undefined if it has not finished. */
 export const endOf = (job: JsonObject): JsonObject | undefined =>
   conditionOf(job, 'Complete') ?? conditionOf(job, 'Failed');
 
 /**
- * The two statuses that the controller writes one after the other. In the first one, pods that have ended are noted by their uids; then it
- * lets them go, and counts them in the second one.
+ * Returns the two statuses that the Job controller writes in sequence. The first lists finished pods in
+ * uncountedTerminatedPods. The controller then removes their finalizers, and the second adds them to the
+ * counters.
  */
 export function statusesOf(
   job: JsonObject,
@@ -133,7 +142,7 @@ export function statusesOf(
 const finalFor = ({ type, reason, message }: JsonObject, now: Date): JsonObject =>
   condition(type === 'FailureTarget' ? 'Failed' : 'Complete', `${reason}`, `${message}`, now);
 
-/** The real types leave these fields out when they are 0. */
+/** Omits the pod counters that are 0 from a Job's status, as Kubernetes does. */
 function withoutZeros(status: JsonObject): JsonObject {
   const omitted = ['active', 'succeeded', 'failed'];
   return Object.fromEntries(

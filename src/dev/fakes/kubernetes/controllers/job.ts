@@ -1,6 +1,7 @@
 /**
- * Makes pods for Jobs, counts how they end, and says when a Job is complete or has failed. It knows neither indexed nor suspended Jobs, and
- * of a podFailurePolicy only Ignore by a condition. Level-triggered: it compares the live objects with the spec after each change.
+ * The fake Job controller. It creates pods, counts their results, and marks a Job as complete or failed. It
+ * supports neither indexed nor suspended Jobs, and of podFailurePolicy only Ignore with onPodConditions. It
+ * is level-triggered: after each change, it compares the live objects with the spec.
  */
 import type { Api } from '../api/api.ts';
 import { at, type JsonObject, metadataOf, same, textAt } from '../api/json.ts';
@@ -24,7 +25,7 @@ import { record } from './record.ts';
 import { Work } from './work.ts';
 
 const MANAGER = { manager: 'kube-controller-manager' };
-/** Milliseconds from a failure until the next pod. The pause doubles with each failure. */
+/** The delay between a Job's first failed pod and its replacement. It doubles with each further failure. */
 const PAUSE = 10_000;
 const PAUSE_MOST = 600_000;
 
@@ -33,7 +34,7 @@ export class JobController {
   readonly #clock: () => Date;
   readonly #work = new Work((key) => this.#sync(key));
   readonly #kinds: { readonly job: Kind; readonly pod: Kind };
-  /** When the next pod may be made after failures, and how long the pause was; by the uid of the Job. */
+  /** The end and length of each Job's current backoff after failed pods, by the Job's UID. */
   readonly #pauses = new Map<string, { readonly until: number; readonly length: number }>();
 
   constructor(api: Api, clock: () => Date) {
@@ -48,12 +49,12 @@ export class JobController {
     for (const job of api.list(this.#kinds.job)) this.#work.add(`${namespaceOf(job)}/${nameOf(job)}`);
   }
 
-  /** When there is something to sync although nothing has changed by then. */
+  /** The time at which the next backoff, deadline or TTL of any Job expires. */
   get nextDue(): number | undefined {
     return this.#work.nextDue;
   }
 
-  /** True: there was something to sync. */
+  /** Syncs the Jobs that have changed or are due. Returns true if there were any. */
   step(): boolean {
     return this.#work.drain(this.#clock().getTime());
   }
@@ -64,7 +65,7 @@ export class JobController {
     const isLive = job !== undefined && !isLeaving(job);
     const pods = this.#api.list(this.#kinds.pod, namespace).filter((pod) => jobOf(pod) === name);
     const own = pods.filter((pod) => isLive && controllerOf(pod)?.uid === uidOf(job));
-    // nobody counts the pods of a Job that is gone
+    // The pods of a deleted Job will never be counted, so remove their tracking finalizer.
     for (const pod of pods) if (!own.includes(pod)) this.#release(pod);
     if (!isLive) return;
     if (endOf(job)) this.#expire(key, job);
@@ -93,7 +94,7 @@ export class JobController {
     record(this.#api, job, { ...MANAGER, ...remark }, now);
   }
 
-  /** The Job needs its pods no more. They count as failed. */
+  /** Deletes the active pods of a Job whose outcome is decided, and counts them as failed. */
   #endAll({ active, terminating, succeeded, failed }: Tally): Tally {
     for (const pod of active) this.#api.delete(this.#kinds.pod, namespaceOf(pod), nameOf(pod));
     return {
@@ -104,7 +105,7 @@ export class JobController {
     };
   }
 
-  /** Makes the pods that are missing, unless one has just failed. */
+  /** Creates a Job's missing pods, unless it is backing off after a failure or a quota forbids them. */
   #fill(key: string, job: JsonObject, tally: Tally): Tally {
     const now = this.#clock();
     const resume = this.#resumeAfter(tally, uidOf(job));
@@ -128,7 +129,9 @@ export class JobController {
     return { ...tally, active: [...tally.active, ...made] };
   }
 
-  /** Milliseconds since the epoch. */
+  /**
+   * Updates a Job's backoff, and returns when its next pod may be created, in milliseconds since the epoch.
+   */
   #resumeAfter({ succeeded, failed }: Tally, uid: string): number {
     const before = this.#pauses.get(uid);
     if (succeeded.length > 0) this.#pauses.delete(uid);
@@ -161,7 +164,7 @@ export class JobController {
     this.#api.update(this.#kinds.job, namespaceOf(job), nameOf(job), { ...live, status }, options);
   }
 
-  /** Deletes a Job that has ended, with its pods, when its time is up. */
+  /** Deletes a finished Job and its pods once ttlSecondsAfterFinished has passed. */
   #expire(key: string, job: JsonObject): void {
     this.#pauses.delete(uidOf(job));
     const seconds = at(job, 'spec', 'ttlSecondsAfterFinished');
@@ -172,7 +175,10 @@ export class JobController {
   }
 }
 
-/** The name of the Job that made the pod. The label stays when the Job is gone. */
+/**
+ * Returns the name of the Job that created the pod. It is read from a label, which remains after the Job is
+ * deleted.
+ */
 const jobOf = (pod: JsonObject): string | undefined =>
   isTracked(pod) || controllerOf(pod)?.kind === 'Job'
     ? textAt(pod, 'metadata', 'labels', 'batch.kubernetes.io/job-name')

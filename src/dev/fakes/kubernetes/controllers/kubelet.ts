@@ -1,6 +1,6 @@
 /**
- * The only node. It binds claims, gives pods an address, lets the runtime start their containers, writes their status, and ends deleted
- * pods gracefully.
+ * The fake cluster's only node. It binds volume claims, assigns pod IP addresses, starts containers through
+ * the runtime, writes pod statuses, and terminates deleted pods gracefully.
  */
 import type { Api } from '../api/api.ts';
 import { at, type JsonObject, same, textAt } from '../api/json.ts';
@@ -17,17 +17,23 @@ import { Work } from './work.ts';
 
 const MANAGER = { manager: 'kubelet' };
 const STATUS = { ...MANAGER, subresource: 'status' } as const;
-/** Storage classes with such a name do not exist, so that everybody can try what happens then. */
+/**
+ * Matches the storage classes whose claims stay Pending, so that a user can cause that failure from a
+ * manifest.
+ */
 const ABSENT_CLASS = /^(bad|missing)/;
 
-/** A new volume has the uid of its claim for a name. */
+/** Returns the name of a claim's volume. A dynamically provisioned volume is named after the claim's UID. */
 const volumeOf = (claim: JsonObject): string => textAt(claim, 'spec', 'volumeName') ?? uidOf(claim);
 
 export class Kubelet {
   readonly #api: Api;
   readonly #clock: () => Date;
   readonly #runtime: Runtime | undefined;
-  /** The pods that were started, by namespace and name. Undefined: the runtime has nothing to run for this one. */
+  /**
+   * The started pods, by `namespace/name`. The value is undefined if the runtime has nothing to run for that
+   * pod.
+   */
   readonly #running = new Map<string, Running | undefined>();
   readonly #pod: Kind;
   readonly #claim: Kind;
@@ -91,7 +97,10 @@ export class Kubelet {
     if (!same(pod.status, status)) this.#api.update(this.#pod, namespace, name, { ...pod, status }, STATUS);
   }
 
-  /** Starts the pod if it can start. A pod that has an address keeps it. */
+  /**
+   * Schedules and starts the pod if possible, and returns how far it got. A pod keeps an IP address that it
+   * already has.
+   */
   #placeOf(pod: JsonObject): PodPlace {
     const placed = textAt(pod, 'status', 'podIP');
     const hindrance = placed ? undefined : this.#hindranceOf(pod);
@@ -111,7 +120,10 @@ export class Kubelet {
     return { is: 'placed', address, ready, failure: running?.failure, ended, sidecars };
   }
 
-  /** A text: why the containers cannot start. */
+  /**
+   * Returns the pod's running containers, and starts them on the first call. Returns an error message if they
+   * cannot start, or undefined if the runtime has nothing to run.
+   */
   #runningOf(pod: JsonObject, address: string): Running | string | undefined {
     const key = `${namespaceOf(pod)}/${nameOf(pod)}`;
     if (this.#running.has(key)) return this.#running.get(key);
@@ -127,7 +139,10 @@ export class Kubelet {
     return started;
   }
 
-  /** Containers that are to end, and that no runtime runs, have succeeded at once. */
+  /**
+   * Returns an immediate successful exit for each container of a run-to-completion pod that no runtime runs.
+   * Returns undefined for a long-running pod.
+   */
   #endOfNothing(pod: JsonObject): Ended[] | undefined {
     if (!isToEnd(pod)) return undefined;
     const containers = [...objectsAt(pod, 'spec', 'initContainers'), ...objectsAt(pod, 'spec', 'containers')];
@@ -156,7 +171,10 @@ export class Kubelet {
     return this.#api.find(this.#secret, namespaceOf(pod), name);
   }
 
-  /** A claim that does not exist yet counts as an empty object, which is not bound. */
+  /**
+   * Returns the pod's volume claims. A missing or unusable claim is returned as an empty object, which counts
+   * as unbound.
+   */
   #claimsOf(pod: JsonObject): JsonObject[] {
     return objectsAt(pod, 'spec', 'volumes').flatMap((volume) => {
       const name = claimNameOf(pod, volume);
@@ -165,7 +183,10 @@ export class Kubelet {
     });
   }
 
-  /** A pod that is gone without a stop was deleted by force, or its node died. */
+  /**
+   * Kills the containers of a pod that was removed without a graceful stop, as after a forced deletion or a
+   * node failure.
+   */
   #vanish(key: string): void {
     this.#running.get(key)?.vanish();
     this.#running.delete(key);
@@ -184,7 +205,10 @@ export class Kubelet {
     this.#addPodsOf(namespace);
   }
 
-  /** Pods may wait for a claim or a Secret that is there now. */
+  /**
+   * Queues all pods of a namespace for a sync, because a claim, Secret or ConfigMap that they wait for may
+   * now exist.
+   */
   #addPodsOf(namespace: string): void {
     for (const pod of this.#api.list(this.#pod, namespace)) this.#pods.add(`${namespace}/${nameOf(pod)}`);
   }
@@ -199,7 +223,7 @@ export class Kubelet {
   }
 }
 
-/** The count from which `#nextAddress` made the address; 0: there is no address. */
+/** Returns the counter value from which `#nextAddress` made this IP address, or 0 for an empty string. */
 const numberOf = (address: string): number =>
   address
     .split('.')

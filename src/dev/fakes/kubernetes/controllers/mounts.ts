@@ -1,8 +1,11 @@
-/** What the kubelet mounts from ConfigMaps, Secrets and a pod's metadata. A pod whose Secret or ConfigMap is missing waits for it on its node, without an address. */
+/**
+ * Computes the files that the kubelet mounts from ConfigMaps, Secrets and the downward API. A pod whose
+ * Secret or ConfigMap is missing is scheduled, but waits without an IP address.
+ */
 import { at, type JsonObject, textAt } from '../api/json.ts';
 import { objectsAt } from '../api/objects.ts';
 
-/** By the name of the volume, then by path. */
+/** The contents of a pod's mounted files, by volume name and then by path. */
 export type MountedFiles = Readonly<Record<string, Readonly<Record<string, Buffer>>>>;
 
 export function filesOf(
@@ -32,14 +35,20 @@ export function filesOf(
   );
 }
 
-/** Empty while the pod lacks the label or annotation. */
+/**
+ * Returns the path and content of a downward API file. The file is empty while the pod lacks the label or
+ * annotation.
+ */
 function metadataFile(pod: JsonObject, item: JsonObject): [string, Buffer] {
   const [, field = '', key = ''] =
     /^metadata\.(labels|annotations)\['(.+)']$/.exec(textAt(item, 'fieldRef', 'fieldPath') ?? '') ?? [];
   return [textAt(item, 'path') ?? '', Buffer.from(textAt(pod, 'metadata', field, key) ?? '')];
 }
 
-/** The message of a real kubelet about the first volume that cannot be mounted; undefined: all can. */
+/**
+ * Returns the kubelet's error for the first volume whose Secret or key is missing, or undefined if there is
+ * none.
+ */
 export function mountFailure(
   pod: JsonObject,
   secretNamed: (name: string) => JsonObject | undefined,
@@ -56,7 +65,9 @@ export function mountFailure(
   return undefined;
 }
 
-/** The same for ConfigMaps. */
+/**
+ * Returns the kubelet's error for the first volume whose ConfigMap is missing, or undefined if there is none.
+ */
 export function missingConfigMap(pod: JsonObject, exists: (name: string) => boolean): string | undefined {
   for (const volume of objectsAt(pod, 'spec', 'volumes')) {
     const name = textAt(volume, 'configMap', 'name');

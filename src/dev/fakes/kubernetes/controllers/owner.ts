@@ -1,4 +1,4 @@
-/** How an object names the one that it belongs to, and how a controller makes an object that belongs to another one. */
+/** Builds and reads owner references, and creates owned objects from a controller's template. */
 import { at, isObject, type Json, type JsonObject, metadataOf, textAt } from '../api/json.ts';
 import { nameOf, objectsAt, uidOf } from '../api/objects.ts';
 
@@ -18,7 +18,10 @@ export const controlledBy = (owner: JsonObject): JsonObject => ({
 export const controllerOf = (object: JsonObject): JsonObject | undefined =>
   objectsAt(object, 'metadata', 'ownerReferences').find((owner) => owner.controller === true);
 
-/** The object that the template describes, with metadata of its own. */
+/**
+ * Builds an object from a template, with `owner` as its controller. `own` adds or overrides metadata, such as
+ * the name.
+ */
 export function fromTemplate(template: Json | undefined, owner: JsonObject, own: JsonObject): JsonObject {
   const { labels = {}, annotations = {} } = isObject(template) ? metadataOf(template) : {};
   const metadata = { labels, annotations, ownerReferences: [controlledBy(owner)], ...own };

@@ -1,4 +1,4 @@
-/** Makes the status of a pod from its place and the readiness of its containers. */
+/** Builds a pod's status from its scheduling state and the states of its containers. */
 import { at, type Json, type JsonObject, textAt } from '../api/json.ts';
 import { conditionOf, objectsAt, timestamp } from '../api/objects.ts';
 import { imageTrouble } from './images.ts';
@@ -8,23 +8,25 @@ import { CRASHING, CREATING, failedWith } from './sidecars.ts';
 
 export type PodPlace =
   | { readonly is: 'unschedulable'; readonly why: string }
-  /** On its node; its volumes are not mounted yet. */
+  /** The pod is scheduled, but its volumes are not mounted yet. */
   | { readonly is: 'creating' }
   | {
       readonly is: 'placed';
       readonly address: string;
       readonly ready: boolean;
-      /** A container cannot be made, for example because it lacks a Secret. */
+      /** The reason why a container cannot be created, such as a missing Secret. */
       readonly trouble?: string | undefined;
-      /** Its first container ends each time it is started, with these words. */
+      /** The termination message of the pod's first container, if that container is in a crash loop. */
       readonly failure?: string | undefined;
-      /** Its containers do their work and end: those that have ended. */
+      /** The exits of the containers that have finished. It is only set for a pod that runs to completion. */
       readonly ended?: readonly Ended[] | undefined;
-      /** The statuses of all containers but the first. Undefined: they are as the first. */
+      /**
+       * The statuses of all containers but the first. If undefined, they have the same state as the first.
+       */
       readonly sidecars?: readonly JsonObject[] | undefined;
     };
 
-/** The kubelet leaves pods of another scheduler alone. */
+/** True if the pod uses the default scheduler. The fake kubelet does not start other pods. */
 export const isOurs = (pod: JsonObject): boolean => {
   const scheduler = textAt(pod, 'spec', 'schedulerName');
   return scheduler === undefined || scheduler === 'default-scheduler';
@@ -38,7 +40,10 @@ const troubleOf = (container: JsonObject) => imageTrouble(textAt(container, 'ima
 export const isToEnd = (pod: JsonObject): boolean =>
   ['Never', 'OnFailure'].includes(textAt(pod, 'spec', 'restartPolicy') ?? '');
 
-/** Then nothing of it runs. A pod that serves does without the image of a sidecar. */
+/**
+ * True if a missing image keeps the whole pod from starting. A long-running pod still starts if only a
+ * sidecar's image is missing.
+ */
 export function lacksImage(pod: JsonObject): boolean {
   const needed = objectsAt(pod, 'spec', 'containers').slice(0, isToEnd(pod) ? undefined : 1);
   return [...objectsAt(pod, 'spec', 'initContainers'), ...needed].some(

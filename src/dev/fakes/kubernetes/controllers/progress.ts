@@ -1,6 +1,7 @@
 /**
- * The status of a pod whose containers do their work and end. Init containers run one after the other, then all others at once. A container
- * that fails ends the pod: nothing is started again (restartPolicy Never).
+ * Builds the status of a pod that runs to completion, such as a Job's. Init containers run in sequence, and
+ * then all other containers at once. A failed container fails the pod and is not restarted (restartPolicy
+ * Never).
  */
 import { type JsonObject, textAt } from '../api/json.ts';
 import { objectsAt, timestamp } from '../api/objects.ts';
@@ -8,7 +9,10 @@ import type { Ended } from './runtime.ts';
 
 export type Phase = 'Pending' | 'Running' | 'Succeeded' | 'Failed';
 
-/** `ended` are the containers that have ended, in order. Times are in milliseconds since the epoch. */
+/**
+ * Returns a pod's phase and container statuses. `ended` lists the exits so far in container order, and
+ * `started` is the pod's start time in milliseconds since the epoch.
+ */
 export function progressOf(pod: JsonObject, ended: readonly Ended[], started: number) {
   const inits = objectsAt(pod, 'spec', 'initContainers');
   const containers = objectsAt(pod, 'spec', 'containers');

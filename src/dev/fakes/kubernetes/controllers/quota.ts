@@ -1,8 +1,13 @@
+/** Enforces ResourceQuotas when a fake controller creates a pod. */
+
 import type { Api } from '../api/api.ts';
 import { at } from '../api/json.ts';
 import { nameOf } from '../api/objects.ts';
 
-/** Why the pod is refused. Only quotas on the number of pods are known. */
+/**
+ * Returns an error message if a ResourceQuota forbids another pod, and otherwise undefined. Only quotas on
+ * the number of pods are supported.
+ */
 export function quotaExceeded(api: Api, namespace: string, pod: string): string | undefined {
   for (const quota of api.list(api.kindOf('v1', 'ResourceQuota'), namespace)) {
     for (const resource of ['pods', 'count/pods']) {

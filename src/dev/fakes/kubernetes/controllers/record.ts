@@ -1,4 +1,7 @@
-/** A controller tells of an object in an Event. The same words again raise the count of that Event. */
+/**
+ * Records Kubernetes Events for the fake controllers. Repeating a message about the same object increments
+ * the existing Event's count.
+ */
 import type { Api } from '../api/api.ts';
 import { type JsonObject, textAt } from '../api/json.ts';
 import { nameOf, namespaceOf, timestamp, uidOf } from '../api/objects.ts';
@@ -6,9 +9,9 @@ import { reference } from './owner.ts';
 
 export interface Remark {
   readonly manager: string;
-  /** The controller that tells it. */
+  /** The name of the controller that reports the Event. */
   readonly component: string;
-  /** Warning when it is left out. */
+  /** The Event's type. The default is Warning. */
   readonly type?: 'Normal' | 'Warning';
   readonly reason: string;
   readonly message: string;

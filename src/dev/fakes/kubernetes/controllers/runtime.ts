@@ -1,6 +1,7 @@
 /**
- * The contract between the kubelet and the runtime that runs the containers: a model in memory, or real processes. The kubelet does all
- * that Kubernetes does around them: volumes, mounts, addresses, images, conditions. The runtime only starts and ends them.
+ * The interface between the fake kubelet and a container runtime, which is either an in-memory simulation or
+ * real processes. The kubelet handles volumes, mounts, addresses, images and conditions. The runtime only
+ * starts and stops containers.
  */
 import type { JsonObject } from '../api/json.ts';
 import type { Environments } from './environment.ts';
@@ -8,10 +9,14 @@ import type { MountedFiles } from './mounts.ts';
 
 export interface Runtime {
   /**
-   * Starts the containers of a pod that has its node, its volumes and its images. `volumes` are the uids of its claims, in the order of the
-   * pod's volumes. `environments` are the variables of each container. The same uid always means the same data, also for a later pod. `files` tells what
-   * its ConfigMaps and Secrets hold now. Undefined: the runtime has nothing to run for this pod. Then the pod is ready at once, or has succeeded at once
-   * when its containers are to end.
+   * Starts the containers of a scheduled pod whose volumes and images are available.
+   *
+   * `volumes` holds the UIDs of the pod's claims, in the order of its volumes. The same UID always refers to
+   * the same data, also in a later pod. `environments` holds each container's variables, and `files` returns
+   * the current contents of the mounted ConfigMaps and Secrets.
+   *
+   * Returns undefined if the runtime has nothing to run for this pod. The pod is then ready at once, or
+   * succeeds at once if it runs to completion.
    */
   start(
     pod: JsonObject,
@@ -20,49 +25,60 @@ export interface Runtime {
     environments: Environments,
     files: () => MountedFiles,
   ): Running | undefined;
-  /** The claim was deleted: no later pod gets its data. A pod that still runs on the volume keeps the data until it ends. */
+  /** Discards the data of a deleted claim. A pod that still uses the volume keeps the data until it stops. */
   removeVolume(uid: string): void;
-  /** The runtime calls `changed` whenever `ready` or the answer of `stop` may have changed. Needless calls do no harm. */
+  /**
+   * Registers a callback that the runtime calls whenever a pod's `ready` or the result of its `stop` may have
+   * changed. Redundant calls are harmless.
+   */
   onChange(changed: (namespace: string, pod: string) => void): void;
 }
 
-/** How a container has ended. */
+/** The result of a terminated container. */
 export interface Ended {
   readonly exitCode: number;
-  /** What it left in its termination log. */
+  /** The container's termination message. */
   readonly message: string;
-  /** Milliseconds since the epoch. */
+  /** The time at which the container exited, in milliseconds since the epoch. */
   readonly at: number;
 }
 
-/** A container beside the first one. */
+/** The state of a sidecar, which here means any container after the pod's first. */
 export interface SidecarState {
   readonly isRunning: boolean;
   readonly restarts: number;
-  /** What it said when it last ended by itself. */
+  /** The sidecar's termination message from the last time that it exited on its own. */
   readonly failure?: string | undefined;
 }
 
-/** The containers of one pod. */
+/** The kubelet's handle on the started containers of one pod. */
 export interface Running {
-  /** Whether the first one serves. The pod is Ready when the others run, too. */
+  /** True if the pod's first container is ready. The pod is Ready once its sidecars are running too. */
   readonly ready: boolean;
-  /** What the first one says when it ends, if it ends each time it is started. Undefined for all others. */
+  /**
+   * The termination message of the pod's first container if it is in a crash loop, and otherwise undefined.
+   */
   readonly failure?: string | undefined;
   /**
-   * For containers that do their work and end: how those have ended that have, in the order in which they run. Undefined: they run until
-   * somebody stops them.
+   * The exits of the containers that have finished, in the order in which they run. It is undefined for a
+   * long-running pod.
    */
   readonly ended?: readonly Ended[] | undefined;
   /**
-   * This container is to run from this image, and from no other; without one it is to end. The kubelet says so again after each change.
-   * Undefined: the runtime has nothing to run for it, and it counts as running.
+   * Makes the named sidecar run from `image`, or stops it if `image` is undefined. The kubelet repeats the
+   * call after each change. Returns undefined if the runtime has nothing to run for the sidecar, which then
+   * counts as running.
    */
   runSidecar?(name: string, image: string | undefined): SidecarState | undefined;
-  /** Their ConfigMaps and Secrets may hold something else now. */
+  /** Tells the runtime that the contents of the pod's mounted volumes may have changed. */
   refresh?(): void;
-  /** Asks them to end, as SIGTERM does. True: they have ended. Otherwise the kubelet asks again after each change. */
+  /**
+   * Requests a graceful stop, as SIGTERM does. Returns true once the containers have exited. Until then, the
+   * kubelet calls it again after each change.
+   */
   stop(): boolean;
-  /** The pod is gone already: it was deleted by force, or its node died. They end at once and can tell nobody. */
+  /**
+   * Kills the containers without a graceful shutdown, because the pod was deleted by force or its node died.
+   */
   vanish(): void;
 }

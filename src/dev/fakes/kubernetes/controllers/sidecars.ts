@@ -1,4 +1,7 @@
-/** The containers beside the first one of a pod that serves. Each has a life of its own: it fails, and gets another image, while the first runs on. */
+/**
+ * Manages the sidecars of a long-running pod, which are all containers after the first. A sidecar can crash
+ * or get a new image while the first container keeps running.
+ */
 import { at, type Json, type JsonObject, textAt } from '../api/json.ts';
 import { objectsAt, timestamp, uidOf } from '../api/objects.ts';
 import { crashes, imageTrouble } from './images.ts';
@@ -11,7 +14,10 @@ export const failedWith = (message: string): JsonObject => ({
   lastState: { terminated: { exitCode: 1, reason: 'Error', message } },
 });
 
-/** Lets the runtime run each of them from the image that the pod names now. Returns their statuses. */
+/**
+ * Has the runtime run each sidecar from the image in the pod's current spec, and returns their container
+ * statuses.
+ */
 export const syncSidecars = (pod: JsonObject, running: Running | undefined, now: Date): JsonObject[] =>
   objectsAt(pod, 'spec', 'containers')
     .slice(1)
@@ -27,7 +33,8 @@ function syncSidecar(
   const before = objectsAt(pod, 'status', 'containerStatuses').find((one) => one.name === name);
   const previousId = textAt(before, 'containerID');
   const previousStart = textAt(before, 'state', 'running', 'startedAt');
-  // a kubelet ends the old container before it pulls the new image
+  // A kubelet stops the old container before it pulls the new image, so a failed pull leaves the sidecar
+  // stopped.
   const trouble = imageTrouble(image);
   const isCrashing = !trouble && crashes(image);
   const state = running?.runSidecar?.(name, trouble || isCrashing ? undefined : image);

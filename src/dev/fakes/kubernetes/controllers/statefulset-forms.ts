@@ -1,10 +1,10 @@
-/** The pods and claims of a StatefulSet, as the real controller makes them. */
+/** Builds the pods and volume claims of a StatefulSet as the real controller does. */
 import { hash } from 'node:crypto';
 import { at, copy, isObject, type Json, type JsonObject, same, sorted, textAt } from '../api/json.ts';
 import { nameOf, objectsAt, uidOf } from '../api/objects.ts';
 import { controlledBy, reference } from './owner.ts';
 
-/** The name of the set's current revision. The same template always gives the same name. */
+/** Returns the revision name for a workload's pod template. The same template always gives the same name. */
 export function revisionOf(set: JsonObject): string {
   const template = JSON.stringify(sorted(at(set, 'spec', 'template') ?? null));
   return `${nameOf(set)}-${hash('sha256', template, 'hex').slice(0, 10)}`;
@@ -46,7 +46,7 @@ export function podFor(set: JsonObject, ordinal: number): JsonObject {
   };
 }
 
-/** One claim for each claim template. */
+/** Builds the volume claims of the pod with this ordinal, one for each claim template. */
 export const claimsFor = (set: JsonObject, ordinal: number): JsonObject[] =>
   objectsAt(set, 'spec', 'volumeClaimTemplates').map((template) => ({
     metadata: {
@@ -61,8 +61,9 @@ export const claimsFor = (set: JsonObject, ordinal: number): JsonObject[] =>
   }));
 
 /**
- * The claim with the owners that the retention policy asks for. Garbage collection then deletes it with its set (whenDeleted) or, when its
- * ordinal is no longer wanted, with its pod (whenScaled). Undefined: the claim has these owners already.
+ * Returns the claim with the owner references that the retention policy requires, or undefined if it already
+ * has them. Garbage collection then deletes the claim with its StatefulSet (whenDeleted) or, after a
+ * scale-down, with its pod (whenScaled).
  */
 export function withOwners(
   claim: JsonObject,

@@ -1,6 +1,7 @@
 /**
- * Makes pods and claims for StatefulSets. It knows the features that this operator uses: Parallel, OnDelete, retention policies, revisions.
- * Level-triggered: it compares the live objects with the spec after each change.
+ * The fake StatefulSet controller, which creates pods and claims. It supports the features that this operator
+ * uses: Parallel, OnDelete, retention policies and revisions. It is level-triggered: after each change, it
+ * compares the live objects with the spec.
  */
 import type { Api } from '../api/api.ts';
 import { at, type JsonObject, metadataOf, same, textAt } from '../api/json.ts';
@@ -17,7 +18,10 @@ export class StatefulSetController {
   readonly #api: Api;
   readonly #clock: () => Date;
   readonly #work = new Work((key) => this.#sync(key));
-  /** Sets that lack pods because of a quota. They are synced again when a quota changes or a pod goes. */
+  /**
+   * The StatefulSets that lack pods because of a quota. They are synced again when a quota changes or a pod
+   * is deleted.
+   */
   readonly #held = new Set<string>();
   readonly #kinds: {
     readonly set: Kind;
@@ -48,7 +52,7 @@ export class StatefulSetController {
     for (const set of api.list(this.#kinds.set)) this.#work.add(`${namespaceOf(set)}/${nameOf(set)}`);
   }
 
-  /** True: there was something to sync. */
+  /** Syncs the StatefulSets that have changed. Returns true if there were any. */
   step(): boolean {
     return this.#work.drain();
   }
@@ -75,7 +79,7 @@ export class StatefulSetController {
     this.#updateStatus(set);
   }
 
-  /** By ordinal. */
+  /** Returns the pods that a StatefulSet owns, by ordinal. */
   #podsOf(set: JsonObject): Map<number, JsonObject> {
     const prefix = `${nameOf(set)}-`;
     const pods = this.#api.store.ownedBy(uidOf(set)).filter(({ resource }) => resource === 'pods.');
@@ -97,7 +101,10 @@ export class StatefulSetController {
     }
   }
 
-  /** False: a quota forbids the pod. An Event of the StatefulSet then tells the reason. */
+  /**
+   * Creates or adopts the pod with this ordinal. If a quota forbids it, records an Event on the StatefulSet
+   * and returns false.
+   */
   #ensurePod(set: JsonObject, ordinal: number): boolean {
     const pod = podFor(set, ordinal);
     const there = this.#api.find(this.#kinds.pod, namespaceOf(set), nameOf(pod));
@@ -117,8 +124,8 @@ export class StatefulSetController {
   }
 
   /**
-   * An earlier set of this name may have left its pods behind (`--cascade=orphan`). The set adopts such a pod; it leaves a pod with other
-   * labels or another owner alone.
+   * Adopts a pod that an earlier StatefulSet of the same name left behind (`--cascade=orphan`). A pod that
+   * does not match the selector or has another owner is left alone.
    */
   #adopt(there: JsonObject, set: JsonObject, wanted: JsonObject): void {
     const selector = Object.entries(at(set, 'spec', 'selector', 'matchLabels') ?? {});
@@ -132,7 +139,7 @@ export class StatefulSetController {
   #updateStatus(set: JsonObject): void {
     const pods = [...this.#podsOf(set).values()];
     const updateRevision = revisionOf(set);
-    // measured: under OnDelete, currentRevision stays the first revision for ever
+    // As observed on a real cluster, currentRevision never advances under the OnDelete strategy.
     const currentRevision = textAt(set, 'status', 'currentRevision') ?? updateRevision;
     const ready = pods.filter(isReady).length;
     const status: JsonObject = {

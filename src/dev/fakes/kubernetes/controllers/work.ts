@@ -1,7 +1,11 @@
-/** Keys of objects that a controller has to sync. The caller decides when that happens, so a test can decide it. */
+/**
+ * A controller's work queue, which holds the keys of the objects to sync. It is processed only when `drain`
+ * is called, so a test controls the timing.
+ */
+
 export class Work {
   readonly #dirty = new Set<string>();
-  /** When to sync a key although nothing has changed by then. */
+  /** The time at which each delayed key must be synced, even if its object has not changed. */
   readonly #due = new Map<string, number>();
   readonly #sync: (key: string) => void;
 
@@ -13,17 +17,23 @@ export class Work {
     this.#dirty.add(key);
   }
 
-  /** Milliseconds since the epoch. Any sync of the key before that time calls it off. */
+  /**
+   * Schedules a sync of `key` for a time in milliseconds since the epoch. Any earlier sync of that key
+   * cancels it.
+   */
   addAt(key: string, at: number): void {
     this.#due.set(key, at);
   }
 
-  /** Undefined: no key waits for its time. */
+  /** The time of the earliest scheduled sync, or undefined if there is none. */
   get nextDue(): number | undefined {
     return this.#due.size > 0 ? Math.min(...this.#due.values()) : undefined;
   }
 
-  /** Syncs every key that has changed or is due, also those that are added on the way. True: there was at least one. Throws when it finds no end. */
+  /**
+   * Syncs every key that is queued or due, including those added meanwhile. Returns true if there was at
+   * least one. Throws if the queue does not empty within 100,000 syncs.
+   */
   drain(now = 0): boolean {
     for (const [key, at] of this.#due) if (at <= now) this.#dirty.add(key);
     let synced = 0;
@@ -38,7 +48,7 @@ export class Work {
   }
 }
 
-/** Undefined: none of them is set. */
+/** Returns the earliest of the defined times, or undefined if there is none. */
 export function earliest(...times: readonly (number | undefined)[]): number | undefined {
   const set = times.filter((time) => time !== undefined);
   return set.length > 0 ? Math.min(...set) : undefined;
