@@ -153,7 +153,7 @@ export class PodProcesses implements Running {
     const env = { ...this.#environment(container), PATH, TERM: process.env.TERM };
     const child = spawnGuarded(tty ? onTerminal : whole, env, { stdin: 'pipe' });
     const { stdin, stdout, stderr } = child;
-    if (!stdin || !stdout || !stderr) throw new Error('a process without its streams');
+    if (!stdin || !stdout || !stderr) throw new Error('the exec process has no standard streams');
     this.#execs.add(child);
     const ended = once(child, 'close').then(([code]) => {
       this.#execs.delete(child);

@@ -65,7 +65,7 @@ export class Bucket {
         await this.#forget(upload ?? '');
         return { status: 204 };
       default:
-        throw new Refusal(501, 'NotImplemented', `The fake does not know ${method} ${key}?${query}`);
+        throw new Refusal(501, 'NotImplemented', `The fake S3 does not support ${method} ${key}?${query}`);
     }
   }
 

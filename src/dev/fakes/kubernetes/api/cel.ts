@@ -16,7 +16,7 @@ const env = celEnv({
   funcs: [
     celFunc('quantity', [CelScalar.STRING], CelScalar.DOUBLE, (text) => {
       const value = quantity(text);
-      if (value === undefined) throw new Error(`${JSON.stringify(text)} is no quantity`);
+      if (value === undefined) throw new Error(`${JSON.stringify(text)} is not a valid quantity`);
       return value;
     }),
     celFunc('isQuantity', [CelScalar.STRING], CelScalar.BOOL, (text) => quantity(text) !== undefined),

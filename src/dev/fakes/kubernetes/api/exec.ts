@@ -57,7 +57,7 @@ export function serveExec(server: Server, exec: Exec): void {
         tty: asked.get('tty') === 'true',
       });
       if (run) void connect(client, run);
-      else client.close(1_011, 'there is no such container, or it does not run');
+      else client.close(1_011, 'the container does not exist or is not running');
     });
   });
 }

@@ -116,5 +116,5 @@ const textFrom = (value: Value | undefined): string =>
 const unreadable = (what: string): StatusError =>
   new StatusError(
     'UnsupportedMediaType',
-    `The embedded cluster reads no ${what} in protobuf: put --dry-run=client -o yaml | kubectl apply -f - behind the command`,
+    `The embedded cluster reads no ${what} in protobuf: put --dry-run=client -o yaml | kubectl apply -f - after the command`,
   );

@@ -42,7 +42,7 @@ export class Work {
       this.#due.delete(key);
       this.#sync(key);
       synced += 1;
-      if (synced > 100_000) throw new Error(`a controller does not settle: it still works on ${key}`);
+      if (synced > 100_000) throw new Error(`a fake controller is stuck in a loop, syncing ${key}`);
     }
     return synced > 0;
   }
