@@ -566,7 +566,6 @@ export class GroupModel {
     return primary ? this.#transactions.missingOn(primary) : '';
   }
 
-
   #commit(server: Server, groupName: string, content: Content): boolean {
     const isAcknowledged = this.#transactions.commit(server, groupName, this.now, content);
     this.#used(server);

@@ -197,7 +197,6 @@ export class Api {
     return this.#find(kind, namespace, name)?.managers ?? [];
   }
 
-
   #apply(kind: Kind, namespace: string, name: string, body: Json, options: PatchOptions): JsonObject {
     if (!isObject(body)) throw new StatusError('BadRequest', 'an apply configuration must be an object');
     if (!options.manager) {

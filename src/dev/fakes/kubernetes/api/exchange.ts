@@ -227,7 +227,6 @@ export class Exchange {
       .end(this.#options.logOf?.(namespace, name, container) ?? '');
   }
 
-
   #live(name: string): JsonObject {
     return this.#api.get(this.#kind, this.#route.namespace ?? '', name);
   }
