@@ -6,7 +6,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { API_VERSION, podName } from '../../src/api/names.ts';
-import { type Ports, reconcile } from '../../src/controller/reconcile.ts';
+import type { Ports } from '../../src/controller/ports.ts';
+import { reconcile } from '../../src/controller/reconcile.ts';
 import type { ReconcileResult } from '../../src/controller/result.ts';
 import type { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { handlerFor, type Interception, textAt } from '../../src/dev/fakes/kubernetes/index.ts';

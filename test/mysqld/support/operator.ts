@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import type { MysqlSpec, MysqlStatus } from '../../../src/api/mysql.ts';
 import { API_VERSION, configMapName, KIND, LABEL, podName } from '../../../src/api/names.ts';
-import { type Ports, reconcile } from '../../../src/controller/reconcile.ts';
+import type { Ports } from '../../../src/controller/ports.ts';
+import { reconcile } from '../../../src/controller/reconcile.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
 import { handlerFor, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';

@@ -172,8 +172,8 @@ export const apiWrites: readonly Guard[] = [
   {
     name: 'read-before-more',
     against: 'a group is started, or a pod deleted, on the grounds of objects that were read seconds ago',
-    file: 'src/controller/reconcile.ts',
-    find: 'seen?.facts.observed.isPartlyRemembered && !onlyFollows(seen)',
+    file: 'src/controller/observe-and-decide.ts',
+    find: 'decided?.facts.observed.isPartlyRemembered && !mayUseCache(decided)',
     replace: 'false',
     killers: ['src/controller/reconcile.recent.test.ts'],
   },

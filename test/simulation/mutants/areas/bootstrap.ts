@@ -247,8 +247,8 @@ export const bootstrap: readonly Guard[] = [
   {
     name: 'contradicting-answers',
     against: 'every change of a view is told as an outage',
-    file: 'src/controller/reconcile.ts',
-    find: '  if (seen?.decision.unsure) seen = await decideOnce(ref, ports, signal);\n',
+    file: 'src/controller/observe-and-decide.ts',
+    find: '  if (decided?.decision.unsure) decided = await decideOnce(ref, ports, signal);\n',
     replace: '',
     killers: ['src/controller/reconcile.test.ts'],
   },

@@ -1,0 +1,73 @@
+/**
+ * Runs the stages of a reconcile that only read: observe, derive facts and decide. This file also holds the
+ * rules for when cached objects and partial member reports are good enough, and when to read again.
+ */
+import type { Mysql } from '../api/mysql.ts';
+import type { MysqlRef } from '../api/names.ts';
+import { decide } from './decide/decide.ts';
+import type { Decision } from './decide/decision.ts';
+import { type Facts, factsOf } from './facts/facts.ts';
+import { hasBriefReports, withFullReports } from './observe/brief.ts';
+import { observe } from './observe/observe.ts';
+import type { Observed } from './observe/observed.ts';
+import type { Ports } from './ports.ts';
+import { sameStatus, statusOf } from './report/status.ts';
+import type { CacheUpdate } from './requeue-plan.ts';
+
+/** A decision together with the facts from which it was made. */
+export interface Decided {
+  readonly facts: Facts;
+  readonly decision: Decision;
+}
+
+/** Returns a decision that is safe to apply, or undefined if the Mysql is gone or is being deleted. */
+export async function observeAndDecide(
+  ref: MysqlRef,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<Decided | undefined> {
+  let decided = await decideOnce(ref, ports, signal);
+  // The members' reports contradict each other while a group changes its view. Observe once more, or each
+  // election would be reported as QuorumLost.
+  if (decided?.decision.unsure) decided = await decideOnce(ref, ports, signal);
+  if (decided?.facts.observed.isPartlyRemembered && !mayUseCache(decided))
+    return decideOnce(ref, { ...ports, recent: undefined }, signal);
+  return decided;
+}
+
+/**
+ * Updates the cache of the objects that a Mysql owns, at the end of a reconcile. `written` is the Mysql with
+ * the status that this reconcile gave it.
+ */
+export function updateCache(decided: Decided, written: Mysql, update: CacheUpdate, { recent }: Ports): void {
+  const { observed } = decided.facts;
+  if (update === 'drop' || !mayUseCache(decided)) return recent?.forget(written.metadata.uid);
+  if (update === 'keep' && !observed.isPartlyRemembered) return recent?.keep(observed, written);
+  recent?.follow(written);
+  if (update === 'expire') recent?.soonForget(observed);
+}
+
+/**
+ * True if the decision at most moves role labels and lets members join, and the StatefulSet is up to date.
+ * Any other action must be based on objects that were read in this reconcile.
+ */
+const mayUseCache = ({ facts, decision }: Decided): boolean =>
+  !facts.awaitsController &&
+  decision.actions.every((action) => action.do === 'relabel' || action.do === 'join');
+
+/** Observes and decides. If partial member reports lead to any write, it decides again from full reports. */
+async function decideOnce(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<Decided | undefined> {
+  const observed = await observe(ref, ports, signal);
+  if (!observed) return undefined;
+  const decided = decideFrom(observed, ports);
+  if (!hasBriefReports(observed) || changesNothing(decided)) return decided;
+  return decideFrom(await withFullReports(observed, ports.members, signal), ports);
+}
+
+function decideFrom(observed: Observed, { settings }: Ports): Decided {
+  const facts = factsOf(observed);
+  return { facts, decision: decide(facts, settings) };
+}
+
+const changesNothing = ({ facts, decision }: Decided): boolean =>
+  decision.actions.length === 0 && sameStatus(facts.observed.mysql.status, statusOf(facts, decision, []));

@@ -1,0 +1,55 @@
+/** Works out whether and how a Mysql is requeued, from what its reconcile has decided and written. */
+import type { Decision } from './decide/decision.ts';
+import type { ReconcileResult } from './result.ts';
+
+export interface RequeueInput {
+  readonly decision: Pick<Decision, 'requeue' | 'transitional'>;
+  readonly actionWrites: number;
+  readonly statusWrites: number;
+  readonly annotationWrites: number;
+  readonly hasPendingTenants: boolean;
+  /** True if the Mysql was woken from sleep in order to apply a change of its tenants. */
+  readonly wakesForTenants: boolean;
+  /** True if the reconcile took the objects that the Mysql owns from the cache. */
+  readonly usedCache: boolean;
+}
+
+/**
+ * What happens to the cached objects of a Mysql after a reconcile.
+ * - `keep`: a change is in progress, so more reconciles will follow.
+ * - `expire`: the Mysql is at rest. The resync visits thousands of those, and they must not fill the cache.
+ * - `drop`: tenants are waiting, and a reconcile that uses the cache skips them.
+ */
+export type CacheUpdate = 'keep' | 'expire' | 'drop';
+
+export interface RequeuePlan {
+  readonly requeue: Pick<ReconcileResult, 'again' | 'isUrgent' | 'hasTimeout'>;
+  /** True if a requeue may first poll the members, and skip the API server while they report no change. */
+  readonly pollsMembers: boolean;
+  readonly cache: CacheUpdate;
+}
+
+export function planRequeue(input: RequeueInput): RequeuePlan {
+  const { decision, actionWrites, statusWrites, hasPendingTenants } = input;
+  const { when, hasTimeout, awaitsOnlyMembers, isClientWaiting } = decision.requeue;
+  const hasActed = actionWrites + input.annotationWrites > 0;
+  const hasProgressed = actionWrites + statusWrites > 0;
+  const awaitsTenants = hasPendingTenants || input.wakesForTenants;
+  const pollsMembers = awaitsOnlyMembers && !hasActed && !awaitsTenants;
+  const again =
+    when === 'always' ||
+    (when === 'afterStatusWrite' && statusWrites > 0) ||
+    hasPendingTenants ||
+    // Only another reconcile can observe the effect of an action.
+    hasActed ||
+    // The last reconcile before the Mysql comes to rest must read every object from the API server.
+    input.usedCache;
+  // A requeue is not urgent while the reconcile only waits for a pod, because the pod's event comes sooner.
+  const isUrgent = isClientWaiting && (pollsMembers || hasProgressed);
+  const cache = decision.transitional || hasProgressed ? 'keep' : 'expire';
+  return {
+    requeue: { again, ...(isUrgent && { isUrgent }), ...(hasTimeout && { hasTimeout }) },
+    pollsMembers,
+    cache: awaitsTenants ? 'drop' : cache,
+  };
+}
