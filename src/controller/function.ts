@@ -12,7 +12,6 @@ import { mysqlTenants } from '../mysql/tenants/client.ts';
 import type { Tenants } from '../mysql/tenants/port.ts';
 import { agentBuild } from '../runtime/agent-build.ts';
 import type { Config } from '../runtime/config.ts';
-import { DATABASES, MISSED } from '../runtime/event/concern.ts';
 import { keepAlive } from '../runtime/server/keep-alive.ts';
 import { type RunningServer, startServer } from '../runtime/server/start.ts';
 import { type AskPooler, askPooler, type PoolerPasswords } from './features/pooler/observe.ts';
@@ -123,11 +122,16 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     jobOwner: jobOwnerFrom(cluster),
     adapterNamespace: namespace,
     onResync: (ref) => resynced.add(refKey(ref)),
+    scan: (job, signal) => {
+      switch (job.kind) {
+        case 'scanTenants':
+          return dispatchDatabases(ports, enqueueShared, signal);
+        case 'scanMissedEvents':
+          return findMissed(cluster, (ref) => server.enqueue(ref, 'missed event'), signal);
+      }
+    },
     reconcile: async (ref, signal) => {
       const comparesSecrets = resynced.delete(refKey(ref));
-      if (refKey(ref) === refKey(DATABASES)) return dispatchDatabases(ports, enqueueShared, signal);
-      if (ref.name === MISSED)
-        return findMissed(cluster, (one) => server.enqueue(one, 'missed event'), signal);
       const result = await reconcile(ref, { ...ports, comparesSecrets }, signal);
       if (result.owesComparison && (result.again || result.failure)) resynced.add(refKey(ref));
       if (result.hasTimeout) stayUp();

@@ -9,8 +9,8 @@ import { LABEL, type MysqlRef, refKey, refOf } from '../../api/names.ts';
 import { isAsleep } from '../../api/sleep.ts';
 import { asFailure, type Failure } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
-import { DATABASES } from '../../runtime/event/concern.ts';
 import type { Post } from '../../runtime/event/post.ts';
+import { TENANT_SCAN_SUBJECT } from '../../runtime/event/queue-job.ts';
 import { doubtAbout } from './converged.ts';
 import { DatabaseSurvey } from './databases.ts';
 import { hasTurn } from './schedule.ts';
@@ -100,7 +100,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
       await begin(deliver(refOf(mysql)));
     }
   }
-  if (survey?.unanswered.length) await begin(deliver(DATABASES));
+  if (survey?.unanswered.length) await begin(deliver(TENANT_SCAN_SUBJECT));
   // after the other events, which must not wait for so many requests
   const { changed, uncompared, failure: unread } = await versions.compare(cluster, signal);
   tally.settled -= changed.size;

@@ -8,13 +8,14 @@ import {
   clusterOfJob,
   DATABASE_KIND,
   DATABASE_PLURAL,
-  GROUP,
   isNamespace,
   jobOfPod,
   KIND,
   type MysqlRef,
   parsePodName,
+  refKey,
 } from '../../api/names.ts';
+import { type QueueJob, reconcileJob, TENANT_SCAN_SUBJECT } from './queue-job.ts';
 import { WATCHED } from './watched.ts';
 
 /** The attributes of a CloudEvent that matter here. Their values come from the sender and may be anything. */
@@ -30,7 +31,7 @@ export interface ReceivedEvent {
 
 /**
  * `job`: the Job that the event may be about, or whose pod. Its labels know better than its name. `also`: another Mysql that could own an object
- * of this name, or DATABASES.
+ * of this name.
  */
 export type Concern =
   | {
@@ -39,7 +40,13 @@ export type Concern =
       readonly trigger: string;
       readonly job?: MysqlRef;
       readonly also?: MysqlRef;
+      /** True if the Mysql was deleted, which leaves its tenants without a server. */
+      readonly isDeleted?: true;
     }
+  /** An event about a MysqlDatabase, or the resync's request to scan all of them. */
+  | { readonly is: 'tenants'; readonly trigger: string }
+  /** An event about a pod of the ApiServerSource's adapter, whose replacement may have lost other events. */
+  | { readonly is: 'adapter'; readonly trigger: string; readonly namespace: string }
   /** A valid event that concerns no Mysql: it is about another kind, or about a pod that is not a member. */
   | { readonly is: 'nobody'; readonly why: string; readonly job?: MysqlRef }
   | { readonly is: 'malformed'; readonly why: string };
@@ -61,17 +68,31 @@ const LABEL = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/;
 const isName = (text: string): boolean =>
   text.length <= 253 && text.split('.').every((part) => LABEL.test(part));
 
-/** In place of a name: all Mysqls whose events may have been lost. */
-export const MISSED = '*';
-/** In place of a Mysql, none of which has a dot in its name: those whose MysqlDatabases have changed. */
-export const DATABASES: MysqlRef = { namespace: 'all', name: `${DATABASE_PLURAL}.${GROUP}` };
-
 /** `ownNamespace`: where the adapter runs. Undefined: its pods are like any others. */
 export function concernOf(event: ReceivedEvent, ownNamespace?: string): Concern {
   if (event.type === NOTIFICATION || event.type === RESYNC) return fromSubject(event);
   return ADAPTER.test(event.type)
     ? fromAdapter(event, ownNamespace)
     : { is: 'nobody', why: `events of type ${event.type} are not ours` };
+}
+
+/** Returns the job whose result answers the event, and possibly another one that runs in the background. */
+export function jobsFor(concern: Extract<Concern, { trigger: string }>): {
+  readonly main: QueueJob;
+  readonly background?: QueueJob | undefined;
+} {
+  const scanTenants = { kind: 'scanTenants' } as const;
+  switch (concern.is) {
+    case 'mysql':
+      return {
+        main: reconcileJob(concern.ref),
+        background: concern.isDeleted ? scanTenants : concern.also && reconcileJob(concern.also),
+      };
+    case 'tenants':
+      return { main: scanTenants };
+    case 'adapter':
+      return { main: { kind: 'scanMissedEvents', namespace: concern.namespace }, background: scanTenants };
+  }
 }
 
 function fromSubject({ type, subject }: ReceivedEvent): Concern {
@@ -82,6 +103,7 @@ function fromSubject({ type, subject }: ReceivedEvent): Concern {
       why: `ce-subject must be namespace/name of a Mysql, not ${JSON.stringify(subject ?? '')}`,
     };
   }
+  if (subject === refKey(TENANT_SCAN_SUBJECT)) return { is: 'tenants', trigger: type };
   return { is: 'mysql', ref: { namespace, name }, trigger: type };
 }
 
@@ -100,10 +122,10 @@ function fromAdapter(event: ReceivedEvent, ownNamespace: string | undefined): Co
       is: 'mysql',
       ref: { namespace, name },
       trigger: event.type,
-      ...(event.type.endsWith('.delete') && { also: DATABASES }),
+      ...(event.type.endsWith('.delete') && { isDeleted: true }),
     };
   const trigger = `${event.type} ${kind}`;
-  if (kind === DATABASE_KIND && apiVersion === API_VERSION) return { is: 'mysql', ref: DATABASES, trigger };
+  if (kind === DATABASE_KIND && apiVersion === API_VERSION) return { is: 'tenants', trigger };
   const watched = WATCHED.find((one) => one.kind === kind && one.apiVersion === apiVersion);
   if (watched) {
     const owner = watched.suffix ? name.replace(watched.suffix, '') : name;
@@ -117,7 +139,7 @@ function fromAdapter(event: ReceivedEvent, ownNamespace: string | undefined): Co
   const isPod = kind === 'Pod' && apiVersion === 'v1';
   // a Deployment's pods end in five characters, and no ordinal has so many
   if (isPod && namespace === ownNamespace && /^apiserversource-.*[a-z0-9]{5}$/.test(name))
-    return { is: 'mysql', ref: { namespace, name: MISSED }, trigger, also: DATABASES };
+    return { is: 'adapter', namespace, trigger };
   const isJob = kind === 'Job' && apiVersion === 'batch/v1';
   const job = isJob ? name : isPod && jobOfPod(name);
   const deployed = isPod && clusterOfDeployed(name);

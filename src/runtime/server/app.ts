@@ -3,7 +3,7 @@ import express, { type ErrorRequestHandler, type Express, type Request, type Res
 import type { Logger } from 'pino';
 import type { MysqlRef } from '../../api/names.ts';
 import { messageOf } from '../../util/message-of.ts';
-import { type Concern, concernOf, DATABASES, RESYNC } from '../event/concern.ts';
+import { type Concern, concernOf, jobsFor, NOTIFICATION, RESYNC } from '../event/concern.ts';
 import { Malformed, parseEvent } from '../event/parse.ts';
 import { type Outcome, RETRY_AFTER, STATUS } from './outcome.ts';
 import type { Queue } from './queue.ts';
@@ -23,7 +23,7 @@ export interface AppOptions {
   readonly promise?: 'taken' | 'finished';
   /** The Mysql that a Job works for. Where it gives none, the name in the event decides. */
   readonly jobOwner?: (job: MysqlRef) => Promise<MysqlRef | undefined>;
-  /** Where the adapter runs. An event about its pods is queued under the name MISSED. */
+  /** Where the adapter runs. An event about its pods starts a scan for missed events. */
   readonly adapterNamespace?: string;
   /** Called before an event of the resync is queued, where it may merge with others. */
   readonly onResync?: (ref: MysqlRef) => void;
@@ -66,20 +66,22 @@ export function createApp(options: AppOptions): Express {
     const event = parseEvent(request.headers, Buffer.isBuffer(request.body) ? request.body.toString() : '');
     const named = concernOf(event, options.adapterNamespace);
     if (named.is === 'malformed') throw new Malformed(named.why);
-    const owner = named.job && (await options.jobOwner?.(named.job));
+    const owner = 'job' in named && named.job && (await options.jobOwner?.(named.job));
     const concern: Concern = owner ? { is: 'mysql', ref: owner, trigger: `${event.type} Job` } : named;
     if (concern.is === 'nobody') {
       log.debug({ why: concern.why }, 'event ignored');
       return 'done';
     }
-    if (event.type === RESYNC) options.onResync?.(concern.ref);
+    if (event.type === RESYNC && concern.is === 'mysql') options.onResync?.(concern.ref);
+    const { main, background } = jobsFor(concern);
     // its failure is in the log
-    if (concern.also) queue.enqueue(concern.also, concern.trigger).catch(() => undefined);
+    if (background) queue.enqueue(background, concern.trigger).catch(() => undefined);
     const outcome = queue
-      .enqueue(concern.ref, concern.trigger, traceOf(request))
+      .enqueue(main, concern.trigger, traceOf(request))
       .then(outcomeAfter, (): Outcome => 'retry');
     // the adapter sends one event at a time, so those of many MysqlDatabases coalesce only if it does not wait
-    if (promise === 'taken' && (waiting >= MOST_WAITING || concern.ref === DATABASES)) return soFar;
+    const isTenantEvent = concern.is === 'tenants' && ![RESYNC, NOTIFICATION].includes(event.type);
+    if (promise === 'taken' && (waiting >= MOST_WAITING || isTenantEvent)) return soFar;
     waiting += 1;
     try {
       return await withinBudget(outcome, soFar, (spent) => later(replyBudget, spent));

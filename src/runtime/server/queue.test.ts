@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { stillHeld } from '../../../test/support/garbage.ts';
 import { Retryable } from '../../errors.ts';
+import { reconcileJob } from '../event/queue-job.ts';
 import { Queue } from './queue.ts';
 import type { ReconcileResult } from './result.ts';
 
@@ -14,7 +15,7 @@ const converged: ReconcileResult = {
   again: false,
   failure: undefined,
 };
-const ref = (name: string) => ({ namespace: 'shop', name });
+const jobOf = (name: string) => reconcileJob({ namespace: 'shop', name });
 
 /** A queue whose reconciles end when the test ends them, and whose time passes when the test says so. */
 function aQueue({ concurrency = 16, maxRequeues = 5 } = {}) {
@@ -34,7 +35,8 @@ function aQueue({ concurrency = 16, maxRequeues = 5 } = {}) {
       planned.set(run, ms);
       return () => void planned.delete(run);
     },
-    run: async ({ namespace, name }, trigger) => {
+    run: async (job, trigger) => {
+      const { namespace, name } = job.kind === 'reconcile' ? job.ref : assert.fail(job.kind);
       const key = `${namespace}/${name}`;
       assert.ok(!running.has(key), `two passes over ${key} at once`);
       running.add(key);
@@ -55,7 +57,7 @@ function aQueue({ concurrency = 16, maxRequeues = 5 } = {}) {
 
 test('an event begins a reconcile and resolves with it', async () => {
   const { queue, last } = aQueue();
-  const result = queue.enqueue(ref('a'), 'nudge');
+  const result = queue.enqueue(jobOf('a'), 'nudge');
   assert.equal(last().trigger, 'nudge');
   last().end({ message: 'done' });
   assert.equal((await result).message, 'done');
@@ -64,7 +66,7 @@ test('an event begins a reconcile and resolves with it', async () => {
 
 test('twenty events at once cause two reconciles: one for the first event, one for the other nineteen', async () => {
   const { queue, begun, last } = aQueue();
-  const reconciles = Array.from({ length: 20 }, (_, index) => queue.enqueue(ref('a'), `hint ${index}`));
+  const reconciles = Array.from({ length: 20 }, (_, index) => queue.enqueue(jobOf('a'), `hint ${index}`));
   assert.equal(begun.length, 1);
   last().end({ message: 'first' });
   await reconciles[0];
@@ -79,9 +81,9 @@ test('twenty events at once cause two reconciles: one for the first event, one f
 
 test('an event that arrives during a reconcile resolves with the next reconcile', async () => {
   const { queue, last } = aQueue();
-  const first = queue.enqueue(ref('a'), 'one');
+  const first = queue.enqueue(jobOf('a'), 'one');
   let answered = false;
-  const second = queue.enqueue(ref('a'), 'two').then((result) => {
+  const second = queue.enqueue(jobOf('a'), 'two').then((result) => {
     answered = true;
     return result;
   });
@@ -95,15 +97,15 @@ test('an event that arrives during a reconcile resolves with the next reconcile'
 
 test('different Mysqls have their reconciles side by side, also with the same name in two namespaces', () => {
   const { queue, names } = aQueue();
-  void queue.enqueue(ref('a'), '');
-  void queue.enqueue(ref('b'), '');
-  void queue.enqueue({ namespace: 'other', name: 'a' }, '');
+  void queue.enqueue(jobOf('a'), '');
+  void queue.enqueue(jobOf('b'), '');
+  void queue.enqueue(reconcileJob({ namespace: 'other', name: 'a' }), '');
   assert.deepEqual(names(), ['a', 'b', 'a']);
 });
 
 test('no more reconciles run at once than allowed, and the others follow in the order of their first event', async () => {
   const { queue, begun, names } = aQueue({ concurrency: 2 });
-  for (const name of ['a', 'b', 'c', 'd', 'c']) void queue.enqueue(ref(name), '');
+  for (const name of ['a', 'b', 'c', 'd', 'c']) void queue.enqueue(jobOf(name), '');
   assert.deepEqual(names(), ['a', 'b']);
   begun[1]?.end();
   await turn();
@@ -115,9 +117,9 @@ test('no more reconciles run at once than allowed, and the others follow in the 
 
 test('a busy Mysql does not keep other Mysqls from their turn', async () => {
   const { queue, begun, names } = aQueue({ concurrency: 1 });
-  void queue.enqueue(ref('busy'), '');
-  void queue.enqueue(ref('busy'), '');
-  void queue.enqueue(ref('quiet'), '');
+  void queue.enqueue(jobOf('busy'), '');
+  void queue.enqueue(jobOf('busy'), '');
+  void queue.enqueue(jobOf('quiet'), '');
   begun[0]?.end();
   await turn();
   assert.deepEqual(names(), ['busy', 'quiet']);
@@ -125,7 +127,7 @@ test('a busy Mysql does not keep other Mysqls from their turn', async () => {
 
 test('the queue requeues after a reconcile that asks for it, as often as allowed', async () => {
   const { queue, begun, planned, elapse, last } = aQueue({ maxRequeues: 3 });
-  void queue.enqueue(ref('a'), 'nudge');
+  void queue.enqueue(jobOf('a'), 'nudge');
   for (let look = 0; look < 10; look += 1) {
     last().end({ again: true });
     await turn();
@@ -150,7 +152,7 @@ test('the queue asks only the members while they have no news, and runs a whole 
     elapse();
     await turn();
   };
-  const result = queue.enqueue(ref('a'), 'nudge');
+  const result = queue.enqueue(jobOf('a'), 'nudge');
   last().end({ again: true, hasNews });
   await result;
   for (let times = 0; times < 3; times += 1) await wait();
@@ -170,11 +172,11 @@ test('the queue asks only the members while they have no news, and runs a whole 
 test('an event that arrives while the members are asked has its own reconcile, and only one', async () => {
   const { queue, begun, elapse, last } = aQueue();
   const answer = Promise.withResolvers<boolean>();
-  const result = queue.enqueue(ref('a'), 'nudge');
+  const result = queue.enqueue(jobOf('a'), 'nudge');
   last().end({ again: true, hasNews: () => answer.promise });
   await result;
   elapse();
-  const next = queue.enqueue(ref('a'), 'event');
+  const next = queue.enqueue(jobOf('a'), 'event');
   answer.resolve(true);
   last().end();
   await next;
@@ -191,7 +193,7 @@ async function duePeeks(count: number, concurrency: number) {
   const peeks: { name: string; end: (hasNews: boolean) => void }[] = [];
   for (let index = 0; index < count; index += 1) {
     const name = `db-${index}`;
-    void made.queue.enqueue(ref(name), '');
+    void made.queue.enqueue(jobOf(name), '');
     made.last().end({ again: true, hasNews: () => new Promise((end) => peeks.push({ name, end })) });
     await turn();
   }
@@ -206,13 +208,13 @@ test('no more peeks run at once than there are workers, and no reconcile waits f
   peeks[0]?.end(false);
   await turn();
   assert.equal(peeks.length, 5);
-  void queue.enqueue(ref('other'), '');
+  void queue.enqueue(jobOf('other'), '');
   assert.deepEqual(names(), ['other']);
 });
 
 test('two peeks run while reconciles have all workers, and more as those end', async () => {
   const { queue, begun, peeks, elapse } = await duePeeks(10, 4);
-  for (const name of ['a', 'b', 'c', 'd']) void queue.enqueue(ref(name), '');
+  for (const name of ['a', 'b', 'c', 'd']) void queue.enqueue(jobOf(name), '');
   elapse();
   assert.equal(peeks.length, 2);
   for (const { end } of begun) end();
@@ -224,7 +226,7 @@ test('an event replaces a peek that waits or runs', async () => {
   const { queue, last, peeks, planned, elapse, names } = await duePeeks(4, 2);
   elapse();
   for (const name of ['db-0', 'db-2']) {
-    void queue.enqueue(ref(name), '');
+    void queue.enqueue(jobOf(name), '');
     last().end({ again: true });
     await turn();
   }
@@ -245,7 +247,7 @@ test('a planned requeue does not hold on to the error of its reconcile', async (
     run: async () => ({ ...converged, failure: new Retryable('conflict') }),
   });
   const failure = await queue
-    .enqueue(ref('a'), '')
+    .enqueue(jobOf('a'), '')
     .then(({ failure }) => new WeakRef(failure ?? assert.fail()));
   assert.deepEqual(await stillHeld([failure]), []);
   await queue.drain();
@@ -253,11 +255,11 @@ test('a planned requeue does not hold on to the error of its reconcile', async (
 
 test('an event replaces the planned requeue and resets the count of requeues', async () => {
   const { queue, begun, planned, elapse, last } = aQueue({ maxRequeues: 1 });
-  void queue.enqueue(ref('a'), 'one');
+  void queue.enqueue(jobOf('a'), 'one');
   last().end({ again: true });
   await turn();
   assert.equal(planned.size, 1);
-  void queue.enqueue(ref('a'), 'two');
+  void queue.enqueue(jobOf('a'), 'two');
   assert.equal(planned.size, 0);
   last().end({ again: true });
   await turn();
@@ -270,19 +272,19 @@ test('an event replaces the planned requeue and resets the count of requeues', a
 
 test('a reconcile that throws rejects its events, is not repeated, and does not harm the next reconcile', async () => {
   const { queue, last, planned } = aQueue();
-  const broken = queue.enqueue(ref('a'), '');
+  const broken = queue.enqueue(jobOf('a'), '');
   last().fail(new TypeError('a bug'));
   await assert.rejects(broken, TypeError);
   await turn();
   assert.equal(planned.size, 0);
-  const next = queue.enqueue(ref('a'), '');
+  const next = queue.enqueue(jobOf('a'), '');
   last().end();
   assert.equal((await next).state, 'Healthy');
 });
 
 test('the queue tries a failed reconcile again without an event', async () => {
   const { queue, begun, elapse, last } = aQueue();
-  void queue.enqueue(ref('a'), '');
+  void queue.enqueue(jobOf('a'), '');
   last().end({ failure: new Retryable('conflict') });
   await turn();
   elapse();
@@ -291,12 +293,12 @@ test('the queue tries a failed reconcile again without an event', async () => {
 
 test('a drain finishes the reconciles that run or wait, and plans no more requeues', async () => {
   const { queue, begun, planned, last } = aQueue({ concurrency: 1 });
-  void queue.enqueue(ref('looking'), '');
+  void queue.enqueue(jobOf('looking'), '');
   last().end({ again: true });
   await turn();
   assert.equal(planned.size, 1);
-  void queue.enqueue(ref('a'), '');
-  void queue.enqueue(ref('b'), '');
+  void queue.enqueue(jobOf('a'), '');
+  void queue.enqueue(jobOf('b'), '');
   let drained = false;
   const drain = queue.drain().then(() => {
     drained = true;

@@ -2,7 +2,7 @@
  * Each Mysql has an entry of its own. An entry runs one reconcile at a time; all events that arrive during a reconcile share the one after it. The entries of
  * different Mysqls run side by side, up to a limit. When a reconcile asks for a requeue, its entry plans one; an event resets the count of requeues.
  */
-import { type MysqlRef, refKey } from '../../api/names.ts';
+import { keyOfJob, namespaceOfJob, type QueueJob } from '../event/queue-job.ts';
 import {
   forRequeue,
   type LastReconcile,
@@ -17,7 +17,7 @@ import { type WorkerLimits, Workers } from './workers.ts';
 
 export interface QueueOptions extends RequeuePolicy, WorkerLimits {
   /** Runs one reconcile; rejects only for errors that nobody expects. */
-  readonly run: (ref: MysqlRef, trigger: string, trace?: string) => Promise<ReconcileResult>;
+  readonly run: (job: QueueJob, trigger: string, trace?: string) => Promise<ReconcileResult>;
   readonly later?: Later;
 }
 
@@ -35,7 +35,7 @@ interface Waiting {
 }
 
 interface Entry {
-  readonly ref: MysqlRef;
+  readonly job: QueueJob;
   /** The next reconcile, if one is wanted and has not begun; `trigger` and `trace` are of the first event that asked for it. */
   waiting: Waiting | undefined;
   running: boolean;
@@ -70,8 +70,8 @@ export class Queue {
   }
 
   /** Resolves with the first reconcile that begins after this call. All events of a Mysql that wait for its next reconcile share that reconcile. */
-  enqueue(ref: MysqlRef, trigger: string, trace?: string): Promise<ReconcileResult> {
-    const entry = this.#entry(ref);
+  enqueue(job: QueueJob, trigger: string, trace?: string): Promise<ReconcileResult> {
+    const entry = this.#entry(job);
     entry.requeues = NO_REQUEUES;
     return this.#want(entry, trigger, trace);
   }
@@ -89,12 +89,12 @@ export class Queue {
     await this.#idle.promise;
   }
 
-  #entry(ref: MysqlRef): Entry {
-    const key = refKey(ref);
+  #entry(job: QueueJob): Entry {
+    const key = keyOfJob(job);
     const known = this.#entries.get(key);
     if (known) return known;
     const entry = {
-      ref,
+      job,
       waiting: undefined,
       running: false,
       requeues: NO_REQUEUES,
@@ -110,7 +110,7 @@ export class Queue {
     entry.callOff = undefined;
     if (!entry.waiting) {
       entry.waiting = { trigger, trace, end: Promise.withResolvers<ReconcileResult>() };
-      if (!entry.running) this.#workers.add(entry.ref.namespace, entry);
+      if (!entry.running) this.#workers.add(namespaceOfJob(entry.job), entry);
     }
     const { promise } = entry.waiting.end;
     this.#fillPlaces();
@@ -123,7 +123,7 @@ export class Queue {
     while (this.#peeks.busy < Math.max(RESERVED_PEEKS, this.#workers.idle)) {
       const peek = this.#peeks.take();
       if (!peek) return;
-      if (peek.isCalledOff) this.#peeks.release(peek.entry.ref.namespace);
+      if (peek.isCalledOff) this.#peeks.release(namespaceOfJob(peek.entry.job));
       else void this.#peek(peek);
     }
   }
@@ -136,14 +136,14 @@ export class Queue {
     entry.peeks = 0;
     let result: ReconcileResult | undefined;
     try {
-      result = await this.#options.run(entry.ref, waiting.trigger, waiting.trace);
+      result = await this.#options.run(entry.job, waiting.trigger, waiting.trace);
       waiting.end.resolve(result);
     } catch (error) {
       waiting.end.reject(error);
     }
     entry.running = false;
-    this.#workers.release(entry.ref.namespace);
-    if (entry.waiting) this.#workers.add(entry.ref.namespace, entry);
+    this.#workers.release(namespaceOfJob(entry.job));
+    if (entry.waiting) this.#workers.add(namespaceOfJob(entry.job), entry);
     else this.#requeue(entry, result && forRequeue(result));
     this.#fillPlaces();
     this.#settleIdle();
@@ -152,7 +152,7 @@ export class Queue {
   #requeue(entry: Entry, result: LastReconcile | undefined): void {
     const next = result && !this.#closing ? nextRequeue(result, entry.requeues, this.#options) : undefined;
     if (!result || !next) {
-      this.#entries.delete(refKey(entry.ref));
+      this.#entries.delete(keyOfJob(entry.job));
       return;
     }
     entry.requeues = next;
@@ -170,14 +170,14 @@ export class Queue {
     entry.callOff = () => {
       peek.isCalledOff = true;
     };
-    this.#peeks.add(entry.ref.namespace, peek);
+    this.#peeks.add(namespaceOfJob(entry.job), peek);
     this.#fillPlaces();
   }
 
   async #peek(peek: Peek): Promise<void> {
     const { entry, last } = peek;
     const hasNews = await last.hasNews?.(AbortSignal.timeout(PEEK_DEADLINE)).catch(() => true);
-    this.#peeks.release(entry.ref.namespace);
+    this.#peeks.release(namespaceOfJob(entry.job));
     // an event that came meanwhile has its own reconcile
     if (!peek.isCalledOff) {
       if (hasNews) this.#reconcileAgain(entry);

@@ -1,19 +1,19 @@
 /** Runs each reconcile under a deadline, and logs one line about it. */
 import type { Logger } from 'pino';
-import { type MysqlRef, refKey } from '../../api/names.ts';
 import { Permanent, Retryable } from '../../errors.ts';
+import { keyOfJob, type QueueJob } from '../event/queue-job.ts';
 import type { ReconcileResult } from './result.ts';
 
-export type Reconcile = (ref: MysqlRef, signal: AbortSignal) => Promise<ReconcileResult>;
+type RunJob = (job: QueueJob, signal: AbortSignal) => Promise<ReconcileResult>;
 
 /** What the queue calls for each reconcile. `deadline`: in milliseconds; without it, a cluster that hangs would keep its place for ever. */
-export function logged(reconcile: Reconcile, log: Logger, deadline: number) {
-  return async (ref: MysqlRef, trigger: string, trace?: string): Promise<ReconcileResult> => {
+export function logged(run: RunJob, log: Logger, deadline: number) {
+  return async (job: QueueJob, trigger: string, trace?: string): Promise<ReconcileResult> => {
     const started = performance.now();
     const tell = (result: Partial<ReconcileResult>, error?: unknown) =>
       log[error || result.failure ? 'warn' : 'info'](
         {
-          cluster: refKey(ref),
+          cluster: keyOfJob(job),
           uid: result.uid,
           trigger,
           trace_id: trace,
@@ -26,7 +26,7 @@ export function logged(reconcile: Reconcile, log: Logger, deadline: number) {
         result.message ?? 'pass failed',
       );
     try {
-      const result = await reconcile(ref, AbortSignal.timeout(deadline));
+      const result = await run(job, AbortSignal.timeout(deadline));
       tell(result);
       return result;
     } catch (error) {

@@ -4,10 +4,12 @@ import type { AddressInfo } from 'node:net';
 import type { Logger } from 'pino';
 import type { MysqlRef } from '../../api/names.ts';
 import { Permanent } from '../../errors.ts';
+import { type QueueJob, reconcileJob, type ScanJob } from '../event/queue-job.ts';
 import { type AppOptions, createApp } from './app.ts';
 import { Queue } from './queue.ts';
-import { logged, type Reconcile } from './reconcile-log.ts';
+import { logged } from './reconcile-log.ts';
 import type { RequeuePolicy } from './requeue.ts';
+import type { ReconcileResult } from './result.ts';
 import type { Later } from './timer.ts';
 import type { WorkerLimits } from './workers.ts';
 
@@ -15,7 +17,9 @@ export interface ServerOptions
   extends RequeuePolicy,
     WorkerLimits,
     Pick<AppOptions, 'promise' | 'jobOwner' | 'adapterNamespace' | 'onResync'> {
-  readonly reconcile: Reconcile;
+  readonly reconcile: (ref: MysqlRef, signal: AbortSignal) => Promise<ReconcileResult>;
+  /** Runs a scan of all Mysqls. A server without it, such as the archiver, ignores requests for a scan. */
+  readonly scan?: (job: ScanJob, signal: AbortSignal) => Promise<ReconcileResult>;
   readonly log: Logger;
   /** TCP port; 0 lets the kernel choose. */
   readonly port: number;
@@ -42,10 +46,21 @@ export interface RunningServer {
  */
 const KEEP_ALIVE_MS = 120_000;
 
+const SCAN_IGNORED: ReconcileResult = {
+  state: 'Gone',
+  message: 'the event names no Mysql',
+  uid: undefined,
+  writes: 0,
+  again: false,
+  failure: undefined,
+};
+
 /** Throws Permanent when it cannot listen on the port. */
 export async function startServer(options: ServerOptions): Promise<RunningServer> {
-  const { log, port, host } = options;
-  const queue = new Queue({ ...options, run: logged(options.reconcile, log, options.reconcileDeadline) });
+  const { log, port, host, reconcile, scan = async () => SCAN_IGNORED } = options;
+  const run = (job: QueueJob, signal: AbortSignal): Promise<ReconcileResult> =>
+    job.kind === 'reconcile' ? reconcile(job.ref, signal) : scan(job, signal);
+  const queue = new Queue({ ...options, run: logged(run, log, options.reconcileDeadline) });
   const server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS });
   const unanswered = new Set<ServerResponse>();
   let closing = false;
@@ -79,7 +94,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   };
   // the failure of a reconcile is in the log
   const enqueue = (ref: MysqlRef, trigger: string): void =>
-    void queue.enqueue(ref, trigger).catch(() => undefined);
+    void queue.enqueue(reconcileJob(ref), trigger).catch(() => undefined);
   return { port: (server.address() as AddressInfo).port, enqueue, close };
 }
 

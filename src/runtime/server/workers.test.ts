@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { readArchiveConfig, readConfig } from '../config.ts';
+import { namespaceOfJob, reconcileJob } from '../event/queue-job.ts';
 import { Queue } from './queue.ts';
 import type { ReconcileResult } from './result.ts';
 import { Workers } from './workers.ts';
@@ -29,16 +30,19 @@ for (const [name, config] of Object.entries({
       let served = 0;
       const queue = new Queue({
         ...config,
-        run: async ({ namespace }) => {
-          if (namespace !== 'healthy') return new Promise(() => undefined);
+        run: async (job) => {
+          if (namespaceOfJob(job) !== 'healthy') return new Promise(() => undefined);
           served += 1;
           return DONE;
         },
       });
       for (let call = 1; call <= 3; call += 1) {
         for (let index = 0; index < namespaces * each; index += 1)
-          void queue.enqueue({ namespace: `stalled-${Math.floor(index / each)}`, name: `db-${index}` }, '');
-        void queue.enqueue({ namespace: 'healthy', name: 'db' }, '');
+          void queue.enqueue(
+            reconcileJob({ namespace: `stalled-${Math.floor(index / each)}`, name: `db-${index}` }),
+            '',
+          );
+        void queue.enqueue(reconcileJob({ namespace: 'healthy', name: 'db' }), '');
         assert.equal(served, call);
         await turn();
       }

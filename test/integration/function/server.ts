@@ -2,7 +2,6 @@
 import { request } from 'node:http';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import { createLog } from '../../../src/runtime/log.ts';
-import type { Reconcile } from '../../../src/runtime/server/reconcile-log.ts';
 import { type ServerOptions, startServer } from '../../../src/runtime/server/start.ts';
 
 export const converged: ReconcileResult = {
@@ -65,7 +64,7 @@ export interface TestServer extends AsyncDisposable {
 }
 
 export async function aServer(
-  reconcile: Reconcile,
+  reconcile: ServerOptions['reconcile'],
   options: Partial<ServerOptions> = {},
 ): Promise<TestServer> {
   const log: Record<string, unknown>[] = [];

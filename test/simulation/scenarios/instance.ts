@@ -1,6 +1,6 @@
 /** One process of the function: the real HTTP app, queue and reconciles, on virtual time. It can be killed at any moment. */
 
-import { type MysqlRef, refKey } from '../../../src/api/names.ts';
+import type { MysqlRef } from '../../../src/api/names.ts';
 import type { DesiredSettings } from '../../../src/controller/desired/settings.ts';
 import type { AskDoorbell } from '../../../src/controller/features/sleep/observe-doorbells.ts';
 import { Recent } from '../../../src/controller/observe/recent.ts';
@@ -9,6 +9,7 @@ import type { ReconcileResult } from '../../../src/controller/result.ts';
 import type { VirtualTime } from '../../../src/dev/fakes/time/virtual-time.ts';
 import type { Cluster } from '../../../src/kubernetes/cluster.ts';
 import type { Members } from '../../../src/mysql/members.ts';
+import { keyOfJob, type QueueJob, subjectOfJob } from '../../../src/runtime/event/queue-job.ts';
 import { createLog } from '../../../src/runtime/log.ts';
 import { createApp } from '../../../src/runtime/server/app.ts';
 import { Queue } from '../../../src/runtime/server/queue.ts';
@@ -82,7 +83,8 @@ export class Instance {
       requeueAfter: REQUEUE_AFTER,
       maxRequeues: options.requeues ? MAX_REQUEUES : 0,
       later,
-      run: logged((ref, signal) => this.#reconcile(ref, signal), log, RECONCILE_DEADLINE),
+      // The scenarios have no tenants, so a scan runs as the reconcile of a Mysql that does not exist.
+      run: logged((job, signal) => this.#reconcile(subjectOfJob(job), signal), log, RECONCILE_DEADLINE),
     });
     this.#app = createApp({ queue, log, replyBudget: REPLY_BUDGET, later });
   }
@@ -138,14 +140,14 @@ class PunctualQueue extends Queue {
     const running = new Set<string>();
     super({
       ...options,
-      run: async (ref, trigger) => {
-        const key = refKey(ref);
+      run: async (job, trigger) => {
+        const key = keyOfJob(job);
         const waited = time.now - (enqueued.get(key) ?? time.now);
         enqueued.delete(key);
         if (waited > 0)
           onLate(`${key} waited ${waited} ms for its pass although none of its own was running`);
         running.add(key);
-        return options.run(ref, trigger).finally(() => running.delete(key));
+        return options.run(job, trigger).finally(() => running.delete(key));
       },
     });
     this.#time = time;
@@ -153,10 +155,10 @@ class PunctualQueue extends Queue {
     this.#running = running;
   }
 
-  override async enqueue(ref: MysqlRef, trigger: string): Promise<ServedResult> {
-    const key = refKey(ref);
+  override async enqueue(job: QueueJob, trigger: string): Promise<ServedResult> {
+    const key = keyOfJob(job);
     const begun = this.#time.now;
     if (!this.#running.has(key)) this.#enqueued.set(key, this.#enqueued.get(key) ?? begun);
-    return super.enqueue(ref, trigger);
+    return super.enqueue(job, trigger);
   }
 }

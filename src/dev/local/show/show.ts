@@ -3,7 +3,7 @@ import { styleText } from 'node:util';
 import type { Condition } from '../../../api/mysql.ts';
 import { type MysqlRef, refKey } from '../../../api/names.ts';
 import type { ReconcileResult } from '../../../controller/result.ts';
-import { DATABASES } from '../../../runtime/event/concern.ts';
+import { TENANT_SCAN_SUBJECT } from '../../../runtime/event/queue-job.ts';
 import { WATCHED } from '../../../runtime/event/watched.ts';
 import { createLog } from '../../../runtime/log.ts';
 import type { ForwardedEvent } from '../../fakes/knative/index.ts';
@@ -86,7 +86,7 @@ export class Show {
     // the event of a Service also asks for a Mysql of the Service's own name
     if (state === 'Gone' && WATCHED.some((one) => one.isSuffixOptional && one.suffix?.test(ref.name))) return;
     const key = refKey(ref);
-    const isDispatch = key === refKey(DATABASES);
+    const isDispatch = key === refKey(TENANT_SCAN_SUBJECT);
     // each object gets a line of its own
     if (isDispatch && !failure) return;
     const colour = failure ? 'red' : state === 'Healthy' ? 'green' : 'yellow';

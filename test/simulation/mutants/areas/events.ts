@@ -6,7 +6,7 @@ export const events: readonly Guard[] = [
     name: 'one-pass-at-a-time',
     against: 'two reconciles of one Mysql run at once',
     file: 'src/runtime/server/queue.ts',
-    find: 'if (!entry.running) this.#workers.add(entry.ref.namespace, entry);',
+    find: 'if (!entry.running) this.#workers.add(namespaceOfJob(entry.job), entry);',
     replace: 'this.#workers.add(entry.ref.namespace, entry);',
     killers: ['src/runtime/server/queue.test.ts'],
   },
