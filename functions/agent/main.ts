@@ -5,7 +5,8 @@ import { settingsFrom } from '../../src/agent/adapters/settings.ts';
 import { afterFirstStart } from '../../src/agent/tasks/first-start.ts';
 import { log } from '../../src/runtime/plain-log.ts';
 
-const HELP = `The member agent of mysql-operator: runs beside mysqld, reports on it, and does what must not wait for the function.
+const HELP = `The member agent of mysql-operator: runs beside mysqld, reports its state, and does the work
+that cannot wait for the reconciler.
 The operator runs it in the pod of each member, and sets POD_NAME, POD_NAMESPACE and CLUSTER.`;
 
 async function main(): Promise<void> {

@@ -12,8 +12,9 @@ import { createLog } from '../../src/runtime/log.ts';
 import { run } from '../../src/runtime/run.ts';
 import { ownNamespace, serve } from '../../src/runtime/serve.ts';
 
-const HELP = `The archive function of mysql-operator: takes CloudEvents on POST /, and brings to the bucket what the members of that Mysql have logged since
-the last time. It answers 204 when all of it is there, 202 while it is at work, and 503 when it has failed.
+const HELP = `The archiver of mysql-operator: accepts CloudEvents on POST /, and uploads the new binary log
+transactions of the Mysql that each one names. It responds with 204 when the bucket is up to date,
+202 while it is still uploading, and 503 after a failure.
 
 Options:
   --help                 this text

@@ -23,11 +23,11 @@ import { run } from '../../src/runtime/run.ts';
 const HELP = `backup COMMAND
 
 Commands:
-  check                  finds out whether the store takes a backup, and which members it may be copied from
-  upload                 brings the copy on the volume to the store, and deletes old backups
-  fetch                  brings a backup and the log after it from the store to the volume
-  checksum               takes checksums of a member's tables; fetch then ends the log at their GTID set
-  compare                has adopt.sh replay what was fetched, and compares it with those checksums
+  check                  checks that the object store accepts a backup, and finds the members to clone from
+  upload                 uploads the clone on the volume to the object store, and deletes old backups
+  fetch                  downloads a backup and the binary log that follows it to the volume
+  checksum               takes checksums of a member's tables; fetch then stops the binary log at their GTID set
+  compare                replays the download with adopt.sh, and compares the result with those checksums
   full-text              writes the statements with which adopt.sh rebuilds the full-text indexes of a restore
   --help                 this text
 
@@ -70,9 +70,7 @@ async function main(): Promise<void> {
   }
   const command = COMMANDS[name];
   if (!command || others.length > 0) {
-    throw new InvalidConfig(
-      `${process.argv.slice(2).join(' ') || 'nothing'} is no command (--help lists them)`,
-    );
+    throw new InvalidConfig(`unknown command "${process.argv.slice(2).join(' ')}" (--help lists them)`);
   }
   const { env } = process;
   const clock = () => new Date();

@@ -3,7 +3,8 @@ import { startDoorbell } from '../../src/doorbell/doorbell.ts';
 import { settingsFrom } from '../../src/doorbell/settings.ts';
 import { log } from '../../src/runtime/plain-log.ts';
 
-const HELP = `The doorbell of mysql-operator: holds connections to a sleeping Mysql, asks the function to wake it, and relays them to its primary.
+const HELP = `The doorbell of mysql-operator: holds connections to a sleeping Mysql, asks the reconciler to wake it,
+and then relays the connections to the primary.
 The operator runs it for each Mysql with spec.sleep, and sets DATABASE, PRIMARY and NUDGE_URL.`;
 
 /** How long kube-proxy may keep routing new clients to this pod after SIGTERM. */

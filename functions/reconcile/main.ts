@@ -14,7 +14,7 @@ import { createLog } from '../../src/runtime/log.ts';
 import { run } from '../../src/runtime/run.ts';
 import { ownNamespace, serve } from '../../src/runtime/serve.ts';
 
-const HELP = `The function of mysql-operator: takes CloudEvents on POST /, and reconciles the Mysql that each one names.
+const HELP = `The reconciler of mysql-operator: accepts CloudEvents on POST /, and reconciles the Mysql that each one names.
 
 Options:
   --help                 this text

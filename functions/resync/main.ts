@@ -15,18 +15,18 @@ import { poster } from '../../src/runtime/event/post.ts';
 import { createLog } from '../../src/runtime/log.ts';
 import { run } from '../../src/runtime/run.ts';
 
-const HELP = `The resync of mysql-operator: posts an event to the function for each Mysql that is not provably settled, and for every one once an hour.
-The archive function gets an event for each whose binary log is archived late.
+const HELP = `The resync of mysql-operator: posts an event to the reconciler for each Mysql that may need work,
+and for every Mysql once an hour. The archiver gets an event for each Mysql whose binary log archive is behind.
 
 Options:
-  --all                  post for every Mysql
-  --wake                 post one event about no Mysql instead, to see whether the function answers
+  --all                  post an event for every Mysql
+  --wake                 post only a test event, to check that the reconciler responds
   --help                 this text
 
 Environment:
 ${help(resyncVariables())}
 
-Exit code: 0 all delivered, 1 some not or the API server did not answer, 2 wrong usage.`;
+Exit code: 0 all events delivered, 1 a delivery or an API request failed, 2 wrong usage.`;
 
 async function main(): Promise<void> {
   const flags = readFlags(process.argv.slice(2), ['all', 'wake', 'help']);

@@ -25,9 +25,9 @@ Environment:
   FOLLOW_SOURCE          seed HOST PORT verify|encrypt
   FOLLOW_GROUP           the follower's group name
   FOLLOW_SECRET          folder with username, password and ca.crt (/etc/mysql-follow)
-  STORE_BUCKET           with the store's variables of backup --help: refuse the copy if this bucket has later data
+  STORE_BUCKET           refuse the copy if this bucket has newer data; backup --help lists the other store variables
   CONFIG                 folder with my.cnf (/etc/mysql-operator)
-  VOLUME                 (/var/lib/mysql)
+  VOLUME                 folder where the data volume is mounted (/var/lib/mysql)
   RUN                    folder that both containers share (/var/run/mysqld)
 
 Exit code: 0 done, 1 failed, 2 wrong usage. The outcome is written to TERMINATION_LOG.`;

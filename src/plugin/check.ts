@@ -67,10 +67,10 @@ export async function check(kubectl: Kubectl, paint: Paint): Promise<boolean> {
     return 'installed';
   });
   await look('the event source', () => isReady('apiserversource'));
-  await look('the function', () => isReady('ksvc'));
+  await look('the reconciler', () => isReady('ksvc'));
   const resync = kubectl.json<CronJob>('get', 'cronjob', RESYNC, `--namespace=${NAMESPACE}`);
   await look('the last resync', async () => lastResync(await resync, kubectl, new Date()));
-  await look('an event to the function', async () => wake(await resync, kubectl));
+  await look('an event to the reconciler', async () => wake(await resync, kubectl));
   return isGood;
 }
 
@@ -118,10 +118,10 @@ async function wake({ spec }: CronJob, kubectl: Kubectl): Promise<string> {
     while (performance.now() - started < TIMEOUT * 1_000) {
       const { status } = await kubectl.json<Job>('get', 'job', name, there);
       if (status?.succeeded)
-        return `answered, ${Math.round((performance.now() - started) / 1_000)} s after the Job was made`;
+        return `answered, ${Math.round((performance.now() - started) / 1_000)} s after the test Job was created`;
       if (status?.failed)
         throw new CommandError(
-          `no answer, although Knative may call it ready: ${kubectl.typed('kubectl get revision,pod', NAMESPACE)}`,
+          `no answer, even if Knative reports the Service as ready. To see why: ${kubectl.typed('kubectl get revision,pod', NAMESPACE)}`,
         );
       await pause(1_000);
     }

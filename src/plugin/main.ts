@@ -13,16 +13,16 @@ const HELP = `kubectl mysql VERB [options]
 ${table(Object.values(VERBS).map(({ usage, does }) => [`  ${usage}`, does]))}
 
 Options:
-  -n, --namespace NAME   as in kubectl, and so are --context and --kubeconfig
+  -n, --namespace NAME   the namespace to use; --context and --kubeconfig also work as in kubectl
   -A, --all-namespaces   with status: the Mysqls of all namespaces
   --table NAME           with export --database: only this table; can be repeated
   --keep-definers        with import: keep each DEFINER that exists here, even root
-  --writers-stopped N    with promote, of a source without read_only: go on after N seconds without a write
-  -o json                for a program instead of a person
-  --version              that of this program
+  --writers-stopped N    with promote, if the source cannot be made read-only: proceed after N seconds without a write
+  -o json                with status, backups, checksum and check NAME: print JSON
+  --version              print the version of this plugin
   --help                 this text
 
-It calls kubectl and has your rights, no others. You need:
+The plugin runs kubectl with your credentials. Each verb needs these RBAC permissions:
 ${table(Object.entries(VERBS).map(([name, { needs }]) => [`  ${name}`, needs]))}`;
 
 async function main(args: readonly string[]): Promise<number> {
@@ -41,7 +41,7 @@ async function main(args: readonly string[]): Promise<number> {
   const verb = Object.hasOwn(VERBS, name) ? VERBS[name] : undefined;
   if (!verb) throw new CommandError(`there is no verb ${name}: kubectl mysql --help lists them`);
   if (values.output !== undefined && values.output !== 'json')
-    throw new CommandError(`-o knows only json, not ${values.output}`);
+    throw new CommandError(`-o supports only json, not ${values.output}`);
   if (values.database && (values.database.length > 1 || !values.database[0]))
     throw new CommandError('--database takes one name');
   if (values.database && !verb.usage.includes('--database'))

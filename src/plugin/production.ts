@@ -64,7 +64,8 @@ const onceApplied =
   };
 
 const wait = (typed: Typed): string => `Wait, or run: ${typed('kubectl mysql check')}`;
-const lagging = (typed: Typed): Verdict => unknown('the status is not of this spec yet', wait(typed));
+const lagging = (typed: Typed): Verdict =>
+  unknown('the operator has not reconciled the current spec yet', wait(typed));
 
 const CHECKS: Readonly<Record<string, Judge>> = {
   'memory-limit': onceApplied((facts, typed) => onMembers(facts, typed, memoryLimit)),
@@ -185,7 +186,7 @@ function backup({ mysql: { metadata, spec, status }, now }: ProductionFacts, typ
   if (!condition || status?.observedGeneration !== metadata.generation) return lagging(typed);
   const due = status.backup?.due;
   if (condition.status === 'True' && due && now > new Date(due))
-    return unknown(`the status tells nothing of the backup that was due by ${due}`, wait(typed));
+    return unknown(`the status has no result for the backup that was due by ${due}`, wait(typed));
   if (condition.status === 'True') return ok('Protected is True');
   return (condition.status === 'False' ? no : unknown)(
     `${condition.reason}: ${condition.message}`,
@@ -229,7 +230,10 @@ function restore({ mysql: { metadata, spec, status }, now }: ProductionFacts, ty
   // was verified.
   return passed.name === newest?.name
     ? ok(`the newest backup was ${verified}`)
-    : no(`only an older backup was ${verified}: none is while the members are stopped`, `Run: ${verify}`);
+    : no(
+        `only an older backup was ${verified}: verification is suspended while the members are stopped`,
+        `Run: ${verify}`,
+      );
 }
 
 function scratchClass({ mysql: { spec }, classes }: ProductionFacts): Verdict {
@@ -295,8 +299,11 @@ function restart({ mysql: { metadata, status }, members }: ProductionFacts, type
     ({ state, agentFailure }) => agentFailure || (state !== 'ONLINE' && state !== 'Missing'),
   );
   return silent
-    ? unknown(`${silent.name} does not tell what it lacks`, 'Check again while all members run')
-    : ok('nothing waits for one');
+    ? unknown(
+        `${silent.name} does not report whether it needs a restart`,
+        'Check again while all members run',
+      )
+    : ok('no member needs a restart');
 }
 
 function alerts({ rules }: ProductionFacts): Verdict {

@@ -49,10 +49,10 @@ export async function promote(kubectl: Cluster, name: string, options: PromoteOp
       console.error(`Removed the earlier ${ANNOTATION.acceptDifferences}. To accept again, use --accept`);
     if (request.writersStoppedSeconds === null)
       console.error(
-        'Removed the earlier writersStoppedSeconds. Once they are stopped, use --writers-stopped',
+        'Removed the earlier writersStoppedSeconds. Once the writers are stopped, use --writers-stopped',
       );
     console.error(
-      'The promotion stays asked for when this command ends. To call it off, set spec.follow.promote to false',
+      'The promotion stays requested after this command ends. To cancel it, set spec.follow.promote to false',
     );
   }
   const { status } = await waitFor({

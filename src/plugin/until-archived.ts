@@ -47,6 +47,6 @@ export async function untilArchived(kubectl: Kubectl, source: Mysql, at: string 
   });
   if (!come.isThere)
     console.error(
-      `Nothing more has come. The last write in the bucket is of ${come.last || 'the last backup'}.`,
+      `No newer writes were archived. The last write in the bucket is from ${come.last || 'the last backup'}.`,
     );
 }

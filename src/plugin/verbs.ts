@@ -96,7 +96,7 @@ async function connect({ kubectl, args, rest, read }: Order): Promise<number> {
   const pod = read ? (secondary ?? primary) : primary;
   if (!pod)
     throw new CommandError(
-      `${name} has no member that could answer. To see why: ${kubectl.typed(`kubectl mysql status ${name}`)}`,
+      `${name} has no member to connect to. To see why: ${kubectl.typed(`kubectl mysql status ${name}`)}`,
     );
   console.error(`connected to ${pod}`);
   // This account uses socket authentication, so no password is sent.
@@ -110,7 +110,7 @@ async function connect({ kubectl, args, rest, read }: Order): Promise<number> {
 async function primary({ kubectl, args: [name = '', pod = ''] }: Order): Promise<number> {
   const ordinal = parsePodName(pod)?.ordinal;
   if (!name || ordinal === undefined || pod !== podName(name, ordinal))
-    throw new CommandError('say the Mysql and the pod, as in kubectl mysql primary shop shop-1');
+    throw new CommandError('name the Mysql and one of its pods, as in kubectl mysql primary shop shop-1');
   await kubectl.patchSpec(name, { primary: ordinal });
   await waitFor({
     read: () => kubectl.json<Mysql>('get', 'mysql', name),
@@ -132,7 +132,7 @@ async function backup({ kubectl, args }: Order): Promise<number> {
   const cronJob = backupName(name);
   const job = `${cronJob}-${Date.now().toString(36)}`;
   await kubectl.text(['create', 'job', job, `--from=cronjob/${cronJob}`]);
-  console.error(`${job} is under way. It goes on when you press Ctrl-C`);
+  console.error(`${job} is under way. It continues if you press Ctrl-C`);
   const logs = kubectl.typed(`kubectl logs job/${job} --all-containers`);
   console.error(`For the progress: ${logs}`);
   const end = await waitFor({
@@ -144,7 +144,7 @@ async function backup({ kubectl, args }: Order): Promise<number> {
       live?.conditions?.find(({ type, status: is }) => is === 'True' && /^(Complete|Failed)$/.test(type)),
   });
   if (end.type === 'Complete') return say('the backup is complete');
-  throw new CommandError(`it failed. To see why: ${logs}`);
+  throw new CommandError(`the backup failed. To see why: ${logs}`);
 }
 
 async function backups({ kubectl, args, json }: Order): Promise<number> {
@@ -184,7 +184,7 @@ const STUCK: ReadonlySet<string> = new Set(['Restoring', 'Invalid', 'NameConflic
 async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Promise<number> {
   if (!name || !copy)
     throw new CommandError(
-      'say which Mysql, and the name of the new one: kubectl mysql restore shop shop-restored',
+      'name the Mysql to restore and the new Mysql, as in kubectl mysql restore shop shop-restored',
     );
   const source = await kubectl.json<Mysql>('get', 'mysql', name);
   const { metadata, spec } = source;
@@ -334,14 +334,14 @@ async function report({ kubectl, args: [name] }: Order): Promise<number> {
 export const VERBS: Readonly<Record<string, Verb>> = {
   status: {
     usage: 'status [NAME] [-A]',
-    does: 'cluster status and a suggested command; unhealthy clusters first',
+    does: 'shows the status and suggests a next command; lists unhealthy clusters first',
     needs:
       'get and list mysqls and events; list mysqldatabases, if possible in all namespaces; for the clients of a pooler, list pods and create pods/exec',
     run: status,
   },
   connect: {
     usage: 'connect NAME [--read] [-- ARGUMENTS OF mysql]',
-    does: 'SQL on the primary, or with --read on a secondary',
+    does: 'opens the mysql client on the primary, or with --read on a secondary',
     needs: 'get mysqls; create pods/exec; to wake one, patch mysqls',
     run: connect,
   },
@@ -359,7 +359,7 @@ export const VERBS: Readonly<Record<string, Verb>> = {
   },
   backups: {
     usage: 'backups NAME',
-    does: 'the last backup and the point-in-time recovery window',
+    does: 'shows the last backup and the point-in-time recovery window',
     needs: 'get mysqls',
     run: backups,
   },
@@ -413,15 +413,15 @@ export const VERBS: Readonly<Record<string, Verb>> = {
   },
   check: {
     usage: 'check [NAME]',
-    does: 'what a Mysql lacks for production (exit 1; 3 if unknown), or whether the operator starts',
+    does: 'checks that a Mysql is ready for production (exit 1 if not, 3 if unknown); without NAME, checks the operator',
     needs:
       'with NAME: get mysqls; list pods, nodes, storageclasses, prometheusrules, validatingadmissionpolicies and their bindings. Without, in mysql-operator: get ksvc, apiserversources, cronjobs and jobs; create and delete jobs',
     run: checkMysqlOrOperator,
   },
   report: {
     usage: 'report [NAME]',
-    does: 'objects, Events and logs in one archive, without secret values',
-    needs: 'get and list what is to be in it; secrets, too, so that their values can be redacted',
+    does: 'collects objects, Events and logs in one archive, without secret values',
+    needs: 'get and list the objects to collect; list secrets, so that their values can be redacted',
     run: report,
   },
 };

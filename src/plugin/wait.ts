@@ -39,5 +39,5 @@ export async function waitFor<Live, Done>({ read, seconds, isDone, says }: Wait<
     if (done !== undefined) return done;
     tell(says?.(live) ?? '');
   }
-  throw new CommandError(`not within ${seconds} s. Last status: ${said || 'nothing'}`);
+  throw new CommandError(`timed out after ${seconds} s. Last status: ${said || 'nothing'}`);
 }

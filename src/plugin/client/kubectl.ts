@@ -111,7 +111,7 @@ export class Kubectl {
         for (const pipe of child.stdio) pipe?.destroy();
         reject(
           new CommandError(
-            `no answer within ${deadline / 1_000} s: the API server, or what logs you in there, hangs`,
+            `no answer within ${deadline / 1_000} s: the API server or kubectl's credential plugin is not responding`,
           ),
         );
       }, deadline);

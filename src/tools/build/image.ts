@@ -13,8 +13,8 @@ const HELP = `npm run image -- [options]
 Makes an image for a local cluster, as an archive that docker load, podman load and ctr import take. Builds dist/ first. It has this
 machine's architecture and libraries: npm run release makes the one to publish.
 
-  --tag NAME:TAG  with its registry (dev.local/mysql-operator:latest)
-  --output FILE   (dist/image.tar)
+  --tag NAME:TAG  the image's name, including its registry (dev.local/mysql-operator:latest)
+  --output FILE   the archive to write (dist/image.tar)
   --help          this text`;
 
 const OPTIONS = {

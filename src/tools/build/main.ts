@@ -10,8 +10,8 @@ import { makePrograms } from './programs.ts';
 
 const HELP = `npm run build
 
-Bundles the functions, the member agent, the doorbell, the pooler and the programs of Jobs into dist/ (one minified CommonJS file each; beside them what they load on demand,
-and the pod's scripts), and makes the functions' code caches.`;
+Bundles each program in functions/ into one minified CommonJS file in dist/. Also writes the modules that they
+load on demand, the pods' scripts, and the V8 code caches of the reconciler, the archiver and the resync.`;
 
 async function main(): Promise<void> {
   const root = fileURLToPath(new URL('../../..', import.meta.url));

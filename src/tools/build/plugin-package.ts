@@ -36,7 +36,7 @@ export async function pluginPackage(root: string, version: string): Promise<Plug
   const manifest = {
     name: PROGRAM,
     version,
-    description: 'kubectl mysql: how the MySQL clusters of mysql-operator are, and what to type now',
+    description: 'kubectl mysql: inspect and manage the MySQL clusters of mysql-operator',
     license: 'Apache-2.0',
     // This sets the module type of the executable, which has no file extension.
     type: 'commonjs',

@@ -17,7 +17,7 @@ const HELP = `npm run generate -- [options]
 Writes the types in src/api and the reference of their fields from crds, the dashboard from its source, and the pages on
 states, environment variables and metrics from the code and from knative/monitoring.
 
-  --check   write nothing: the exit code tells whether they are current
+  --check   write nothing, and exit with 1 if a generated file is out of date
   --help    this text`;
 
 const at = (path: string): URL => new URL(`../../../${path}`, import.meta.url);

@@ -84,11 +84,11 @@ const ENDPOINTS = {
  */
 export const VALUES = {
   image: {
-    about: 'Both functions, the resync, member agents, doorbells, poolers and Jobs run this image',
+    about: 'The reconciler, archiver, resync, member agents, doorbells, poolers and Jobs run this image',
     schema: { type: 'string', pattern: '^\\S+$' },
   },
   imagePullSecrets: {
-    about: 'Secrets of this namespace that let the nodes pull it, for example [{ name: registry }]',
+    about: 'Secrets of this namespace that let the nodes pull the image, for example [{ name: registry }]',
     default: [],
     schema: {
       type: 'array',
@@ -107,19 +107,19 @@ export const VALUES = {
     schema: { type: 'array', items: { type: 'string', pattern: '^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$' } },
   },
   resyncMinutes: {
-    about: 'Every so many minutes, the resync looks for what no event has told: 5, 10, 15, 20 or 30',
+    about: 'Minutes between runs of the resync, which finds missed changes: 5, 10, 15, 20 or 30',
     default: 5,
     schema: { enum: [5, 10, 15, 20, 30] },
   },
   memberRouting: {
     about:
-      'An elected primary moves the role labels itself, so that a failover needs neither the function nor Knative',
+      'An elected primary moves the role labels itself, so that a failover needs neither the reconciler nor Knative',
     default: true,
     schema: { type: 'boolean' },
   },
   leaveLostNodes: {
     about:
-      "Both functions leave a lost node after 10 s instead of 300 s. Needs Knative's feature kubernetes.podspec-tolerations",
+      "The reconciler and the archiver leave a lost node after 10 s instead of 300 s. Needs Knative's feature kubernetes.podspec-tolerations",
     default: false,
     schema: { type: 'boolean' },
   },
@@ -327,7 +327,7 @@ ${sample.trimEnd()}
 END
 kubectl get mysql --watch
 
-kubectl mysql check tells whether the operator would act. helm uninstall leaves every Mysql alone.
+kubectl mysql check tests whether the operator works. helm uninstall leaves every Mysql alone.
 `;
 
 /** Escapes `{{`, as found in alert templates, so that Helm does not interpret it. */

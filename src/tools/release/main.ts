@@ -16,8 +16,8 @@ Helm chart, kubectl mysql, a list of what is inside (SBOM), and checksums. Publi
 Needs kubectl, which renders the manifests, and skopeo, which fetches the base image.
 
   --image NAME    where you will push the image (registry.example.com/mysql-operator)
-  --version X     (${project.version}, from package.json)
-  --base IMAGE    as skopeo names it: a mirror, a digest, or oci:FOLDER (docker://${BASE})
+  --version X     the version to release (${project.version}, from package.json)
+  --base IMAGE    the base image in skopeo's syntax: a mirror, a digest, or oci:FOLDER (docker://${BASE})
   --help          this text`;
 
 const OPTIONS = {

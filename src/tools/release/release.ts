@@ -100,7 +100,7 @@ export async function release(options: ReleaseOptions): Promise<Released> {
 function check({ image, version }: ReleaseOptions): void {
   if (!VERSION.test(version))
     throw new Misused(`--version is like 1.2.3 or 1.2.3-rc.1, not ${JSON.stringify(version)}`);
-  if (/:[^/]*$/.test(image)) throw new Misused('--image has no tag: the version becomes the tag');
+  if (/:[^/]*$/.test(image)) throw new Misused('--image must have no tag: the version becomes the tag');
   const trouble = referenceTrouble(`${image}:${version}`);
   if (trouble) throw new Misused(`--image ${image}: ${trouble}`);
 }

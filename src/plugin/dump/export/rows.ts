@@ -179,6 +179,9 @@ export async function* withRows(
     yield Buffer.from(text, 'latin1');
     text = '';
   }
-  if (done < writers.length) throw (await client.ended) ?? new CommandError('the rows ended early');
+  if (done < writers.length)
+    throw (
+      (await client.ended) ?? new CommandError('the output of the mysql client ended early: export again')
+    );
   yield Buffer.from(text, 'latin1');
 }

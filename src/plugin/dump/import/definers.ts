@@ -132,7 +132,7 @@ export class Definers {
     const other = this.#outOfReach(owner, program);
     if (other)
       throw refusal(
-        `this ${kind} would run as the owner ${owner}, who has no rights on ${other}: change the dump, grant them`,
+        `this ${kind} would run as the owner ${owner}, who has no rights on ${other}: change the dump, grant those rights`,
       );
     return owner;
   }
