@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import type { Logger } from 'pino';
 import type { MysqlRef } from '../../api/names.ts';
 import { Permanent } from '../../errors.ts';
+import { withTimeout } from '../../util/with-timeout.ts';
 import { type QueueJob, reconcileJob, type ScanJob } from '../event/queue-job.ts';
 import { type AppOptions, createApp } from './app.ts';
 import { Queue } from './queue.ts';
@@ -88,7 +89,8 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     const answered = new Promise<void>((resolve) => server.close(() => resolve()));
     // a connection that is kept alive would keep the server open
     for (const response of unanswered) if (!response.headersSent) response.setHeader('Connection', 'close');
-    const drained = await inTime(Promise.all([queue.drain(), answered]), options.drainDeadline);
+    const draining = Promise.all([queue.drain(), answered]).then(() => true);
+    const drained = await withTimeout(draining, options.drainDeadline, false);
     server.closeAllConnections();
     return drained;
   };
@@ -96,16 +98,4 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   const enqueue = (ref: MysqlRef, trigger: string): void =>
     void queue.enqueue(reconcileJob(ref), trigger).catch(() => undefined);
   return { port: (server.address() as AddressInfo).port, enqueue, close };
-}
-
-async function inTime(work: Promise<unknown>, deadline: number): Promise<boolean> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<boolean>((resolve) => {
-    timer = setTimeout(resolve, deadline, false);
-  });
-  try {
-    return await Promise.race([work.then(() => true), late]);
-  } finally {
-    clearTimeout(timer);
-  }
 }
