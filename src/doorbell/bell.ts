@@ -1,5 +1,5 @@
 /** Rings until the primary greets, also when the client has given up by then: its next try should find the database awake. */
-import { setTimeout as pause } from 'node:timers/promises';
+import { withTimeout } from '../util/with-timeout.ts';
 
 export interface BellOptions {
   readonly greets: () => Promise<boolean>;
@@ -59,7 +59,7 @@ export class Bell {
         [notifyAt, wait] = [performance.now() + wait, Math.min(2 * wait, LONGEST_PAUSE)];
       }
       if (dials < MOST_DIALS) void dial();
-      if (await Promise.race([greeted.promise, pause(DIAL_EVERY, false)]))
+      if (await withTimeout(greeted.promise, DIAL_EVERY, false))
         return log(`the primary answers after ${Math.round(performance.now() - began)} ms`);
     }
     log('the primary did not answer');

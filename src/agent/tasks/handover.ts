@@ -6,6 +6,7 @@ import { describeEnded, endOverdue, type ServerSessions } from '../../mysql/acti
 import { inTheWayOf, LONGEST_BEFORE_STOP } from '../../mysql/activity/grace-period.ts';
 import { canHandOver } from '../../mysql/dialect.ts';
 import { messageOf } from '../../util/message-of.ts';
+import { withTimeout } from '../../util/with-timeout.ts';
 import type { Sessions } from './sessions.ts';
 import { type Context, lacksMajority, type Status, type Task } from './task.ts';
 
@@ -78,7 +79,7 @@ export function handingOver(
       await clock.sleep(DRAIN_EVERY);
       closed = sessions.closeAll().catch(() => undefined);
     }
-    await Promise.race([closed, clock.sleep(DRAIN_EVERY)]);
+    await withTimeout(closed, DRAIN_EVERY, undefined, clock);
   }
 
   /** Never rejects. The first one that could take writes at once, or else the least behind. One that cannot be asked is not waited for. */

@@ -1,5 +1,6 @@
 /** Tells the operator whether this pod reaches another member's administrative port. */
 import { type Address, probeResult } from '../../mysql/group/probe.ts';
+import { withTimeout } from '../../util/with-timeout.ts';
 import type { Context, Task } from './task.ts';
 
 export interface ProbesPort {
@@ -25,7 +26,7 @@ export function probing({ clock, publish }: Context, port: ProbesPort): Task {
     const requests = await port.requests();
     for (const id of probes.keys()) if (!requests.has(id)) probes.delete(id);
     const started = [...requests].filter(([id]) => !probes.has(id)).map(start);
-    if (started.length > 0) await Promise.race([Promise.all(started), clock.sleep(WAIT_MS)]);
+    if (started.length > 0) await withTimeout(Promise.all(started), WAIT_MS, undefined, clock);
     const results = [...probes.values()].flatMap(({ result }) => result ?? []);
     publish('probes', results);
   };

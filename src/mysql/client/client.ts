@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { adminPortOf, GROUP_PORT_57, SQL_PORT } from '../../api/names.ts';
 import { Permanent, Retryable } from '../../errors.ts';
+import { withTimeout } from '../../util/with-timeout.ts';
 import { admits } from '../accounts/login.ts';
 import { ACCOUNTS_LIMIT, setUsers } from '../accounts/users.ts';
 import { type Ending, endingLatecomers, endOverdue, type ServerSessions } from '../activity/ending.ts';
@@ -451,16 +452,10 @@ export class MysqlMembers implements Members {
     );
     // after the reconcile has stopped waiting, a failed start shows in the next report, and any other command is given again
     done.catch(() => undefined);
-    let timer: NodeJS.Timeout | undefined;
-    const timeout = new Promise<void>((resolve) => {
-      timer = setTimeout(resolve, this.#timeout);
-    });
     try {
-      await Promise.race([done, timeout]);
+      await withTimeout(done, this.#timeout, undefined);
     } catch (error) {
       throw toFailure(member.name, error);
-    } finally {
-      clearTimeout(timer);
     }
   }
 }

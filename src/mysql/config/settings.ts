@@ -1,4 +1,6 @@
 /** Reads the settings of a running server on which promises rest (unsafe.ts), wherever they come from: an option file, SET GLOBAL or SET PERSIST. */
+
+import { withTimeout } from '../../util/with-timeout.ts';
 import { compareVersions, logStatusOf } from '../dialect.ts';
 import type { BinlogSettings, ServerSettings, Values } from '../server-settings.ts';
 import { serverError } from '../sql/failure.ts';
@@ -86,7 +88,10 @@ export async function readSettings(session: MemberSession): Promise<ServerSettin
       running: { ...valuesOf(Object.entries(variables)), ...valuesOf(filters.map(pairOf)) },
       persisted: valuesOf(persisted.map(pairOf)),
       // the server keeps a waiting statement after we have left, and more of them would use up its connections
-      binlog: Number(waiting) > 0 ? undefined : await inTime(readBinlogSettings(session, logStatus)),
+      binlog:
+        Number(waiting) > 0
+          ? undefined
+          : await withTimeout(readBinlogSettings(session, logStatus), LOG_STATUS_TIMEOUT, undefined),
     };
   } catch (error) {
     if (serverError(error) === undefined) throw error;
@@ -105,16 +110,6 @@ async function readBinlogSettings({ server }: MemberSession, logStatus: string):
       ` AND INSTR(${quoteBytes(`,${ignored},`.toLowerCase())}, CAST(LOWER(CONCAT(',', SCHEMA_NAME, ',')) AS BINARY)) LIMIT 1`,
   );
   return { running, isComplete: databases.length === 0 };
-}
-
-async function inTime<T>(work: Promise<T>): Promise<T | undefined> {
-  const late = Promise.withResolvers<undefined>();
-  const timer = setTimeout(() => late.resolve(undefined), LOG_STATUS_TIMEOUT);
-  try {
-    return await Promise.race([work, late.promise]);
-  } finally {
-    clearTimeout(timer);
-  }
 }
 
 const pairOf = ({ name, value }: Row): [string, unknown] => [String(name), value];

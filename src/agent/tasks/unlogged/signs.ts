@@ -3,6 +3,7 @@
  * The operator records which marks it has dealt with.
  */
 import type { AgentSigns, Marks, Signs } from '../../../mysql/protocol/unlogged.ts';
+import { withTimeout } from '../../../util/with-timeout.ts';
 import { Background } from '../background.ts';
 import type { TableFindings } from '../tables/findings.ts';
 import { type Context, LONGEST_BACKOFF, type Task } from '../task.ts';
@@ -146,9 +147,7 @@ export function watchingSigns(context: Context, port: SignsPort, findings: Table
     },
     async finish() {
       const over = new AbortController();
-      await Promise.race([check(over.signal), clock.sleep(FINISH_TIMEOUT, over.signal)]).catch(
-        () => undefined,
-      );
+      await withTimeout(check(over.signal), FINISH_TIMEOUT, undefined, clock).catch(() => undefined);
       over.abort();
     },
   };

@@ -3,6 +3,7 @@
  * stop the import.
  */
 
+import { withTimeout } from '../../../util/with-timeout.ts';
 import { CommandError } from '../../client/kubectl.ts';
 import { size } from '../../client/progress.ts';
 import type { Statement } from '../parse/read.ts';
@@ -144,12 +145,8 @@ export class Check {
 
   async #drain(left: number): Promise<void> {
     while (this.#outstanding.length > left) {
-      let timer: NodeJS.Timeout | undefined;
-      const late = new Promise<CommandError>((resolve) => {
-        timer = setTimeout(resolve, TIMEOUT, new CommandError('the server has stopped answering'));
-      });
-      const outcome = await Promise.race([this.#outstanding.shift(), late]);
-      clearTimeout(timer);
+      const timedOut = new CommandError('the server has stopped answering');
+      const outcome = await withTimeout(this.#outstanding.shift(), TIMEOUT, timedOut);
       if (outcome instanceof Error) throw outcome;
     }
   }
