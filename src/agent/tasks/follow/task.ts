@@ -1,5 +1,4 @@
 /** On a member of a follower: checks after each change of its role, goes on checking while it is the primary, and publishes `follow` and `comparison`. */
-import { isDeepStrictEqual } from 'node:util';
 import type { FollowSettings } from '../../../mysql/config/follow-settings.ts';
 import { follow } from '../../../mysql/protocol/follow.ts';
 import { Background } from '../background.ts';
@@ -8,6 +7,7 @@ import { killingIfDeadlocked } from './deadlock.ts';
 import { type End, Follower } from './follower.ts';
 import type { FollowPort } from './port.ts';
 import { PromotionGate } from './promotion-gate.ts';
+import { IDLE, isCheckDue, type TaskState, transition } from './task-state.ts';
 
 /** Milliseconds. A shorter pause does not wait for a tick. */
 const TICK = 1_000;
@@ -25,24 +25,25 @@ export function following(context: Context, port: FollowPort): Task {
   /** The group and its pods when the last check began. */
   let membership = '';
   const membershipAt = ({ total, unreachable }: Tick) => `${total} ${unreachable} ${port.replicas()}`;
-  let follower: Follower | undefined;
-  let settings: FollowSettings | undefined;
-  let [startedAt, dueAt] = [0, 0];
-  /** Why the checks have ended, and in which role they had begun. */
-  let ended: End | undefined;
-  let checkedAs: Tick['role'];
+  let state: TaskState<Follower> = IDLE;
 
-  async function check(one: Follower, signal: AbortSignal): Promise<number | End> {
+  async function check(
+    follower: Follower,
+    initialSettings: FollowSettings | undefined,
+    signal: AbortSignal,
+  ): Promise<number | End> {
+    let settings = initialSettings;
     for (;;) {
-      const next = await one.check(settings);
+      const next = await follower.check(settings);
       if (typeof next !== 'number' || next >= TICK) return next;
       await context.clock.sleep(next, signal);
       settings = port.settings();
+      state = transition(state, { kind: 'settingsRead', settings });
     }
   }
 
   function publish({ role }: Tick): void {
-    const report = follower?.report;
+    const report = state.kind === 'checking' ? state.follower.report : undefined;
     if (role !== 'PRIMARY') forget();
     else if (report) {
       remembered.set(follow.write(report));
@@ -59,7 +60,7 @@ export function following(context: Context, port: FollowPort): Task {
   }
 
   function finish(end: End, { role }: Tick): void {
-    [follower, ended] = [undefined, end];
+    state = transition(state, { kind: 'checksEnded', reason: end });
     context.publish('holds_joins', undefined, true);
     if (end === 'promoted') {
       // the status keeps what differed at the cutover
@@ -71,45 +72,59 @@ export function following(context: Context, port: FollowPort): Task {
       context.notify();
       return;
     }
-    if (end === 'secondary') checkedAs = 'SECONDARY';
     forget(end === 'noSettings');
   }
 
+  /** Handles the result of a check that has finished since the last tick, and rethrows its error. */
+  function collectResult(tick: Tick): void {
+    const result = checks.take();
+    if (!result) return;
+    if (!result.ok) {
+      state = transition(state, { kind: 'checkFailed' });
+      context.publish('follow', undefined, true);
+      throw result.error;
+    }
+    if (typeof result.value === 'number')
+      state = transition(state, { kind: 'checkFinished', intervalMs: result.value });
+    else finish(result.value, tick);
+  }
+
   function isDue(tick: Tick): boolean {
-    const { state, role, now } = tick;
-    // an expelled member rejoins without asking
+    // An expelled member rejoins by itself, even while the reconciler holds back joins.
     if (context.published('holds_joins') && membershipAt(tick) !== membership) return true;
-    if (follower) return now >= dueAt || !isDeepStrictEqual(port.settings(), settings);
-    if (state !== 'ONLINE') ended = undefined;
-    if (ended === 'noSettings') return port.settings() !== undefined;
-    return state === 'ONLINE' && (!ended || role !== checkedAs);
+    return isCheckDue(state, tick, () => port.settings());
+  }
+
+  function startCheck(tick: Tick, groupName: string): void {
+    const follower =
+      state.kind === 'checking' ? state.follower : new Follower(context, port, groupName, lastReport(), gate);
+    const settings = port.settings();
+    state = transition(state, {
+      kind: 'checkStarted',
+      follower,
+      role: tick.role,
+      settings,
+      startedAt: tick.now,
+    });
+    membership = membershipAt(tick);
+    checks.start((signal) => check(follower, settings, signal));
+  }
+
+  function handleNewConnection(tick: Tick): void {
+    group = port.followerGroup();
+    connection = tick.connection;
+    // Published values live in the agent's session, so a reconcile between two sessions has missed them.
+    if (context.published('follow')) context.notify();
   }
 
   return (tick) => {
     if (tick.state === 'DOWN') return;
-    if (tick.connection !== connection) {
-      [connection, group] = [tick.connection, port.followerGroup()];
-      // the operator may have asked while there was no session to tell it
-      if (context.published('follow')) context.notify();
-    }
+    if (tick.connection !== connection) handleNewConnection(tick);
     if (!group) return;
     publish(tick);
-    if (follower) watchForDeadlock(tick);
-
-    const result = checks.take();
-    if (result?.ok === false) {
-      follower = undefined;
-      context.publish('follow', undefined, true);
-      throw result.error;
-    }
-    if (typeof result?.value === 'number') dueAt = startedAt + result.value;
-    else if (result) finish(result.value, tick);
-    if (checks.isRunning || !isDue(tick)) return;
-
-    if (!follower) [ended, checkedAs] = [undefined, tick.role];
-    const one = follower ?? new Follower(context, port, group, lastReport(), gate);
-    [follower, settings, startedAt] = [one, port.settings(), tick.now];
-    membership = membershipAt(tick);
-    checks.start((signal) => check(one, signal));
+    if (state.kind === 'checking') watchForDeadlock(tick);
+    collectResult(tick);
+    if (tick.state !== 'ONLINE') state = transition(state, { kind: 'memberNotOnline' });
+    if (!checks.isRunning && isDue(tick)) startCheck(tick, group);
   };
 }
