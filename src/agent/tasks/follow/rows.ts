@@ -1,16 +1,15 @@
 /** Compares the rows of a follower's primary with its source in the background, and again those that differed. */
 import type { TableName } from '../../../mysql/sql/catalog.ts';
 import { messageOf } from '../../../util/message-of.ts';
-import { Background, type Result } from '../background.ts';
-import { type Context, doubled } from '../task.ts';
+import type { Result } from '../background.ts';
+import { ComparisonScheduler } from '../comparison-scheduler.ts';
+import type { Context } from '../task.ts';
 import type { Connection, Finding, RowsPort } from './port.ts';
 
 /** Milliseconds from the end of a comparison of all rows. Only a write outside the log can outdate it, and nothing here would notice one. */
 const VALID_FOR = 24 * 3_600_000;
 /** The pause after comparing some tables again is at least so many times as long as that took. */
 const REST_FACTOR = 3;
-/** Of a comparison that finds nothing but unknowns, before they are reported: DDL or a lost connection may be the cause. */
-const ATTEMPTS = 3;
 
 /** The server that is compared. Another one behind the same address has the same transactions, but perhaps not the same rows. */
 export interface Original {
@@ -35,11 +34,9 @@ interface Pass {
 }
 
 export class RowComparison {
-  /** Rounded down to tens. */
-  percent = 0;
   readonly #context: Context;
   readonly #port: RowsPort;
-  readonly #passes = new Background<Pass>();
+  #scheduler: ComparisonScheduler<Pass, number>;
   /** Never a part of a comparison: a new agent begins that anew. */
   readonly #remembered;
   #original: string | undefined;
@@ -47,22 +44,24 @@ export class RowComparison {
   #ddlCount: number | undefined;
   /** The tables of the running pass. Undefined: all. */
   #only: readonly TableName[] | undefined;
-  #attempts = 0;
-  #backoff = 0;
-  #startedAt = 0;
-  #dueAt = 0;
 
   constructor(context: Context, port: RowsPort) {
     this.#context = context;
     this.#port = port;
     this.#remembered = context.remembered<Outcome>('follow-rows');
+    this.#scheduler = new ComparisonScheduler(context.repeat);
+  }
+
+  /** The progress of the comparison of all tables, rounded down to a multiple of ten. */
+  get percent(): number {
+    return this.#scheduler.progress ?? 0;
   }
 
   /** Undefined while the rows are being compared. */
   get outcome(): Outcome | undefined {
     const findings = this.#last?.findings ?? [];
     const isInconclusive = findings.length > 0 && findings.every(({ isUnknown }) => isUnknown);
-    return isInconclusive && this.#attempts < ATTEMPTS ? undefined : this.#last;
+    return isInconclusive && this.#scheduler.hasAttemptsLeft ? undefined : this.#last;
   }
 
   /** Takes what has ended, and drops what does not hold for this server at this time. */
@@ -70,24 +69,26 @@ export class RowComparison {
     const key = keyOf(original);
     if (this.#original === undefined) {
       this.#last = this.#remembered.get();
-      [this.#original, this.#attempts] = [this.#last?.original, ATTEMPTS];
+      this.#original = this.#last?.original;
+      // A remembered outcome has already been reported, even if it is inconclusive.
+      this.#scheduler.exhaustAttempts();
     }
     const isExpired = this.#last !== undefined && this.#context.clock.date() >= this.#last.validUntil;
     if (key !== this.#original || isExpired) this.#begin(key);
-    const result = this.#passes.take();
+    const result = this.#scheduler.take();
     if (result) this.#note(key, result);
   }
 
   startIfDue({ connection, uuid }: Original): void {
     const now = this.#context.clock.now();
-    if (this.#passes.isRunning || now < this.#dueAt || this.#last?.findings.length === 0) return;
+    if (!this.#scheduler.isDue(now) || this.#last?.findings.length === 0) return;
     const tables = this.#last?.findings.flatMap(({ table }) => table ?? []);
     const only = tables?.length ? tables : undefined;
-    [this.#only, this.#startedAt] = [only, now];
+    this.#only = only;
     if (!only) this.#context.log(`comparing all rows with ${connection.host}`);
-    this.#passes.start(async (signal) => {
+    this.#scheduler.start(now, async (signal, setPercent) => {
       const onProgress = (share: number): void => {
-        if (!only && !signal.aborted) this.percent = 10 * Math.min(9, Math.floor(10 * share));
+        if (!only) setPercent(10 * Math.min(9, Math.floor(10 * share)));
       };
       const before = await this.#port.ddlCount();
       const findings = await this.#port.compare({ connection, uuid, only, onProgress, signal });
@@ -97,7 +98,7 @@ export class RowComparison {
 
   /** Keeps the outcome. */
   stop(): void {
-    this.#passes.cancel();
+    this.#scheduler.cancel();
   }
 
   forget(): void {
@@ -108,7 +109,7 @@ export class RowComparison {
     this.stop();
     this.#remembered.set(undefined);
     [this.#original, this.#last, this.#ddlCount] = [original, undefined, undefined];
-    [this.percent, this.#attempts, this.#backoff, this.#dueAt] = [0, 0, this.#context.repeat, 0];
+    this.#scheduler = new ComparisonScheduler(this.#context.repeat);
   }
 
   #note(original: string, result: Result<Pass>): void {
@@ -127,11 +128,11 @@ export class RowComparison {
       }
       this.#last = { ...this.#last, findings };
     }
-    this.#attempts += 1;
+    this.#scheduler.countAttempt();
     this.#remembered.set(this.outcome);
-    const backoff = Math.max(this.#backoff, repeat);
-    const rest = this.#only ? REST_FACTOR * (clock.now() - this.#startedAt) : 0;
-    [this.#dueAt, this.#backoff] = [clock.now() + Math.max(backoff, rest), doubled(backoff)];
+    const now = clock.now();
+    const rest = this.#only ? REST_FACTOR * this.#scheduler.elapsed(now) : 0;
+    this.#scheduler.scheduleNext(now, Math.max(repeat, rest));
   }
 }
 

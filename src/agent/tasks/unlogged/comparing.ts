@@ -9,8 +9,9 @@ import {
   type TablesProgress,
 } from '../../../mysql/protocol/unlogged.ts';
 import { messageOf } from '../../../util/message-of.ts';
-import { Background, type Result } from '../background.ts';
-import { type Context, doubled, type Task } from '../task.ts';
+import type { Result } from '../background.ts';
+import { ComparisonScheduler } from '../comparison-scheduler.ts';
+import type { Context, Task } from '../task.ts';
 
 export interface ComparingPort {
   /** The name of this pod. */
@@ -26,8 +27,6 @@ export interface ComparingPort {
   ): Promise<ComparisonVerdict>;
 }
 
-/** Failures in a row before they are published: a member may just be restarting. */
-const ATTEMPTS = 3;
 /** The least pause before a repetition, as a multiple of the time that the comparison has taken. */
 const PAUSE_FACTOR = 10;
 /** Each report of progress wakes the function, so the pause grows to this share of the time so far. */
@@ -40,12 +39,7 @@ class Comparisons {
   readonly #context: Context;
   readonly #port: ComparingPort;
   readonly #request: ComparisonRequest;
-  readonly #work = new Background<ComparisonVerdict>();
-  #backoff: number;
-  #failures = 0;
-  #beganAt = 0;
-  #dueAt = 0;
-  #progress: TablesProgress | undefined;
+  readonly #scheduler: ComparisonScheduler<ComparisonVerdict, TablesProgress>;
   #reportedAt = 0;
   /** The transactions before the last comparison. Only more of them can change a complete verdict. */
   #executed: string | undefined;
@@ -54,34 +48,35 @@ class Comparisons {
     this.#context = context;
     this.#port = port;
     this.#request = request;
-    this.#backoff = context.repeat;
+    this.#scheduler = new ComparisonScheduler(context.repeat);
   }
 
   async tick(now: number, isFull: boolean): Promise<void> {
-    const result = this.#work.take();
+    const result = this.#scheduler.take();
     if (result) this.#conclude(result, now);
-    if (this.#work.isRunning) this.#reportProgress(now);
-    if (!isFull || this.#work.isRunning || now < this.#dueAt) return;
+    if (this.#scheduler.isRunning) this.#reportProgress(now);
+    if (!isFull || !this.#scheduler.isDue(now)) return;
     const executed = await this.#port.executed();
     if (executed === this.#executed) return;
-    [this.#executed, this.#beganAt, this.#reportedAt] = [executed, now, now];
+    this.#executed = executed;
+    this.#reportedAt = now;
     this.#context.log(`comparing the rows of ${this.#request.members.length} members`);
-    this.#work.start((signal) =>
-      this.#port.compare(this.#request.members, signal, ({ done, tables }) => {
-        this.#progress = { done, tables };
-      }),
+    this.#scheduler.start(now, (signal, setProgress) =>
+      this.#port.compare(this.#request.members, signal, ({ done, tables }) => setProgress({ done, tables })),
     );
   }
 
   cancel(): void {
-    this.#work.cancel();
+    this.#scheduler.cancel();
   }
 
   #reportProgress(now: number): void {
     const { log, publish, published } = this.#context;
-    const [progress, last] = [this.#progress, published('member_comparison')];
+    const { progress } = this.#scheduler;
+    const last = published('member_comparison');
     if (!progress || last?.verdict || progress.done === last?.progress?.done) return;
-    if (now - this.#reportedAt < Math.max(PROGRESS_PAUSE_MS, PROGRESS_SHARE * (now - this.#beganAt))) return;
+    if (now - this.#reportedAt < Math.max(PROGRESS_PAUSE_MS, PROGRESS_SHARE * this.#scheduler.elapsed(now)))
+      return;
     this.#reportedAt = now;
     log(`compared ${progress.done} of ${progress.tables} tables`);
     publish('member_comparison', { id: this.#request.id, progress }, true);
@@ -94,13 +89,13 @@ class Comparisons {
       : { different: [], unknown: messageOf(result.error).slice(0, LONGEST_REASON) };
     const isEqual = verdict.different.length === 0 && verdict.unknown === undefined;
     log(isEqual ? 'the members agree' : `the comparison has found ${JSON.stringify(verdict)}`);
-    this.#failures = result.ok ? 0 : this.#failures + 1;
+    if (result.ok) this.#scheduler.resetAttempts();
+    else this.#scheduler.countAttempt();
     if (verdict.unknown !== undefined) this.#executed = undefined;
-    const pause = Math.max(this.#backoff, (result.ok ? PAUSE_FACTOR : 1) * (now - this.#beganAt));
-    this.#dueAt = isEqual ? Number.POSITIVE_INFINITY : now + pause;
-    this.#backoff = doubled(this.#backoff);
+    const pause = (result.ok ? PAUSE_FACTOR : 1) * this.#scheduler.elapsed(now);
+    this.#scheduler.scheduleNext(now, isEqual ? Number.POSITIVE_INFINITY : pause);
     const hasDifference = (published('member_comparison')?.verdict?.different.length ?? 0) > 0;
-    if (result.ok || (this.#failures >= ATTEMPTS && !hasDifference))
+    if (result.ok || (!this.#scheduler.hasAttemptsLeft && !hasDifference))
       publish('member_comparison', { id: this.#request.id, verdict }, true);
   }
 }
