@@ -1,6 +1,7 @@
 /** How the agent finds a running START or STOP GROUP_REPLICATION. */
-import { KILLED } from '../../mysql/group/server-sessions.ts';
+
 import { JOIN_OR_LEAVE } from '../../mysql/group/start-stop.ts';
+import { KILLED } from '../../mysql/sessions/filters.ts';
 import type { HangPort } from '../tasks/hang.ts';
 import { killServer, serverPid } from './kill.ts';
 import type { Pod } from './pod.ts';

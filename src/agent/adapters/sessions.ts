@@ -1,18 +1,13 @@
 /** Finds and closes the sessions of applications. */
 
-import { OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
-import { killSession } from '../../mysql/group/server-sessions.ts';
-import { IS_LOCAL_ACCOUNT } from '../../mysql/sql/local-account.ts';
+import { FROM_APPLICATIONS } from '../../mysql/sessions/filters.ts';
+import { endMatching } from '../../mysql/sessions/kill.ts';
 import type { SessionsPort } from '../tasks/sessions.ts';
 import { readText } from './files.ts';
 import type { Pod } from './pod.ts';
 
 /** ER_OPTION_PREVENTS_STATEMENT, the answer of a read-only server. */
 const REFUSED = 'ERROR_NUMBER = 1290 AND SUM_ERROR_RAISED > 0';
-/** information_schema.PROCESSLIST would need room on the volume. */
-export const FROM_APPLICATIONS =
-  `FROM performance_schema.threads t WHERE NOT ${IS_LOCAL_ACCOUNT} AND` +
-  ` CONNECTION_TYPE IN ('TCP/IP', 'SSL/TLS') AND PROCESSLIST_USER NOT IN ('${OPERATOR_USER}', '${REPLICATION_USER}')`;
 const APPLICATIONS = `SELECT PROCESSLIST_ID AS id ${FROM_APPLICATIONS} AND @@global.super_read_only`;
 const SESSIONS = {
   all: APPLICATIONS,
@@ -24,10 +19,5 @@ export const sessionsPort = ({ server, folders, duration }: Pod): SessionsPort =
   routeLag: duration('ROUTE_LAG', 2),
   roleLabel: () => readText(folders.podInfo, 'role')?.trim(),
   refusedWrites: async () => (server.dialect.countsErrors ? Number(await server.value(REFUSALS)) : undefined),
-  closeSessions: (which, signal) =>
-    server.inSession(signal, async (sql) => {
-      const found = await sql.rows(SESSIONS[which]);
-      for (const { id } of found) await killSession((query) => sql.rows(query), Number(id));
-      return found.length;
-    }),
+  closeSessions: (which, signal) => server.inSession(signal, (sql) => endMatching(sql, SESSIONS[which])),
 });

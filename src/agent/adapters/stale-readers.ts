@@ -1,13 +1,14 @@
 /** Whether a member is behind the read Service, and which of its sessions can end without losing work. */
 import { OWNERS_SCHEMA } from '../../api/accounts.ts';
 import { LABEL } from '../../api/names.ts';
-import { killSession } from '../../mysql/group/server-sessions.ts';
 import { CLIENT_ATTRIBUTE } from '../../mysql/pooler/routines.ts';
+import { FROM_APPLICATIONS } from '../../mysql/sessions/filters.ts';
+import { killSession } from '../../mysql/sessions/kill.ts';
 import type { Reader, StaleReadersPort } from '../tasks/applier/stale-readers.ts';
 import { applierPort } from './applier.ts';
 import type { Pod } from './pod.ts';
 import { routingPort } from './routing.ts';
-import { FROM_APPLICATIONS, sessionsPort } from './sessions.ts';
+import { sessionsPort } from './sessions.ts';
 
 const SESSIONS = `SELECT PROCESSLIST_ID AS id, CASE WHEN PROCESSLIST_COMMAND <> 'Sleep' THEN 'running'
   WHEN PROCESSLIST_ID IN (SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX)

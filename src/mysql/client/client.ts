@@ -14,7 +14,6 @@ import { cloneThreshold, lastClone } from '../group/clone.ts';
 import { notingFailure } from '../group/failed-start.ts';
 import { fenceBeforeStart, fencePrimary } from '../group/fence.ts';
 import { isFollowerGroup } from '../group/follower.ts';
-import { killSession, readActivities, serverSessions } from '../group/server-sessions.ts';
 import { currentStack, newestStack, type Stack } from '../group/stack.ts';
 import { isStandalone, startStandalone, stopStandalone } from '../group/standalone.ts';
 import { JOIN_OR_LEAVE, START, STOP } from '../group/start-stop.ts';
@@ -40,6 +39,8 @@ import { compact, isStarting, ownState, readAnswer } from '../report/answer.ts';
 import { withPrimaryDetails } from '../report/primary-details.ts';
 import { reserveRows } from '../report/reserved-digests.ts';
 import { OWN_LOG_OFF, readSigns } from '../report/unlogged.ts';
+import { endMatching } from '../sessions/kill.ts';
+import { readActivities, serverSessions } from '../sessions/server-sessions.ts';
 import { placeOf, sessionOptionsOf, type Target } from '../sql/connect.ts';
 import { loadDriver } from '../sql/driver.ts';
 import { serverError, silenceOf, toFailure } from '../sql/failure.ts';
@@ -256,8 +257,7 @@ export class MysqlMembers implements Members {
 
   cancel(member: Member, access: Access, signal: AbortSignal): Promise<void> {
     return this.#ask(member, access, signal, async ({ server }) => {
-      const ask = (query: string) => server.rows(query);
-      for (const { id } of await ask(JOIN_OR_LEAVE)) await killSession(ask, Number(id));
+      await endMatching(server, JOIN_OR_LEAVE);
     }).catch((error: unknown) => {
       // its agent may have restarted it already
       if (serverError(error) !== undefined) throw toFailure(member.name, error);

@@ -1,4 +1,5 @@
 /** Who waits for whose lock. Locks are read from performance_schema alone, which a server allows during an election too. */
+import { isClient } from '../sessions/filters.ts';
 
 type Rows = (query: string) => Promise<readonly Readonly<Record<string, unknown>>[]>;
 
@@ -20,9 +21,6 @@ const MOST = 500;
 /** A condition on the waiting thread `w`: it applies transactions for any channel. */
 const IS_APPLIER =
   "w.NAME IN ('thread/sql/replica_worker', 'thread/sql/replica_sql', 'thread/sql/slave_worker', 'thread/sql/slave_sql')";
-/** A condition on the thread with this alias: it is none of the server's own, which nobody may end. */
-export const isClient = (thread: string): string =>
-  `(${thread}.CONNECTION_TYPE IN ('TCP/IP', 'SSL/TLS', 'Socket') OR ${thread}.NAME = 'thread/sql/event_worker')`;
 
 const WRITES = "'SHARED_WRITE', 'SHARED_WRITE_LOW_PRIO'";
 const NO_WRITES = "'SHARED_NO_WRITE', 'SHARED_NO_READ_WRITE'";

@@ -1,7 +1,7 @@
 /** Finds the sessions and prepared XA transactions whose locks are in the way, so that the status can name them. */
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { ALL_ACCOUNTS, type HeldLock, LONG_HELD_SECONDS } from '../activity/lock-holders.ts';
-import { isClient } from '../group/lock-waits.ts';
+import { isClient } from '../sessions/filters.ts';
 import { noneIfRefused } from '../sql/failure.ts';
 import { LOCK_TIMEOUT_SECONDS } from '../sql/lock-timeouts.ts';
 import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';

@@ -1,14 +1,12 @@
 /** A session outlives the lock and the drop of its account, and keeps the privileges on its current database after a REVOKE. */
 
 import { ownerKey, ownersByKey, readAccounts, readOwners } from '../accounts/owners.ts';
-import { killSession } from '../group/server-sessions.ts';
+import { USER_SESSIONS } from '../sessions/filters.ts';
+import { endMatching, killSession } from '../sessions/kill.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
 import type { Relief } from './port.ts';
 
-const SESSIONS =
-  'SELECT PROCESSLIST_ID AS id, PROCESSLIST_USER AS user, PROCESSLIST_DB AS db FROM performance_schema.threads' +
-  ' WHERE CONNECTION_TYPE IS NOT NULL AND PROCESSLIST_USER IS NOT NULL';
 /** The Mysql's owner may have given a tenant more by SQL. */
 const GRANTS = 'SELECT User AS user, Db AS db FROM mysql.db UNION SELECT User, Db FROM mysql.tables_priv';
 
@@ -16,14 +14,12 @@ const IDLE_LAST = "ORDER BY PROCESSLIST_COMMAND = 'Sleep', PROCESSLIST_TIME";
 
 /** The number of open sessions, by user name. */
 export async function countSessions({ server }: MemberSession): Promise<ReadonlyMap<string, number>> {
-  const rows = await server.rows(`SELECT user, COUNT(*) AS count FROM (${SESSIONS}) s GROUP BY user`);
+  const rows = await server.rows(`SELECT user, COUNT(*) AS count FROM (${USER_SESSIONS}) s GROUP BY user`);
   return new Map(rows.map(({ user, count }) => [String(user), Number(count)]));
 }
 
 export async function endSessionsOf(session: MemberSession, user: string): Promise<void> {
-  const ask = (query: string) => session.server.rows(query);
-  for (const { id } of await ask(`${SESSIONS} AND PROCESSLIST_USER = ${quoteText(user)}`))
-    await killSession(ask, Number(id));
+  await endMatching(session.server, `${USER_SESSIONS} AND PROCESSLIST_USER = ${quoteText(user)}`);
 }
 
 export async function endStaleSessions(
@@ -32,7 +28,7 @@ export async function endStaleSessions(
 ): Promise<void> {
   const ask = (query: string) => session.server.rows(query);
   // first, so that no session is newer than what it is judged by
-  const sessions = await ask(`${SESSIONS} ${IDLE_LAST}`);
+  const sessions = await ask(`${USER_SESSIONS} ${IDLE_LAST}`);
   const rows = await readOwners(session);
   const owners = ownersByKey(rows);
   const accounts = Map.groupBy(await readAccounts(session, rows), ({ name }) => name);

@@ -4,7 +4,7 @@ import { after, before, describe, test } from 'node:test';
 import { AGENT_CONTAINER } from '../../../src/api/names.ts';
 import { showsJoinDeadlock } from '../../../src/mysql/dialect.ts';
 import { CHANNEL_LOCK, FOR_CHANNEL } from '../../../src/mysql/group/channel.ts';
-import { readActivities } from '../../../src/mysql/group/server-sessions.ts';
+import { readActivities } from '../../../src/mysql/sessions/server-sessions.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { aFollower, type Follower, noFollower } from '../support/follower.ts';
 import { INSTALLED } from '../support/installation.ts';

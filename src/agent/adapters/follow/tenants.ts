@@ -1,7 +1,8 @@
 /** The tenants' accounts on a member of a follower. */
 import { followerGroupIn, promotionSource } from '../../../mysql/group/follower.ts';
-import { killSession } from '../../../mysql/group/server-sessions.ts';
 import { OWN_LOG_OFF } from '../../../mysql/report/unlogged.ts';
+import { USER_SESSIONS } from '../../../mysql/sessions/filters.ts';
+import { killSession } from '../../../mysql/sessions/kill.ts';
 import { lockTenants, readTenants } from '../../../mysql/source/tenants.ts';
 import { lockTimeoutFor } from '../../../mysql/sql/lock-timeouts.ts';
 import { CLIENT_PREAMBLE } from '../../../mysql/sql/preamble.ts';
@@ -10,9 +11,6 @@ import { BACKUP_LOCKS } from '../accounts/rotation.ts';
 import { onlyIf } from '../conditional.ts';
 import { readLine } from '../files.ts';
 import type { Pod } from '../pod.ts';
-
-const SESSIONS =
-  'SELECT PROCESSLIST_ID AS id, PROCESSLIST_USER AS user FROM performance_schema.threads WHERE CONNECTION_TYPE IS NOT NULL';
 
 const isFollowing = (group: string): string =>
   `NOT GTID_SUBSET('${promotionSource(group)}:1', @@global.gtid_executed)`;
@@ -45,7 +43,7 @@ export const tenantsPort = ({ server, tools, folders }: Pod): TenantsPort => ({
   endSessions: (group) =>
     server.inSession(undefined, async (sql) => {
       // the sessions first, so that none is newer than what it is judged by
-      const sessions = await sql.rows(SESSIONS);
+      const sessions = await sql.rows(USER_SESSIONS);
       const locked = new Set(await readTenants(sql, `account_locked = 'Y' AND ${isFollowing(group)}`));
       for (const { id, user } of sessions)
         if (locked.has(user ?? '')) await killSession((query) => sql.rows(query), Number(id));

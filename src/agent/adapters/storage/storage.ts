@@ -1,7 +1,8 @@
 /** How the agent measures its volume and purges binary logs. What may wait in the server gets a session of its own. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { serverError } from '../../../mysql/sql/failure.ts';
+import { BINLOG_READERS } from '../../../mysql/sessions/filters.ts';
+import { endMatching } from '../../../mysql/sessions/kill.ts';
 import type { PurgePort } from '../../tasks/storage/purge.ts';
 import { STORAGE_TIMING, type StoragePort, type StorageTiming } from '../../tasks/storage/storage.ts';
 import { readLine } from '../files.ts';
@@ -9,15 +10,13 @@ import type { Pod } from '../pod.ts';
 import { ensureReserve, exists, fileSystemOf, logName, logsIn, sizeOfFilesIn } from '../volume.ts';
 import { hasArchive } from './archive.ts';
 
-/** ER_WARN_PURGE_LOG_IN_USE, ER_NO_SUCH_THREAD */
-const [LOG_IN_USE, NO_SUCH_THREAD] = ['1867', 1094];
+/** ER_WARN_PURGE_LOG_IN_USE */
+const LOG_IN_USE = '1867';
 
 /** Not information_schema.PROCESSLIST: its temporary table needs room on the volume. */
 const OBSTACLES =
   "EXISTS (SELECT 1 FROM performance_schema.threads WHERE PROCESSLIST_INFO LIKE 'PURGE %') AS purging," +
   " EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'RECOVERING' AND MEMBER_ID <> @@server_uuid) AS joiner";
-const READERS =
-  "SELECT PROCESSLIST_ID AS id FROM performance_schema.threads WHERE PROCESSLIST_COMMAND LIKE 'Binlog Dump%'";
 
 const reserveOf = ({ folders }: Pod): string => join(folders.volume, 'purge-reserve');
 
@@ -41,10 +40,7 @@ function purgePort(pod: Pod): PurgePort {
       }),
     disconnectReaders: () =>
       server.inSession(undefined, async (sql) => {
-        for (const { id } of await sql.rows(READERS))
-          await sql.results(`KILL ${Number(id)}`).catch((error: unknown) => {
-            if (serverError(error) !== NO_SUCH_THREAD) throw error;
-          });
+        await endMatching(sql, BINLOG_READERS);
       }),
     releaseReserve: () => rm(reserveOf(pod), { force: true }),
   };

@@ -43,10 +43,10 @@ export const sessions: readonly Guard[] = [
   {
     name: 'sessions-full-volume',
     against: 'mysqld aborts because a commit that waits for room is killed',
-    file: 'src/mysql/group/server-sessions.ts',
+    file: 'src/mysql/sessions/kill.ts',
     find: 'if (await mayWaitForRoom(rows, id)) return false;',
     replace: '',
-    killers: ['src/mysql/group/server-sessions.test.ts'],
+    killers: ['src/mysql/sessions/kill.test.ts'],
   },
   {
     name: 'sessions-own',

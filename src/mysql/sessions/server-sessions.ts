@@ -1,24 +1,14 @@
 /** The sessions of a real server, from performance_schema as 8.0 and later set it up by default. */
 
-import { METRICS_USER, OPERATOR_USER, POOLER_USER, REPLICATION_USER } from '../../api/accounts.ts';
 import type { Activity } from '../activity/activity.ts';
 import type { ServerSessions } from '../activity/ending.ts';
 import { SHORT } from '../activity/grace-period.ts';
-import { v84 } from '../dialects/v84.ts';
-import { noneIfRefused, serverError } from '../sql/failure.ts';
-import { IS_LOCAL_ACCOUNT } from '../sql/local-account.ts';
-import { IS_PRIMARY } from './fence.ts';
-import {
-  hasLockedTables,
-  isClient,
-  type LockWait,
-  readApplierBlockers,
-  readLockWaits,
-} from './lock-waits.ts';
-import { START, STOP } from './start-stop.ts';
+import { IS_PRIMARY } from '../group/fence.ts';
+import { hasLockedTables, type LockWait, readApplierBlockers, readLockWaits } from '../group/lock-waits.ts';
+import { noneIfRefused } from '../sql/failure.ts';
+import { IS_OWN, isClient, KILLED } from './filters.ts';
+import { killSession, type Row, type Rows } from './kill.ts';
 
-type Row = Readonly<Record<string, unknown>>;
-type Rows = (query: string) => Promise<readonly Row[]>;
 type InSession = <Value>(work: (rows: Rows) => Promise<Value>) => Promise<Value>;
 
 /** More would not fit into a report. The rest show once these have ended. */
@@ -72,10 +62,6 @@ const AGE = 'MAX(TIMER_WAIT) / 1e12';
 /** A follower's transactions have the times of its source, and it has no writers that could wait. */
 const BEHIND = `IF(w.APPLYING_TRANSACTION LIKE CONCAT(@@global.group_replication_group_name, ':%'),
   UNIX_TIMESTAMP(NOW(6)) - NULLIF(UNIX_TIMESTAMP(w.APPLYING_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP), 0), NULL)`;
-/** The agent shares the local account with `kubectl mysql connect`, but not its driver. */
-const IS_OWN = `(t.PROCESSLIST_USER IN ('${OPERATOR_USER}', '${REPLICATION_USER}', '${METRICS_USER}', '${POOLER_USER}')
-  OR ${IS_LOCAL_ACCOUNT} AND t.PROCESSLIST_ID IN
-    (SELECT PROCESSLIST_ID FROM performance_schema.session_connect_attrs WHERE ATTR_NAME = '_client_name' AND ATTR_VALUE LIKE 'Node-MySQL%'))`;
 
 /**
  * The `+ 0` keeps the server off the workers' index on THREAD_ID. While STOP REPLICA waits, that index reads
@@ -149,42 +135,6 @@ export async function readActivities(rows: Rows): Promise<Activity[]> {
   const all =
     waits.length > 0 ? await read(`t.PROCESSLIST_ID IN (${waits.map(({ holder }) => holder)})`) : first;
   return all.flatMap((row) => activityOf(row, waits));
-}
-
-/** ER_NO_SUCH_THREAD */
-const NO_SUCH_THREAD = 1094;
-
-/** The sessions that have not ended since their KILL. Only this table tells, and it needs room on the volume. */
-export const KILLED = "SELECT ID AS id FROM information_schema.PROCESSLIST WHERE COMMAND = 'Killed'";
-
-/** XA PREPARE and FLUSH LOGS write to the binary log while they are `starting`. */
-const MAY_WRITE_LOG = `PROCESSLIST_COMMAND <> 'Sleep' AND IFNULL(PROCESSLIST_INFO, '') NOT IN ('${START}', '${STOP}')
-  AND PROCESSLIST_STATE IN ('waiting for handler commit', 'query end', 'starting')`;
-/** Where the error log is no table, a commit of this age is taken to wait for room. */
-const STUCK_COMMIT_SECONDS = 2;
-
-async function mayWaitForRoom(rows: Rows, id: number): Promise<boolean> {
-  const [commit] = await rows(
-    `SELECT PROCESSLIST_TIME AS seconds FROM performance_schema.threads WHERE PROCESSLIST_ID = ${id} AND ${MAY_WRITE_LOG}`,
-  );
-  if (!commit) return false;
-  const [volume] = await rows(`SELECT ${v84.waitsForRoom} AS is_full`).catch(noneIfRefused);
-  return volume ? isSet(volume.is_full) : Number(commit.seconds) >= STUCK_COMMIT_SECONDS;
-}
-
-/**
- * False: it had ended already, or its commit waits on a full volume. A KILL would fail that write to the binary
- * log, and mysqld would abort.
- */
-export async function killSession(rows: Rows, id: number): Promise<boolean> {
-  if (await mayWaitForRoom(rows, id)) return false;
-  try {
-    await rows(`KILL ${id}`);
-    return true;
-  } catch (error) {
-    if (serverError(error) !== NO_SUCH_THREAD) throw error;
-    return false;
-  }
 }
 
 async function kill(rows: Rows, all: readonly Activity[]): Promise<Activity[]> {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { killSession } from './server-sessions.ts';
+import { endMatching, killSession } from './kill.ts';
 
 const NO_SUCH_TABLE = Object.assign(new Error('no such table'), { errno: 1146, sqlState: '42S02' });
 
@@ -25,4 +25,18 @@ test('only a commit on a full volume is spared', async () => {
 
 test('a server that cannot tell of its volume spares a commit that takes long', async () => {
   assert.deepEqual([await isKilled(2, undefined), await isKilled(1, undefined)], [false, true]);
+});
+
+test('ending several sessions continues past one that has ended and one that waits on a full volume', async () => {
+  const kills: string[] = [];
+  async function rows(query: string) {
+    if (query === 'the filter') return [{ id: 1 }, { id: 2 }, { id: 3 }];
+    if (query.includes('PROCESSLIST_ID = 2')) return [{ seconds: 0 }];
+    if (query.includes('error_log')) return [{ is_full: 1 }];
+    if (query.startsWith('KILL')) kills.push(query);
+    if (query === 'KILL 1') throw Object.assign(new Error('unknown thread'), { errno: 1094 });
+    return [];
+  }
+  assert.equal(await endMatching({ rows }, 'the filter'), 3);
+  assert.deepEqual(kills, ['KILL 1', 'KILL 3']);
 });

@@ -1,0 +1,61 @@
+/**
+ * The only place where the reconciler and the agent kill the sessions of other clients. The callers decide
+ * which sessions end and when, and this file skips those whose KILL would crash mysqld.
+ *
+ * Code that interrupts its own session does not come here, because it knows which statement is running and
+ * may lack the privileges for the guard: see sql/abandon.ts and locks/deadline.ts.
+ */
+import { v84 } from '../dialects/v84.ts';
+import { START, STOP } from '../group/start-stop.ts';
+import { noneIfRefused, serverError } from '../sql/failure.ts';
+import { IS_BINLOG_READER } from './filters.ts';
+
+export type Row = Readonly<Record<string, unknown>>;
+/** Runs a query on the server and returns its rows. */
+export type Rows = (query: string) => Promise<readonly Row[]>;
+
+/** ER_NO_SUCH_THREAD */
+const NO_SUCH_THREAD = 1094;
+
+/**
+ * Matches a session that may be writing to the binary log. XA PREPARE and FLUSH LOGS do so in the state
+ * `starting`. A reader of the log never writes to it, and a purge must be able to end it on a full volume.
+ */
+const MAY_WRITE_LOG = `PROCESSLIST_COMMAND <> 'Sleep' AND IFNULL(PROCESSLIST_INFO, '') NOT IN ('${START}', '${STOP}')
+  AND PROCESSLIST_STATE IN ('waiting for handler commit', 'query end', 'starting') AND NOT ${IS_BINLOG_READER}`;
+/** Where the error log is no table, a commit of this age is taken to wait for room. */
+const STUCK_COMMIT_SECONDS = 2;
+
+async function mayWaitForRoom(rows: Rows, id: number): Promise<boolean> {
+  const [commit] = await rows(
+    `SELECT PROCESSLIST_TIME AS seconds FROM performance_schema.threads WHERE PROCESSLIST_ID = ${id} AND ${MAY_WRITE_LOG}`,
+  );
+  if (!commit) return false;
+  const [volume] = await rows(`SELECT ${v84.waitsForRoom} AS is_full`).catch(noneIfRefused);
+  return volume ? Number(volume.is_full) === 1 : Number(commit.seconds) >= STUCK_COMMIT_SECONDS;
+}
+
+/**
+ * False: it had ended already, or its commit waits on a full volume. A KILL would fail that write to the binary
+ * log, and mysqld would abort.
+ */
+export async function killSession(rows: Rows, id: number): Promise<boolean> {
+  if (await mayWaitForRoom(rows, id)) return false;
+  try {
+    await rows(`KILL ${id}`);
+    return true;
+  } catch (error) {
+    if (serverError(error) !== NO_SUCH_THREAD) throw error;
+    return false;
+  }
+}
+
+/**
+ * Kills each session whose `id` the query selects, with the guard of `killSession`. Returns the number of
+ * selected sessions, including those that were skipped or had already ended.
+ */
+export async function endMatching(sql: { readonly rows: Rows }, query: string): Promise<number> {
+  const sessions = await sql.rows(query);
+  for (const { id } of sessions) await killSession((statement) => sql.rows(statement), Number(id));
+  return sessions.length;
+}
