@@ -5,7 +5,7 @@ import { adminPortOf } from '../../api/names.ts';
 import { PAIR_KEY, SECRET_KEY } from '../../api/secrets.ts';
 import type { Sql } from '../../mysql/sql/queryable.ts';
 import type { SessionOptions } from '../../mysql/sql/session.ts';
-import type { Peer } from '../tasks/peers.ts';
+import type { Peer } from '../tasks/peer.ts';
 import { readLine, readText } from './files.ts';
 import type { Folders } from './settings.ts';
 

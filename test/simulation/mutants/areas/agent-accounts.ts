@@ -5,7 +5,7 @@ const ROTATION = {
   file: 'src/agent/tasks/accounts/rotation.ts',
   killers: ['src/agent/tasks/accounts/rotation.test.ts'],
 };
-const PEERS = { file: 'src/agent/tasks/peers.ts', killers: ['src/agent/tasks/peers.test.ts'] };
+const PEERS = { file: 'src/agent/tasks/legacy/peers.ts', killers: ['src/agent/tasks/legacy/peers.test.ts'] };
 const EVENTS_TEST = 'src/agent/tasks/events/events.test.ts';
 
 export const agentAccounts: readonly Guard[] = [

@@ -32,7 +32,7 @@ export const followers: readonly Guard[] = [
   {
     name: 'tenant-lock-unlogged',
     against: 'the lock of tenants is a transaction that the source lacks',
-    file: 'src/agent/adapters/follow/tenants.ts',
+    file: 'src/agent/adapters/legacy/tenants.ts',
     find: '  OWN_LOG_OFF,\n',
     replace: '',
     killers: ['test/mysqld/follow/follow-tenants.test.ts'],
@@ -41,7 +41,7 @@ export const followers: readonly Guard[] = [
   {
     name: 'tenant-lock-until-promotion',
     against: 'the agent locks the tenants of a promoted standby',
-    file: 'src/agent/adapters/follow/tenants.ts',
+    file: 'src/agent/adapters/legacy/tenants.ts',
     find: '`NOT GTID_SUBSET(',
     replace: '`-1 <> GTID_SUBSET(',
     killers: ['test/mysqld/follow/follow-tenants.test.ts'],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DOWN, SECONDARY, TaskRun } from '../../../test/support/agent.ts';
+import { DOWN, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
 import { aligningPeers, type PeersPort } from './peers.ts';
 
 /** The other two members are of an earlier release. */

@@ -1,4 +1,9 @@
-/** Publishes what this member gets only with a restart, which an upgrade of the operator never causes. */
+/**
+ * Publishes the settings that this member gets only with a restart, which an operator upgrade never causes.
+ *
+ * Legacy (pods of ab5f151): Members of that release lack the current memory settings, the administrative
+ * interface and preemptive garbage collection, so the agent reports them in `awaitsRestart`.
+ */
 import { RESTART_ITEMS, type RestartItem } from '../../../api/awaits-restart.ts';
 import type { Context, Task } from '../task.ts';
 

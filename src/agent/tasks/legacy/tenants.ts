@@ -1,6 +1,9 @@
 /**
- * Locks the tenants' accounts on a follower that an earlier release has seeded. Each member does that for
- * itself and without the binary log: a transaction would be one that the source lacks.
+ * Locks the tenants' accounts on a follower. Each member does so for itself and without the binary log,
+ * because a logged change would be a transaction that the source lacks.
+ *
+ * Legacy (data of ab5f151): The seed of that release left the tenants' accounts unlocked on a follower, so
+ * the agent locks them until the promotion.
  */
 import { Background } from '../background.ts';
 import type { Context, Task } from '../task.ts';

@@ -1,6 +1,9 @@
 /**
- * A pod of an earlier release has MySQL's transaction size limit, whatever its memory. Its agent lowers that
- * to what the member could survive, so the limit falls as the buffer pool fills (docs/reference/memory.md).
+ * Lowers the transaction size limit to a size that fits into the member's remaining memory. The limit
+ * therefore falls as the buffer pool fills (docs/reference/memory.md).
+ *
+ * Legacy (pods of ab5f151): Members of that release start with MySQL's default transaction size limit
+ * regardless of their memory, so the agent lowers it at runtime.
  */
 import { Background } from '../background.ts';
 import type { Context, Task } from '../task.ts';

@@ -1,11 +1,16 @@
-/** What a pod's option files lack of this release's, and how its agent makes up for that. */
+/**
+ * Finds the settings that a pod's option files lack, and sets the transaction size limit on its server.
+ *
+ * Legacy (pods of ab5f151): The scripts of that release write no transaction size limit or admin_address, so
+ * the agent recognises their pods by the option files.
+ */
 import { PREEMPTIVE_GC, PREEMPTIVE_GC_QUERY } from '../../../mysql/group/certification.ts';
 import { IS_STANDALONE } from '../../../mysql/group/standalone.ts';
-import type { AwaitingRestartPort } from '../../tasks/config/awaiting-restart.ts';
-import type { TransactionLimitPort } from '../../tasks/config/transaction-limit.ts';
+import type { AwaitingRestartPort } from '../../tasks/legacy/awaiting-restart.ts';
+import type { TransactionLimitPort } from '../../tasks/legacy/transaction-limit.ts';
+import { KEPT } from '../config/port.ts';
 import { readLine } from '../files.ts';
 import type { Pod } from '../pod.ts';
-import { KEPT } from './port.ts';
 
 const LIMIT = 'group_replication_transaction_size_limit';
 const CACHE = 'group_replication_message_cache_size';

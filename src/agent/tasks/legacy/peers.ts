@@ -1,17 +1,16 @@
 /**
- * A member of an earlier release has no time zones, and log_bin_trust_function_creators off. Its applier would stop at a statement that this member
- * accepts as the primary. So this member gives it both as soon as they share a group (docs/adr/0030).
+ * Gives the other members of the group this member's time zones and log_bin_trust_function_creators setting.
+ * Without them, their appliers would stop at a statement that this member accepts as the primary
+ * (docs/adr/0030).
+ *
+ * Legacy (pods of 78f6dde): Members of that release have no time zones and run with
+ * log_bin_trust_function_creators off, so a newer member's agent corrects both once they share a group.
  */
 
-import { messageOf } from '../../util/message-of.ts';
-import { Background } from './background.ts';
-import { type Context, doubled, type Task } from './task.ts';
-
-export interface Peer {
-  readonly host: string;
-  readonly port: number;
-  readonly isPrimary: boolean;
-}
+import { messageOf } from '../../../util/message-of.ts';
+import { Background } from '../background.ts';
+import type { Peer } from '../peer.ts';
+import { type Context, doubled, type Task } from '../task.ts';
 
 export interface PeersPort {
   /** Whether servers of this version show a certificate that can be verified. */

@@ -1,14 +1,20 @@
-/** Gives another member the time zones of this image, and the setting for functions. */
-import { IS_PRIMARY } from '../../mysql/group/fence.ts';
-import { lockTimeoutFor } from '../../mysql/sql/lock-timeouts.ts';
-import { getLock } from '../../mysql/sql/named-lock.ts';
-import type { Sql } from '../../mysql/sql/queryable.ts';
-import { inSession } from '../../mysql/sql/session.ts';
-import type { Peer, PeersPort } from '../tasks/peers.ts';
-import { onlyIf } from './conditional.ts';
-import { peerLogin, readPeers } from './peer.ts';
-import type { Pod } from './pod.ts';
-import { HAS_ZONES } from './time-zones.ts';
+/**
+ * Loads this image's time zones on another member, and turns on log_bin_trust_function_creators there.
+ *
+ * Legacy (pods of 78f6dde): Members of that release do not load time zones or trust function creators by
+ * themselves, so a newer member's agent logs in to them and runs the SQL.
+ */
+import { IS_PRIMARY } from '../../../mysql/group/fence.ts';
+import { lockTimeoutFor } from '../../../mysql/sql/lock-timeouts.ts';
+import { getLock } from '../../../mysql/sql/named-lock.ts';
+import type { Sql } from '../../../mysql/sql/queryable.ts';
+import { inSession } from '../../../mysql/sql/session.ts';
+import type { PeersPort } from '../../tasks/legacy/peers.ts';
+import type { Peer } from '../../tasks/peer.ts';
+import { onlyIf } from '../conditional.ts';
+import { peerLogin, readPeers } from '../peer.ts';
+import type { Pod } from '../pod.ts';
+import { HAS_ZONES } from '../time-zones.ts';
 
 /** Milliseconds for a login or a quick statement, and for one that may wait for a lock. */
 const [TIMEOUT, LOCK_TIMEOUT] = [10_000, 90_000];

@@ -1,4 +1,9 @@
-/** The tenants' accounts on a member of a follower. */
+/**
+ * Finds and locks the tenants' accounts on a member of a follower, and ends their sessions.
+ *
+ * Legacy (data of ab5f151): A follower that was seeded by that release has unlocked tenant accounts, so the
+ * agent lifts super_read_only for one unlogged statement that locks them.
+ */
 import { followerGroupIn, promotionSource } from '../../../mysql/group/follower.ts';
 import { OWN_LOG_OFF } from '../../../mysql/report/unlogged.ts';
 import { USER_SESSIONS } from '../../../mysql/sessions/filters.ts';
@@ -6,7 +11,7 @@ import { killSession } from '../../../mysql/sessions/kill.ts';
 import { lockTenants, readTenants } from '../../../mysql/source/tenants.ts';
 import { lockTimeoutFor } from '../../../mysql/sql/lock-timeouts.ts';
 import { CLIENT_PREAMBLE } from '../../../mysql/sql/preamble.ts';
-import type { TenantsPort } from '../../tasks/follow/tenants.ts';
+import type { TenantsPort } from '../../tasks/legacy/tenants.ts';
 import { BACKUP_LOCKS } from '../accounts/rotation.ts';
 import { onlyIf } from '../conditional.ts';
 import { readLine } from '../files.ts';

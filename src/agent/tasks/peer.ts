@@ -1,0 +1,6 @@
+/** Another member of this member's group, with the address of its server. */
+export interface Peer {
+  readonly host: string;
+  readonly port: number;
+  readonly isPrimary: boolean;
+}
