@@ -1,8 +1,9 @@
 /** How the agent measures its applier's backlog, and finds what blocks it. */
-import { readApplierBlockers } from '../../mysql/group/lock-waits.ts';
+
 import { count, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import { REPLICATION_KEY, replicationSettingsIn } from '../../mysql/protocol/applier.ts';
 import { killSession } from '../../mysql/sessions/kill.ts';
+import { readApplierBlockers } from '../../mysql/sessions/lock-waits.ts';
 import type { ApplierPort } from '../tasks/applier/port.ts';
 import { readLine } from './files.ts';
 import type { Pod } from './pod.ts';

@@ -4,10 +4,10 @@ import type { Activity } from '../activity/activity.ts';
 import type { ServerSessions } from '../activity/ending.ts';
 import { SHORT } from '../activity/grace-period.ts';
 import { IS_PRIMARY } from '../group/fence.ts';
-import { hasLockedTables, type LockWait, readApplierBlockers, readLockWaits } from '../group/lock-waits.ts';
 import { noneIfRefused } from '../sql/failure.ts';
 import { IS_OWN, isClient, KILLED } from './filters.ts';
 import { killSession, type Row, type Rows } from './kill.ts';
+import { hasLockedTables, type LockWait, readApplierBlockers, readLockWaits } from './lock-waits.ts';
 
 type InSession = <Value>(work: (rows: Rows) => Promise<Value>) => Promise<Value>;
 

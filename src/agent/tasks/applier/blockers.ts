@@ -1,6 +1,7 @@
 /** Ends the sessions that an applier waits for, the operator's own included. */
-import type { LockWait } from '../../../mysql/group/lock-waits.ts';
+
 import type { EndedBlockers } from '../../../mysql/protocol/applier.ts';
+import type { LockWait } from '../../../mysql/sessions/lock-waits.ts';
 import type { Context, Remembered } from '../task.ts';
 import type { ApplierPort } from './port.ts';
 

@@ -1,5 +1,5 @@
-import type { LockWait } from '../../../mysql/group/lock-waits.ts';
 import type { ReplicationSettings } from '../../../mysql/protocol/applier.ts';
+import type { LockWait } from '../../../mysql/sessions/lock-waits.ts';
 
 /** Counts of transactions. */
 export interface Backlog {

@@ -1,5 +1,5 @@
 /** Who waits for whose lock. Locks are read from performance_schema alone, which a server allows during an election too. */
-import { isClient } from '../sessions/filters.ts';
+import { isClient } from './filters.ts';
 
 type Rows = (query: string) => Promise<readonly Readonly<Record<string, unknown>>[]>;
 
