@@ -38,8 +38,8 @@ export interface Shipped {
 }
 
 /**
- * The target size of a segment in bytes. It equals the size of a member's binlog file, which the member scans
- * from its start for each request. A transaction is never split.
+ * The target size of a segment in bytes. It is about the size of a member's binlog file, which the member
+ * scans from its start for each request. A transaction is never split.
  */
 const SEGMENT = 128 * 1024 * 1024;
 /** A run starts no new segment after this many milliseconds, so that other Mysqls get their turn. */

@@ -1,3 +1,5 @@
+/** An ordered, concurrent map for reading or deleting many objects of a bucket. */
+
 /**
  * Maps items through an asynchronous function with limited concurrency, and yields the results in input
  * order. The first failure is thrown after all running calls have settled.

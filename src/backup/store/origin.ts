@@ -2,6 +2,8 @@
  * Advice for S3 errors, and the origin of a store's settings, so that an error can name the field or Secret
  * to change.
  */
+
+/** The spec field and the Secret from which a store's settings come. */
 export interface Origin {
   /** The field of the Mysql that describes the store, for example spec.backup.store. */
   readonly field: string;

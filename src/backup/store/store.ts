@@ -57,9 +57,7 @@ export interface Store {
  *
  * - refused: the user must act, because the credentials, permissions, address or bucket are wrong, or the
  *   store is full.
- *
  * - missing: the object does not exist.
- *
  * - unavailable: a transient failure outlasted all retries.
  */
 export type StoreFailure = 'refused' | 'missing' | 'unavailable';
