@@ -23,7 +23,7 @@ export async function disableEvents(db: Queryable, version: string): Promise<voi
     const [[hex] = []] = await query(spelledAlteration(from, `${charset}`));
     if (!hex)
       throw new Permanent(
-        `the event ${schema}.${name} cannot be disabled for the time of following, as ${charset} cannot spell its name or definer: create it again on the source, in utf8mb4`,
+        `the event ${schema}.${name} cannot be disabled on the follower, as ${charset} cannot spell its name or definer: create it again on the source, in utf8mb4`,
       );
     // Use the event's own character set. ALTER EVENT stores that of the session, and the body is parsed in it
     // from then on.

@@ -98,7 +98,7 @@ export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal):
   if (!needsBackup || undelivered === undefined || result.failure) return result;
   // Fail the run so that the primary's agent retries. After a success, it would not call again until the next
   // write.
-  const failure = new Retryable(`a backup is due, and the operator could not be told: ${undelivered}`);
+  const failure = new Retryable(`a backup is due, and the reconciler could not be notified: ${undelivered}`);
   return { ...result, message: failure.message, failure };
 }
 

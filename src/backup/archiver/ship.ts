@@ -63,7 +63,9 @@ export async function ship(shipment: Shipment, signal: AbortSignal): Promise<Shi
       purged = error;
     }
   }
-  throw new Retryable(`no member has its log: ${purged?.message}`, { cause: purged });
+  throw new Retryable(`every member has purged the binary logs that the archive needs: ${purged?.message}`, {
+    cause: purged,
+  });
 }
 
 /**
@@ -98,7 +100,9 @@ async function shipFrom(start: Point, shipment: Shipment, signal: AbortSignal): 
   const worst = failures.find((error) => !(error instanceof Purged));
   if (worst) throw worst;
   if (failures.length === sources.members.length) throw failures[0];
-  throw new Retryable('the members that have the newest transactions have deleted logs before them');
+  throw new Retryable(
+    'the members that have the newest transactions have purged earlier binary logs that the archive needs',
+  );
 }
 
 async function shipSegment(

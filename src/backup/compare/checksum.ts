@@ -38,7 +38,7 @@ export async function withRetry(
       const checksums = await take(attempt);
       say(`took checksums of ${checksums.tables.length} tables at ${checksums.executed}`);
       if (!checksums.hadDdl) return checksums;
-      say('DDL ran meanwhile');
+      say('DDL ran while the checksums were taken');
       doubtful = checksums;
     } catch (error) {
       signal.throwIfAborted();

@@ -108,11 +108,11 @@ function gtidOf(text: string): string {
 export const settingsHelp = (): string =>
   [
     ['CLUSTER_NAMESPACE', 'namespace of the Mysql that owns the backups (required)'],
-    ['CLUSTER_NAME', 'its name (required)'],
+    ['CLUSTER_NAME', 'name of that Mysql (required)'],
     ['STORE_PROVIDER', 's3 or azure (s3)'],
     [
       'AZURE_STORAGE_KEY',
-      'or AZURE_STORAGE_SAS_TOKEN, and perhaps AZURE_STORAGE_ACCOUNT: credentials for azure',
+      'or AZURE_STORAGE_SAS_TOKEN, and optionally AZURE_STORAGE_ACCOUNT: credentials for azure',
     ],
     ['STORE_BUCKET', 'the bucket (required)'],
     ['STORE_PREFIX', 'folder in the bucket'],
@@ -122,15 +122,15 @@ export const settingsHelp = (): string =>
     ['AWS_REGION', 'region of the bucket (us-east-1)'],
     [
       'AWS_ACCESS_KEY_ID',
-      'with AWS_SECRET_ACCESS_KEY and perhaps AWS_SESSION_TOKEN: credentials of the store',
+      'with AWS_SECRET_ACCESS_KEY and optionally AWS_SESSION_TOKEN: credentials of the store',
     ],
     ['AWS_ROLE_ARN', 'with AWS_WEB_IDENTITY_TOKEN_FILE: an IAM role to assume instead'],
     ['DONORS', 'check, checksum: where the members are, as host:port, separated by commas'],
     ['PATIENCE_SECONDS', 'timeout for finding a donor, and for the archive to reach the checksums (600)'],
     ['KEEP', 'upload: how long backups are kept, as in 30d, 4w or 6m (for ever)'],
     ['BACKUP', 'fetch: backup to restore without binlog replay (the latest recoverable state)'],
-    ['TARGET_TIME', 'fetch: everything that was committed by then, as in 2026-12-17T04:00:00.123456Z'],
-    ['BEFORE_GTID', 'fetch: everything that was committed before this transaction'],
+    ['TARGET_TIME', 'fetch: restore all commits up to this time, as in 2026-12-17T04:00:00.123456Z'],
+    ['BEFORE_GTID', 'fetch: restore all commits before this transaction'],
     ['ALLOW_MISSING_ROWS', 'fetch: "true" to replay a change whose rows the binary log lacks'],
     ['ADOPT', 'fetch: "verify" for backup verification'],
     ['PROGRESS_PORT', `fetch: port on which GET / reports progress (${PROGRESS_PORT})`],

@@ -48,7 +48,7 @@ export function encryptingKey(folder: string): Key | undefined {
 export function wantedKey(key: Key | undefined): Key {
   if (!key || key.fingerprint === keyFrom(Buffer.alloc(0)).fingerprint) {
     throw new Permanent(
-      `the Secret that spec.backup.encryptionSecret names is missing, or has no value for "${ENCRYPTS}": 32 random bytes in base64 are a good one`,
+      `the Secret that spec.backup.encryptionSecret names is missing, or has no value for "${ENCRYPTS}": set it to 32 random bytes in base64`,
     );
   }
   return key;

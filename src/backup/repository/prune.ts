@@ -112,7 +112,9 @@ export async function prune(
   const oldest = backups.find((run) => !removed.has(run) && !foreign.has(run) && run !== lastWhole);
   if (oldest) {
     const start = new Date(oldest.started.getTime() - OVERLAP);
-    await attempt('the old log cannot be deleted', () => log.prune(start, signal, [...foreign.values()]));
+    await attempt('old binlog segments cannot be deleted', () =>
+      log.prune(start, signal, [...foreign.values()]),
+    );
   }
   return { first: oldest && (await manifestOf(oldest))?.time, warnings };
 }

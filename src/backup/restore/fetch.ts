@@ -29,7 +29,8 @@ import { serveProgress } from './serve-progress.ts';
 import { safeLog } from './unsafe.ts';
 import { orUnusable, Unusable } from './unusable.ts';
 
-const EMPTIED = ' The log did not fit a table that is not InnoDB, so the replay emptied all such tables.';
+const EMPTIED =
+  ' The binary log could not be applied to a table that is not InnoDB, so the replay emptied all such tables.';
 
 /**
  * Writes the data to copy/ and the log to job/log/. It also writes to job/ the GTID set that adopt.sh must

@@ -39,7 +39,9 @@ export function layFullTextRebuild(
   writeFileSync(join(at(SHARED.copy), RECOVERY_FILE), noted);
   const attempts = Number(textIn(at(SHARED.fullTextAttempts)));
   if (attempts >= MOST_ATTEMPTS) {
-    say(`${attempts} runs have ended in the rebuild of the full-text indexes, so this one goes without it`);
+    say(
+      `${attempts} attempts failed during the rebuild of the full-text indexes, so this one goes without it`,
+    );
     return;
   }
   writeFileSync(at(SHARED.fullTextAttempts), `${attempts + 1}`);

@@ -84,7 +84,7 @@ export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
   async function complete(pair: Pair, table: Table): Promise<void> {
     const rows = rowsOf.get(table) ?? 0;
     if ((await countInSnapshot(pair, table)) === rows) return;
-    say(`the ranges of ${shownTable(table)} do not have each row once: copying it in one piece`);
+    say(`the ranges of ${shownTable(table)} missed or repeated rows: copying it in one piece`);
     await pair.target.query(`DELETE FROM ${quoteTable(table)}`, TABLE_TIMEOUT);
     done.rows -= rows;
     await copy(pair, { table, range: WHOLE });
@@ -102,7 +102,7 @@ export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
 
   const timer = setInterval(() => say(`copied ${copied()} of about ${expected} rows`), PROGRESS_EVERY);
   await copyAll().finally(() => clearInterval(timer));
-  say(`copied and proved ${copied()} of ${tables.length} tables`);
+  say(`copied and verified ${copied()} of ${tables.length} tables`);
   return tables.flatMap((table) =>
     table.columns
       .filter(({ name }) => inexact.get(table)?.has(name))

@@ -56,7 +56,7 @@ export const checkRetention: Check = ({ source }) => {
   if (provider === 'aiven')
     return [
       note(
-        `SQL does not tell ${SUBJECT}: set the service's binlog_retention_period to longer than the copy takes`,
+        `The source does not report ${SUBJECT}: set the service's binlog_retention_period to longer than the copy takes`,
       ),
     ];
   if (provider === 'azure' && source.variables.get('binlog_expire_logs_seconds') === '0')
