@@ -85,7 +85,7 @@ describe('the commands of', { skip: withoutKubectl }, () => {
   let embedded: Embedded;
   before(async () => {
     const options = ['--model', '--no-sample', '--speed', '20', '--port', '0', '--page-port', '0'];
-    embedded = await startEmbedded(parseOptions(options), new Show(false, (line) => shown.push(line)));
+    embedded = await startEmbedded(parseOptions(options), new Show('verbose', (line) => shown.push(line)));
     // at this speed, QuorumLost would last about a second
     Object.assign(embedded.cluster.model.times, { unreachableMajority: 600_000 });
     embedded.cluster.applyYaml('{ apiVersion: v1, kind: Namespace, metadata: { name: mysql-operator } }');

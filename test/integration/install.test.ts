@@ -51,7 +51,7 @@ describe('the installed tarball', () => {
   });
 
   test('on an older Node, serves its page, gives hints that work, and cleans up at SIGTERM', async (context) => {
-    const child = spawn('node', [AS_NODE_20, bin, ...MODEL], {
+    const child = spawn('node', [AS_NODE_20, bin, '--verbose', ...MODEL], {
       cwd,
       env: USER_ENV,
       stdio: ['ignore', 'pipe', 'inherit'],

@@ -96,7 +96,7 @@ describe('npm start', () => {
   });
 
   test('prints commands that work: an event by curl, and a resync', async () => {
-    const run = start('--port', '0', '--speed', '10');
+    const run = start('--port', '0', '--speed', '10', '--verbose');
     await run.until(/ ready /);
     const [, curl = ''] = await run.until(/(curl [\s\S]*?mysql-sample')/);
     const posted = await promisify(execFile)('bash', ['-c', curl]);
@@ -184,6 +184,32 @@ const kubectl = (kubeconfig: string, ...args: string[]) =>
 describe('a person with kubectl', async () => {
   const skip = requiresKubectl();
 
+  test('sees by default the addresses, three commands that work, and the changes of state', {
+    skip,
+  }, async () => {
+    const run = start('--port', '0', '--speed', '10');
+    try {
+      const [, file = ''] = await run.until(/See it live +http.*\n.*listens on +http.*\n.*KUBECONFIG=(\S+)/);
+      await run.until(/Healthy: .*3 members/);
+      const commands = run.output().match(/(?<= {2})kubectl .*/g) ?? [];
+      const outcomes = [
+        /Healthy: .*5 members/,
+        /Healthy: .*mysql-sample-[1-4] accepts writes/,
+        /MysqlDatabase default\/orders +Ready: /,
+      ];
+      assert.equal(commands.length, outcomes.length);
+      const env = { ...process.env, KUBECONFIG: file };
+      for (const [index, outcome] of outcomes.entries()) {
+        await promisify(execFile)('bash', ['-c', commands[index] ?? ''], { env, timeout: 60_000 });
+        await run.until(outcome);
+      }
+      assert.doesNotMatch(run.output(), /\ds {2}write |→ 204|curl /);
+    } finally {
+      run.child.kill('SIGINT');
+      await run.ended;
+    }
+  });
+
   test('can apply a MysqlDatabase before its Mysql, and sees it become Ready', { skip }, async () => {
     const run = start('--port', '0', '--speed', '10', '--no-sample');
     try {
@@ -269,7 +295,7 @@ describe('a person with kubectl', async () => {
   test('can back up, lose everything, and have it again, with the commands that are printed', {
     skip,
   }, async () => {
-    const run = start('--port', '0', '--speed', '10');
+    const run = start('--port', '0', '--speed', '10', '--verbose');
     const [, file = ''] = await run.until(/KUBECONFIG=(\S+)/);
     const [, enable = '', wait = '', backUp = '', restore = ''] = await run.until(
       /Back it up +(.*)\n.* {2}(.*)\n.* {2}(.*)\nand get a copy +(.*)\n/,

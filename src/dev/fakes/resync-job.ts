@@ -13,7 +13,7 @@ export interface ResyncJobOptions {
   /** The interval between two runs of the resync, in milliseconds. */
   readonly every: number;
   /** Called after each run with the last line that it printed. */
-  readonly onEnd: (line: string) => void;
+  readonly onEnd: (line: string, failed: boolean) => void;
 }
 
 /**
@@ -45,10 +45,10 @@ export function resyncEvery({
     child.stdout.on('data', (chunk) => {
       printed += chunk;
     });
-    child.on('error', (error) => onEnd(error.message));
+    child.on('error', (error) => onEnd(error.message, true));
     child.on('close', (code) => {
       running = undefined;
-      if (code !== null) onEnd(printed.trim().split('\n').at(-1) ?? '');
+      if (code !== null) onEnd(printed.trim().split('\n').at(-1) ?? '', code !== 0);
     });
   };
   const timer = setInterval(run, every);

@@ -171,7 +171,13 @@ export async function startEmbedded(options: StartOptions, show: Show): Promise<
   cleanup.defer(cluster.run());
   const { kubeconfig } = api;
   cleanup.defer(
-    resyncEvery({ kubeconfig, sink, archiveSink, every: RESYNC_EVERY, onEnd: (line) => show.resync(line) }),
+    resyncEvery({
+      kubeconfig,
+      sink,
+      archiveSink,
+      every: RESYNC_EVERY,
+      onEnd: (line, failed) => show.resync(line, failed),
+    }),
   );
 
   const resources = cleanup.move();

@@ -7,11 +7,10 @@ import { kubeconfigCredentials } from '../../kubernetes/credentials.ts';
 import { sender } from '../../kubernetes/request.ts';
 import { MysqlMembers } from '../../mysql/client/client.ts';
 import { InvalidConfig, readConfig } from '../../runtime/config.ts';
-import { applyCommand } from '../paths.ts';
-import { applyFile, type Embedded, startEmbedded } from './embedded.ts';
+import { applyFile, startEmbedded } from './embedded.ts';
 import { whenInterrupted } from './interrupt.ts';
-import { RESYNC_COMMAND } from './invocation.ts';
 import { HELP, InvalidOption, parseOptions, type StartOptions } from './options.ts';
+import { introduction } from './show/introduction.ts';
 import { Show } from './show/show.ts';
 
 const interrupted = whenInterrupted();
@@ -24,13 +23,14 @@ async function main(): Promise<number> {
     console.log(HELP);
     return 0;
   }
-  const show = new Show(options.json);
+  const show = new Show(options.format);
   return options.kubeconfig ? onRealCluster(options, options.kubeconfig, show) : onThisMachine(options, show);
 }
 
 async function onThisMachine(options: StartOptions, show: Show): Promise<number> {
   await using embedded = await startEmbedded(options, show);
-  introduce(show, embedded);
+  const { sink, kubeconfig, page } = embedded;
+  show.say(introduction(embedded, options.format), { sink, kubeconfig, page });
   const mysqls = options.file ? applyFile(embedded.cluster, options.file) : [];
   if (!options.once) {
     await interrupted;
@@ -49,32 +49,6 @@ async function onThisMachine(options: StartOptions, show: Show): Promise<number>
   return nodes ? 0 : 1;
 }
 
-function introduce(show: Show, { sink, kubeconfig, page }: Embedded): void {
-  const primary = `"$(kubectl get mysql mysql-sample -o jsonpath='{.status.primary}')"`;
-  show.say(
-    `
-See it live              ${page}
-The function listens on  ${sink}
-kubectl works with       export KUBECONFIG=${kubeconfig}
-Post an event by hand    curl -i ${sink} -X POST -H 'ce-specversion: 1.0' -H 'ce-id: 1' -H 'ce-source: me' \\
-                           -H 'ce-type: com.example.mysql.nudge' -H 'ce-subject: default/mysql-sample'
-Look at everything       KUBECONFIG=${kubeconfig} K_SINK=${sink} ${RESYNC_COMMAND} --all
-Then try                 kubectl get mysql -w
-                         kubectl scale mysql mysql-sample --replicas 5
-a switchover             kubectl delete pod ${primary}
-a failover               kubectl delete pod ${primary} --force
-a full outage            kubectl delete pod --all --force
-Add a database           ${applyCommand('mysqldatabase-sample.yaml')}
-Back it up               ${applyCommand('mysql-backup.yaml')}
-after a rolling update   kubectl wait mysql/mysql-sample --for=condition=Protected --timeout=300s
-back it up again         kubectl create job mysql-sample-backup-now --from=cronjob/mysql-sample-backup
-and get a copy           ${applyCommand('mysql-restore.yaml')}
-Ctrl-C ends it.
-`,
-    { sink, kubeconfig, page },
-  );
-}
-
 async function onRealCluster(options: StartOptions, kubeconfig: string, show: Show): Promise<number> {
   const clock = () => new Date();
   const config = readConfig({ ...process.env, PORT: `${options.port}` }, undefined);
@@ -90,8 +64,8 @@ async function onRealCluster(options: StartOptions, kubeconfig: string, show: Sh
   });
   const sink = `http://127.0.0.1:${server.port}/`;
   show.say(
-    `The function listens on ${sink} and acts on the cluster of ${kubeconfig}, one event at a time: post them by hand.
-It must reach the pods' addresses: run it where they are routed.`,
+    `The reconciler listens on ${sink} and acts on the cluster of ${kubeconfig}.
+No event source is connected, so post events by hand. This machine must be able to reach the pods' IP addresses.`,
     { sink, kubeconfig },
   );
   await interrupted;

@@ -4,13 +4,14 @@ import { parseArgs } from 'node:util';
 import { messageOf } from '../../util/message-of.ts';
 import { samplePath } from '../paths.ts';
 import { USAGE } from './invocation.ts';
+import type { Format } from './show/show.ts';
 
 const SAMPLE = samplePath('mysql-sample.yaml');
 
 export interface StartOptions {
   readonly help: boolean;
   readonly once: boolean;
-  readonly json: boolean;
+  readonly format: Format;
   /** File to apply; undefined: none. */
   readonly file: string | undefined;
   readonly port: number;
@@ -37,26 +38,30 @@ export class InvalidOption extends Error {
 
 export const HELP = `${USAGE}
 
-Runs the whole loop on this machine: an embedded Kubernetes API, a forwarder that behaves like Knative's adapter, the function's own
-server, and MySQL servers: real ones on Linux with mysqld installed, and modelled ones elsewhere. Applies the sample and shows events, passes and writes as they happen. Ctrl-C ends it.
+Runs the operator on this machine, with an embedded Kubernetes API and an event source that behaves like
+Knative's. The MySQL servers are real on Linux with mysqld installed, and simulated otherwise. It applies a
+sample Mysql, and prints the changes of state and the failures. Press Ctrl-C to stop.
 
-  --once              end when the cluster is Ready; the last line is one JSON object
-  --timeout SECONDS   with --once: give up after this (120)
+  --verbose           also print every event, reconcile and API write, and more commands to try
+  --json              print every event, reconcile, API write and change of state as one JSON object a line
+  --once              exit when the applied Mysqls are Ready; the last line is one JSON object
+  --timeout SECONDS   how long --once waits (default 120)
   --file FILE         apply this YAML instead of ${SAMPLE}
   --no-sample         apply nothing
-  --port PORT         of the function (8080; 0: any free one)
-  --page-port PORT    of the page that shows all of it (8081; 0: any free one)
-  --api-port PORT     of the Kubernetes API (0: any free one)
-  --mysqld FOLDER     where mysqld and mysql are (on the PATH)
-  --fetch-mysql       get them from conda-forge instead, once, into ~/.cache/mysql-operator; needs micromamba, mamba or conda
-  --model             model the MySQL servers although mysqld is installed: this is quicker, and they hold no rows
-  --speed FACTOR      let the modelled servers be this many times as quick as measured ones (1)
-  --data FILE         keep the cluster's objects in this file and begin with what is in it, without the sample; the kubeconfig is
-                      FILE.kubeconfig then
-  --buckets FOLDER    keep backups in this folder, which has a folder for each bucket (in memory: then every bucket exists)
-  --kubeconfig FILE   run the function here against a real cluster instead; nothing is embedded then
-  --json              one JSON object a line instead of text
-  --help              this text`;
+  --port PORT         the reconciler's port (default 8080; 0 picks a free one)
+  --page-port PORT    the status page's port (default 8081; 0 picks a free one)
+  --api-port PORT     the Kubernetes API's port (default: a free one)
+  --mysqld FOLDER     the folder with mysqld and mysql (default: search the PATH)
+  --fetch-mysql       download MySQL from conda-forge into ~/.cache/mysql-operator, once, and use it;
+                      needs micromamba, mamba or conda
+  --model             simulate the MySQL servers even if mysqld is installed; they are faster, but hold no rows
+  --speed FACTOR      run the simulated servers this many times as fast as real ones (default 1)
+  --data FILE         save the cluster's objects in this file, and its kubeconfig in FILE.kubeconfig;
+                      if the file exists, resume from it instead of applying the sample
+  --buckets FOLDER    keep backups in this folder, which needs a subfolder for each bucket
+                      (default: in memory, where every bucket exists)
+  --kubeconfig FILE   run only the reconciler here, against the real cluster of this kubeconfig
+  --help              print this text`;
 
 /** Throws InvalidOption. */
 export function parseOptions(args: readonly string[]): StartOptions {
@@ -88,7 +93,7 @@ export function parseOptions(args: readonly string[]): StartOptions {
       [values.data, values.file, values.buckets, values['fetch-mysql']].some((value) => value !== undefined))
   ) {
     throw new InvalidOption(
-      '--kubeconfig goes with --port, --json and --help only: apply to that cluster with kubectl',
+      '--kubeconfig goes with --port, --verbose, --json and --help only: apply to that cluster with kubectl',
     );
   }
   if (values.buckets !== undefined && !existsSync(values.buckets)) {
@@ -102,7 +107,7 @@ export function parseOptions(args: readonly string[]): StartOptions {
   return {
     help: values.help ?? false,
     once: values.once ?? false,
-    json: values.json ?? false,
+    format: formatOf(values),
     file: values.file ?? sample,
     port: number('port', values.once ? 0 : 8_080, 0, 65_535),
     pagePort: number('page-port', values.once ? 0 : 8_081, 0, 65_535),
@@ -118,6 +123,11 @@ export function parseOptions(args: readonly string[]): StartOptions {
   };
 }
 
+function formatOf({ json, verbose }: ReturnType<typeof parse>): Format {
+  if (json) return 'json';
+  return verbose ? 'verbose' : 'summary';
+}
+
 function parse(args: readonly string[]) {
   try {
     return parseArgs({
@@ -126,6 +136,7 @@ function parse(args: readonly string[]) {
         help: { type: 'boolean', short: 'h' },
         once: { type: 'boolean' },
         json: { type: 'boolean' },
+        verbose: { type: 'boolean' },
         'no-sample': { type: 'boolean' },
         file: { type: 'string' },
         port: { type: 'string' },

@@ -41,7 +41,7 @@ async function buildIn(root: string): Promise<Build> {
 export async function aReleasedOperator(release: string = FIRST_RELEASE_OF.modes): Promise<Released> {
   const mysqld = dirname(INSTALLED?.mysqld ?? '');
   await using stack = new AsyncDisposableStack();
-  const show = new Show(true, () => undefined);
+  const show = new Show('json', () => undefined);
   const buckets = new Buckets();
   const servers = stack.use(await realServers(parseOptions(['--mysqld', mysqld]), buckets, show));
   if (!servers) throw new Error(`there is no mysqld in ${mysqld}`);

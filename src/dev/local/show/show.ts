@@ -10,6 +10,12 @@ import type { ForwardedEvent } from '../../fakes/knative/index.ts';
 import type { StepEnd } from './runs.ts';
 import type { Write } from './writes.ts';
 
+/**
+ * What `npm start` prints. `summary` has the changes of state and the failures. `verbose` adds every event,
+ * reconcile and API write, and `json` has all of that as one JSON object a line.
+ */
+export type Format = 'summary' | 'verbose' | 'json';
+
 type Colour = 'green' | 'yellow' | 'red' | 'cyan' | 'dim' | 'bold';
 
 /** One thing that has happened. */
@@ -22,9 +28,14 @@ export interface Row {
 
 /** Wide enough for the longest name of the sample: `PodDisruptionBudget default/mysql-sample`. */
 const SUBJECT_WIDTH = 40;
+/** The HTTP status with which the reconciler accepts an event. */
+const ACCEPTED = 204;
+
+const readiness = (ready: boolean): Pick<Row, 'what' | 'colour'> =>
+  ready ? { what: 'ready', colour: 'green' } : { what: 'wait', colour: 'yellow' };
 
 export class Show {
-  readonly #json: boolean;
+  readonly #format: Format;
   readonly #print: (line: string) => void;
   readonly #started = performance.now();
   /** The last line for a reconcile of each Mysql. A reconcile that wrote nothing and would repeat that line is not shown. */
@@ -36,8 +47,8 @@ export class Show {
   /** The log of the function. */
   readonly log = createLog('warn', { write: (line) => this.#logged(line) });
 
-  constructor(json: boolean, print: (line: string) => void = console.log) {
-    this.#json = json;
+  constructor(format: Format, print: (line: string) => void = console.log) {
+    this.#format = format;
     this.#print = print;
   }
 
@@ -53,33 +64,43 @@ export class Show {
 
   /** Prints `text` for a person, or `facts` as JSON. */
   say(text: string, facts: Readonly<Record<string, unknown>>): void {
-    if (this.#json) this.#line(facts);
+    if (this.#format === 'json') this.#line(facts);
     else this.#print(text);
   }
 
   event({ kind, namespace, name, verb, status, tries }: ForwardedEvent): void {
     const again = tries > 1 ? `, ${tries} tries` : '';
-    this.#row('event', 'dim', `${kind} ${namespace}/${name}`, `${verb} → ${status || 'no answer'}${again}`, {
-      event: verb,
-      kind,
-      namespace,
-      name,
-      status,
-      tries,
-    });
+    const text = `${verb} → ${status || 'no answer'}${again}`;
+    this.#row(
+      { what: 'event', colour: 'dim', subject: `${kind} ${namespace}/${name}`, text },
+      { event: verb, kind, namespace, name, status, tries },
+      { isDetail: status === ACCEPTED },
+    );
   }
 
   notification(ref: MysqlRef, status: number): void {
     const key = refKey(ref);
-    this.#row('nudge', 'dim', `Mysql ${key}`, `→ ${status || 'no answer'}`, { nudge: key, status });
+    this.#row(
+      { what: 'nudge', colour: 'dim', subject: `Mysql ${key}`, text: `→ ${status || 'no answer'}` },
+      { nudge: key, status },
+      { isDetail: status === ACCEPTED },
+    );
   }
 
-  resync(text: string): void {
-    this.#row('resync', 'dim', 'all', text, { resync: text });
+  resync(text: string, failed: boolean): void {
+    this.#row(
+      { what: 'resync', colour: 'dim', subject: 'all', text },
+      { resync: text },
+      { isDetail: !failed },
+    );
   }
 
   write({ object, verb }: Write): void {
-    this.#row('write', 'cyan', object, verb, { write: verb, object });
+    this.#row(
+      { what: 'write', colour: 'cyan', subject: object, text: verb },
+      { write: verb, object },
+      { isDetail: true },
+    );
   }
 
   reconcile(ref: MysqlRef, { state, message, writes, failure }: ReconcileResult): void {
@@ -91,35 +112,37 @@ export class Show {
     if (isDispatch && !failure) return;
     const colour = failure ? 'red' : state === 'Healthy' ? 'green' : 'yellow';
     const text = `${state}: ${message}${failure ? ` (${failure.message})` : ''}`;
-    if (writes === 0 && this.#said.get(key) === text) return;
+    const isRepeat = this.#said.get(key) === text;
+    if (writes === 0 && isRepeat) return;
     this.#said.set(key, text);
-    this.#row('pass', colour, isDispatch ? 'MysqlDatabases' : `Mysql ${key}`, text, {
-      pass: key,
-      state,
-      message,
-      writes,
-      ...(failure ? { failure: failure.message } : {}),
-    });
+    this.#row(
+      { what: 'state', colour, subject: isDispatch ? 'MysqlDatabases' : `Mysql ${key}`, text },
+      { pass: key, state, message, writes, ...(failure ? { failure: failure.message } : {}) },
+      { isDetail: isRepeat },
+    );
   }
 
   step({ subject, text, failed }: StepEnd): void {
-    this.#row('job', failed ? 'red' : 'green', subject, text, { job: subject, text, failed });
+    this.#row(
+      { what: 'job', colour: failed ? 'red' : 'green', subject, text },
+      { job: subject, text, failed },
+    );
   }
 
+  /** Reports a change of a Mysql's Ready condition. The summary omits it, since `reconcile` prints its message. */
   ready(key: string, ready: boolean, message: string): void {
-    const facts = { ready, mysql: key, message };
-    this.#row(ready ? 'ready' : 'wait', ready ? 'green' : 'yellow', `Mysql ${key}`, message, facts);
+    this.#row(
+      { ...readiness(ready), subject: `Mysql ${key}`, text: message },
+      { ready, mysql: key, message },
+      { isDetail: true },
+    );
   }
 
   database(key: string, { status, reason, message }: Condition): void {
     const ready = status === 'True';
-    const facts = { ready, database: key, reason, message };
     this.#row(
-      ready ? 'ready' : 'wait',
-      ready ? 'green' : 'yellow',
-      `MysqlDatabase ${key}`,
-      `${reason}: ${message}`,
-      facts,
+      { ...readiness(ready), subject: `MysqlDatabase ${key}`, text: `${reason}: ${message}` },
+      { ready, database: key, reason, message },
     );
   }
 
@@ -128,7 +151,10 @@ export class Show {
     const command = `${mysql} -h 127.0.0.1 -P ${port} -u root -p'${password.replaceAll("'", "'\\''")}'`;
     if (this.clients.get(key) === command) return;
     this.clients.set(key, command);
-    this.#row('client', 'bold', `Mysql ${key}`, command, { client: key, port, password });
+    this.#row(
+      { what: 'client', colour: 'bold', subject: `Mysql ${key}`, text: command },
+      { client: key, port, password },
+    );
   }
 
   /** The last line. Nothing is shown after it, although much still happens while everything ends. */
@@ -144,20 +170,19 @@ export class Show {
   #logged(line: string): void {
     const { level, msg, why } = JSON.parse(line) as Readonly<Record<string, unknown>>;
     if (msg === 'request refused')
-      this.#row('event', 'red', 'malformed', `→ 400: ${why}`, { event: 'malformed', status: 400, why });
+      this.#row(
+        { what: 'event', colour: 'red', subject: 'malformed', text: `→ 400: ${why}` },
+        { event: 'malformed', status: 400, why },
+      );
     else if (level !== 'warn') this.#print(line.trimEnd());
   }
 
-  #row(
-    what: string,
-    colour: Colour,
-    subject: string,
-    text: string,
-    facts: Readonly<Record<string, unknown>>,
-  ): void {
-    for (const listener of this.#listeners) listener({ what, colour, subject, text });
-    if (this.#json) return this.#line(facts);
-    if (this.#ended) return;
+  /** Passes a row to the listeners and prints it. The summary format omits a row that is only a detail. */
+  #row(row: Row, facts: Readonly<Record<string, unknown>>, { isDetail = false } = {}): void {
+    for (const listener of this.#listeners) listener(row);
+    if (this.#format === 'json') return this.#line(facts);
+    if (this.#ended || (isDetail && this.#format === 'summary')) return;
+    const { what, colour, subject, text } = row;
     const time = `${this.seconds.toFixed(1)}s`.padStart(7);
     this.#print(`${time}  ${styleText(colour, what.padEnd(6))} ${subject.padEnd(SUBJECT_WIDTH)} ${text}`);
   }

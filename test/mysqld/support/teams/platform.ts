@@ -54,7 +54,7 @@ export class Platform implements AsyncDisposable {
   }
 
   static async create(): Promise<Platform> {
-    const recorder = new Recorder(true, () => undefined);
+    const recorder = new Recorder('json', () => undefined);
     const options = [
       '--no-sample',
       '--port=0',
