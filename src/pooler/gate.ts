@@ -206,7 +206,7 @@ export class Gate {
     if (isOpen === this.isOpen) return;
     this.isOpen = isOpen;
     if (isOpen) this.trouble = '';
-    else this.#options.log('the primary changes: new statements wait');
+    else this.#options.log('the primary is changing or unreachable, so new statements wait');
     this.#pool.changed();
   }
 

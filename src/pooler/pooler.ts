@@ -111,7 +111,7 @@ function dialling({ primary: service }: PoolerSettings): () => Promise<ServerCon
   const primary = new Primary(service);
   return async () => {
     const socket = await primary.dial();
-    if (!socket) throw new Closed(`no server greets at ${service.host}`);
+    if (!socket) throw new Closed(`no MySQL server responds at ${service.host}`);
     const server = new ServerConnection(socket.setKeepAlive(true, KEEPALIVE_MS));
     await server.within(OWN_TIMEOUT_MS, server.readGreeting()).catch((error: unknown) => {
       server.wire.destroy();

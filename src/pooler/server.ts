@@ -153,6 +153,6 @@ export class ServerConnection {
         this.wire.send(answerTo(plugin, nonce, password));
       } else if (payload[1] === SHA2.SEND_PASSWORD) this.wire.send(terminated(password));
     }
-    throw new Error('the login does not end');
+    throw new Error('the server did not finish the authentication exchange');
   }
 }

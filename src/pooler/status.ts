@@ -21,7 +21,11 @@ export const metricsOf = (report: PoolerReport): string =>
   [
     ...metric('clients', 'Connected clients.', report.clients),
     ...metric('server_connections', 'Open connections to the primary.', report.serverConnections),
-    ...metric('max_server_connections', "The pod's cap on those.", report.maxServerConnections),
+    ...metric(
+      'max_server_connections',
+      "The pod's limit on connections to the primary.",
+      report.maxServerConnections,
+    ),
     ...metric('waiting_clients', 'Clients that wait for a server connection.', [
       'cause',
       WAIT_CAUSES,
@@ -33,7 +37,7 @@ export const metricsOf = (report: PoolerReport): string =>
       report.pinned,
     ]),
     ...metric('handovers_total', 'Server connections taken from a client.', report.handovers),
-    ...metric('wait_timeouts_total', 'Waits for a server connection that ran out.', report.waitTimeouts),
+    ...metric('wait_timeouts_total', 'Waits for a server connection that timed out.', report.waitTimeouts),
     '',
   ].join('\n');
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# conda.sh FOLDER PACKAGE...: fetches them from conda-forge, unless they are there. With QUIET set, it shows no progress.
+# Usage: conda.sh FOLDER PACKAGE...
+# Installs the packages from conda-forge into FOLDER, unless it has them. Set QUIET to hide the progress.
 set -euo pipefail
 folder=$1
 shift

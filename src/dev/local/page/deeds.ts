@@ -61,23 +61,23 @@ export function deedsOn(
     },
     connect: async (ref) => {
       const began = performance.now();
-      if (!(await connect(ref))) throw new Error('no server has answered: see its status');
+      if (!(await connect(ref))) throw new Error('no server has responded: check the status of the Mysql');
       return `The primary answered after ${((performance.now() - began) / 1_000).toFixed(1)} s.`;
     },
     'lose-source': async () => {
       await loseSource(SOURCE_AWAY);
-      return 'No change is told to the function for a minute. The next resync, or a notification from a member, makes up for it.';
+      return 'The event source is stopped for a minute. The reconciler finds missed changes at the next resync, or when a member notifies it.';
     },
     backup: (ref) => {
       const { namespace, name } = ref;
       if (!live(ref).spec.backup) {
         if (name !== 'mysql-sample')
-          throw new Error(`give it a spec.backup first: docs/user/backup.md says how`);
+          throw new Error('this Mysql has no spec.backup: see docs/user/backup.md');
         return sample('mysql-backup.yaml');
       }
       const cronJob = api.find(api.kindOf('batch/v1', 'CronJob'), namespace, backupName(name));
       const spec = (cronJob?.spec as JsonObject | undefined)?.jobTemplate as JsonObject | undefined;
-      if (!spec) throw new Error('its first backup is on the way');
+      if (!spec) throw new Error('the backup CronJob does not exist yet: try again shortly');
       const job = `${backupName(name)}-${Date.now().toString(36)}`;
       const metadata = { ...(spec.metadata as JsonObject), name: job };
       api.create(api.kindOf('batch/v1', 'Job'), namespace, { ...spec, metadata });

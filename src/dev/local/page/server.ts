@@ -37,9 +37,9 @@ const [BURST, LAG_EVERY] = [150, 2_000];
 const MOST_ROWS = 200;
 
 const MEANING: Readonly<Record<number, string>> = {
-  204: 'done, or it goes on by itself',
+  204: 'done, or still reconciling',
   400: 'malformed: do not send it again',
-  503: 'not now: send it again',
+  503: 'temporary failure: send it again',
 };
 
 export async function servePage(options: PageOptions): Promise<Page> {
@@ -74,7 +74,7 @@ export async function servePage(options: PageOptions): Promise<Page> {
           size: spec.size,
           state: textAt(condition('Ready'), 'reason') ?? 'New',
           isReady: condition('Ready')?.status === 'True',
-          message: textAt(condition('Ready'), 'message') ?? 'The function has not seen it yet.',
+          message: textAt(condition('Ready'), 'message') ?? 'The reconciler has not seen this Mysql yet.',
           protection: textAt(condition('Protected'), 'message'),
           sleeps: spec.sleep !== undefined,
           keptAwakeBy: status?.sleep?.keptAwakeBy?.join('; '),
@@ -105,7 +105,7 @@ export async function servePage(options: PageOptions): Promise<Page> {
     what: 'request',
     colour: status === 204 ? 'dim' : 'red',
     subject: inWords(type, subject),
-    text: `${status} after ${milliseconds} ms: ${MEANING[status] ?? 'no answer that the function gives'}`,
+    text: `${status} after ${milliseconds} ms: ${MEANING[status] ?? 'unexpected status'}`,
   });
 
   /** Nobody is asked while nobody looks. */
