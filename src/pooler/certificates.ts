@@ -1,4 +1,7 @@
-/** The Mysql's certificate and CA, read anew when the kubelet has replaced their files. */
+/**
+ * Loads the Mysql's TLS certificate and CA for the pooler, and reloads them when the kubelet replaces the
+ * files.
+ */
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +13,7 @@ import { messageOf } from '../util/message-of.ts';
 export interface Keys {
   readonly forClients: SecureContext;
   readonly forServer: SecureContext;
-  /** With which clients without TLS encrypt their password. */
+  /** The RSA key pair for clients without TLS, which encrypt their password with the public key. */
   readonly rsa: { readonly secret: KeyObject; readonly publicPem: string };
 }
 
@@ -57,7 +60,7 @@ export class Certificates {
 
 function keysOf([cert, key = '', ca]: readonly string[], before: Keys | undefined): Keys {
   const own = createPrivateKey(key);
-  // clients may have been given the certificate's public key as a file
+  // Prefer the certificate's own RSA key, because clients may have been given its public key as a file.
   const secret =
     own.asymmetricKeyType === 'rsa'
       ? own

@@ -1,4 +1,6 @@
-/** One client: its login, its session, and the server connection that it has at the moment. */
+/**
+ * One client of the pooler: its login, its session state, and the server connection that it currently holds.
+ */
 import type { Socket } from 'node:net';
 import { CLIENT_ATTRIBUTE } from '../mysql/pooler/routines.ts';
 import { OWN_TIMEOUT_MS } from './connections.ts';
@@ -24,17 +26,23 @@ export interface ClientOptions extends LoginOptions {
   readonly loginTimeoutMs: number;
 }
 
-/** For a client to read its last error. */
+/** How long a closing connection stays open, so that the client can read its last error. */
 const LINGER_MS = 5_000;
-/** Is assumed, as most drivers go on at once. */
+/**
+ * The assumed pause between a client's login and its first command. It is short, because most drivers send
+ * one at once.
+ */
 const PAUSE_AFTER_LOGIN_MS = 10;
 
 export class Client {
-  /** In its greeting, in place of a server's connection id. */
+  /** The connection id that the pooler sends in its greeting to this client, instead of a server's id. */
   readonly id: number;
   readonly wire: Wire;
   session: Session;
-  /** Set by the login. COM_SET_OPTION changes its capabilities. */
+  /**
+   * The client's user, password and login options, set at login. COM_SET_OPTION can change the capability
+   * flags later.
+   */
   credentials!: Credentials;
   readonly #options: ClientOptions;
   readonly #handshake: Handshake;
@@ -51,13 +59,13 @@ export class Client {
     this.session = new Session(options.texts, false);
   }
 
-  /** Undefined: it has no server connection. */
+  /** The client's hold on a server connection, or undefined if it currently has none. */
   get lease(): Lease | undefined {
     if (this.#lease?.isOver) this.#lease = undefined;
     return this.#lease;
   }
 
-  /** Closing it now cuts nothing short. */
+  /** True if the client can be disconnected without interrupting a command or a transaction. */
   get isBetweenTransactions(): boolean {
     const { lease, session } = this;
     return (
@@ -79,19 +87,19 @@ export class Client {
     await this.#admit(attempt);
   }
 
-  /** After the server has reset the session. */
+  /** Starts with fresh session state after the server has executed COM_RESET_CONNECTION. */
   async beginAgain(lease: Lease): Promise<void> {
     const { role, lastingPin } = this.session;
     lease.session = this.#newSession();
     await this.#begin(lease.server);
-    // a reset keeps the role and the resource group
+    // COM_RESET_CONNECTION keeps the active role and the resource group.
     this.session.role = role;
     if (lastingPin === 'role') this.session.lastingPin = lastingPin;
   }
 
   /**
-   * A server connection for the session, restored if it had none. `mayYield`: the one that it has may go to a
-   * client that waits.
+   * Returns the client's server connection. If the client has none, waits for one and restores the session on
+   * it. With `mayYield`, the client may first have to give up its current connection and queue again.
    */
   async attach({ isBrief, mayYield }: { isBrief: boolean; mayYield: boolean }): Promise<Lease> {
     await this.lease?.claim();
@@ -108,19 +116,19 @@ export class Client {
     return lease;
   }
 
-  /** For a command that needs no server. */
+  /** Sends an OK packet for a command that the pooler handles without a server. */
   sendOk(warnings = 0): void {
     const lasting = STATUS.AUTOCOMMIT | STATUS.IN_TRANSACTION | STATUS.NO_BACKSLASH_ESCAPES;
     const ok = plainOk(this.session.transaction.status & lasting, warnings);
     this.wire.send(okPayload(this.session.shown(ok)));
   }
 
-  /** Ends the wait for a server connection with this error. */
+  /** If the client is waiting for a server connection, makes that wait fail with this error. */
   interrupt(error: SqlError): void {
     this.#waiting?.abort(error);
   }
 
-  /** Tells the client why, if it is an error that it can be told. */
+  /** Disconnects the client. An SQL or protocol error is first sent to it as an error packet. */
   fail(error: unknown): void {
     const told = error instanceof ProtocolError ? badHandshake(error.message) : error;
     if (told instanceof SqlError)
@@ -166,7 +174,7 @@ export class Client {
   async #acquire(login: Credentials, work: Work): Promise<[Lease, Ok]> {
     const { pool, passwords, notify } = this.#options;
     this.#logins += 1;
-    // first, as the server cuts long attributes short
+    // The pooler's own connection attribute goes first, because the server truncates a long list.
     const attributes = Buffer.concat([
       attribute(CLIENT_ATTRIBUTE, `${this.id}:${this.#logins}`),
       login.attributes,
@@ -187,7 +195,10 @@ export class Client {
     return [lease, granted.ok];
   }
 
-  /** A response that is on its way passes first. The server's last words follow, as after wait_timeout. */
+  /**
+   * Disconnects the client because its server connection has closed. A response in transit is relayed first,
+   * and then the server's final error, such as the one for wait_timeout.
+   */
   #lost({ wire }: ServerConnection): void {
     setImmediate(() => {
       if (wire.unread.length > 0) this.wire.write(wire.unread);

@@ -1,4 +1,4 @@
-/** What the pooler does with each command of a client that has logged in. */
+/** Reads the commands of a client that has logged in, and dispatches each to its handler. */
 import type { Client } from './client.ts';
 import { tooManyLarge, unknownCommand } from './errors.ts';
 import { attach, exchange, Refused, respond, sendText } from './exchange.ts';
@@ -10,18 +10,19 @@ import { CLIENT, COM } from './protocol/constants.ts';
 import { type Head, readHead, relayRest } from './relay.ts';
 import { traitsOf } from './session/traits.ts';
 
-/** What the socket of a waiting client buffers of a long command, measured with TLS. */
+/** The memory that the socket of a waiting client uses to buffer a long command, as measured with TLS. */
 const LONG_COMMAND_BYTES = 400 * 1024;
 
 /**
- * The returned function runs until its client quits, and throws what ends the session. `budgetBytes`: for the
- * long commands of all clients.
+ * Returns the command loop for a client. The loop runs until the client quits, and throws any error that ends
+ * the session. `budgetBytes` limits the memory that all clients together use for buffering long commands.
  */
 export function servingCommands(clients: Clients, budgetBytes: number): (client: Client) => Promise<void> {
   let longBytes = 0;
 
   async function carryOutLong(client: Client, head: Head, handler: Handler): Promise<void> {
-    // the refusal of a statement's data or types would mislead its next execution
+    // Only a query or a prepare can be refused without ending the session. Dropping a prepared statement's
+    // parameter data or types would corrupt its next execution.
     const goesOn = head.payload[0] === COM.QUERY || head.payload[0] === COM.PREPARE;
     if (longBytes >= budgetBytes && !client.lease)
       throw goesOn ? new Refused(tooManyLarge()) : tooManyLarge();
@@ -34,7 +35,7 @@ export function servingCommands(clients: Clients, budgetBytes: number): (client:
   async function carryOut(client: Client, head: Head, pauseMs: number): Promise<void> {
     const code = head.payload[0] ?? 0;
     const handler = HANDLERS.get(code) ?? passOn;
-    // a pool's pings must not keep a Mysql awake
+    // A ping does not reset the idle time, so that an application pool's pings do not keep a Mysql awake.
     const idleSince = code === COM.PING ? client.lease?.idleSince : undefined;
     try {
       await (head.rest > 0 ? carryOutLong(client, head, handler) : handler(client, head, clients));
@@ -95,7 +96,7 @@ const passOn: Handler = async (client, head) => {
   lease.server.capabilities = toggled(lease.server.capabilities);
 };
 
-/** A command that the pooler reads must lie within its head. */
+/** Wraps a handler that must parse the whole command, so that a command longer than HEAD_BYTES is refused. */
 const short =
   (handler: Handler): Handler =>
   (client, head, clients) =>

@@ -23,7 +23,10 @@ function aPod(t: TestContext) {
   t.mock.method(performance, 'now', () => now);
   const connections = new Connections(4, async () => aServer(), { keys: {} } as Certificates);
   return {
-    /** Whether a refusal at that time is final for this client. */
+    /**
+     * Simulates a client. The returned function says whether a refusal at a given time is final for that
+     * client.
+     */
     client() {
       const isFinal = connections.judging('app', 2_500);
       return (ms: number) => {

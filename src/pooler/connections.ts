@@ -1,4 +1,7 @@
-/** The pod's server connections. One counts against the cap from its dial until the server has closed it. */
+/**
+ * Opens, reuses and closes a pooler pod's connections to the primary. A connection counts against the pod's
+ * limit from the connection attempt until the server has closed it.
+ */
 import type { Certificates } from './certificates.ts';
 import { ERRNO, isAccountFull, isTransient } from './errors.ts';
 import type { Gate } from './gate.ts';
@@ -18,11 +21,17 @@ interface Free {
   readonly since: number;
 }
 
-/** For a login and for each of the pooler's own commands. */
+/** The timeout for a login to the server, and for each command that the pooler itself issues. */
 export const OWN_TIMEOUT_MS = 30_000;
-/** A free connection keeps a Mysql awake, and counts against its last account's limit. */
+/**
+ * How long an unused server connection stays open. The time is short, because the connection keeps a Mysql
+ * awake and counts against the limit of its last account.
+ */
 const FREE_MS = 1_000;
-/** Longer than another pod keeps the idle connection of an account that has a limit. */
+/**
+ * How long to retry a login that fails on the account's connection limit. It exceeds the time for which
+ * another pooler pod keeps an idle connection of such an account.
+ */
 const ACCOUNT_FULL_FOR_MS = 2_500;
 
 export class Connections {
@@ -30,7 +39,10 @@ export class Connections {
   readonly #dial: () => Promise<ServerConnection>;
   readonly #certificates: Certificates;
   readonly #open = new Set<ServerConnection>();
-  /** By account: its first refusal since this pod last had one of its connections. */
+  /**
+   * For each account, when the server first refused it for its connection limit while this pod had none of
+   * its connections. A successful login clears the entry.
+   */
   readonly #fullSince = new Map<string, number>();
   #free: Free[] = [];
   #dialling = 0;
@@ -46,7 +58,11 @@ export class Connections {
     return this.#open.size;
   }
 
-  /** Tells a refusal from what may pass. An account at its limit waits while this pod has one of its connections. */
+  /**
+   * Returns a predicate that is true if a login error is final, and false if the login should be retried. An
+   * account at its connection limit is retried while this pod has one of its connections, and otherwise for
+   * `fullForMs`.
+   */
   judging(user: string, fullForMs: number = ACCOUNT_FULL_FOR_MS): (error: unknown) => boolean {
     let firstRefusedAt: number | undefined;
     return (error) => {
@@ -61,13 +77,17 @@ export class Connections {
     };
   }
 
-  /** For the holder of a slot. Throws the server's refusal. */
+  /**
+   * Logs in on an unused server connection, or on a new one. The caller must hold a slot of the pool. Throws
+   * the server's error if the login is refused.
+   */
   async logIn(credentials: Credentials, gate: Pick<Gate, 'uuid'>): Promise<LoggedIn> {
     const reused = this.#takeFree(credentials);
     try {
       if (reused) return await this.#orClose(reused, reused.changeUser(credentials));
     } catch (error) {
-      // at its limit, an account counts twice while it changes to itself
+      // Fall back to a new connection. An account counts twice during COM_CHANGE_USER to the same account,
+      // which can exceed its connection limit.
       if (!(error instanceof Closed || isAccountFull(error))) throw error;
       await reused?.closed;
     }
@@ -75,7 +95,10 @@ export class Connections {
     return this.#orClose(server, this.#logInAnew(server, credentials, gate));
   }
 
-  /** A connection whose session holds nothing. */
+  /**
+   * Makes a connection available for reuse. Its session must hold no transaction, lock or other state that a
+   * client needs.
+   */
   free(server: ServerConnection): void {
     server.onClose = undefined;
     if (!server.wire.ended) this.#free.push({ server, since: performance.now() });
@@ -99,7 +122,10 @@ export class Connections {
     return index < 0 ? undefined : this.#free.splice(index, 1)[0]?.server;
   }
 
-  /** There are no more slots than connections, so one of those is free or closing. */
+  /**
+   * Opens a new connection, first closing an unused one if the pod is at its limit. The caller holds a slot,
+   * and there are no more slots than the limit allows, so some connection must be unused or already closing.
+   */
   async #dialWithinCap(): Promise<ServerConnection> {
     while (this.#open.size + this.#dialling >= this.#cap) {
       this.#free.shift()?.server.quit(OWN_TIMEOUT_MS);

@@ -1,4 +1,7 @@
-/** The errors that the pooler sends in the server's place. They have the numbers that drivers know. */
+/**
+ * The errors that the pooler itself sends to clients. They use MySQL's error numbers, so that drivers
+ * recognise them.
+ */
 import {
   PIN_REASONS,
   type PinReason,
@@ -85,7 +88,10 @@ export const lost = (what: Diagnostic): SqlError =>
     `${DIAGNOSTICS[what]} of the previous statement cannot be read, as the session was idle meanwhile. Send both in one transaction or one query`,
   );
 
-/** `trouble`: what the last attempt to reach the primary has failed with. */
+/**
+ * Returns the error for a client that timed out waiting for a server connection. `lastError` is the message
+ * of the last failed attempt to reach the primary, or ''.
+ */
 export function waitRanOut(
   seconds: number,
   cause: WaitCause,
@@ -99,14 +105,17 @@ export function waitRanOut(
     ...(cause !== 'no-primary' && pins.length > 0 ? [`Held: ${pins.join('; ')}`] : []),
     ...(trouble ? [`Last error: ${trouble}`] : []),
   ];
-  // the longest message that clients take
+  // Truncate the text, because clients limit the length of an error message.
   const text = [`no server connection within ${seconds} s: ${WAIT_CAUSES[cause]}`, ...details]
     .join('. ')
     .slice(0, 500);
   return own(ERRNO.TOO_MANY_CONNECTIONS, '08004', text);
 }
 
-/** The server is full, starts or stops: it has not judged the login. */
+/**
+ * True if a login failed because the server is full, starting or stopping, and not because of the
+ * credentials.
+ */
 export const isTransient = ({ errno }: SqlError): boolean =>
   errno === ERRNO.TOO_MANY_CONNECTIONS || errno === ERRNO.SHUTDOWN || errno === ERRNO.OFFLINE_MODE;
 

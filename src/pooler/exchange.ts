@@ -1,4 +1,7 @@
-/** The steps of one command that goes to the server. */
+/**
+ * The steps that forward a client's command: getting a server connection, sending the command and relaying
+ * the response.
+ */
 import type { Client } from './client.ts';
 import { ERRNO, lost } from './errors.ts';
 import type { Lease } from './lease.ts';
@@ -11,7 +14,9 @@ import { LongStatement } from './session/long-statement.ts';
 import type { Session } from './session/session.ts';
 import { type Traits, withPiece } from './session/traits.ts';
 
-/** The command has not run, and the session goes on. */
+/**
+ * The pooler has refused a command without running it. The client gets `error`, and its session continues.
+ */
 export class Refused extends Error {
   override readonly name = 'Refused';
   readonly error: SqlError;
@@ -22,7 +27,10 @@ export class Refused extends Error {
   }
 }
 
-/** A wait that runs out or is cancelled leaves the session as it was. */
+/**
+ * The errors with which a wait for a server connection times out or is cancelled. They fail the command but
+ * leave the session usable.
+ */
 const WAIT_ERRORS: readonly number[] = [
   ERRNO.TOO_MANY_CONNECTIONS,
   ERRNO.INTERRUPTED,
@@ -30,7 +38,11 @@ const WAIT_ERRORS: readonly number[] = [
   ERRNO.TOO_MANY_OF_USER,
 ];
 
-/** `traits`: of the command's statement, if it has one. */
+/**
+ * Gets a server connection for a command. `traits` describes the command's SQL statement, if it has one.
+ * Throws Refused if the wait fails, or if the statement reads a value that the pooler has overwritten, such
+ * as ROW_COUNT().
+ */
 export async function attach(client: Client, traits: Traits | undefined): Promise<Lease> {
   const reads = traits !== undefined && traits.reads.length > 0;
   if (reads) await client.lease?.claim();
@@ -44,7 +56,10 @@ export async function attach(client: Client, traits: Traits | undefined): Promis
   }
 }
 
-/** Sends a statement whose head has the text `start`, and returns the traits of all of it. */
+/**
+ * Streams an SQL statement to the server, and returns the traits of its whole text. `start` is the SQL that
+ * has been read so far, and `first` has the traits of that part.
+ */
 export async function sendText(
   { session, wire }: Client,
   { server }: Lease,
@@ -58,7 +73,8 @@ export async function sendText(
   await relayCommand(head, head.payload, wire, server.wire, (piece) => {
     traits = withPiece(traits, long?.codeIn(piece.toString('latin1')) ?? '');
     const gone = session.diagnostics.lostFor(traits);
-    // the server has a part of it already, and drops that with the connection
+    // This error ends the session. The server already has part of the statement, and discards it when the
+    // connection closes.
     if (gone) throw lost(gone);
   });
   session.begins(traits);
@@ -76,7 +92,10 @@ export async function respond(
   return response;
 }
 
-/** Their answers repeat the number of warnings of the command before, which may have been the pooler's. */
+/**
+ * The commands whose response repeats the warning count of the previous command. That may have been one of
+ * the pooler's own, so the count is replaced with the client's.
+ */
 const REPEAT_COUNT: readonly number[] = [COM.PING, COM.INIT_DB, COM.SET_OPTION];
 
 const withOwnCount = (session: Session): Listener => ({
@@ -85,7 +104,10 @@ const withOwnCount = (session: Session): Listener => ({
   warnings: session.diagnostics.count,
 });
 
-/** Sends `payload` in place of the head's own, and relays the response. */
+/**
+ * Forwards a command to the server and relays the response. `payload` replaces the part of the command that
+ * has already been read.
+ */
 export async function exchange(
   client: Client,
   lease: Lease,

@@ -1,6 +1,8 @@
 /**
- * Whether the Service leads to a primary that is to stay one. While the pool is in use, a session of the pooler's
- * own account asks that. Closing it tells the operator that this pod is ready for a planned change.
+ * The gate pauses the pool while the primary is changing. While the pool is in use, a monitoring session of
+ * the pooler's own account polls a stored procedure, which says whether the server is the primary and no
+ * switchover is announced. By closing that session, the pod signals to the operator that it is ready for the
+ * switchover.
  */
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -20,41 +22,61 @@ import type { ServerConnection } from './server.ts';
 export interface GatedPool {
   isInUse(): boolean;
   hasConnections(): boolean;
-  /** No connection is left that a change of the primary should wait for. */
+  /** True if no login or transaction remains that a switchover should wait for. */
   isDrained(): boolean;
-  /** Ends the connections to any other server, and those from before this one's start. */
+  /**
+   * Closes the connections to servers other than `uuid`, and those that were opened before that server
+   * started.
+   */
   keepOnly(uuid: string, startedAt: number): void;
   changed(): void;
 }
 
 export interface GateOptions {
-  /** Throws if nobody greets. */
+  /** Opens a connection through the primary Service. Throws if no server sends a greeting. */
   readonly dial: () => Promise<ServerConnection>;
   readonly certificates: Certificates;
-  /** Undefined: the gate only knows whether a server greets. */
+  /**
+   * The file with the password of the pooler's own account. Without it, the pooler can detect only whether a
+   * server is reachable, and not an announced switchover.
+   */
   readonly passwordFile: string | undefined;
   readonly log: (message: string) => void;
 }
 
 const POLL_MS = 100;
 const ANSWER_TIMEOUT_MS = 5_000;
-/** A transaction that never ends must not keep the gate from finding the next primary. */
+/**
+ * How long to wait for open transactions after the gate has closed. A transaction that never ends must not
+ * keep the pooler from finding the next primary.
+ */
 const LONGEST_DRAIN_MS = 5_000;
-/** Without its account or procedure, as on a follower. */
+/**
+ * How long to wait before checking again on a server that lacks the pooler's account or the gate procedure,
+ * as a follower does. It is also the minimum interval between log lines about failed connections.
+ */
 const RETRY_MS = 5_000;
-/** No access to the schema or the procedure, neither of them there, or no definer. */
+/**
+ * The MySQL errors which mean that the gate procedure is unavailable: access to it or its schema is denied,
+ * one of the two is missing, or its definer does not exist.
+ */
 const NO_GATE = [1044, 1049, 1305, 1370, 1449];
 const UTF8MB4 = 45;
-/** Uptime has whole seconds. */
+/**
+ * The tolerance for a server's computed start time, since the Uptime status variable has only whole seconds.
+ */
 const UPTIME_SLACK_MS = 2_000;
 
 export class Gate {
   isOpen = false;
-  /** Of the primary. Undefined: it has no gate. */
+  /** The primary's server_uuid, or undefined if the gate procedure, which reports it, is unavailable. */
   uuid: string | undefined;
-  /** Clients that wait for the first greeting. */
+  /**
+   * The number of clients that are waiting because this pod has not yet received any greeting from the
+   * primary.
+   */
   ungreeted = 0;
-  /** Why the primary was last not reached. */
+  /** The message of the last failed attempt to reach the primary, or '' after a success. */
   trouble = '';
   readonly #options: GateOptions;
   readonly #pool: GatedPool;
@@ -73,14 +95,17 @@ export class Gate {
     return this.#server !== undefined;
   }
 
-  /** Runs until the pool is no longer in use. */
+  /**
+   * Starts monitoring the primary, unless that is already running. Monitoring stops when the pool is no
+   * longer in use.
+   */
   watch(): void {
     if (!this.#isRunning) void this.#run();
   }
 
   /**
-   * The primary's last greeting. Only the pod's first clients wait for it, and wake a sleeping Mysql by that.
-   * Undefined: none has come in time.
+   * Returns the primary's most recent greeting, or undefined if none arrives in time. The greeting is cached,
+   * so only the pod's first clients wait for it, which also wakes a sleeping Mysql.
    */
   async greeting(timeoutMs: number, signal: AbortSignal): Promise<Greeting | undefined> {
     const deadline = performance.now() + timeoutMs;
@@ -96,7 +121,10 @@ export class Gate {
     }
   }
 
-  /** A query of the pooler's own account. Undefined: it has no session. */
+  /**
+   * Runs a query in the pooler's monitoring session and returns the first row. Returns undefined if that
+   * session is not open.
+   */
   ask(sql: string): Promise<Row | undefined> {
     const server = this.#server;
     const answer = this.#turn.then(() => server?.within(ANSWER_TIMEOUT_MS, server.row(sql)));
@@ -104,7 +132,10 @@ export class Gate {
     return answer;
   }
 
-  /** A connection has failed. Handovers between the remaining ones go on. */
+  /**
+   * Records a failed connection to the primary. The pool pauses only if no connection is left, so clients can
+   * go on sharing the remaining ones.
+   */
   failed(error: unknown): void {
     this.trouble = messageOf(error);
     if (performance.now() - this.#loggedAt >= RETRY_MS) {
@@ -126,7 +157,10 @@ export class Gate {
     this.isOpen = false;
   }
 
-  /** One session. False: the server has no gate, and is served without. */
+  /**
+   * Runs one monitoring session, from connect to close. Returns false if the pooler's account or the gate
+   * procedure is unavailable, in which case the pool uses the server unmonitored.
+   */
   async #visit(): Promise<boolean> {
     const server = await this.#options.dial();
     try {
@@ -155,7 +189,8 @@ export class Gate {
     };
     try {
       await server.within(ANSWER_TIMEOUT_MS, server.logIn(login, this.#options.certificates.keys.forServer));
-      // a server without Group Replication refuses this, which `run` does not throw
+      // A server without Group Replication rejects this setting. That is harmless, because `run` returns SQL
+      // errors instead of throwing them.
       const [first] = await server.within(
         ANSWER_TIMEOUT_MS,
         server.run([server.query(NEVER_WAIT_FOR_GROUP)]),
@@ -186,7 +221,10 @@ export class Gate {
     return true;
   }
 
-  /** Undefined: there is no gate. During an election the server refuses the call. */
+  /**
+   * Calls the gate procedure and returns its row, or undefined if the procedure is unavailable. Any other SQL
+   * error, as during an election, gives an empty row, which counts as a closed gate.
+   */
   #call(): Promise<Row | undefined> {
     return this.ask(`CALL ${GATE}()`).catch((error: unknown) => {
       if (!(error instanceof SqlError)) throw error;
@@ -194,7 +232,10 @@ export class Gate {
     });
   }
 
-  /** A node that has lost its power closes no connection. */
+  /**
+   * Records the current primary, and drops the connections to other servers or from before its last restart.
+   * They could otherwise hang, because a node that loses power closes no connections.
+   */
   async #found(uuid: string): Promise<void> {
     const askedAt = performance.now();
     const [, uptime] = (await this.ask("SHOW GLOBAL STATUS LIKE 'Uptime'")) ?? [];
@@ -215,7 +256,7 @@ export class Gate {
       const { passwordFile } = this.#options;
       return passwordFile && withoutFinalBreaks(readFileSync(passwordFile, 'latin1'));
     } catch {
-      // the kubelet mounts a new key a little later
+      // The file may not exist yet, because the kubelet mounts a new Secret key after a delay.
       return undefined;
     }
   }

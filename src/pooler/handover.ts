@@ -1,4 +1,8 @@
-/** The pooler's own statements in a client's session: to begin it, to probe it, and to restore it elsewhere. */
+/**
+ * The SQL that the pooler itself runs in a client's session, so that server connections can be handed from
+ * one client to another. It sets up session tracking, probes whether the session can leave its connection,
+ * and restores it on another one.
+ */
 import { PIN_REASONS, type PinReason } from '../api/pooler-report.ts';
 import { PROBE } from '../mysql/pooler/routines.ts';
 import { accessDenied, needsTls, notSupported } from './errors.ts';
@@ -21,7 +25,9 @@ const TRACK =
   "session_track_system_variables='*',session_track_schema=ON,session_track_transaction_info='CHARACTERISTICS'";
 const IS_TRACKED =
   "(@@session_track_system_variables='*' AND @@session_track_schema AND @@session_track_transaction_info='CHARACTERISTICS')";
-/** Its quotes follow sql_mode. */
+/**
+ * An SQL expression for the active roles. It normalises the quotes, which CURRENT_ROLE() chooses by sql_mode.
+ */
 const ROLE = `REPLACE(CURRENT_ROLE(),'"','\`')`;
 const AT_LOGIN = [
   ROLE,
@@ -51,15 +57,21 @@ function contextOf(
   return row && contextIn(row.slice(ownColumns), carried, lastCollationIn(Buffer.concat(reply.bytes)));
 }
 
-/** Before 8.0 there are neither roles nor a probe. */
+/**
+ * Replaces the first column, the current role, with 'NONE' on MySQL 5.x, which has neither roles nor the
+ * probe procedure.
+ */
 const forVersion = (server: ServerConnection, columns: readonly string[]): readonly string[] =>
   server.greeting?.version.startsWith('5.') ? columns.with(0, "'NONE'") : columns;
 
-/** After a login or a reset. Returns the account's limit of connections, or 0. */
+/**
+ * Reads a session's initial state and turns on the session trackers, after a login or a reset. Returns the
+ * account's max_user_connections, where 0 means no limit.
+ */
 export async function begin(server: ServerConnection, session: Session, hasTls: boolean): Promise<number> {
   const replies = await server.run([
     select(server, forVersion(server, AT_LOGIN), session),
-    // FOUND_ROWS() and ROW_COUNT() begin at 0
+    // This query and the SET leave FOUND_ROWS() and ROW_COUNT() at 0, as in a new session.
     server.query('SELECT 1 LIMIT 0'),
     set(server, [TRACK]),
   ]);
@@ -67,9 +79,10 @@ export async function begin(server: ServerConnection, session: Session, hasTls: 
   const [role, limit, requiresTls, hasInitConnect, variables, hasSchema, hasTransactions] = row;
   if (!hasTls && requiresTls !== '0') throw requiresTls ? needsTls() : firstError(replies);
   const context = contextOf(replies[0], AT_LOGIN.length, session.carried);
-  // as with an expired password, where only its change is allowed
+  // Pin a session whose state cannot be read. This happens with an expired password, which allows only a
+  // password change.
   if (!context || firstError(replies)) session.lastingPin = 'no-probe';
-  // the server runs it only for a new connection
+  // Pin the session, because the server runs init_connect only for a new connection.
   if (hasInitConnect === '1') session.lastingPin = 'init-connect';
   session.context = context ?? session.context;
   session.role = role ?? '';
@@ -82,7 +95,10 @@ export async function begin(server: ServerConnection, session: Session, hasTls: 
   return Number(limit ?? 0);
 }
 
-/** The server sees the pooler's TLS, so it cannot hold a client to REQUIRE SSL. */
+/**
+ * Throws an access error if the account requires TLS. The server sees only the pooler's TLS connection, so it
+ * cannot enforce REQUIRE SSL on a client without TLS.
+ */
 export async function refuseIfTlsRequired(server: ServerConnection): Promise<void> {
   const [definition] = await server.row('SHOW CREATE USER CURRENT_USER()');
   if (
@@ -92,7 +108,10 @@ export async function refuseIfTlsRequired(server: ServerConnection): Promise<voi
     throw accessDenied(server.user, 'the account requires TLS');
 }
 
-/** Why the session must stay on this connection. Undefined: `session` now has all of it. */
+/**
+ * Checks whether a session can leave its server connection. Returns the reason why it must stay, or undefined
+ * once `session` holds all the state needed to restore it elsewhere.
+ */
 export async function probe(server: ServerConnection, session: Session): Promise<PinReason | undefined> {
   const { transaction, diagnostics } = session;
   diagnostics.lose('row-count');
@@ -110,12 +129,13 @@ export async function probe(server: ServerConnection, session: Session): Promise
     [...saves, server.query(`CALL ${PROBE}()`), select(server, forVersion(server, AT_PROBE), session)],
     {
       ended: (ending) => session.ended(withoutProbesOwn(ending)),
-      // the client may get the answer to SHOW WARNINGS as it is
+      // Strip the tracker data, because the saved response to SHOW WARNINGS may later go to the client
+      // verbatim.
       shown: (ok) => ({ ...ok, changes: [] }),
     },
   );
   if (saves.length > 0) diagnostics.savedWarnings = saved(replies.shift());
-  // the trackers have only now named another variable
+  // If the session trackers reported another changed variable during the probe, read the variables again.
   if (session.carried !== carried)
     replies.splice(1, 1, ...(await server.run([select(server, AT_PROBE, session)])));
   await clearWarnings(server, replies);
@@ -147,7 +167,10 @@ function verdict(session: Session, [called, selected]: readonly Reply[]): PinRea
   return needsNoDatabase && context.database !== '' ? 'prepared-statement' : undefined;
 }
 
-/** The client must not find ours. */
+/**
+ * Clears any warnings or errors that the pooler's own statements have left, so that the client does not see
+ * them.
+ */
 async function clearWarnings(
   server: ServerConnection,
   replies: readonly Reply[],
@@ -157,7 +180,10 @@ async function clearWarnings(
   if (mayHaveMore || last?.error || last?.warnings) await server.run([server.query('DO 0')]);
 }
 
-/** Before a PREPARE, if a tracker has reported a change. */
+/**
+ * Rereads the session's current database and system variables. This is needed before preparing a statement if
+ * a session tracker has reported a change.
+ */
 export async function refreshContext(server: ServerConnection, session: Session): Promise<void> {
   session.diagnostics.lose('row-count', 'found-rows');
   const { carried } = session;
@@ -169,7 +195,10 @@ export async function refreshContext(server: ServerConnection, session: Session)
   else session.lastingPin ??= 'system-variable';
 }
 
-/** A login names its database in the client's character set, and `Context` has it in UTF-8. */
+/**
+ * True if the database name is printable ASCII. Only such a name is safe in a login packet, which uses the
+ * client's character set, whereas `Context` holds the name in UTF-8.
+ */
 export const isPlain = (database: string): boolean => /^[ -~]*$/.test(database);
 
 const use = (server: ServerConnection, database: string): Buffer[] => [
@@ -177,7 +206,10 @@ const use = (server: ServerConnection, database: string): Buffer[] => [
   command(COM.INIT_DB, database),
 ];
 
-/** On a connection that has just logged in, with the session's database if that is plain. */
+/**
+ * Restores a session's database, variables and LAST_INSERT_ID() on a connection that has just logged in. If
+ * the database has an ASCII name, the login must already have selected it.
+ */
 export async function restore(server: ServerConnection, session: Session): Promise<void> {
   const { context, statements, lastInsertId } = session;
   const replies = await server.run([
@@ -186,13 +218,17 @@ export async function restore(server: ServerConnection, session: Session): Promi
   ]);
   const error = firstError(replies);
   if (error) throw error;
-  // preparing these later would clear the warnings that they are to read
+  // Prepare the statements that read diagnostics now. Preparing them at first use would clear the warnings
+  // that they are meant to read.
   const early = [...statements.all().filter((one) => one.text.traits.reads.length > 0)];
   for (const one of early) await prepareAgain(server, session, one);
   await clearWarnings(server, replies, early.length > 0);
 }
 
-/** In the statement's own context. Returns the server's error, as for a table that was dropped since. */
+/**
+ * Prepares a client's statement on its current server connection, with the database and variables under which
+ * it was first prepared. Returns the error if that fails, for example because a table has since been dropped.
+ */
 export async function prepareAgain(
   server: ServerConnection,
   session: Session,

@@ -1,6 +1,7 @@
 /**
- * Drivers cancel a query by KILL with the id of their greeting, on a new connection that may reach another pod.
- * That id is the one thing that the pooler replaces in a statement. The server still judges the right to kill.
+ * Assigns connection ids to the pod's clients, and translates them in KILL commands. A driver cancels a query
+ * by sending KILL with the id from its greeting, on a new connection that may reach another pooler pod. That
+ * id is the only thing that the pooler rewrites in SQL. The server still checks the privilege to kill.
  */
 import { randomInt } from 'node:crypto';
 import { CLIENT_ATTRIBUTE } from '../mysql/pooler/routines.ts';
@@ -11,7 +12,10 @@ import type { Gate } from './gate.ts';
 import type { Head } from './relay.ts';
 import { type Traits, traitsOf } from './session/traits.ts';
 
-/** Above the ids that servers reach, and positive for drivers that read them as signed. */
+/**
+ * The range of client ids lies above the ids that servers reach, and stays positive for drivers that read ids
+ * as signed 32-bit integers.
+ */
 const [FIRST_ID, IDS_END] = [2 ** 30, 2 ** 31];
 const KILL = traitsOf('KILL 0');
 
@@ -43,14 +47,17 @@ export class Clients {
     if (this.#killWithoutServer(killer, id, isQuery)) return killer.sendOk();
     const lease = await attach(killer, KILL);
     const serverId = await this.#serverIdOf(id);
-    // the target may have lost its connection during the wait
+    // Check again, because the target may have given up its server connection during the wait.
     if (this.#killWithoutServer(killer, id, isQuery)) return killer.sendOk();
     const payload =
       serverId === id ? head.payload : lease.server.query(`KILL ${isQuery ? 'QUERY ' : ''}${serverId}`);
     await exchange(killer, lease, head, payload, KILL);
   }
 
-  /** For a client of this pod and of the same user that has no server session. False: it is no such client. */
+  /**
+   * Handles a KILL within the pooler if the target is another client of this pod that has the same user and
+   * no server connection. Returns false for any other target.
+   */
   #killWithoutServer(killer: Client, id: number, isQuery: boolean): boolean {
     const target = this.#all.get(id);
     if (!target || target === killer || target.lease || target.credentials?.user !== killer.credentials.user)
@@ -60,7 +67,10 @@ export class Clients {
     return true;
   }
 
-  /** The id of the client's server session. Any other id stays, and the server answers for it. */
+  /**
+   * Translates the id of a client of any pooler pod into the id of its server connection. An id without a
+   * match is returned unchanged, for the server to handle.
+   */
   async #serverIdOf(id: number): Promise<number> {
     if (id < FIRST_ID) return id;
     const local = this.#all.get(id);

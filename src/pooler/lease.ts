@@ -1,4 +1,7 @@
-/** A client's hold on one server connection, from its login or restore until a handover or the client's end. */
+/**
+ * A lease is a client's exclusive use of one server connection. It lasts until the connection is handed back
+ * to the pool or the client disconnects.
+ */
 import type { PinReason } from '../api/pooler-report.ts';
 import { OWN_TIMEOUT_MS } from './connections.ts';
 import { probe } from './handover.ts';
@@ -10,14 +13,20 @@ import type { ServerConnection } from './server.ts';
 import type { Session } from './session/session.ts';
 
 export interface LeaseEvents {
-  /** The session is gone, with whatever state it had. */
+  /** Called when the server connection has closed during the lease, which loses the session's state. */
   lost(server: ServerConnection): void;
   lacksProbe(): void;
 }
 
-/** Without the gate, nothing else would notice that a statement's server is gone. */
+/**
+ * How long to wait for the server to close a connection whose client left in the middle of a statement. It
+ * applies only without the gate's monitoring session, when nothing else would detect a dead server.
+ */
 const ABANDONED_TIMEOUT_MS = 60_000;
-/** An active role outlives a reset, and on 8.4 also COM_CHANGE_USER. */
+/**
+ * Deactivates roles before a connection is reused. An active role survives COM_RESET_CONNECTION, and on MySQL
+ * 8.4 also COM_CHANGE_USER.
+ */
 const NO_ROLE = 'SET ROLE NONE';
 
 export class Lease implements Holder {
@@ -27,7 +36,7 @@ export class Lease implements Holder {
   session: Session;
   idleSince: number | undefined;
   lastPauseMs = 0;
-  /** The connection is no longer this client's. */
+  /** True once the server connection no longer belongs to this client. */
   isOver = false;
   readonly #pool: Pool;
   readonly #events: LeaseEvents;
@@ -56,14 +65,20 @@ export class Lease implements Holder {
     return this.session.pin(now, isUrgent);
   }
 
-  /** Before a command. The lease may be over once this has resolved. */
+  /**
+   * Marks the connection as busy before a command, and waits for a release that is in progress. That release
+   * may end the lease, so check `isOver` afterwards.
+   */
   claim(): Promise<void> | undefined {
     this.#isBusy = true;
     this.idleSince = undefined;
     return this.#releasing;
   }
 
-  /** After a command. */
+  /**
+   * Marks the connection as idle after a command. `lastPauseMs` is how long the client paused before that
+   * command.
+   */
   rest(since: number, lastPauseMs: number): void {
     this.lastPauseMs = lastPauseMs;
     this.#isBusy = false;
@@ -77,7 +92,10 @@ export class Lease implements Holder {
     return this.#releasing;
   }
 
-  /** The client has gone, or logs in anew. What it has left open ends now, as on a direct connection. */
+  /**
+   * Ends the lease because the client has disconnected or changes its user. The server connection is reset or
+   * closed, so open transactions and locks end at once, as on a direct connection.
+   */
   async end(): Promise<void> {
     const wasBusy = this.#isBusy;
     await this.claim();
@@ -97,7 +115,7 @@ export class Lease implements Holder {
     this.idleSince = undefined;
     try {
       const reason = await server.within(OWN_TIMEOUT_MS, probe(server, session));
-      // a transaction ends without a probe
+      // Do not cache a pin by a transaction or table lock, because its end is visible without another probe.
       session.probed(reason === session.transaction.hold ? undefined : reason, performance.now());
       if (reason === 'no-probe') this.#events.lacksProbe();
       if (reason && !this.#isBusy) this.idleSince = idleSince;
@@ -112,7 +130,10 @@ export class Lease implements Holder {
     }
   }
 
-  /** False: the connection is not as a new one. */
+  /**
+   * Resets the server session for the next client. Returns false if that failed and the connection must not
+   * be reused.
+   */
   async #reset(): Promise<boolean> {
     const { server } = this;
     const commands = [command(COM.RESET_CONNECTION), server.query(NO_ROLE)];

@@ -1,4 +1,7 @@
-/** The client's side of a login. The pooler needs the password itself, to log in again on other connections. */
+/**
+ * Performs the login handshake with a client. The pooler must obtain the cleartext password, in order to log
+ * in as that client on each server connection that it later gets.
+ */
 import { randomBytes } from 'node:crypto';
 import { TLSSocket } from 'node:tls';
 import type { Certificates } from './certificates.ts';
@@ -23,18 +26,21 @@ import type { Wire } from './wire.ts';
 export interface LoginOptions {
   readonly certificates: Certificates;
   readonly passwords: Passwords;
-  /** Asks for a reconcile. */
+  /** Requests a reconcile of the Mysql. Requests are rate-limited for each `cause`. */
   readonly notify: (cause: string) => void;
 }
 
 export interface Attempt {
   readonly credentials: Credentials;
-  /** The client expects word of that before its OK. */
+  /**
+   * True if the password was found in the pooler's cache. The client then expects caching_sha2_password's
+   * fast authentication packet before the OK.
+   */
   readonly wasCached: boolean;
 }
 
 const MOST_PACKET_BYTES = 16 * 1024;
-/** 32 characters. */
+/** The maximum size of a MySQL user name: 32 characters of up to four bytes. */
 const MOST_USER_BYTES = 128;
 
 export const moreAuth = (data: Buffer): Buffer => Buffer.concat([int(1, FIRST.MORE_AUTH), data]);
@@ -43,7 +49,7 @@ export class Handshake {
   hasTls = false;
   readonly #wire: Wire;
   readonly #options: LoginOptions;
-  /** Printable, as some drivers read it as text. */
+  /** The authentication nonce. It has only printable characters, because some drivers read it as text. */
   readonly #nonce = raw(randomBytes(NONCE_BYTES).toString('base64').slice(0, NONCE_BYTES));
 
   constructor(wire: Wire, options: LoginOptions) {
@@ -51,7 +57,10 @@ export class Handshake {
     this.#options = options;
   }
 
-  /** `primary`: its greeting, of which the client gets the version and the character set. */
+  /**
+   * Sends the greeting, switches to TLS if the client requests it, and reads the client's credentials. The
+   * server version and character set are copied from `primary`, the primary's own greeting.
+   */
   async greet(primary: Greeting, id: number): Promise<Attempt> {
     const wire = this.#wire;
     const capabilities = (primary.capabilities & SUPPORTED) | CLIENT.SSL;

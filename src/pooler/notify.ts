@@ -1,13 +1,22 @@
-/** Asks for a reconcile, which grants the probe to a new account, or logs in with a password that the pod lacks. */
+/**
+ * Lets the pooler request a reconcile. The reconciler then grants a new account access to the probe
+ * procedure, or logs in through the pod so that it caches a missing password.
+ */
 import { notify } from '../doorbell/function.ts';
 import type { PoolerSettings } from './settings.ts';
 
 const [FIRST_PAUSE_MS, LONGEST_PAUSE_MS] = [2_000, 3_600_000];
-/** A cause that has rested for this long after its pause counts as new. */
+/**
+ * The backoff of a cause for notifications is reset if the cause does not recur within twice its current
+ * delay plus this time.
+ */
 const FORGET_AFTER_MS = 60_000;
 const MOST_CAUSES = 1_000;
 
-/** A cause that lasts, such as a follower without the probe, must not keep the function from scaling to zero. */
+/**
+ * Returns a function that notifies the reconciler, with exponential backoff for each cause. A lasting cause,
+ * such as a follower without the probe procedure, must not keep the reconciler from scaling to zero.
+ */
 export function notifying({ notifyUrl, mysql }: PoolerSettings): (cause: string) => void {
   const causes = new Map<string, { readonly at: number; readonly pauseMs: number }>();
   let sentAt = Number.NEGATIVE_INFINITY;

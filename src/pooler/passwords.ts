@@ -1,14 +1,18 @@
 /**
- * The passwords that the server has accepted, in memory only. With these, a client needs neither TLS nor the
- * public key, as on a server that has the account in its cache. The server still judges each login.
+ * An in-memory cache of the passwords that the server has accepted. A client whose password is cached needs
+ * neither TLS nor the RSA public key, as with the server's own caching_sha2_password cache. The server still
+ * verifies every login.
  */
 import { timingSafeEqual } from 'node:crypto';
 import { answerTo, CACHING_SHA2 } from './protocol/auth.ts';
 
-/** An account has two during a rotation. */
+/** The maximum number of cached passwords for one account, which has two during a rotation. */
 const MOST_OF_ACCOUNT = 2;
 const MOST_ACCOUNTS = 10_000;
-/** Anybody can make up names. */
+/**
+ * The maximum number of users to report as missing from the cache. Unauthenticated clients can send any name,
+ * so the list must be bounded.
+ */
 const MOST_LACKING = 20;
 const LACKING_FOR_MS = 60_000;
 
@@ -16,13 +20,19 @@ export class Passwords {
   readonly #known = new Map<string, readonly string[]>();
   readonly #lacking = new Map<string, number>();
 
-  /** Users whose clients have lately given up when they were asked for the password itself. */
+  /**
+   * The users whose clients recently failed to send their full password without TLS. They can log in only
+   * once the password is cached.
+   */
   get lacking(): string[] {
     const since = performance.now() - LACKING_FOR_MS;
     return [...this.#lacking].flatMap(([user, at]) => (at > since ? user : []));
   }
 
-  /** The one that caching_sha2_password has scrambled. */
+  /**
+   * Returns the user's cached password that matches the client's caching_sha2_password scramble, if there is
+   * one.
+   */
   find(user: string, nonce: Buffer, scrambled: Buffer): string | undefined {
     return this.#known.get(user)?.find((password) => {
       const expected = answerTo(CACHING_SHA2, nonce, password);
@@ -53,7 +63,7 @@ export class Passwords {
   }
 }
 
-/** The oldest entry makes room. */
+/** Sets a key as the newest entry of the map, and evicts the oldest entry if the map is then too large. */
 function renew<Value>(map: Map<string, Value>, key: string, value: Value, most: number): void {
   map.delete(key);
   map.set(key, value);

@@ -1,4 +1,7 @@
-/** Carries out what pool/ decides: gives slots to waiting clients, and asks idle ones for theirs. */
+/**
+ * The pool of server connections. It grants connections to waiting clients and reclaims them from idle ones,
+ * following the policies in the folder pool/.
+ */
 import type { PinReason, PoolerReport, WaitCause } from '../api/pooler-report.ts';
 import { Connections, type LoggedIn, OWN_TIMEOUT_MS } from './connections.ts';
 import { isAccountFull, waitRanOut } from './errors.ts';
@@ -11,7 +14,10 @@ import type { Credentials, ServerConnection } from './server.ts';
 import type { PoolerSettings } from './settings.ts';
 
 export interface Holder extends Holding {
-  /** Probes the session, and gives the connection back unless it is pinned. Never rejects. */
+  /**
+   * Probes the session, and returns its connection to the pool unless the session is pinned to it. Never
+   * rejects.
+   */
   release(): Promise<void>;
 }
 
@@ -24,13 +30,25 @@ interface Waiting extends Waiter {
   readonly settle: (outcome: Slot | Error) => void;
 }
 
-/** As long as a doorbell holds a connection. */
+/**
+ * How long a client may wait for a server connection. It equals the time for which the doorbell holds a
+ * connection while a Mysql wakes.
+ */
 const WAIT_TIMEOUT_MS = 120_000;
-/** So that the Mysql can sleep, and idle clients outlive a crash of the primary. */
+/**
+ * The idle time after which a client gives up its server connection even if no other client waits. This lets
+ * the Mysql sleep, and lets idle clients survive a crash of the primary.
+ */
 const RELEASE_AFTER_MS = 10_000;
-/** Another pod may need the connection of an account that has a limit. */
+/**
+ * The idle time after which a client gives up its server connection if its account has a connection limit. It
+ * is short, because another pooler pod may need that connection.
+ */
 const RELEASE_LIMITED_AFTER_MS = 500;
-/** A slot whose login has failed stays taken for this long, so its client turns to the open connections. */
+/**
+ * How long a slot stays taken after a login failed temporarily. The retrying client then gets one of the open
+ * connections, instead of repeating the failed attempt at once.
+ */
 const COOL_DOWN_MS = 100;
 const [BUSY_TICK_MS, TICK_MS] = [2, 250];
 
@@ -42,7 +60,7 @@ export class Pool {
   readonly #connections: Connections;
   readonly #holders = new Set<Holder>();
   readonly #need: Need;
-  /** Clients that have a slot and no connection yet. */
+  /** The number of clients that have been granted a slot and are still logging in to the server. */
   #loggingIn = 0;
   #counts = { handovers: 0, waitTimeouts: 0 };
   #timer: { readonly id: NodeJS.Timeout; readonly ms: number } | undefined;
@@ -88,7 +106,10 @@ export class Pool {
     return greeting;
   }
 
-  /** A connection on which the server has accepted the login. Throws its refusal, or that the wait has run out. */
+  /**
+   * Waits for a slot, and returns a server connection that is logged in with these credentials. Temporary
+   * failures are retried. Throws if the server refuses the login or the wait times out.
+   */
   async acquire(credentials: Credentials, work: Work, signal: AbortSignal): Promise<Granted> {
     const since = performance.now();
     const waiter = { account: credentials.user, since, work, deadline: since + this.#waitTimeoutMs };
@@ -121,7 +142,10 @@ export class Pool {
     this.#schedule();
   }
 
-  /** `limit`: the account's max_user_connections, which all pods share. */
+  /**
+   * Sets this pod's share of an account's connections. `limit` is the account's max_user_connections, which
+   * is divided among all pooler pods; 0 means no limit.
+   */
   limit(account: string, limit: number): void {
     const share = limit > 0 ? Math.max(1, Math.floor(limit / this.#settings.pods)) : undefined;
     this.#queue.setLimit(account, share, performance.now());
@@ -132,7 +156,10 @@ export class Pool {
     return mustYield(holder, isBrief, this.#need, performance.now());
   }
 
-  /** Takes back a connection whose session holds nothing. */
+  /**
+   * Returns a connection to the pool for reuse, and frees its slot. The session must hold no state that its
+   * client still needs.
+   */
   takeBack(holder: Holder, server: ServerConnection, isHandover: boolean): void {
     if (isHandover) this.#counts.handovers += 1;
     this.#holders.delete(holder);
@@ -140,13 +167,16 @@ export class Pool {
     this.#vacate(holder.slot);
   }
 
-  /** Its slot is free only once the server has closed it: a statement may still run there. */
+  /**
+   * Removes a closing connection from the pool. Its slot is freed only once the server has closed it, because
+   * a statement may still be running.
+   */
   writeOff(holder: Holder, server: ServerConnection): void {
     this.#holders.delete(holder);
     void server.closed.then(() => this.#vacate(holder.slot));
   }
 
-  /** Whoever waits for them or not. */
+  /** Reclaims the connections of all idle clients that are not pinned, even if no other client is waiting. */
   async releaseIdle(): Promise<void> {
     const now = performance.now();
     await Promise.all(
@@ -231,7 +261,10 @@ export class Pool {
     this.#grant();
   }
 
-  /** No timer runs while the pool is not in use. */
+  /**
+   * Schedules the next check for idle connections and expired waits, sooner if clients are waiting. No timer
+   * runs while the pool is unused.
+   */
   #schedule(): void {
     const isBusy = this.#holders.size > 0 && (this.#queue.waiting > 0 || !this.gate.isOpen);
     const ms = isBusy ? BUSY_TICK_MS : TICK_MS;
@@ -239,7 +272,8 @@ export class Pool {
     clearTimeout(this.#timer?.id);
     const id = setTimeout(() => {
       const now = performance.now();
-      // after the sockets were read: in a busy process, a client's next command may lie unread for a while
+      // Let the event loop read the sockets first. In a busy process, a client could seem idle only because
+      // its next command is still unread.
       setImmediate(() => {
         if (this.#timer?.id === id) this.#timer = undefined;
         this.#tick(now);

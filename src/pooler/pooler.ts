@@ -1,4 +1,7 @@
-/** The pooler of a Mysql: a client gets the result of a direct connection, or an error (docs/design/pooler.md). */
+/**
+ * Starts the connection pooler of a Mysql. Its rule is that a client gets either the same result as on a
+ * direct connection, or an error (docs/design/pooler.md).
+ */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -26,21 +29,33 @@ export interface Pooler extends AsyncDisposable {
   readonly sqlPort: number;
   readonly statusPort: number;
   report(): PoolerReport;
-  /** Takes the connection of each idle client that is not pinned. */
+  /**
+   * Reclaims the server connection of each idle client that is not pinned to it. Tests use this to force
+   * handovers.
+   */
   releaseIdle(): Promise<void>;
-  /** Takes no more clients, and resolves when the last one has gone. */
+  /** Stops accepting clients, and resolves when the last one has disconnected. */
   drain(): Promise<void>;
 }
 
 const MOST_CLIENTS = 5_000;
-/** MySQL's connect_timeout. The wait for a server connection does not count. */
+/**
+ * How long a client may take for its handshake, as with MySQL's default connect_timeout. The wait for a
+ * server connection does not count.
+ */
 const LOGIN_TIMEOUT_MS = 10_000;
 const KEEPALIVE_MS = 30_000;
-/** kube-proxy may still send clients here. */
+/** How long a terminating pod keeps accepting clients, because kube-proxy may still route them here. */
 const ROUTE_LAG_MS = 5_000;
-/** In this last part of the grace period, clients are closed between their transactions. */
+/**
+ * The final part of the termination grace period, in which clients are disconnected as soon as they are
+ * between transactions.
+ */
 const LAST_CALL_MS = 10_000;
-/** The new pods have the full share already. */
+/**
+ * The idle time after which a terminating pod releases a server connection. It is short, because the
+ * replacement pods may already use the whole connection budget.
+ */
 const DRAINING_RELEASE_MS = 500;
 const DRAIN_POLL_MS = 20;
 
@@ -49,7 +64,7 @@ export async function startPooler(settings: PoolerSettings, log: (message: strin
   const pool = new Pool(settings, { dial: dialling(settings), certificates, log });
   const clients = new Clients(pool.gate);
   const { loginTimeoutMs = LOGIN_TIMEOUT_MS, graceSeconds = 0 } = settings;
-  // half of the pod's memory limit
+  // The heap limit is half of the pod's memory limit.
   const { heapBytes = getHeapStatistics().heap_size_limit } = settings;
   const [passwords, texts] = [new Passwords(), new StatementTexts(heapBytes / 4)];
   const serveCommands = servingCommands(clients, heapBytes / 2);
@@ -84,7 +99,7 @@ export async function startPooler(settings: PoolerSettings, log: (message: strin
   };
 
   return {
-    // first, as the other one says that it is ready
+    // Open the SQL port first, because the pod counts as ready once the status port responds.
     sqlPort: await listen(sql, settings.sqlPort),
     statusPort: await listen(status, settings.statusPort),
     report,

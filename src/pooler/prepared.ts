@@ -1,4 +1,7 @@
-/** The commands of the binary protocol. A statement is prepared again on the connection that first needs it. */
+/**
+ * Handles the commands for prepared statements (COM_STMT_*). After a client has moved to another server
+ * connection, each statement is prepared there again at its first use.
+ */
 import type { Client } from './client.ts';
 import { notSupported, tooManyStatements } from './errors.ts';
 import { attach, exchange, Refused, respond, sendText } from './exchange.ts';
@@ -29,7 +32,10 @@ export async function prepare(client: Client, head: Head): Promise<void> {
   session.diagnostics.prepared(response, traits);
 }
 
-/** COM_STMT_EXECUTE, FETCH and RESET. */
+/**
+ * Forwards COM_STMT_EXECUTE, COM_STMT_FETCH or COM_STMT_RESET, with the statement id translated to the
+ * server's.
+ */
 export async function useStatement(client: Client, head: Head): Promise<void> {
   const { statements } = client.session;
   const [code = 0] = head.payload;
@@ -37,7 +43,8 @@ export async function useStatement(client: Client, head: Head): Promise<void> {
   if (!statement) return useUnknown(client, head);
   const traits = code === COM.EXECUTE ? statement.text.traits : undefined;
   const binding = traits && statements.noteTypes(statement, head.payload, client.credentials.capabilities);
-  // the server would keep long data or a cursor that the client takes for gone
+  // A refusal ends the session if the server holds long data or a cursor for the statement, because the
+  // client would wrongly assume that they were discarded.
   const refuse = (error: SqlError): Error => (statements.isTied(statement) ? error : new Refused(error));
   const lease = await attach(client, traits).catch((error: unknown) => {
     throw error instanceof Refused ? refuse(error.error) : error;
@@ -52,7 +59,10 @@ export async function useStatement(client: Client, head: Head): Promise<void> {
   statements.answered(statement, code, await exchange(client, lease, head, payload, traits));
 }
 
-/** The server's own error also joins the session's warnings. It gives no statement the id 0. */
+/**
+ * Forwards a command with an unknown statement id, so that the server raises the error and lists it in SHOW
+ * WARNINGS. If the id happens to be valid on the server, it is replaced with 0, which never is.
+ */
 async function useUnknown(client: Client, head: Head): Promise<void> {
   const lease = await attach(client, undefined);
   if (client.session.statements.all().some(({ serverId }) => serverId === idIn(head)))
@@ -60,7 +70,10 @@ async function useUnknown(client: Client, head: Head): Promise<void> {
   await exchange(client, lease, head, head.payload);
 }
 
-/** It has no response, so any refusal ends the session. */
+/**
+ * Forwards COM_STMT_SEND_LONG_DATA. The command has no response that could carry an error, so any failure
+ * ends the session.
+ */
 export async function sendLongData(client: Client, head: Head): Promise<void> {
   const { statements } = client.session;
   const statement = statements.get(idIn(head));
@@ -82,7 +95,10 @@ export async function closeStatement(client: Client, head: Head): Promise<void> 
   await relayRest(head, client.wire);
 }
 
-/** Returns the error if the statement cannot be prepared again. */
+/**
+ * Writes the server's id of the statement into the command, first preparing the statement on this connection
+ * if necessary. Returns the error if it cannot be prepared.
+ */
 async function putServerId(
   { payload }: Head,
   { server, session }: Lease,

@@ -1,17 +1,23 @@
-/** Moves commands, files and responses between a client and its server connection, no faster than the other side reads. */
+/**
+ * Streams commands, LOAD DATA LOCAL files and responses between a client and its server connection, no faster
+ * than the receiver reads.
+ */
 import { packet } from './protocol/bytes.ts';
 import { FULL_PACKET_BYTES, HEADER_BYTES } from './protocol/constants.ts';
 import type { Response } from './protocol/response.ts';
 import { Closed, HEAD_BYTES, type Wire } from './wire.ts';
 
-/** The beginning of a command. */
+/** The first part of a command, up to HEAD_BYTES, which the pooler reads before it streams the rest. */
 export interface Head {
   readonly payload: Buffer;
-  /** Bytes of its first packet that are still to be read. */
+  /** The number of bytes of the command's first packet that have not been read yet. */
   readonly rest: number;
 }
 
-/** The server may stop reading for as long as a statement waits for a lock. */
+/**
+ * Writes to the server have no timeout, because it may stop reading for as long as a statement waits for a
+ * lock.
+ */
 const SERVER_READS_WITHIN_MS = Number.POSITIVE_INFINITY;
 
 export async function readHead(client: Wire): Promise<Head> {
@@ -23,7 +29,10 @@ export async function readHead(client: Wire): Promise<Head> {
   return { payload: client.take(HEADER_BYTES + size).subarray(HEADER_BYTES), rest: length - size };
 }
 
-/** Sends `payload` in place of the head's own. `inspect` sees each further piece before the server does, and may throw. */
+/**
+ * Sends a command to the server, with `payload` replacing the part that has already been read. `inspect` is
+ * called with each further chunk before it is sent, and may throw.
+ */
 export async function relayCommand(
   head: Head,
   payload: Buffer,
@@ -37,7 +46,7 @@ export async function relayCommand(
   if (head.rest > 0) await relayRest(head, client, server, inspect);
 }
 
-/** Without `server`, the rest is dropped. */
+/** Streams the unread remainder of a command to the server, or discards it if no server is given. */
 export async function relayRest(
   head: Head,
   client: Wire,
@@ -75,12 +84,16 @@ async function relayBytes(
     left -= piece.length;
     inspect?.(piece);
     to?.write(piece);
-    // a server that has refused the packet has closed, and its error is relayed next
+    // Ignore a failed write. A server that rejects the packet closes the connection, and its error is relayed
+    // next.
     if (to?.isFull) await to.drained(SERVER_READS_WITHIN_MS).catch(() => undefined);
   }
 }
 
-/** An empty packet ends the file, unless it only completes a full one. */
+/**
+ * Streams the file of LOAD DATA LOCAL to the server. An empty packet ends the file, unless it follows a
+ * packet of maximum length, which it only terminates.
+ */
 async function relayFile(client: Wire, server: Wire): Promise<void> {
   for (let [last, length] = [0, 1]; length > 0 || last === FULL_PACKET_BYTES; ) {
     [last, length] = [length, await relayPacket(client, server)];
@@ -88,7 +101,10 @@ async function relayFile(client: Wire, server: Wire): Promise<void> {
   }
 }
 
-/** `writeTimeoutMs`: how long the client may leave the response unread. */
+/**
+ * Streams the server's response to the client. A client that stops reading for `writeTimeoutMs` is
+ * disconnected.
+ */
 export async function relayResponse(
   response: Response,
   server: Wire,

@@ -1,4 +1,6 @@
-/** One connection to the primary: its login, and the pooler's own commands on it. */
+/**
+ * One connection from the pooler to the primary, with methods to log in and to run the pooler's own commands.
+ */
 import type { Socket } from 'node:net';
 import { connect, type SecureContext } from 'node:tls';
 import { answerTo, CACHING_SHA2, SHA2 } from './protocol/auth.ts';
@@ -25,7 +27,7 @@ export interface Credentials extends Login {
 export interface Reply {
   readonly response: Response;
   readonly rows: readonly Row[];
-  /** As the server has sent it. */
+  /** The raw packets of the response. */
   readonly bytes: readonly Buffer[];
 }
 
@@ -35,13 +37,15 @@ const MOST_AUTH_ROUNDS = 5;
 export class ServerConnection {
   readonly wire: Wire;
   readonly openedAt: number = performance.now();
-  /** COM_SET_OPTION changes them. */
+  /** The capability flags that were negotiated at login. COM_SET_OPTION can change them later. */
   capabilities = 0;
   greeting: Greeting | undefined;
   user = '';
-  /** Its server_uuid, where the gate has named one. */
+  /**
+   * The server's server_uuid. It is set only if it was checked against that of the known primary at login.
+   */
   uuid: string | undefined;
-  /** Is called when the socket has closed. */
+  /** Called when the socket has closed. */
   onClose: (() => void) | undefined;
   readonly closed: Promise<void>;
   #nonce: Buffer = Buffer.alloc(0);
@@ -63,12 +67,15 @@ export class ServerConnection {
     return this.greeting;
   }
 
-  /** After the greeting. No password is sent before the server has shown a certificate of the Mysql's CA. */
+  /**
+   * Switches to TLS and logs in; the greeting must have been read. No password is sent until the server has
+   * presented a certificate from the Mysql's CA.
+   */
   async logIn(credentials: Credentials, secureContext: SecureContext): Promise<Ok> {
     this.capabilities = (credentials.capabilities | ON_EVERY_SERVER) & (this.greeting?.capabilities ?? 0);
     const login = { ...credentials, capabilities: this.capabilities };
     this.wire.send(tlsRequest(login));
-    // a member's certificate need not have the name of the Service
+    // Skip the host name check, because a member's certificate need not include the name of the Service.
     const secure = this.wire.secure((socket) =>
       connect({ socket, secureContext, checkServerIdentity: () => undefined }),
     );
@@ -78,7 +85,10 @@ export class ServerConnection {
     return this.#authenticate(credentials);
   }
 
-  /** Resets the session, and has the server judge the login again. After a refusal the server closes the connection. */
+  /**
+   * Sends COM_CHANGE_USER, which resets the session and authenticates again. If the server refuses the login,
+   * it closes the connection.
+   */
   changeUser(credentials: Credentials): Promise<Ok> {
     this.wire.sequence = 0;
     this.wire.send(changeUserPayload(credentials, this.#proof(credentials)));
@@ -89,7 +99,10 @@ export class ServerConnection {
     return queryPayload(sql, this.capabilities);
   }
 
-  /** Sends the commands at once. A failed one has its error in its reply, and the others still run. */
+  /**
+   * Sends the commands in one write and returns their replies. A failed command has its error in its reply,
+   * and the others still run.
+   */
   async run(payloads: readonly Buffer[], listener: Listener = {}): Promise<Reply[]> {
     this.wire.write(Buffer.concat(payloads.map((payload) => packet(0, payload))));
     const replies: Reply[] = [];
@@ -109,14 +122,14 @@ export class ServerConnection {
     return replies;
   }
 
-  /** The first row. Throws the server's error. */
+  /** Runs a query and returns its first row, or an empty array if it has none. Throws the server's error. */
   async row(sql: string): Promise<Row> {
     const [reply] = await this.run([this.query(sql)]);
     if (reply?.response.error) throw reply.response.error;
     return reply?.rows[0] ?? [];
   }
 
-  /** Gives up the connection if the work takes longer. */
+  /** Awaits `work`, and destroys the connection if that takes longer than the timeout. */
   async within<Value>(timeoutMs: number, work: Promise<Value>): Promise<Value> {
     const timer = setTimeout(() => this.wire.destroy(), timeoutMs);
     try {
@@ -126,14 +139,18 @@ export class ServerConnection {
     }
   }
 
-  /** Between two commands. The server then counts no aborted client. */
+  /**
+   * Closes the connection with COM_QUIT, so that the server does not count an aborted client. No command may
+   * be in progress.
+   */
   quit(timeoutMs: number): void {
     if (this.user) this.wire.write(packet(0, command(COM.QUIT)));
     this.wire.end(timeoutMs);
   }
 
   #proof({ password }: Credentials): { plugin: string; answer: Buffer } {
-    // a server before 8.0 knows no other
+    // Use mysql_native_password if the greeting names it, because servers before 8.0 lack
+    // caching_sha2_password.
     const plugin = this.greeting?.plugin === 'mysql_native_password' ? this.greeting.plugin : CACHING_SHA2;
     return { plugin, answer: answerTo(plugin, this.#nonce, password) };
   }

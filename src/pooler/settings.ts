@@ -1,4 +1,7 @@
-/** What the operator tells a pooler (src/controller/features/pooler/desired-pod.ts). Users set none of it. */
+/**
+ * Reads the pooler's settings from its environment. The operator sets these variables
+ * (src/controller/features/pooler/desired-pod.ts); users do not.
+ */
 import { POOLER_STATUS_PORT, SQL_PORT } from '../api/names.ts';
 import { POOLER_KEY } from '../api/secrets.ts';
 import { type Address, addressIn, requiredIn } from '../doorbell/settings.ts';
@@ -6,23 +9,27 @@ import { type Address, addressIn, requiredIn } from '../doorbell/settings.ts';
 export interface PoolerSettings {
   /** `namespace/name` of the Mysql. */
   readonly mysql: string;
-  /** The primary Service. */
+  /** The address of the Service that routes to the primary. */
   readonly primary: Address;
-  /** The cap of this pod, and the number of pods among which an account's own limit is divided. */
+  /** The maximum number of connections from this pod to the primary. */
   readonly serverConnections: number;
+  /** The number of pooler pods, among which an account's max_user_connections is divided. */
   readonly pods: number;
-  /** Has tls.crt, tls.key and ca.crt. */
+  /** The folder with tls.crt, tls.key and ca.crt. */
   readonly tlsFolder: string;
-  /** Has the password of the pooler's own account. Without that, a switchover is not hidden. */
+  /**
+   * The file with the password of the pooler's own account. Without it, the pooler cannot hide a switchover
+   * from its clients.
+   */
   readonly passwordFile?: string | undefined;
   readonly notifyUrl?: string | undefined;
-  /** Undefined: all addresses. */
+  /** The address to listen on, or undefined for all addresses. */
   readonly host?: string | undefined;
   readonly sqlPort: number;
   readonly statusPort: number;
   /** The pod's termination grace period. */
   readonly graceSeconds?: number;
-  /** For tests, in place of the defaults. */
+  /** This setting and the following ones let tests override the defaults. */
   readonly waitTimeoutMs?: number;
   readonly loginTimeoutMs?: number;
   readonly releaseAfterMs?: number;

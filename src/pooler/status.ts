@@ -1,4 +1,7 @@
-/** The status port: the pod's report, and the same for Prometheus. It reaches no server. */
+/**
+ * Serves the pooler pod's status over HTTP, as JSON and as Prometheus metrics. It never queries a MySQL
+ * server.
+ */
 import { createServer, type Server } from 'node:http';
 import { PIN_REASONS, type PoolerReport, WAIT_CAUSES } from '../api/pooler-report.ts';
 

@@ -1,9 +1,15 @@
-/** A socket that is read on demand: it stops reading once a little has gathered, so memory stays bounded. */
+/**
+ * Wraps a socket for reading and writing MySQL packets. It pauses the socket once a small amount is buffered,
+ * so that memory use stays bounded.
+ */
 import type { Socket } from 'node:net';
 import { EMPTY, ProtocolError, packet } from './protocol/bytes.ts';
 import { HEADER_BYTES } from './protocol/constants.ts';
 
-/** Bytes of a command that are read before it has a server connection. The rest is streamed. */
+/**
+ * The maximum number of bytes of a command that are read before the client gets a server connection. The rest
+ * is streamed.
+ */
 export const HEAD_BYTES = 32 * 1024;
 
 export class Closed extends Error {
@@ -12,9 +18,9 @@ export class Closed extends Error {
 
 export class Wire {
   unread: Buffer = EMPTY;
-  /** Of the next packet that `send` writes. */
+  /** The sequence id of the next packet that `send` writes. */
   sequence = 0;
-  /** Why nothing more will come. */
+  /** The reason why the connection has ended, or undefined while it is open. */
   ended: Closed | undefined;
   #socket: Socket;
   #wake: (() => void) | undefined;
@@ -27,7 +33,10 @@ export class Wire {
     this.#socket = this.#listenTo(socket);
   }
 
-  /** Goes on with TLS. The peer's first bytes of it may have been read already. */
+  /**
+   * Upgrades the socket to TLS. Buffered bytes are pushed back first, because they may be the start of the
+   * peer's TLS handshake.
+   */
   secure<Secure extends Socket>(wrap: (socket: Socket) => Secure): Secure {
     const plain = this.#socket.pause().off('data', this.#received).off('close', this.#closed);
     if (this.unread.length > 0) plain.unshift(this.take(this.unread.length));
@@ -36,7 +45,7 @@ export class Wire {
     return secure;
   }
 
-  /** Resolves when more bytes have come. */
+  /** Waits until more bytes are in `unread`. Throws Closed if the connection ends first. */
   async more(): Promise<void> {
     const known = this.unread.length;
     if (!this.ended) {
@@ -54,7 +63,7 @@ export class Wire {
     return taken;
   }
 
-  /** The payload of one packet. */
+  /** Reads one whole packet and returns its payload. Throws ProtocolError if it exceeds the size limit. */
   async read(mostBytes: number): Promise<Buffer> {
     while (this.unread.length < HEADER_BYTES) await this.more();
     const length = this.unread.readUIntLE(0, 3);
@@ -76,7 +85,10 @@ export class Wire {
     return this.#socket.writableNeedDrain;
   }
 
-  /** Waits for a peer that reads slowly, and gives it up after the timeout. */
+  /**
+   * Waits until the write buffer has drained. If the peer reads too slowly for the timeout, destroys the
+   * connection and throws.
+   */
   async drained(timeoutMs: number): Promise<void> {
     const timer = setTimeout(() => this.destroy(), Math.min(timeoutMs, 2 ** 31 - 1));
     if (this.isFull && !this.ended)
@@ -87,7 +99,10 @@ export class Wire {
     if (this.ended) throw this.ended;
   }
 
-  /** Sends what was written, and reads nothing more. The peer has this long to close its side. */
+  /**
+   * Flushes pending writes, closes this side of the connection and discards further input. The socket is
+   * destroyed if the peer has not closed its side within `timeoutMs`.
+   */
   end(timeoutMs?: number): void {
     this.#stop();
     this.#socket.end().resume();
@@ -112,7 +127,8 @@ export class Wire {
   }
 
   readonly #received = (bytes: Buffer): void => {
-    // nobody wants the rest of a result
+    // Discard input after the end. A large chunk is the rest of an unwanted result, so destroy the socket
+    // instead of reading it all.
     if (this.ended) return void (bytes.length > HEAD_BYTES / 4 && this.destroy());
     this.unread = this.unread.length > 0 ? Buffer.concat([this.unread, bytes]) : bytes;
     const wake = this.#wake;

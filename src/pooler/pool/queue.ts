@@ -1,10 +1,13 @@
 /**
- * Who gets a server connection next. A slot is the right to one. The account that holds fewest goes first,
- * and within an account the client that came first.
+ * Decides which waiting client gets a server connection next. A slot is the right to use one connection. The
+ * account that holds the fewest slots goes first, and within an account the client that came first.
  */
 import type { WaitCause } from '../../api/pooler-report.ts';
 
-/** `brief`: what a driver sends after its login, or to cancel a query. */
+/**
+ * What a client needs a server connection for. `control` is a short statement with which a driver sets up its
+ * session or cancels a query.
+ */
 export type Work = 'login' | 'brief' | 'any';
 
 export interface Waiter {
@@ -15,7 +18,10 @@ export interface Waiter {
 
 export interface Slot {
   readonly account: string;
-  /** Kept for brief work, or no KILL could end the queries that fill the pool. */
+  /**
+   * True for the one slot that is reserved for logins and short control statements. Without it, no KILL could
+   * end the queries that fill the pool.
+   */
   isReserved: boolean;
 }
 
@@ -27,24 +33,39 @@ interface Account<W> {
 
 interface Limit {
   readonly slots: number;
-  /** Of the last sign that it holds. Undefined: it has lapsed. */
+  /**
+   * When the server last confirmed the account's connection limit. Undefined means that the limit has expired
+   * and is not enforced.
+   */
   seenAt: number | undefined;
 }
 
-/** Only a login tells that a limit was raised, and that login would wait behind the old one. */
+/**
+ * How long an account's connection limit is enforced after the server last confirmed it. It must expire,
+ * because only a login reveals that the limit was raised, and the old limit would block that login.
+ */
 const LIMIT_HOLDS_MS = 3_000;
-/** A smaller pool cannot spare a connection. */
+/**
+ * The smallest pool that reserves a slot for logins and control statements. A smaller one needs all its
+ * connections for ordinary work.
+ */
 const LEAST_WITH_RESERVE = 5;
-/** An ordinary slot that comes within this time saves a second handover. */
+/**
+ * How long a client waits for an ordinary slot before it takes the reserved one. An ordinary slot saves it
+ * from changing connections again for its next statement.
+ */
 const RESERVE_AFTER_MS = 100;
-/** Drivers give up on a login after a few seconds, and on a statement rarely. So a login passes those of this age. */
+/**
+ * A login overtakes the statements of its account that were queued up to this much earlier. Drivers time out
+ * a login after a few seconds, but rarely a statement.
+ */
 const LOGIN_LEAD_MS = 10_000;
 
 export class Queue<W extends Waiter> {
   readonly #accounts = new Map<string, Account<W>>();
   readonly #limits = new Map<string, Limit>();
   readonly #brief = new Set<W>();
-  /** Slots that nobody holds. */
+  /** The number of free slots, not counting the reserved one. */
   #ordinary: number;
   #reserved: number;
   #waiting = 0;
@@ -58,13 +79,16 @@ export class Queue<W extends Waiter> {
     return this.#waiting;
   }
 
-  /** Undefined removes it. */
+  /** Sets the maximum number of slots that an account may hold. Undefined removes the limit. */
   setLimit(account: string, slots: number | undefined, now: number): void {
     if (slots) this.#limits.set(account, { slots, seenAt: now });
     else this.#limits.delete(account);
   }
 
-  /** The server has refused the account another connection. */
+  /**
+   * Keeps an account's limit from expiring. Called when the server has refused the account another
+   * connection.
+   */
   renewLimit(account: string, now: number): void {
     this.setLimit(account, this.#limits.get(account)?.slots, now);
   }
@@ -94,7 +118,7 @@ export class Queue<W extends Waiter> {
     this.#count(waiter.account, 0);
   }
 
-  /** Gives out one slot, if there is a free one that somebody may have. */
+  /** Grants a free slot to the next eligible waiter. Returns undefined if there is no such slot or waiter. */
   next(now: number): [W, Slot] | undefined {
     const isReserved = this.#ordinary === 0;
     if (isReserved && this.#reserved === 0) return undefined;
@@ -113,7 +137,7 @@ export class Queue<W extends Waiter> {
     this.#count(account, -1);
   }
 
-  /** Trades the reserved slot for an ordinary one. False: none is free. */
+  /** Exchanges the reserved slot for an ordinary one. Returns false if no ordinary slot is free. */
   promote(slot: Slot): boolean {
     if (this.#ordinary === 0) return false;
     this.#ordinary -= 1;
@@ -122,7 +146,10 @@ export class Queue<W extends Waiter> {
     return true;
   }
 
-  /** How many waiters could use this slot, if it were free. */
+  /**
+   * Returns how many waiters could use this slot if it were free. For the reserved slot, the result is at
+   * most 1.
+   */
   demandFor({ account: own, isReserved }: Slot): number {
     const mayUse = (name: string): boolean => name === own || this.#hasRoom(name);
     let demand = 0;

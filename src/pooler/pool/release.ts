@@ -1,34 +1,46 @@
-/** Which clients are asked for their server connections. Times are of `performance.now()`. */
+/**
+ * Decides which clients must give their server connections back to the pool. All times come from
+ * `performance.now()`.
+ */
 import type { PinReason } from '../../api/pooler-report.ts';
 import type { Slot } from './queue.ts';
 
 export interface Holding {
   readonly slot: Slot;
   readonly since: number;
-  /** Undefined: a command runs, or the connection is being released. */
+  /**
+   * When the client became idle. It is undefined while a command runs or the connection is being released.
+   */
   readonly idleSince: number | undefined;
   readonly isReleasing: boolean;
-  /** How long its client has paused before its last command. */
+  /** How long the client paused between its last command and the response before it. */
   readonly lastPauseMs: number;
   readonly expectsFoundRows: boolean;
   pin(now: number, isUrgent?: boolean): PinReason | undefined;
 }
 
 export interface Need {
-  /** The primary is about to change, or has. */
+  /** True while the pool grants no connections, because the primary is changing or unreachable. */
   readonly isPaused: boolean;
-  /** How many waiters could use the slot. */
+  /** Returns how many waiting clients could use the slot. */
   demandFor(slot: Slot): number;
-  /** After this time without a statement, a connection goes although nobody waits. */
+  /** Returns the idle time after which the slot's connection is released even if no client is waiting. */
   idleLimitMs(slot: Slot): number;
 }
 
 const LEAST_IDLE_MS = 5;
 const FOUND_ROWS_IDLE_MS = 1_000;
-/** A handover costs about eight simple queries, so a busy client may go on for this long while others wait. */
+/**
+ * How long a busy client may keep its connection while others wait. Handing a connection over costs about as
+ * much as eight simple queries.
+ */
 const TIME_SLICE_MS = 50;
 
-/** A client with short pauses is likely to send more soon, and would cost a handover for each statement. */
+/**
+ * Returns how long a client must be idle before its connection may be reclaimed. A client with short pauses
+ * gets more time, because it will probably send more soon and would otherwise cost a handover for each
+ * statement.
+ */
 function leastIdleMs({ expectsFoundRows, lastPauseMs }: Holding, { isPaused }: Need): number {
   if (expectsFoundRows) return FOUND_ROWS_IDLE_MS;
   return isPaused || lastPauseMs >= TIME_SLICE_MS
@@ -36,7 +48,7 @@ function leastIdleMs({ expectsFoundRows, lastPauseMs }: Holding, { isPaused }: N
     : Math.min(LEAST_IDLE_MS + 2 * lastPauseMs, TIME_SLICE_MS);
 }
 
-/** Idle holders that are to be probed now, the longest idle first. */
+/** Returns the idle clients whose connections the pool should try to reclaim now, the longest idle first. */
 export function toRelease<H extends Holding>(holders: Iterable<H>, need: Need, now: number): H[] {
   const all = [...holders];
   const idleFor = ({ idleSince }: H): number => (idleSince === undefined ? -1 : now - idleSince);
@@ -54,13 +66,19 @@ export function toRelease<H extends Holding>(holders: Iterable<H>, need: Need, n
   });
 }
 
-/** Whether a holder is to queue again before its next statement. `isBrief`: that may use the reserved slot. */
+/**
+ * True if a client must give up its connection and queue again before its next statement. `isControl` says
+ * that this statement may run on the reserved slot.
+ */
 export function mustYield(holder: Holding, isBrief: boolean, need: Need, now: number): boolean {
   const outgrowsSlot = holder.slot.isReserved && !isBrief;
   const isTurnOver = now - holder.since >= TIME_SLICE_MS && need.demandFor(holder.slot) > 0;
   return (need.isPaused || outgrowsSlot || isTurnOver) && !holder.pin(now, need.isPaused);
 }
 
-/** A change of the primary waits for a transaction. It would wait in vain for any other pin. */
+/**
+ * True if a switchover should wait for this client, which is either in a transaction or free to release its
+ * connection. Waiting for a client that is pinned for any other reason would be futile.
+ */
 export const delaysSwitch = (holder: Holding, now: number): boolean =>
   (holder.pin(now) ?? 'transaction') === 'transaction';

@@ -1,10 +1,16 @@
-/** The arithmetic of MySQL's password plugins. A password is a latin1 string of its bytes. */
+/**
+ * The hashing and decryption that MySQL's authentication plugins use. A password is held as a latin1 string,
+ * with one character for each byte.
+ */
 import { constants, hash, type KeyObject, privateDecrypt } from 'node:crypto';
 import { EMPTY, ProtocolError, Reader, raw, terminated } from './bytes.ts';
 
 export const CACHING_SHA2 = 'caching_sha2_password';
 
-/** What caching_sha2_password sends after its first answer. */
+/**
+ * The codes that caching_sha2_password exchanges after the scramble: request the public key, fast
+ * authentication succeeded, and perform full authentication.
+ */
 export const SHA2 = { SEND_KEY: 2, IS_CACHED: 3, SEND_PASSWORD: 4 } as const;
 
 const digest = (algorithm: string, ...parts: Buffer[]): Buffer =>
@@ -13,7 +19,10 @@ const digest = (algorithm: string, ...parts: Buffer[]): Buffer =>
 const xor = (bytes: Buffer, mask: Buffer): Buffer =>
   Buffer.from(bytes.map((byte, at) => byte ^ (mask[at % mask.length] ?? 0)));
 
-/** A plugin's first answer. Some send the password itself, so the connection must have TLS. */
+/**
+ * Computes an authentication plugin's response to the server's nonce. For some plugins that is the cleartext
+ * password, so the connection must use TLS.
+ */
 export function answerTo(plugin: string, nonce: Buffer, password: string): Buffer {
   if (plugin === 'sha256_password' || plugin === 'mysql_clear_password') return terminated(password);
   if (plugin !== CACHING_SHA2 && plugin !== 'mysql_native_password')
@@ -28,7 +37,10 @@ export function answerTo(plugin: string, nonce: Buffer, password: string): Buffe
   );
 }
 
-/** The password of a client without TLS. Undefined: it has used another key. */
+/**
+ * Decrypts the RSA-encrypted password of a client without TLS. Returns undefined if that fails, as when the
+ * client used another public key.
+ */
 export function decryptPassword(key: KeyObject, nonce: Buffer, encrypted: Buffer): string | undefined {
   try {
     const masked = privateDecrypt({ key, padding: constants.RSA_PKCS1_OAEP_PADDING }, encrypted);

@@ -1,4 +1,7 @@
-/** Fields and packets. Names and SQL are kept as latin1 strings, one character a byte, whatever their character set. */
+/**
+ * Reads and writes the basic field types and packets of the MySQL protocol. Names and SQL are held as latin1
+ * strings, with one character for each byte, whatever their real character set.
+ */
 import { HEADER_BYTES } from './constants.ts';
 
 export class ProtocolError extends Error {
@@ -7,7 +10,7 @@ export class ProtocolError extends Error {
 
 export const EMPTY: Buffer = Buffer.alloc(0);
 
-/** Reads fields in order. Each method throws ProtocolError where the payload ends too early. */
+/** Reads the fields of a packet's payload in order. Throws ProtocolError if the payload ends too early. */
 export class Reader {
   readonly #payload: Buffer;
   at: number;
@@ -21,12 +24,15 @@ export class Reader {
     return this.at >= this.#payload.length;
   }
 
-  /** Of 1 to 6 bytes. */
+  /** Reads an unsigned little-endian integer of 1 to 6 bytes. */
   int(size: number): number {
     return this.#payload.readUIntLE(this.#advance(size), size);
   }
 
-  /** A length-encoded integer. Beyond 2^53 it is rounded: such a value is only ever skipped. */
+  /**
+   * Reads a length-encoded integer. A value above 2^53 is rounded, which is harmless because callers only
+   * skip such values.
+   */
   length(): number {
     const first = this.int(1);
     if (first < 0xfb) return first;
@@ -40,12 +46,12 @@ export class Reader {
     return this.#payload.subarray(this.#advance(count), this.at);
   }
 
-  /** Bytes after their length. */
+  /** Reads a length-encoded string and returns its bytes. */
   counted(): Buffer {
     return this.bytes(this.length());
   }
 
-  /** Up to a zero byte, or to the end. */
+  /** Reads a string up to the next zero byte, or to the end of the payload. */
   terminated(): string {
     const found = this.#payload.indexOf(0, this.at);
     const text = this.#payload.toString('latin1', this.at, found < 0 ? undefined : found);
@@ -75,7 +81,7 @@ export const raw = (text: string): Buffer => Buffer.from(text, 'latin1');
 
 export const terminated = (text: string): Buffer => raw(`${text}\0`);
 
-/** For less than 16 MiB. */
+/** Encodes bytes as a length-encoded string. They must be shorter than 16 MiB. */
 export const counted = (bytes: Buffer): Buffer =>
   Buffer.concat([
     bytes.length < 0xfb
@@ -86,7 +92,7 @@ export const counted = (bytes: Buffer): Buffer =>
     bytes,
   ]);
 
-/** For a payload of less than 16 MiB. */
+/** Prepends the packet header to a payload, which must be shorter than 16 MiB. */
 export function packet(sequence: number, payload: Buffer): Buffer {
   const bytes = Buffer.allocUnsafe(HEADER_BYTES + payload.length);
   bytes.writeUIntLE(payload.length, 0, 3);

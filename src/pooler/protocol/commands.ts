@@ -1,9 +1,12 @@
-/** The commands that the pooler reads or writes. */
+/** Parses and builds the payloads of MySQL commands, as far as the pooler needs them. */
 import { int, ProtocolError, Reader, raw } from './bytes.ts';
 import { CLIENT, COM } from './constants.ts';
 import type { Shape } from './response.ts';
 
-/** The commands that have a response and are passed on. Those of replication and clone are not. */
+/**
+ * The kind of response to expect for each command that the pooler forwards. The commands for replication and
+ * clone are absent, and so are refused.
+ */
 export const SHAPES: ReadonlyMap<number, Shape> = new Map<number, Shape>([
   [COM.QUERY, 'result'],
   [COM.EXECUTE, 'result'],
@@ -24,19 +27,27 @@ export const SHAPES: ReadonlyMap<number, Shape> = new Map<number, Shape>([
 
 export const command = (code: number, text = ''): Buffer => Buffer.concat([int(1, code), raw(text)]);
 
-/** No query attributes, in one set. */
+/**
+ * The COM_QUERY prefix for a query without attributes: a parameter count of 0 and a parameter set count of 1.
+ */
 const NO_ATTRIBUTES = '\x00\x01';
 
 export const queryPayload = (sql: string, capabilities: number): Buffer =>
   command(COM.QUERY, capabilities & CLIENT.QUERY_ATTRIBUTES ? NO_ATTRIBUTES + sql : sql);
 
-/** The SQL of COM_QUERY. If its attributes cannot be read, all of the payload stands for it. */
+/**
+ * Returns the SQL text of a COM_QUERY. If the query attributes before it cannot be parsed, returns everything
+ * after the command byte.
+ */
 export function sqlIn(payload: Buffer, capabilities: number): string {
   const start = capabilities & CLIENT.QUERY_ATTRIBUTES ? unlessMalformed(() => afterAttributes(payload)) : 1;
   return payload.toString('latin1', start ?? 1);
 }
 
-/** Bytes of a binary value by its type. The others begin with their length. */
+/**
+ * The size in bytes of each fixed-size type of the binary protocol, by type code. Values of other types begin
+ * with their length.
+ */
 const SIZES: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 4, 4: 4, 5: 8, 6: 0, 8: 8, 9: 4, 13: 2 };
 
 function afterAttributes(payload: Buffer): number {
@@ -60,16 +71,22 @@ function readTypes(reader: Reader, count: number, hasNames: boolean): number[] {
   return types;
 }
 
-/** A client sends the types of a statement's parameters only when they change. */
+/**
+ * The parameter types in a COM_STMT_EXECUTE. A client sends them only when they change, so they may be
+ * absent.
+ */
 export interface Binding {
-  /** Of the byte that says whether types follow. */
+  /** The offset in the payload of the flag byte that says whether parameter types follow. */
   readonly flagAt: number;
   readonly types: Buffer | undefined;
 }
 
 const HAS_PARAMETER_COUNT = 0x08;
 
-/** Of COM_STMT_EXECUTE. `none`: it has no parameters. Undefined: they cannot be read. */
+/**
+ * Finds the parameter types in a COM_STMT_EXECUTE. Returns `none` if the command has no parameters, and
+ * undefined if they cannot be parsed.
+ */
 export const bindingIn = (
   payload: Buffer,
   parameters: number,
@@ -92,7 +109,10 @@ export const bindingIn = (
 export const withTypes = (payload: Buffer, flagAt: number, types: Buffer): Buffer =>
   Buffer.concat([payload.subarray(0, flagAt), int(1, 1), types, payload.subarray(flagAt + 1)]);
 
-/** The server is the one to refuse a malformed command. */
+/**
+ * Runs a parser, and returns undefined if the command is malformed. Rejecting such a command is left to the
+ * server.
+ */
 function unlessMalformed<Value>(read: () => Value): Value | undefined {
   try {
     return read();

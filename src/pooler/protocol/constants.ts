@@ -1,4 +1,7 @@
-/** Numbers of MySQL's client/server protocol (include/mysql_com.h and my_command.h in the server's source). */
+/**
+ * The constants of MySQL's client/server protocol (include/mysql_com.h and my_command.h in the server's
+ * source).
+ */
 
 export const CLIENT = {
   LONG_PASSWORD: 1 << 0,
@@ -26,10 +29,16 @@ export const CLIENT = {
   QUERY_ATTRIBUTES: 1 << 27,
 } as const;
 
-/** All of the above. Compression, optional metadata and multi-factor logins are not offered. */
+/**
+ * The capability flags that the pooler supports, which are all those in `CLIENT`. It does not offer
+ * compression, optional result set metadata or multi-factor authentication.
+ */
 export const SUPPORTED: number = Object.values(CLIENT).reduce((all, flag) => all | flag, 0);
 
-/** Each server connection has these. The other flags are its client's, so replies need no translation. */
+/**
+ * The capability flags that the pooler sets on every server connection. The other flags are copied from the
+ * client, so that responses need no translation.
+ */
 export const ON_EVERY_SERVER: number =
   CLIENT.LONG_PASSWORD |
   CLIENT.CONNECT_WITH_DB |
@@ -74,12 +83,15 @@ export const COM = {
   RESET_CONNECTION: 0x1f,
 } as const;
 
-/** The first byte of a reply. EOF also begins an authentication switch, and FILE a NULL in a row. */
+/**
+ * The first byte of each kind of server packet. The EOF byte also begins an authentication switch, and the
+ * FILE byte (a LOCAL INFILE request) also marks NULL in a row.
+ */
 export const FIRST = { OK: 0x00, MORE_AUTH: 0x01, FILE: 0xfb, EOF: 0xfe, ERROR: 0xff } as const;
 
-/** The kinds of session tracker. */
+/** The type codes of the session trackers (SESSION_TRACK_*) that the pooler reads from OK packets. */
 export const TRACKED = { VARIABLE: 0, SCHEMA: 1, CHARACTERISTICS: 4, TRANSACTION: 5 } as const;
 
 export const HEADER_BYTES = 4;
-/** A packet of this length is continued by the next one. */
+/** The maximum payload length. A packet of exactly this length is continued by the next one. */
 export const FULL_PACKET_BYTES = 0xff_ffff;

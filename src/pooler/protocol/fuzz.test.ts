@@ -1,4 +1,7 @@
-/** The parsers against random and damaged bytes, and against responses that arrive in any pieces. */
+/**
+ * Tests the protocol parsers with random and damaged bytes, and with responses that are split at arbitrary
+ * points.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from '../../../test/support/property.ts';
@@ -102,7 +105,7 @@ test('any bytes are parsed or refused as a protocol error', () => {
         orRefused(() => parse(payload));
       orRefused(() => parseLogin(payload, SUPPORTED));
       orRefused(() => parseChangeUser(payload, LOGIN));
-      // the server is to refuse these
+      // These parsers must not throw, because it is the server that rejects a malformed command.
       sqlIn(payload, SUPPORTED);
       for (const capabilities of [0, SUPPORTED]) bindingIn(payload, parameters, capabilities);
     }),

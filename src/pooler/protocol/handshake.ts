@@ -1,10 +1,10 @@
-/** The packets with which a session begins, in both directions. */
+/** Parses and builds the packets of MySQL's connection phase, for both the client's and the server's side. */
 import { counted, EMPTY, int, ProtocolError, Reader, raw, terminated } from './bytes.ts';
 import { CLIENT, COM, FIRST } from './constants.ts';
 
 const PROTOCOL_VERSION = 10;
 export const NONCE_BYTES = 20;
-/** A login of this size is only the request for TLS. */
+/** The size of an SSLRequest packet, which is the first part of a login packet. */
 export const TLS_REQUEST_BYTES = 32;
 const MOST_PACKET_BYTES = 2 ** 30;
 
@@ -22,13 +22,13 @@ export interface Login {
   readonly capabilities: number;
   readonly collation: number;
   readonly user: string;
-  /** '' for none. */
+  /** The database to select at login, or '' for none. */
   readonly database: string;
-  /** Pairs of counted names and values. */
+  /** The connection attributes, as pairs of length-encoded names and values. */
   readonly attributes: Buffer;
 }
 
-/** What an authentication plugin has answered to the nonce. */
+/** A client's authentication response to the server's nonce, and the plugin that computed it. */
 export interface Proof {
   readonly plugin: string;
   readonly answer: Buffer;
@@ -70,7 +70,10 @@ export const greetingPayload = (greeting: Greeting): Buffer =>
     terminated(greeting.plugin),
   ]);
 
-/** `offered`: the capabilities of the greeting. Clients may claim more. */
+/**
+ * Parses a client's handshake response. Its capability flags are limited to those that the greeting
+ * `offered`, because clients may claim more.
+ */
 export function parseLogin(payload: Buffer, offered: number): [Login, Proof] {
   const reader = new Reader(payload);
   const capabilities = reader.int(4) & offered;
@@ -89,7 +92,10 @@ export function parseLogin(payload: Buffer, offered: number): [Login, Proof] {
   ];
 }
 
-/** COM_CHANGE_USER of a client that has logged in as `before`. */
+/**
+ * Parses a COM_CHANGE_USER. The capability flags, and the collation if the packet has none, come from the
+ * previous login `before`.
+ */
 export function parseChangeUser(payload: Buffer, before: Login): [Login, Proof] {
   const reader = new Reader(payload, 1);
   const [user, answer, database] = [reader.terminated(), reader.bytes(reader.int(1)), reader.terminated()];
@@ -104,7 +110,7 @@ export function parseChangeUser(payload: Buffer, before: Login): [Login, Proof] 
 function pluginAndAttributes(reader: Reader, capabilities: number): [string, Buffer] {
   const plugin = capabilities & CLIENT.PLUGIN_AUTH ? reader.terminated() : '';
   const hasAttributes = capabilities & CLIENT.CONNECT_ATTRS && !reader.isAtEnd;
-  // a copy, or each idle client would keep the buffer of its first read
+  // Copy the attributes, because a slice would keep the whole read buffer in memory for each idle client.
   return [plugin, hasAttributes ? Buffer.from(reader.counted()) : EMPTY];
 }
 

@@ -1,12 +1,14 @@
-/** OK and error packets, and rows of text. */
+/** Parses and builds OK and error packets, and parses EOF packets and rows of the text protocol. */
 import { counted, EMPTY, int, Reader, raw } from './bytes.ts';
 import { FIRST, FULL_PACKET_BYTES, HEADER_BYTES, STATUS, TRACKED } from './constants.ts';
 
-/** An error of the server, or one that the pooler sends in its place. */
+/** A MySQL error packet, either received from the server or created by the pooler. */
 export class SqlError extends Error {
   override readonly name = 'SqlError';
   readonly errno: number;
-  /** '' in place of a greeting, where no protocol is agreed yet. */
+  /**
+   * The SQLSTATE. It is '' in an error that replaces the greeting, when no protocol has been negotiated yet.
+   */
   readonly state: string;
 
   constructor(errno: number, state: string, message: string) {
@@ -32,17 +34,19 @@ export function parseError(payload: Buffer): SqlError {
   return new SqlError(errno, state, message);
 }
 
-/** What a session tracker reports. */
+/** One change of session state, as a session tracker reports it in an OK packet. */
 export interface Change {
   readonly kind: number;
-  /** The first field of its data: a variable's name, a schema, or a transaction's state. */
+  /** The first field of the tracker's data: a variable's name, a schema name, or the transaction state. */
   readonly subject: string;
-  /** Of a variable. */
+  /** The new value if a system variable has changed, and otherwise ''. */
   readonly value: string;
   readonly bytes: Buffer;
 }
 
-/** The end of a result. An EOF packet of the old protocol is one without `changes`. */
+/**
+ * The OK or EOF packet that ends a result. An EOF packet has no session tracker data, so it lacks `changes`.
+ */
 export interface Ending {
   readonly status: number;
   readonly warnings: number;
@@ -51,15 +55,20 @@ export interface Ending {
 
 export interface Ok extends Ending {
   readonly changes: readonly Change[];
-  /** Up to the status: the first byte, affected rows and insert id. */
+  /**
+   * The raw bytes before the status flags: the packet's first byte, the affected rows and the last insert id.
+   */
   readonly head: Buffer;
   readonly info: Buffer;
 }
 
-/** These trackers have no field with a length before it. */
+/**
+ * The data of the state-change and GTID session trackers does not begin with a length-encoded string, so it
+ * is not parsed.
+ */
 const [STATE_CHANGE, GTIDS] = [2, 3];
 
-/** From a connection with CLIENT_SESSION_TRACK. */
+/** Parses an OK packet from a connection that has the capability CLIENT_SESSION_TRACK. */
 export function parseOk(payload: Buffer): Ok {
   const reader = new Reader(payload, 1);
   reader.length();
@@ -94,7 +103,7 @@ export function okPayload({ head, status, warnings, info, changes }: Ok): Buffer
   ]);
 }
 
-/** The answer to a command that affects no row. */
+/** Returns the OK packet for a command that affects no rows. */
 export const plainOk = (status: number, warnings = 0): Ok => ({
   head: Buffer.alloc(3),
   status,
@@ -120,10 +129,12 @@ export function parseRow(payload: Buffer): Row {
   return row;
 }
 
-/** The fields at the end of a column's definition. The collation is the first. */
+/**
+ * The size of the fixed-length fields at the end of a column definition. The first of them is the collation.
+ */
 const FIXED_DEFINITION_BYTES = 12;
 
-/** The collation id of the last column of a whole result set. */
+/** Returns the collation id of the last column, given all packets of a result set. */
 export function lastCollationIn(packets: Buffer): number {
   const reader = new Reader(packets);
   const next = (): Buffer => reader.bytes(reader.int(HEADER_BYTES) & FULL_PACKET_BYTES);

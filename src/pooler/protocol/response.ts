@@ -1,41 +1,56 @@
-/** Follows the server's response to one command. Rows pass in pieces of any size; only small packets are read. */
+/**
+ * A streaming parser for the server's response to one command. It forwards rows in chunks of any size, and
+ * parses only the small packets around them.
+ */
 import { packet, Reader } from './bytes.ts';
 import { CLIENT, FIRST, FULL_PACKET_BYTES, HEADER_BYTES, STATUS } from './constants.ts';
 import { type Ending, type Ok, okPayload, parseEof, parseError, parseOk, type SqlError } from './replies.ts';
 
-/** What a response begins with. `rows` go on until an EOF, and `text` is one packet. */
+/**
+ * The kind of response that a command gets. `result` is an OK packet or a result set, `rows` is a series of
+ * packets up to an EOF, `prepared` is the response to COM_STMT_PREPARE, and `text` is a single packet.
+ */
 export type Shape = 'result' | 'rows' | 'prepared' | 'text';
 type Phase = Shape | 'columns' | 'columns-end' | 'definitions' | 'done';
 
 export interface Listener {
-  /** After each statement of the command. */
+  /** Called with the OK or EOF packet that ends each statement of the command. */
   ended?(ending: Ending): void;
-  /** Returns the OK packet that the client is to see: `ok` itself, if it may pass. */
+  /** Returns the OK packet to send to the client. Returning `ok` itself forwards the packet unchanged. */
   shown?(ok: Ok): Ok;
-  /** Returns the id by which the client is to know the statement. */
+  /**
+   * Called with the server's id of a newly prepared statement. Returns the id to send to the client instead.
+   */
   prepared?(id: number, parameters: number): number;
-  /** Replaces the number of warnings. */
+  /** If set, this value replaces the warning count in the response. */
   readonly warnings?: number | undefined;
-  /** With this, rows are read whole. */
+  /** Called with each row. If this callback is set, rows are buffered whole instead of streamed. */
   row?(payload: Buffer): void;
 }
 
 export class Response {
   error: SqlError | undefined;
-  /** Of the last statement that has succeeded. */
+  /** The server status flags after the last statement that succeeded. */
   status = 0;
   warnings = 0;
   hasRows = false;
-  /** The server waits for the file of LOAD DATA LOCAL. Whoever has sent that clears it. */
+  /**
+   * True while the server waits for the file of LOAD DATA LOCAL. The caller resets it after relaying the
+   * file.
+   */
   awaitsFile = false;
   readonly #listener: Listener;
   readonly #hasEof: boolean;
   #phase: Phase;
   #definitions = 0;
-  /** Bytes of the current packet that are still to pass, and whether the next packet continues it. */
+  /** The number of bytes of the current packet that remain to be forwarded without parsing. */
   #passing = 0;
+  /** True if the current packet has the maximum length, so the next packet continues it. */
   #isContinued = false;
-  /** An OK follows the row of OUT parameters, but an old-style EOF behind that row does not say so. */
+  /**
+   * True while reading a result set of OUT parameters. An OK packet follows that result set, although its
+   * closing EOF packet does not announce more results.
+   */
   #hasOutParameters = false;
 
   constructor(shape: Shape, capabilities: number, listener: Listener) {
@@ -48,7 +63,10 @@ export class Response {
     return this.#phase === 'done' && this.#passing === 0;
   }
 
-  /** Adds what the client is to get to `out`, and returns how many bytes it has used. The rest must come again. */
+  /**
+   * Parses bytes from the server, and appends the output for the client to `out`. Returns the number of bytes
+   * consumed; the caller must pass the rest again with more data.
+   */
   feed(bytes: Buffer, out: Buffer[]): number {
     let [from, at] = [0, 0];
     while (at < bytes.length && !this.isDone && !this.awaitsFile) {
@@ -67,7 +85,10 @@ export class Response {
     return at;
   }
 
-  /** For the packet at `at`: the number of bytes that pass, or the packet that replaces it. */
+  /**
+   * Handles the packet at offset `at`. Returns the number of bytes to forward unchanged, a replacement
+   * packet, or 0 if more data is needed.
+   */
   #next(bytes: Buffer, at: number): number | Buffer {
     const start = at + HEADER_BYTES;
     if (start > bytes.length) return 0;
@@ -83,7 +104,10 @@ export class Response {
     return replaced ? packet(bytes[at + 3] ?? 0, replaced) : HEADER_BYTES + length;
   }
 
-  /** Counts a definition that passes. */
+  /**
+   * True if the packet is a row or a definition that can be forwarded without parsing. It also counts the
+   * column and parameter definitions, and advances the phase after the last one.
+   */
   #letsPass(first: number | undefined, length: number): boolean {
     if (first === FIRST.ERROR) return false;
     if (this.#phase === 'rows')
@@ -119,7 +143,10 @@ export class Response {
     return undefined;
   }
 
-  /** The rows of a cursor come only when they are fetched. */
+  /**
+   * Handles the EOF packet after the column definitions. If a cursor was opened, the result ends here,
+   * because its rows are sent only when fetched.
+   */
   #afterColumns(ending: Ending): void {
     this.#hasOutParameters = (ending.status & STATUS.OUT_PARAMETERS) !== 0;
     if (ending.status & STATUS.CURSOR_EXISTS) this.#end(ending);

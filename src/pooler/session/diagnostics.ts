@@ -1,4 +1,7 @@
-/** What a session remembers of its last statement. The pooler's own statements overwrite that, and no SQL restores it. */
+/**
+ * Tracks whether a session's ROW_COUNT(), FOUND_ROWS() and warnings are still those of the client's last
+ * statement. The pooler's own statements overwrite them, and no SQL can restore them.
+ */
 import type { Response } from '../protocol/response.ts';
 import type { Diagnostic, Traits } from './traits.ts';
 
@@ -6,11 +9,18 @@ export type Outcome = Pick<Response, 'error' | 'warnings' | 'hasRows'>;
 
 export class Diagnostics {
   mayHaveWarnings = false;
-  /** The last command's number of warnings, which a ping repeats. Undefined: after an error, only the server has it. */
+  /**
+   * The warning count of the last command, which the response to a ping repeats. It is undefined after an
+   * error, because an error packet has no count.
+   */
   count: number | undefined = 0;
-  /** The server's response to SHOW WARNINGS from before the probe. */
+  /**
+   * The server's response to SHOW WARNINGS, saved before the pooler's own statements cleared the warnings.
+   */
   savedWarnings: Buffer | undefined;
-  /** The client is about to ask for FOUND_ROWS(). */
+  /**
+   * True if the last statement used SQL_CALC_FOUND_ROWS, so the client will probably read FOUND_ROWS() next.
+   */
   expectsFoundRows = false;
   readonly #lost = new Set<Diagnostic>();
 
@@ -18,7 +28,10 @@ export class Diagnostics {
     return this.mayHaveWarnings && !this.#lost.has('warnings');
   }
 
-  /** The first thing that the statement would read wrongly. */
+  /**
+   * Returns the first diagnostic, such as ROW_COUNT(), that the statement reads and the pooler has
+   * overwritten.
+   */
   lostFor({ reads }: Traits): Diagnostic | undefined {
     return reads.find((one) => this.#lost.has(one));
   }
@@ -27,12 +40,16 @@ export class Diagnostics {
     for (const one of which) if (one !== 'warnings' || this.mayHaveWarnings) this.#lost.add(one);
   }
 
-  /** `traits`: of the statement, if the command has run one. */
+  /**
+   * Updates the diagnostics after a client's command. `traits` is undefined if the command ran no SQL
+   * statement.
+   */
   ran(traits: Traits | undefined, { error, warnings, hasRows }: Outcome): void {
     const hasWarnings = error !== undefined || warnings > 0;
     this.mayHaveWarnings ||= hasWarnings;
     this.count = error ? undefined : warnings;
-    // the error of a command that is no statement joins the warnings before it
+    // Any error makes the saved warnings stale, because even a command without a statement adds its error to
+    // the list.
     if (error) this.savedWarnings = undefined;
     if (traits || error) this.#lost.delete('row-count');
     if (!traits) return;
@@ -44,7 +61,10 @@ export class Diagnostics {
     this.mayHaveWarnings = hasWarnings;
   }
 
-  /** COM_STMT_PREPARE replaces the warnings, and nothing else. */
+  /**
+   * Updates the diagnostics after COM_STMT_PREPARE, which replaces the warnings but not ROW_COUNT() or
+   * FOUND_ROWS().
+   */
   prepared({ error, warnings }: Response, { keepsWarnings }: Traits): void {
     if (keepsWarnings && !error) return;
     this.#lost.delete('warnings');

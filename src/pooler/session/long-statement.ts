@@ -1,16 +1,25 @@
-/** Finds the code of a statement that passes in pieces, so that its data are not taken for function calls. */
+/**
+ * Strips quoted text and comments from a long statement that is streamed in chunks, so that its data is not
+ * mistaken for function calls.
+ */
 import { endOfQuoted, isQuote, LINE_COMMENT, PLAIN_COMMENT } from '../../mysql/sql/lexer.ts';
 
 const OPENS = new RegExp(`['"\`]|${LINE_COMMENT}|${PLAIN_COMMENT}`, 'g');
-/** What these mean depends on the next character, so they wait for the next piece. */
+/**
+ * The characters whose meaning depends on the next character. At the end of a chunk, they are held back until
+ * the next chunk arrives.
+ */
 const UNDECIDED = `\\'"\`/*-`;
 const MOST_UNDECIDED = 4_096;
-/** Characters of code that are returned again: a name may lie across two pieces. */
+/**
+ * The number of characters from the previous chunk's SQL that are returned again, because a name may span two
+ * chunks.
+ */
 const OVERLAP = 64;
 
 export class LongStatement {
   readonly #hasEscapes: boolean;
-  /** What ends the open string or comment. */
+  /** The delimiter that ends the current string or comment, or '' outside of one. */
   #closer = '';
   #held = '';
   #code = '';

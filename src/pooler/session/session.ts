@@ -1,4 +1,7 @@
-/** All that the pooler knows of a client's session, and whether that may move to another server connection. */
+/**
+ * Tracks the state of a client's session, and whether the session may move to another server connection or is
+ * pinned to its current one.
+ */
 import type { PinReason } from '../../api/pooler-report.ts';
 import { STATUS, TRACKED } from '../protocol/constants.ts';
 import type { Change, Ending, Ok, SqlError } from '../protocol/replies.ts';
@@ -17,15 +20,21 @@ import {
   isOfTransactions,
 } from './variables.ts';
 
-/** What the trackers would report on a direct connection. */
+/**
+ * The session_track_* settings that the client would have on a direct connection. The pooler tracks more, and
+ * filters the reports by these.
+ */
 export interface Tracking {
-  /** Separated by commas, or `*`. */
+  /** The value of session_track_system_variables: names separated by commas, or `*`. */
   readonly variables: string;
   readonly hasSchema: boolean;
   readonly hasTransactions: boolean;
 }
 
-/** A busy client is not probed after each statement, and a missing grant may come. */
+/**
+ * The delays before a pinned session is probed again. A busy client should not be probed after each
+ * statement, and a failed probe is retried because the missing grant may arrive.
+ */
 const [PROBE_AGAIN_MS, RETRY_PROBE_MS] = [500, 3_000];
 
 const HAS_BACKSLASH_BYTES = /big5|cp932|gbk|gb18030|sjis/;
@@ -36,19 +45,25 @@ export class Session implements Listener {
   readonly transaction = new TransactionState();
   readonly diagnostics = new Diagnostics();
   readonly statements: Statements;
-  /** As last read, and whether a tracker has reported a change since. */
+  /**
+   * The session's database and system variables as last read. `isContextStale` is true if the server has
+   * reported a change since.
+   */
   context: Context = { database: '', variables: new Map() };
   isContextStale = false;
   carried: readonly string[] = ALWAYS_CARRIED;
   lastInsertId = '0';
-  /** CURRENT_ROLE() after the login. */
+  /** The value of CURRENT_ROLE() right after the login. */
   role = 'NONE';
-  /** Undefined: the client sees all that the trackers report. */
+  /** The filter for session tracker reports to the client. If undefined, the client gets all of them. */
   tracking: Tracking | undefined;
-  /** It lasts until the session is reset. */
+  /** The reason, if any, why the session must stay on its server connection until it is reset. */
   lastingPin: PinReason | undefined;
   readonly #seesTrackers: boolean;
-  /** The trackers' news since the client's last OK. After an error or an old-style EOF, the probe gets them first. */
+  /**
+   * The session tracker reports to add to the client's next OK packet. Error and EOF packets carry no
+   * reports, so they can arrive in the response to one of the pooler's own statements instead.
+   */
   readonly #unshown = new Map<string, Change>();
   #writeTimeout: string | undefined;
   #found: { readonly reason: PinReason; readonly at: number; isStale: boolean } | undefined;
@@ -58,7 +73,10 @@ export class Session implements Listener {
     this.#seesTrackers = seesTrackers;
   }
 
-  /** Undefined: in its character set, a backslash may be the second byte of a character. */
+  /**
+   * Whether a backslash is an escape character in the session's strings. It is undefined if, in the client's
+   * character set, that byte can also be the second byte of a character.
+   */
   get backslashEscapes(): boolean | undefined {
     if (this.transaction.status & STATUS.NO_BACKSLASH_ESCAPES) return false;
     return HAS_BACKSLASH_BYTES.test(this.context.variables.get('character_set_client') ?? '')
@@ -66,7 +84,10 @@ export class Session implements Listener {
       : true;
   }
 
-  /** The server gives up a client that reads nothing for this long, but behind a full socket the pooler would not notice. */
+  /**
+   * The session's net_write_timeout. The pooler enforces it on a client that stops reading, because with full
+   * socket buffers it would not notice that the server has closed the connection.
+   */
   get writeTimeoutMs(): number {
     return (
       1_000 *
@@ -74,7 +95,10 @@ export class Session implements Listener {
     );
   }
 
-  /** Undefined: only a probe can tell. `isUrgent`: any statement since the last probe is worth another one. */
+  /**
+   * Returns the known reason why the session must stay on its server connection, or undefined if only a new
+   * probe can tell. With `isUrgent`, the last probe's finding expires as soon as another statement has run.
+   */
   pin(now: number, isUrgent = false): PinReason | undefined {
     const held = this.lastingPin ?? this.transaction.hold;
     if (held) return held;
@@ -85,13 +109,19 @@ export class Session implements Listener {
     return isStale && (isUrgent || now - at >= PROBE_AGAIN_MS) ? undefined : reason;
   }
 
-  /** What a probe has found. No statement removes a user variable. */
+  /**
+   * Records the reason, if any, that a probe found for pinning the session. A user variable pins it until a
+   * reset, because no statement can remove one.
+   */
   probed(reason: PinReason | undefined, at: number): void {
     if (reason === 'user-variable') this.lastingPin ??= reason;
     this.#found = reason && { reason, at, isStale: false };
   }
 
-  /** Prepared statements share a context for as long as it is the same. */
+  /**
+   * Stores the database and variables that were just read from the server. If they are unchanged, the old
+   * object is kept, so that prepared statements share it.
+   */
   readContext(context: Context): void {
     const { database, variables } = this.context;
     const isSame =
@@ -101,21 +131,29 @@ export class Session implements Listener {
     this.isContextStale = false;
   }
 
-  /** Before a statement is sent. */
+  /**
+   * Applies the effects that a statement's text implies, such as pinning the session. Called before the
+   * statement is sent.
+   */
   begins({ pin, namesTrackers }: Traits): void {
-    // no reset ends this one
+    // The `role` pin replaces any other, because it must survive a reset of the session.
     this.lastingPin = pin === 'role' ? pin : (this.lastingPin ?? pin);
     if (namesTrackers) this.tracking = undefined;
   }
 
-  /** After a command. `traits`: of the statement, if it has run one. */
+  /**
+   * Updates the session's state after a command. `traits` is undefined if the command ran no SQL statement.
+   */
   ran(traits: Traits | undefined, response: Outcome): void {
     this.transaction.ran(traits, response.error !== undefined);
     this.diagnostics.ran(traits, response);
     if (this.#found && traits) this.#found.isStale = true;
   }
 
-  /** The error is the statement's, and the server lists it unless the pooler has had to change the context back. */
+  /**
+   * Records a failure to prepare a statement again as a failure of that statement. The server still lists the
+   * error in SHOW WARNINGS, unless the pooler had to switch the database or variables back afterwards.
+   */
   failedToPrepare({ text, context }: Statement, error: SqlError): void {
     this.ran(text.traits, { error, warnings: 0, hasRows: false });
     if (context.database !== this.context.database || differing(context, this.context).length > 0)
@@ -131,7 +169,7 @@ export class Session implements Listener {
     }
   }
 
-  /** In the next OK that the client gets. */
+  /** Queues the session state changes that the client tracks, to be sent in its next OK packet. */
   announce({ changes = [] }: Ending): void {
     for (const change of this.#seesTrackers ? changes : [])
       if (this.#isTracked(change))

@@ -1,4 +1,7 @@
-/** A client's prepared statements. It knows them by ids of the pooler, as each server connection has other ones. */
+/**
+ * Tracks a client's prepared statements. The client uses ids that the pooler assigns, because a statement has
+ * a different id on each server connection.
+ */
 import { type Binding, bindingIn, withTypes } from '../protocol/commands.ts';
 import { COM, STATUS } from '../protocol/constants.ts';
 import type { Response } from '../protocol/response.ts';
@@ -7,17 +10,23 @@ import type { Context } from './variables.ts';
 
 export interface Statement {
   readonly text: StatementText;
-  /** In which the client has prepared it. */
+  /** The database and system variables that were in effect when the client prepared the statement. */
   readonly context: Context;
   readonly parameters: number;
-  /** Undefined: the present server connection does not have it. */
+  /** The statement's id on the current server connection, or undefined if it has not been prepared there. */
   serverId: number | undefined;
-  /** Of its parameters, as the client last sent them, and whether that connection has got them. */
+  /**
+   * The parameter types that the client last sent. `hasSentTypes` says whether the current server connection
+   * has received them.
+   */
   types: string | undefined;
   hasSentTypes: boolean;
 }
 
-/** What only the present server connection has of a statement. */
+/**
+ * A reason why a prepared statement cannot move to another server connection: an open cursor, pending long
+ * data, or SQL or parameter types that the pooler could not record.
+ */
 type Tie = 'cursor' | 'long-data' | 'unreadable';
 
 export class Statements {
@@ -34,7 +43,7 @@ export class Statements {
     return this.#ties.size > 0;
   }
 
-  /** The pod has no room for another one. */
+  /** True if the pod's memory budget for prepared statements is used up. */
   get isFull(): boolean {
     return this.#texts.isFull;
   }
@@ -51,7 +60,7 @@ export class Statements {
     return this.#all.values();
   }
 
-  /** Returns the id for the client. */
+  /** Registers a statement that the server has prepared, and returns the id that the client is to use. */
   add(text: StatementText, context: Context, serverId: number, parameters: number): number {
     const statement = {
       text: this.#texts.keep(text),
@@ -86,7 +95,10 @@ export class Statements {
     else if (ties?.delete(tie) && ties.size === 0) this.#ties.delete(statement);
   }
 
-  /** After the response to COM_STMT_EXECUTE, FETCH or RESET. A failed fetch leaves the cursor as it was. */
+  /**
+   * Records whether the statement has a cursor or long data after COM_STMT_EXECUTE, COM_STMT_FETCH or
+   * COM_STMT_RESET. A failed fetch leaves the cursor as it was.
+   */
   answered(statement: Statement, code: number, { error, status }: Response): void {
     if (code !== COM.FETCH) this.tie(statement, 'long-data', false);
     if (code === COM.FETCH && error) return;
@@ -94,7 +106,7 @@ export class Statements {
     this.tie(statement, 'cursor', hasCursor && !error && code !== COM.RESET_STATEMENT);
   }
 
-  /** The server connection has gone to another client. */
+  /** Marks all statements as not prepared on the server, after the client has given up its connection. */
   forgetServer(): void {
     for (const statement of this.#all.values()) {
       statement.serverId = undefined;
@@ -102,7 +114,10 @@ export class Statements {
     }
   }
 
-  /** Before COM_STMT_EXECUTE may be refused: the client takes its types for sent even then. */
+  /**
+   * Records the parameter types of a COM_STMT_EXECUTE. Call it before the command can be refused, because the
+   * client considers the types sent even then.
+   */
   noteTypes(statement: Statement, payload: Buffer, capabilities: number): Binding | undefined {
     const binding = bindingIn(payload, statement.parameters, capabilities);
     if (binding === 'none') return undefined;
@@ -114,7 +129,10 @@ export class Statements {
   }
 }
 
-/** COM_STMT_EXECUTE, with the parameters' types if the present server connection has not got them. */
+/**
+ * Returns the payload of a COM_STMT_EXECUTE, with the recorded parameter types inserted if the current server
+ * connection has not received them.
+ */
 export const bound = (
   { types, hasSentTypes }: Statement,
   payload: Buffer,

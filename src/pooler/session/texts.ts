@@ -1,13 +1,19 @@
-/** The SQL of all clients' prepared statements. Clients of one application prepare the same, so each is kept once. */
+/**
+ * Stores the SQL of all clients' prepared statements within a memory budget. Clients of one application
+ * prepare the same statements, so each text is stored once.
+ */
 import type { Traits } from './traits.ts';
 
 export interface StatementText {
-  /** Undefined: it was too long to keep. */
+  /** The statement's SQL, or undefined if it was too long to store. */
   readonly sql: string | undefined;
   readonly traits: Traits;
 }
 
-/** What each client's statement and each distinct text take, besides the SQL. */
+/**
+ * The estimated memory overhead, besides the SQL itself, of each client's prepared statement and of each
+ * distinct text.
+ */
 const [STATEMENT_BYTES, TEXT_BYTES] = [200, 300];
 
 export class StatementTexts {

@@ -1,24 +1,33 @@
-/** What the text of a statement tells. It only ever makes the pooler more careful: the probe decides what is shared. */
+/**
+ * Derives from a statement's text the traits that matter for pooling. They can only make the pooler more
+ * cautious: a probe on the server decides whether a connection may be shared.
+ */
 import type { PinReason } from '../../api/pooler-report.ts';
 import { tokensOf, unquoted } from '../../mysql/sql/lexer.ts';
 
-/** What a statement can read of the one before it. */
+/** A result of the previous statement that SQL can read: ROW_COUNT(), FOUND_ROWS() or the warnings. */
 export type Diagnostic = 'row-count' | 'found-rows' | 'warnings';
 
 export interface Traits {
-  /** Of statements from before this command. */
+  /** The diagnostics, such as ROW_COUNT(), that the statement reads from an earlier command. */
   readonly reads: readonly Diagnostic[];
   readonly pin: PinReason | undefined;
-  /** It may change the session trackers, and its client then sees them as they are. */
+  /**
+   * True if the statement mentions a session_track_* variable. It may change the trackers, so the client gets
+   * their reports unfiltered from then on.
+   */
   readonly namesTrackers: boolean;
-  /** It may leave the warnings of an earlier statement in place. */
+  /** True if the statement may leave the warnings of an earlier statement in place, as SHOW WARNINGS does. */
   readonly keepsWarnings: boolean;
   readonly calculatesFoundRows: boolean;
   readonly maySetSavepoint: boolean;
   readonly endsTransaction: boolean;
   readonly isSelect: boolean;
   readonly isShowWarnings: boolean;
-  /** What a driver sends to set up a connection or to cancel a query. It may use the reserved connection. */
+  /**
+   * True for a short control statement, with which a driver sets up its session or cancels a query. It may
+   * use the pool's reserved connection.
+   */
   readonly isBrief: boolean;
   readonly kill: { readonly id: number; readonly isQuery: boolean } | undefined;
 }
@@ -41,17 +50,26 @@ const OWN_ID = new RegExp(
 const RESOURCE_GROUP = /set\s+resource\s+group/i;
 const SAVEPOINT = /(?<![a-z_])(?:savepoint|call|execute)\b/i;
 const TRACKERS = /session_track_/i;
-/** One pass tells that a statement has none of the above. */
+/**
+ * A fast pre-check for the rare keywords that concern diagnostics or pin a session. A statement without a
+ * match need not be tokenised.
+ */
 const RARE =
   /row_count|found_rows|diagnostics|show\b|(?:warning|error)_count|connection_id[\s`"]*[(/#-]|(?:current|pseudo)_thread_id|resource\s+group|session_track_/i;
-/** Its body runs later. */
+/**
+ * Matches the definition of a stored program or view. Its body runs later, so the definition itself reads no
+ * diagnostics.
+ */
 const STORES_PROGRAM =
   /^(?:create|alter) (?!table|temporary)(?:\S+ ){0,16}?(?:procedure|function|trigger|event|view) /;
 const KILL = /^kill\s+(query\s+|connection\s+)?'?(\d{1,10})'?\s*(?:;\s*)?$/i;
 
 const NONE: readonly Diagnostic[] = [];
 
-/** `backslashEscapes`: undefined where a backslash may also be the second byte of a character. */
+/**
+ * Returns the traits of an SQL text. Leave `backslashEscapes` undefined if a backslash may also be the second
+ * byte of a character; both readings are then checked.
+ */
 export function traitsOf(sql: string, backslashEscapes?: boolean): Traits {
   const start = sql.replace(LEADING, '');
   const statements = RARE.test(sql) ? statementsIn(sql, backslashEscapes) : undefined;
@@ -59,7 +77,7 @@ export function traitsOf(sql: string, backslashEscapes?: boolean): Traits {
   const kill = KILL.exec(start);
   return {
     reads: statements ? [...new Set(statements.flatMap(readsOf))] : NONE,
-    // also in a string that PREPARE runs
+    // With PREPARE, search the string literals too, because one of them is run as SQL.
     pin: code === undefined ? undefined : pinIn(/\bprepare /.test(code) ? sql : code),
     namesTrackers: code !== undefined && TRACKERS.test(code),
     keepsWarnings: code !== undefined && READS.warnings.test(code),
@@ -76,7 +94,10 @@ export function traitsOf(sql: string, backslashEscapes?: boolean): Traits {
   };
 }
 
-/** Adds what the code in a later piece of a long statement tells. */
+/**
+ * Returns the traits of a long statement, updated with a further chunk of its SQL. `code` has no strings or
+ * comments.
+ */
 export function withPiece(traits: Traits, code: string): Traits {
   const longer = {
     ...traits,
@@ -95,7 +116,10 @@ export function withPiece(traits: Traits, code: string): Traits {
   };
 }
 
-/** The statements in lower case, without strings and comments. One list for each reading of a backslash. */
+/**
+ * Splits SQL into lower-case statements without string contents and comments. Returns one list, or two if it
+ * is unknown whether a backslash escapes.
+ */
 function statementsIn(sql: string, backslashEscapes: boolean | undefined): string[][] {
   const plain = (token: string): string =>
     token[0] === '`' ? unquoted(token) : /^['"]/.test(token) ? "''" : token;
@@ -108,7 +132,10 @@ function statementsIn(sql: string, backslashEscapes: boolean | undefined): strin
 const mentioned = (code: string): Diagnostic[] =>
   (Object.keys(READS) as Diagnostic[]).filter((one) => READS[one].test(code));
 
-/** Each statement replaces the row count and the warnings, and a SELECT also FOUND_ROWS(). */
+/**
+ * Returns the diagnostics that a series of statements reads from an earlier command. Only the first statement
+ * can see the earlier row count and warnings, whereas FOUND_ROWS() lasts until the first SELECT.
+ */
 function readsOf(statements: readonly string[]): Diagnostic[] {
   if (STORES_PROGRAM.test(statements[0] ?? '')) return [];
   const select = statements.findIndex((one) => one.startsWith('select '));

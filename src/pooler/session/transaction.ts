@@ -1,20 +1,35 @@
-/** Whether a session is in a transaction, or is about to be, from the status flags and the transaction tracker. */
+/**
+ * Tracks whether a session is in a transaction or has set up its next one, from the server's status flags and
+ * the transaction tracker.
+ */
 import { STATUS, TRACKED } from '../protocol/constants.ts';
 import type { Ending } from '../protocol/replies.ts';
 import type { Traits } from './traits.ts';
 
 export class TransactionState {
-  /** The flags of the last statement that has succeeded. */
+  /** The server status flags after the last statement that succeeded. */
   status: number = STATUS.AUTOCOMMIT;
-  /** An error packet has no flags, and an old-style EOF no trackers. A ping brings both. */
+  /**
+   * How much of the transaction state is up to date. An error packet has no status flags, and an EOF packet
+   * has no tracker data. The response to a ping has both.
+   */
   #known: 'all' | 'flags' | 'nothing' = 'all';
   #hasTableLocks = false;
-  /** As after SET TRANSACTION, which holds for the next transaction. */
+  /**
+   * True if transaction characteristics are set, as after SET TRANSACTION, which applies to the next
+   * transaction.
+   */
   #hasCharacteristics = false;
-  /** Without autocommit, a savepoint before the first table sets no flag, and the probe cannot see it. */
+  /**
+   * True if the session may have a savepoint that the server does not report. With autocommit off, a
+   * savepoint before the first table access sets no status flag, and the probe cannot see it.
+   */
   #mayHaveSavepoint = false;
 
-  /** Undefined: nothing holds the session, as far as is known. */
+  /**
+   * Whether a transaction or LOCK TABLES pins the session to its connection. It is undefined if neither does,
+   * or if the state is unknown until a ping.
+   */
   get hold(): 'transaction' | 'lock' | undefined {
     if (this.needsPing) return undefined;
     if (this.#hasTableLocks) return 'lock';
@@ -28,7 +43,7 @@ export class TransactionState {
   }
 
   ended({ status, changes }: Ending): void {
-    // after an error, the flags before it tell nothing
+    // After an error the stored flags are stale, so a change of the flags does not prove a commit.
     const hasCommitted = this.#known !== 'nothing' && this.status & ~status & STATUS.IN_TRANSACTION;
     if (hasCommitted || status & STATUS.AUTOCOMMIT) this.#mayHaveSavepoint = false;
     this.status = status;
@@ -39,7 +54,7 @@ export class TransactionState {
     }
   }
 
-  /** After a whole command. */
+  /** Updates the transaction state after all statements of a command have finished. */
   ran(traits: Traits | undefined, hasFailed: boolean): void {
     if (hasFailed) this.#known = 'nothing';
     else if (traits?.endsTransaction) this.#mayHaveSavepoint = false;

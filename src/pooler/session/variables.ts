@@ -1,14 +1,23 @@
-/** The system variables that follow a client from one server connection to the next. Any other one pins it. */
+/**
+ * The system variables that the pooler carries over when a client moves to another server connection. Setting
+ * any other variable pins the client to its connection.
+ */
 import type { Row } from '../protocol/replies.ts';
 
 const names = (list: string): string[] => list.trim().split(/\s+/);
 
-/** Even if the client never sets them: a login decides some, and drivers remember what they have read. */
+/**
+ * The variables that are restored on each server connection even if the client never sets them. The login
+ * determines some of them, and drivers cache the values that they have read.
+ */
 export const ALWAYS_CARRIED: readonly string[] = names(`
   autocommit character_set_client character_set_results collation_connection net_write_timeout sql_mode time_zone
   transaction_isolation transaction_read_only wait_timeout`);
 
-/** In the order of their SET: max_join_size changes sql_big_selects. */
+/**
+ * All variables that can be restored on another connection, in the order in which they are set. The order
+ * matters, because setting max_join_size changes sql_big_selects.
+ */
 const CARRIED: readonly string[] = [
   ...ALWAYS_CARRIED,
   ...names(`
@@ -25,7 +34,10 @@ const CARRIED: readonly string[] = [
     unique_checks windowing_use_high_precision`),
 ];
 
-/** A collation implies its character set. The insert id is read anyway, and the server counts statement_id. */
+/**
+ * Maps a changed variable to the variables that are restored in its place. A collation implies its character
+ * set. The last insert id is always restored separately, and the server maintains statement_id itself.
+ */
 const STANDS_FOR: Readonly<Record<string, readonly string[]>> = {
   character_set_connection: ['collation_connection'],
   character_set_server: ['collation_server'],
@@ -35,15 +47,24 @@ const STANDS_FOR: Readonly<Record<string, readonly string[]>> = {
   statement_id: [],
 };
 
-/** What to carry after a tracker has named this variable. Undefined: it cannot be carried. */
+/**
+ * Returns the variables to restore on later connections once this variable has changed, or undefined if the
+ * change cannot be restored.
+ */
 export const carriedFor = (name: string): readonly string[] | undefined =>
   Object.hasOwn(STANDS_FOR, name) ? STANDS_FOR[name] : CARRIED.includes(name) ? [name] : undefined;
 
-/** No statement is prepared differently for these, and setting them would end or disturb a transaction. */
+/**
+ * True for the variables that control transactions. They are left alone when a statement is prepared again,
+ * because they do not affect that, and setting them would end or disturb a transaction.
+ */
 export const isOfTransactions = (name: string): boolean =>
   name === 'autocommit' || name.startsWith('transaction_');
 
-/** What a statement means depends on these. The database is in UTF-8, and '' for none. Values are SQL literals. */
+/**
+ * The current database and the system variables, on which a statement's meaning depends. The database name is
+ * in UTF-8, or '' for none. The variables' values are SQL literals.
+ */
 export interface Context {
   readonly database: string;
   readonly variables: ReadonlyMap<string, string>;
@@ -55,8 +76,9 @@ export const inOrder = (wanted: Iterable<string>): string[] => {
 };
 
 /**
- * Its values depend on neither character_set_results nor sql_select_limit. One more column is text:
- * character_set_results really holds a collation, which only the definition of such a column shows.
+ * Builds a SELECT of the expressions whose values depend on neither character_set_results nor
+ * sql_select_limit. It appends one text column, because character_set_results really holds a collation, which
+ * only the definition of such a column reveals.
  */
 export const selectOf = (expressions: readonly string[]): string =>
   `SELECT ${expressions.map((one) => `CAST(${one} AS BINARY) v`).join(',')},_latin1'' v LIMIT 1`;
@@ -66,7 +88,10 @@ export const contextColumns = (wanted: readonly string[]): string[] => [
   ...wanted.map((name) => `@@session.${name}`),
 ];
 
-/** From the columns above. Undefined: a value has characters that some sql_mode or character set might misread. */
+/**
+ * Builds a Context from a row with the columns of `contextColumns`. Returns undefined if a value has
+ * characters that could be misread under some sql_mode or character set.
+ */
 export function contextIn(
   [database, ...values]: Row,
   wanted: readonly string[],
@@ -84,7 +109,10 @@ export function contextIn(
 export const assignments = ({ variables }: Context, wanted: Iterable<string> = variables.keys()): string[] =>
   inOrder(wanted).map((name) => `${name}=${variables.get(name) ?? 'DEFAULT'}`);
 
-/** The variables that a statement of one context would notice in the other. */
+/**
+ * Returns the names of the variables that differ between two contexts, except those that control
+ * transactions.
+ */
 export const differing = (one: Context, other: Context): string[] =>
   one === other
     ? []
