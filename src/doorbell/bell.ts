@@ -1,19 +1,29 @@
-/** Rings until the primary greets, also when the client has given up by then: its next try should find the database awake. */
+/**
+ * Wakes a sleeping Mysql by notifying the reconciler repeatedly ("ringing") until the primary sends a
+ * greeting. It continues after the client has given up, so that the client's next attempt finds the database
+ * awake.
+ */
 import { withTimeout } from '../util/with-timeout.ts';
 
 export interface BellOptions {
   readonly greets: () => Promise<boolean>;
   readonly notify: () => Promise<unknown>;
-  /** Milliseconds that it rings on after the last client came. */
+  /** How long to keep trying to wake the Mysql after the last client arrived, in milliseconds. */
   readonly timeout: number;
   readonly log: (message: string) => void;
 }
 
-/** Milliseconds. One loop dials for all clients. */
+/** The interval between connection attempts to the primary. One loop makes them for all waiting clients. */
 const DIAL_EVERY = 50;
-/** A node rejects only one connection a second to a Service without endpoints, and drops the others. So a dial does not wait for the last one. */
+/**
+ * The maximum number of concurrent connection attempts. They must overlap, because a node rejects only one
+ * connection a second to a Service without endpoints, and silently drops the others.
+ */
 const MOST_DIALS = 5;
-/** Milliseconds between notifications, doubled each time: any of them may be lost. */
+/**
+ * The backoff between notifications to the reconciler, which doubles each time. They are repeated because any
+ * of them may be lost.
+ */
 const [FIRST_PAUSE, LONGEST_PAUSE] = [1_000, 15_000];
 
 export class Bell {
@@ -29,7 +39,10 @@ export class Bell {
     return this.#ringing !== undefined;
   }
 
-  /** Resolves when the primary has greeted, or the bell gives up. */
+  /**
+   * Starts waking the Mysql, or extends the running attempt. Resolves when the primary has sent a greeting or
+   * the timeout has passed.
+   */
   ring(): Promise<void> {
     this.#until = performance.now() + this.#options.timeout;
     this.#ringing ??= this.#ringOn().finally(() => {

@@ -18,7 +18,10 @@ async function portOf(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** A primary that greets and echoes once it is `up`, and a function that refuses the first notification. */
+/**
+ * Starts a doorbell with a fake primary, which greets and echoes once `up` is set, and a fake reconciler,
+ * which refuses the first notification.
+ */
 async function aDoorbell(settings: Partial<DoorbellSettings> = {}) {
   const world = { up: false, dials: 0, notifications: [] as IncomingHttpHeaders[] };
   const primary = createServer((socket) => {

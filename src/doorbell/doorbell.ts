@@ -1,4 +1,8 @@
-/** The listener behind the Services of a sleeping Mysql. It decides nothing, and has neither a token nor a password. */
+/**
+ * The doorbell is the TCP proxy behind the Services of a sleeping Mysql. It holds client connections and asks
+ * the reconciler to wake the Mysql. It makes no decisions, and has neither a Kubernetes token nor a MySQL
+ * password.
+ */
 import { once } from 'node:events';
 import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
@@ -15,7 +19,7 @@ const MOST_HELD = 1_000;
 export interface Doorbell extends AsyncDisposable {
   readonly sqlPort: number;
   readonly statusPort: number;
-  /** Held and relayed. */
+  /** The number of connected clients, both those that wait and those that are relayed to the primary. */
   readonly clients: number;
 }
 
@@ -59,7 +63,7 @@ export async function startDoorbell(
     return (server.address() as AddressInfo).port;
   };
   return {
-    // first, as the other one says that it is ready
+    // Open the SQL port first, because the pod counts as ready once the status port responds.
     sqlPort: await listen(sql, settings.sqlPort),
     statusPort: await listen(status, settings.statusPort),
     get clients() {

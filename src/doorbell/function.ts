@@ -1,12 +1,15 @@
-/** Requests to the function. */
+/** Sends the doorbell's HTTP requests to the reconciler: notifications, and a check of connectivity. */
 import { NOTIFICATION } from '../runtime/event/concern.ts';
 import { eventHeaders } from '../runtime/event/headers.ts';
 import { type HttpRequest, send } from '../runtime/http/send.ts';
 import type { DoorbellSettings } from './settings.ts';
 
-/** Enough for a cold start. */
+/** The timeout of a notification. It allows for a cold start of the reconciler. */
 const NOTIFY_TIMEOUT_MS = 10_000;
-/** It is the function that asks, so it runs. */
+/**
+ * The timeout of the connectivity check. It can be short, because the reconciler itself requests the check
+ * and so needs no cold start.
+ */
 const CHECK_TIMEOUT_MS = 1_000;
 
 export const notify = ({
@@ -19,7 +22,10 @@ export const notify = ({
     timeoutMs: NOTIFY_TIMEOUT_MS,
   });
 
-/** No notification: its answer would wait for the reconcile that asks. */
+/**
+ * Returns true if the reconciler's health endpoint responds. A notification would not do as a test, because
+ * its response would wait for the very reconcile that requested this check.
+ */
 export const reachesFunction = ({ notifyUrl }: DoorbellSettings): Promise<boolean> =>
   succeeds(new URL('/healthz', notifyUrl), { timeoutMs: CHECK_TIMEOUT_MS });
 

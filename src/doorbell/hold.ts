@@ -1,17 +1,23 @@
-/** One client: held in silence until the primary greets, then relayed byte for byte, so that TLS is end to end. */
+/**
+ * Holds one client's connection, without sending anything, until the primary is up. It then relays the bytes
+ * unchanged, so that TLS is end to end.
+ */
 import type { Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Bell } from './bell.ts';
 import type { Primary } from './primary.ts';
 
-/** Milliseconds. A TCP probe has left by then. */
+/** How long a client must stay connected before it wakes the Mysql. A TCP health probe disconnects sooner. */
 const RING_AFTER = 100;
-/** ER_SERVER_SHUTDOWN: drivers take it for a lost connection, and try again. */
+/** The error number ER_SERVER_SHUTDOWN. Drivers treat it as a lost connection, and retry. */
 const SHUTDOWN = 1053;
 
-/** False: the time is over. */
+/**
+ * Holds the client until it can be relayed to the primary. Returns false if the client is still waiting after
+ * `timeout` milliseconds.
+ */
 export async function hold(client: Socket, primary: Primary, bell: Bell, timeout: number): Promise<boolean> {
-  // in MySQL's protocol the server speaks first, so this is no client
+  // In the MySQL protocol the server speaks first, so a peer that sends data now is not a MySQL client.
   const drop = (): void => void client.destroy();
   client.on('data', drop);
   const over = new AbortController();
@@ -46,12 +52,16 @@ function relay(client: Socket, server: Socket): void {
     [server, client],
   ] as const) {
     from.pipe(to);
-    // after an error too. What is on its way still arrives, such as the server's last error
+    // When one side closes, even after an error, flush and close the other. Data in transit, such as the
+    // server's last error, still arrives.
     from.once('close', () => to.resume().destroySoon());
   }
 }
 
-/** An error packet in place of the greeting, as a server sends one: without an SQL state, since no capabilities are agreed yet. */
+/**
+ * Sends an error packet instead of the greeting, and closes the connection. As from a real server, the packet
+ * has no SQLSTATE, since no capabilities have been negotiated yet.
+ */
 export function refuse(client: Socket, message: string): void {
   const payload = Buffer.concat([Buffer.from([0xff, SHUTDOWN & 0xff, SHUTDOWN >> 8]), Buffer.from(message)]);
   const header = Buffer.alloc(4);

@@ -1,13 +1,22 @@
-/** Connections to the primary. One counts only once the server has greeted: a server that starts or stops accepts connections and says nothing. */
+/**
+ * Opens TCP connections to the primary. A connection counts as successful only once the greeting arrives,
+ * because a server that is starting or stopping accepts connections but sends nothing.
+ */
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import type { Address } from './settings.ts';
 
-/** Milliseconds. A Service without endpoints may drop the packets, and TCP would try again only after a second. */
+/**
+ * The timeout of a TCP connect. It is short because a Service without endpoints may drop the packets, and TCP
+ * would retransmit only after a second.
+ */
 const CONNECT_TIMEOUT = 250;
 const GREETING_TIMEOUT = 5_000;
-/** Milliseconds. A waiting doorbell dials many times a second, and the Service keeps its address. */
+/**
+ * How long the Service's resolved IP address is cached. A waiting doorbell connects many times a second, and
+ * the address is stable.
+ */
 const ADDRESS_TTL = 10_000;
 
 export class Primary {
@@ -18,7 +27,10 @@ export class Primary {
     this.#service = service;
   }
 
-  /** A connection whose greeting is still to be read. Undefined: nobody greets. */
+  /**
+   * Connects to the primary, and returns the socket with the server's greeting still unread. Returns
+   * undefined if no greeting arrives.
+   */
   async dial(): Promise<Socket | undefined> {
     let socket: Socket | undefined;
     try {
@@ -33,7 +45,7 @@ export class Primary {
       await once(socket, 'readable', { signal: AbortSignal.timeout(GREETING_TIMEOUT) });
       if (socket.readableLength > 0) return socket;
     } catch {
-      // it is asleep, or not reachable: the caller tries again
+      // The primary is asleep or unreachable. The caller retries.
     }
     socket?.destroy();
     return undefined;

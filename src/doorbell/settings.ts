@@ -1,4 +1,7 @@
-/** What the operator tells a doorbell (src/controller/features/sleep/desired-doorbell.ts). Users set none of it. */
+/**
+ * Reads the doorbell's settings from its environment. The operator sets these variables
+ * (src/controller/features/sleep/desired-doorbell.ts); users do not.
+ */
 import { DOORBELL_PORT, SQL_PORT } from '../api/names.ts';
 
 export interface Address {
@@ -9,19 +12,22 @@ export interface Address {
 export interface DoorbellSettings {
   /** `namespace/name` of the Mysql. */
   readonly mysql: string;
-  /** The Service that leads to the primary, or to nobody. */
+  /** The Service that routes to the primary. It has no endpoints while the Mysql sleeps. */
   readonly primary: Address;
   readonly notifyUrl: string;
-  /** Undefined: all addresses. */
+  /** The address to listen on, or undefined for all addresses. */
   readonly host?: string | undefined;
   readonly sqlPort: number;
   readonly statusPort: number;
-  /** Milliseconds that a client is held. */
+  /** How long a client may wait for the Mysql to wake, in milliseconds. */
   readonly timeout?: number;
   readonly mostHeld?: number;
 }
 
-/** Reads a variable that the operator sets. `field`: of the spec, for which it runs the program. */
+/**
+ * Returns a function that reads a required environment variable, and throws if it is not set. `field` is the
+ * spec field that enables this program, for the error message.
+ */
 export const requiredIn =
   (env: NodeJS.ProcessEnv, field: string) =>
   (name: string): string => {
