@@ -1,6 +1,7 @@
 /**
- * The two ways in which a call to the cluster or to a member can fail. src/runtime/server/app.ts turns them into an HTTP answer,
- * src/controller/report/conditions.ts into a condition.
+ * The errors with which a call to the Kubernetes API or to a member can fail. src/runtime/server/app.ts turns
+ * `Retryable` and `Permanent` into an HTTP response, and src/controller/report/conditions.ts turns them into
+ * a condition.
  */
 
 interface Details {
@@ -9,7 +10,10 @@ interface Details {
   readonly code?: number;
 }
 
-/** The same call may succeed later: after a conflict, a timeout, an overload or a broken connection. */
+/**
+ * A failure after which the same call may succeed later, such as a conflict, a timeout, an overload or a
+ * broken connection.
+ */
 export class Retryable extends Error {
   override readonly name = 'Retryable';
   readonly code: number | undefined;
@@ -19,7 +23,10 @@ export class Retryable extends Error {
   }
 }
 
-/** The same call fails until somebody changes something: validation, RBAC, a quota or admission has refused it. */
+/**
+ * A failure that a retry alone cannot cure, such as a refusal by validation, RBAC, a quota or admission
+ * control.
+ */
 export class Permanent extends Error {
   override readonly name = 'Permanent';
   readonly code: number | undefined;
@@ -31,13 +38,16 @@ export class Permanent extends Error {
 
 export type Failure = Retryable | Permanent;
 
-/** Throws any other error again: that is a bug. */
+/** Returns the error if it is Retryable or Permanent. Any other error indicates a bug, and is rethrown. */
 export function asFailure(error: unknown): Failure {
   if (error instanceof Retryable || error instanceof Permanent) return error;
   throw error;
 }
 
-/** A server or its container cannot be asked just now. The error of the connection, if any, is the cause. */
+/**
+ * A MySQL server or its container is temporarily unavailable. `cause` holds the connection's error, if there
+ * was one.
+ */
 export class Disconnected extends Error {
   override readonly name = 'Disconnected';
 }

@@ -16,7 +16,7 @@ let intercept: ((request: { method: string; path: string }) => Interception | un
 const signal = AbortSignal.timeout(60_000);
 
 before(async () => {
-  // a short timeline, so that continue tokens expire soon
+  // The store remembers few changes, so that continue tokens expire soon.
   embedded = new EmbeddedCluster({ store: new Store(50) });
   embedded.installCrd();
   api = await serveApi(embedded.api, { intercept: (request) => intercept?.(request) });
@@ -48,7 +48,7 @@ const configMap = (
 });
 const aConfigMap = async (data: Record<string, string> = { a: '1' }, labels: Record<string, string> = {}) =>
   client.create('ConfigMap', configMap(freshName(), data, labels), signal);
-/** As a user makes it: the operator creates no Mysqls. */
+/** Creates a Mysql as a user would, since the operator never creates one. */
 async function aMysql(annotations: Record<string, string> = {}): Promise<Mysql> {
   const name = `m${freshName()}`;
   embedded.applyYaml(
@@ -186,10 +186,10 @@ describe('an apply', () => {
     assert.deepEqual((await live(old))?.data, { other: 'incarnation' });
   });
 
-  // the name of this object contains "uid": its refusal must not be taken for a conflict of uids
+  // A validation error that contains "uid" must not be mistaken for a conflict of uids.
   test('fails Permanent when validation refuses the object', async () => {
     const mysql = await aMysql();
-    // an apply must not carry managedFields
+    // An apply must not carry managedFields.
     const { managedFields: _, ...metadata } = mysql.metadata;
     const wrong = { ...mysql, metadata, spec: { size: 99, image: 'x' } };
     await assert.rejects(client.apply('Mysql', wrong, identityOf('Mysql', mysql), signal), (error) => {
@@ -300,7 +300,7 @@ test('an announcement becomes an Event about the Mysql, with a note of at most 1
   assert.equal(event?.type, 'Warning');
   assert.equal(event?.involvedObject.uid, mysql.metadata.uid);
   assert.equal(event?.eventTime, '2026-01-02T03:04:05.678000Z');
-  // the API counts bytes
+  // The API's limit is in bytes, not characters.
   assert.equal(event?.message, `x${'ä'.repeat(510)}…`);
   assert.equal(Buffer.byteLength(event?.message ?? ''), 1_024);
 });

@@ -1,4 +1,4 @@
-/** The adapter of the `Cluster` port: turns each call into a request to the Kubernetes API. */
+/** Implements the `Cluster` interface by turning each call into a request to the Kubernetes API. */
 import type { Event as CoreEvent } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlDatabase } from '../api/database.ts';
 import type { Mysql } from '../api/mysql.ts';
@@ -20,13 +20,22 @@ import type {
 import type { Request, Send } from './request.ts';
 import { apiVersionOf, collectionPath, coreEventsPath, eventsPath, objectPath } from './resources.ts';
 
-/** Measured: the API server takes a server-side apply with this content type only. The body may be JSON, because JSON is YAML too. */
+/**
+ * The content type of a server-side apply; in our tests the API server accepted no other. The body may be
+ * JSON, because JSON is valid YAML.
+ */
 const APPLY = 'application/apply-patch+yaml';
 const MERGE = 'application/merge-patch+json';
-/** Merges the containers by name, where a plain merge patch replaces the list. */
+/**
+ * The content type of a strategic merge patch. It merges containers by name, whereas a plain merge patch
+ * replaces the whole list.
+ */
 const STRATEGIC = 'application/strategic-merge-patch+json';
 const METADATA = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1';
-/** Measured: the API server counts bytes of UTF-8, although its message speaks of characters. */
+/**
+ * The maximum size of an Event's `note`. The API server was observed to count UTF-8 bytes, although its error
+ * message says characters.
+ */
 const NOTE_LIMIT = 1_024;
 
 interface List<T> {
@@ -104,7 +113,7 @@ export class KubernetesClient implements Cluster {
           Kinds[K]
         >;
       } catch (error) {
-        // the token has expired: begin again, since it does no harm to see an object twice
+        // The continue token has expired. Restart the list, since it does no harm to see an object twice.
         if (!(error instanceof Retryable && error.code === 410 && next)) throw error;
         next = '';
         continue;
@@ -215,7 +224,7 @@ export class KubernetesClient implements Cluster {
       apiVersion: 'events.k8s.io/v1',
       kind: 'Event',
       metadata: { generateName: `${name}-`, namespace },
-      // the API requires microseconds: "…04.788000Z"
+      // The API requires microseconds, as in "…04.788000Z".
       eventTime: this.#clock().toISOString().replace('Z', '000Z'),
       reportingController: FIELD_MANAGER,
       reportingInstance: this.#instance,
@@ -229,8 +238,9 @@ export class KubernetesClient implements Cluster {
   }
 
   /**
-   * A write on one incarnation of an object. When that is gone, the API server answers 404, or 409 or 422 if another object has the same
-   * name by now (measured). All three are Retryable: another reconcile finds what is there.
+   * Sends a write that is conditional on the uid of `live`. If that object is gone, the API server was
+   * observed to respond 404, or 409 or 422 if a new object has the same name. All three become Retryable,
+   * because the next reconcile reads the current state.
    */
   async #guarded(
     live: Identity | undefined,
@@ -253,7 +263,7 @@ const isReplaced = ({ code, message }: Permanent): boolean =>
 
 function cut(note: string): string {
   if (Buffer.byteLength(note) <= NOTE_LIMIT) return note;
-  // the ellipsis takes three bytes; a character that was cut in two ends as U+FFFD
+  // Leave three bytes for the ellipsis. A character that is cut in two decodes as U+FFFD, and is removed.
   const kept = Buffer.from(note)
     .subarray(0, NOTE_LIMIT - 3)
     .toString()
@@ -266,11 +276,14 @@ const selector = (labels: Readonly<Record<string, string>>): string =>
     .map(([key, value]) => `${key}=${value}`)
     .join(',');
 
-/** Items of a list come without kind and apiVersion. */
+/** Adds `kind` and `apiVersion` to the items of a list, which the API server returns without them. */
 const withKind = <K extends Kind>(kind: K, items: readonly Kinds[K][]): Live<Kinds[K]>[] =>
   items.map((item) => asLive(kind, { ...item, apiVersion: apiVersionOf(kind), kind }));
 
-/** Everything behind this port trusts that a live object has an identity. A plain Error: a server that leaves it out is none. */
+/**
+ * Checks that a response has the namespace, name, uid and resourceVersion on which all callers rely. It
+ * throws a plain Error otherwise, because a real API server never omits them.
+ */
 function asLive<K extends Kind>(kind: K, answer: unknown): Live<Kinds[K]> {
   const { namespace, name, uid, resourceVersion } = (answer as KubernetesObject).metadata ?? {};
   if ((!namespace && kind !== 'Namespace') || !name || !uid || !resourceVersion) {

@@ -1,9 +1,10 @@
 /**
- * The `Cluster` port: everything that the function asks of a Kubernetes API server. Its adapter is client.ts. Tests put
- * faults in front of it, one method at a time.
+ * The `Cluster` interface has every call that the operator makes to the Kubernetes API. client.ts implements
+ * it, and tests wrap it to inject faults into single methods.
  *
- * Every method takes an AbortSignal as deadline and throws only `Retryable` or `Permanent` (src/errors.ts):
- * Retryable for 408/409/429/5xx, connection errors and an expired deadline, Permanent for the rest.
+ * Every method takes an AbortSignal as its deadline, and throws only `Retryable` or `Permanent`
+ * (src/errors.ts). Connection errors, an expired deadline and statuses such as 408, 409, 429 and 5xx are
+ * Retryable: see `toFailure`.
  */
 
 import type { Deployment, StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
@@ -28,11 +29,14 @@ import type { EventReason } from '../api/reasons.ts';
 
 export type { KubernetesObject, Live, Named } from '../api/live.ts';
 
-/** The kinds the function reads or writes, as plain JSON (no Date objects, unknown fields kept). */
+/**
+ * The kinds that the operator reads or writes. Objects are plain JSON: timestamps stay strings, and unknown
+ * fields are kept.
+ */
 export interface Kinds {
   readonly Mysql: Mysql;
   readonly MysqlDatabase: MysqlDatabase;
-  /** Only for `pages`. */
+  /** Namespaces are cluster-scoped, so of the `Cluster` methods only `pages` can read them. */
   readonly Namespace: Namespace;
   readonly StatefulSet: StatefulSet;
   readonly Deployment: Deployment;
@@ -51,7 +55,10 @@ export interface Kinds {
 }
 export type Kind = keyof Kinds;
 
-/** One incarnation of an object in one exact state. A write that carries it changes that object in that state, or nothing. */
+/**
+ * Identifies one version of one object, by uid and resourceVersion. A write that carries it fails if the
+ * object has since been changed or recreated.
+ */
 export interface Identity {
   readonly kind: Kind;
   readonly namespace: string;
@@ -60,13 +67,13 @@ export interface Identity {
   readonly resourceVersion: string;
 }
 
-/** Null removes the label or annotation. */
+/** The labels and annotations to set on an object. A null value removes the key. */
 export interface Marks {
   readonly labels?: Readonly<Record<string, string | null>>;
   readonly annotations?: Readonly<Record<string, string | null>>;
 }
 
-/** A JSON merge patch. */
+/** A JSON merge patch of an object's spec, and optionally of its annotations. */
 export interface SpecPatch extends Pick<Marks, 'annotations'> {
   readonly spec: object;
 }
@@ -81,14 +88,14 @@ export interface Announcement {
   readonly regarding: Mysql;
   readonly type: 'Normal' | 'Warning';
   readonly reason: EventReason;
-  /** UpperCamelCase verb of what the function did. */
+  /** What the reconciler did, as a verb in UpperCamelCase. */
   readonly action: string;
-  /** For a person; cut at 1,024 bytes (the API's limit) by the adapter. */
+  /** The Event's human-readable message. The client truncates it to the API's limit of 1,024 bytes. */
   readonly note: string;
 }
 
 export interface Cluster {
-  /** The live object, never from a cache; undefined when it does not exist. */
+  /** Reads an object, never from a cache. Returns undefined if it does not exist. */
   get<K extends Kind>(
     kind: K,
     namespace: string,
@@ -96,7 +103,10 @@ export interface Cluster {
     signal: AbortSignal,
   ): Promise<Live<Kinds[K]> | undefined>;
 
-  /** The same without its content, so that no value of a Secret is sent. From the API server's cache, which may lag. */
+  /**
+   * Reads only an object's metadata, so that a Secret's values are not transferred. The result comes from the
+   * API server's cache, and may be stale.
+   */
   getMetadata(
     kind: Kind,
     namespace: string,
@@ -104,7 +114,7 @@ export interface Cluster {
     signal: AbortSignal,
   ): Promise<Live['metadata'] | undefined>;
 
-  /** All objects of a namespace that carry every one of `labels`. */
+  /** Lists the objects in a namespace that have all of `labels`. */
   list<K extends Kind>(
     kind: K,
     namespace: string,
@@ -113,8 +123,8 @@ export interface Cluster {
   ): Promise<Live<Kinds[K]>[]>;
 
   /**
-   * All objects of all namespaces in pages of `limit`, so that memory stays flat. When a continue token expires (410),
-   * the adapter begins the list again: then an object may come twice, but none is missed.
+   * Lists the objects of all namespaces in pages of `limit`, to bound memory use. If a continue token expires
+   * (410), the list restarts, so an object may appear twice but none is missed.
    */
   pages<K extends Kind>(
     kind: K,
@@ -122,14 +132,18 @@ export interface Cluster {
     signal: AbortSignal,
   ): AsyncIterable<readonly Live<Kinds[K]>[]>;
 
-  /** The newest core/v1 Events about this object (at most 20), newest last. They say, for example, why a pod cannot be created. */
+  /**
+   * Returns the latest 20 core/v1 Events about an object, newest last. They explain, for example, why a pod
+   * cannot be created.
+   */
   events(kind: Kind, namespace: string, name: string, signal: AbortSignal): Promise<CoreEvent[]>;
 
   /**
-   * Server-side apply as field manager `mysql-operator`.
-   * With `live`, the body carries its uid and resourceVersion, and the apply wins over other field managers (force). So it
-   * changes that object in that state, or fails Retryable. Without `live`, the object is to be created, and the apply does
-   * not force: if somebody else has an object of that name, the call fails with a conflict and takes nothing over.
+   * Performs a server-side apply as the field manager `mysql-operator`.
+   *
+   * With `live`, the apply overrides other field managers (force), but fails Retryable if the uid or
+   * resourceVersion no longer matches. Without `live`, the object is expected to be new and the apply is not
+   * forced, so a conflict with an existing object of that name fails instead of taking its fields over.
    */
   apply<K extends Kind>(
     kind: K,
@@ -149,20 +163,27 @@ export interface Cluster {
   ): Promise<T>;
 
   /**
-   * Sets labels and annotations, and removes those that are null, by a merge patch that carries uid and resourceVersion. A server-side
-   * apply could only remove what it has set itself, but these must go whoever set them.
+   * Sets labels and annotations, and removes those that are null, if the uid and resourceVersion still match.
+   * It uses a merge patch, because a server-side apply could not remove keys that another field manager has
+   * set.
    */
   patchMetadata(live: Identity, marks: Marks, signal: AbortSignal): Promise<void>;
 
-  /** The same for some fields of the spec, where an apply would have to bring all the others. */
+  /**
+   * Changes some fields of the spec, if the uid and resourceVersion still match. It uses a merge patch,
+   * because an apply would have to repeat all the other fields.
+   */
   patchSpec(live: Identity, patch: SpecPatch, signal: AbortSignal): Promise<void>;
 
-  /** The same for the image of one container of a pod. The kubelet restarts that container alone. */
+  /**
+   * Changes the image of one container of a pod, if the uid and resourceVersion still match. The kubelet
+   * restarts only that container.
+   */
   setImage(pod: Identity, patch: ImagePatch, signal: AbortSignal): Promise<void>;
 
   /**
-   * Deletes that very incarnation in that very state (preconditions uid and resourceVersion). Its dependents go with it.
-   * An object already gone is success.
+   * Deletes an object and its dependents, with the uid and resourceVersion as preconditions. It succeeds if
+   * the object is already gone.
    */
   delete(live: Identity, signal: AbortSignal): Promise<void>;
 

@@ -1,29 +1,44 @@
-/** Finds the API server and the credentials for it with the official client: a pod's service account, or a kubeconfig. */
+/**
+ * Finds the API server and the credentials for it with the official client: a pod's service account, or a
+ * kubeconfig.
+ */
 import type { RequestOptions } from 'node:https';
 import { delimiter, join } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { Permanent } from '../errors.ts';
 import { messageOf } from '../util/message-of.ts';
 
-/** What the environment says about the API server. */
+/** The settings from the environment that locate the API server and the credentials for it. */
 export interface ApiAccess {
-  /** Files as KUBECONFIG lists them. Undefined: the pod's own account, or the default files outside a pod. */
+  /**
+   * The kubeconfig files, in the format of KUBECONFIG. If undefined, a pod uses its service account, and any
+   * other process uses the default files.
+   */
   readonly kubeconfig: string | undefined;
-  /** KUBERNETES_SERVICE_HOST and _PORT, set in every pod. */
+  /**
+   * The API server's host from KUBERNETES_SERVICE_HOST, which is set in every pod. `apiPort` comes from
+   * KUBERNETES_SERVICE_PORT.
+   */
   readonly apiHost: string | undefined;
   readonly apiPort: string;
-  /** Where the service account is mounted. Undefined: where Kubernetes mounts it by default. */
+  /** The folder where the service account is mounted, or undefined for the Kubernetes default. */
   readonly accountFolder?: string | undefined;
 }
 
 export interface Credentials {
-  /** `https://host:port`, without a path. */
+  /** The API server's URL, such as `https://host:port`. */
   readonly server: URL;
-  /** TLS and authorization for one request. Called for every request, because tokens rotate. */
+  /**
+   * Returns the TLS and authorization options for a request. It is called for every request, because tokens
+   * rotate.
+   */
   readonly options: () => Promise<RequestOptions>;
 }
 
-/** Uses the given kubeconfig before the pod's own account. Throws Permanent when it cannot be used. */
+/**
+ * Loads the credentials for the API server. An explicit kubeconfig takes precedence over the pod's service
+ * account. Throws Permanent if the credentials cannot be used.
+ */
 export async function credentialsFor({
   kubeconfig,
   apiHost,
@@ -35,27 +50,35 @@ export async function credentialsFor({
     : kubeconfigCredentials(kubeconfig);
 }
 
-/** Imported by its path, because the package's index also loads a client for every API group. */
+/**
+ * Creates an empty KubeConfig. The class is imported by its path, because the package's index also loads a
+ * client for every API group.
+ */
 async function emptyConfig(): Promise<KubeConfig> {
   const { KubeConfig } = await import('@kubernetes/client-node/dist/config.js');
   return new KubeConfig();
 }
 
-/** Rotation is the client's work: it reads the CA for each request, and the token again after a minute. */
+/**
+ * Loads the credentials of the pod's service account. The official client handles rotation: it rereads the CA
+ * for each request, and the token after a minute.
+ */
 async function inClusterCredentials(port: string, folder: string | undefined): Promise<Credentials> {
   const config = await emptyConfig();
   config.loadFromCluster();
   config.clusters = config.clusters.map((cluster) => ({
     ...cluster,
-    // the client has no default port, and takes 80, 8001 and 8080 for plain HTTP
+    // Force HTTPS and our port. The official client has no default port, and assumes plain HTTP for 80, 8001
+    // and 8080.
     server: cluster.server.replace(/^http:/, 'https:').replace(/[^:]*$/, port),
-    // loadFromCluster() takes a prefix for the default folder, but no other folder
+    // Override the path here, because loadFromCluster() accepts only a prefix for the default folder.
     ...(folder && { caFile: join(folder, 'ca.crt') }),
   }));
   if (folder) for (const user of config.users) user.authProvider.config.tokenFile = join(folder, 'token');
   try {
     const credentials = credentialsOf(config);
-    // a pod without its files fails at the start, not at each request
+    // Read the token and the CA once now, so that a pod that lacks them fails at startup and not on each
+    // request.
     await credentials.options();
     return credentials;
   } catch (cause) {
@@ -64,8 +87,9 @@ async function inClusterCredentials(port: string, folder: string | undefined): P
 }
 
 /**
- * Credentials for the current context of kubeconfig files. `files`: as KUBECONFIG lists them, the first one names the context; undefined:
- * the default files. Throws a Permanent that names the files when they cannot be used.
+ * Loads the credentials of the current kubeconfig context. `files` has the format of KUBECONFIG, and its
+ * first file chooses the context; undefined means the default files. Throws a Permanent that names the files
+ * if they cannot be used.
  */
 export async function kubeconfigCredentials(files: string | undefined): Promise<Credentials> {
   const config = await emptyConfig();
@@ -89,7 +113,7 @@ function credentialsOf(config: KubeConfig): Credentials {
   const cluster = config.getCurrentCluster();
   if (!cluster) throw new Error('it has no current context: set one, or pass another file');
   const server = new URL(cluster.server);
-  // plain HTTP is for a server on this machine; credentials are not sent over it
+  // Plain HTTP is meant for a server on this machine, so send no credentials over it.
   if (server.protocol === 'http:') return { server, options: async () => ({}) };
   return { server, options: () => securedBy(config, cluster.proxyUrl !== undefined) };
 }
@@ -98,9 +122,10 @@ async function securedBy(config: KubeConfig, proxied: boolean): Promise<RequestO
   const headers: Record<string, string> = {};
   const options: RequestOptions = { headers };
   await config.applyToHTTPSOptions(options);
-  // the client keeps the newline at the end of a token file, which no header may have
+  // The official client keeps the trailing newline of a token file, which is invalid in a header.
   if (headers.Authorization) headers.Authorization = headers.Authorization.trim();
-  // the client's agent is only needed for a proxy; our own keeps connections alive
+  // The official client's HTTP agent is needed only for a proxy. Otherwise use ours, which keeps connections
+  // alive.
   if (!proxied) delete options.agent;
   return options;
 }

@@ -1,4 +1,4 @@
-/** Reads the MysqlDatabases, and which of them a Mysql admits. */
+/** Lists MysqlDatabases, and determines which of them a Mysql admits as tenants. */
 
 import type { MysqlDatabase } from '../api/database.ts';
 import type { Mysql } from '../api/mysql.ts';
@@ -9,12 +9,16 @@ import { selects } from './selector.ts';
 const PAGE = 1_000;
 
 interface Scope {
-  /** Undefined: all. */
+  /** The namespace to list, or undefined for all namespaces. */
   readonly namespace?: string | undefined;
   readonly only?: (database: MysqlDatabase) => boolean;
 }
 
-/** Without those that are being deleted. Undefined: the installation lacks their CRD or the RBAC for it. That must not pass for none, which locks accounts. */
+/**
+ * Lists the MysqlDatabases in the scope, except those that are being deleted. Returns undefined if the
+ * installation lacks their CRD or the RBAC rules for it. Callers must not treat that as an empty list, which
+ * would lock the tenants' accounts.
+ */
 export async function readDatabases(
   cluster: Cluster,
   { namespace, only = () => true }: Scope,
@@ -39,7 +43,10 @@ export async function readDatabases(
 
 export type Consent = Readonly<Record<'admitted' | 'refused', readonly MysqlDatabase[]>>;
 
-/** Splits those that name this Mysql by spec.sharing. */
+/**
+ * Splits the MysqlDatabases that refer to this Mysql into admitted and refused ones. The Mysql admits its own
+ * namespace and those that `spec.sharing` allows.
+ */
 export async function byConsent(
   { metadata, spec: { sharing = {} } }: Mysql,
   databases: readonly MysqlDatabase[],
@@ -50,7 +57,8 @@ export async function byConsent(
   const allowed = new Set([metadata.namespace, ...namespaces]);
   const isAdmitted = (one: MysqlDatabase): boolean => allowed.has(one.metadata.namespace);
   if (selector && !databases.every(isAdmitted)) {
-    // matched here: in a query, the text of a label could be an expression
+    // Match the selector here and not on the API server, where a label's text could be parsed as a selector
+    // expression.
     for await (const page of cluster.pages('Namespace', { limit: PAGE }, signal))
       for (const { name, labels = {} } of page.map((one) => one.metadata))
         if (selects(selector, labels)) allowed.add(name);

@@ -21,8 +21,9 @@ const BINARY: Readonly<Record<string, number>> = {
 };
 
 /**
- * The value in base units (bytes, cores); undefined when the text is not a quantity. Equal quantities give equal numbers, however they are
- * written: a decimal unit becomes an exponent before the text is parsed, and a multiplication by a power of two does not round.
+ * The value in base units (bytes, cores); undefined when the text is not a quantity. Equal quantities give
+ * equal numbers, however they are written: a decimal unit becomes an exponent before the text is parsed, and
+ * a multiplication by a power of two does not round.
  */
 export function quantity(value: string | number): number | undefined {
   const match = /^([+-]?(?:\d+\.?\d*|\.\d+))(?:[eE]([+-]?\d+)|([numkMGTPE]|[KMGTPE]i))?$/.exec(String(value));

@@ -13,7 +13,7 @@ after(() => {
   }
 });
 
-/** A server that answers by `listener`, and a sender to it. */
+/** Starts an HTTP server with this listener, and creates a sender for it. */
 async function against(listener: RequestListener) {
   const server = createServer(listener);
   servers.push(server);

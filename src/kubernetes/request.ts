@@ -1,6 +1,7 @@
 /**
- * Sends JSON requests to the API server over connections that stay open. The official client would open a new TLS connection for each
- * request (measured). It also loses fields that its models do not know, and has no server-side apply for the status.
+ * Sends JSON requests to the API server over connections that stay open. The official client would open a new
+ * TLS connection for each request (measured). It also loses fields that its models do not know, and has no
+ * server-side apply for the status.
  */
 import * as http from 'node:http';
 import * as https from 'node:https';
@@ -18,23 +19,25 @@ export interface Request {
   readonly accept?: string;
 }
 
-/** Sends one request and gives the parsed body; throws Retryable or Permanent. */
+/**
+ * Sends one request to the API server and returns the parsed response body. Throws Retryable or Permanent.
+ */
 export type Send = (request: Request, signal: AbortSignal) => Promise<unknown>;
 
 interface Answer {
   readonly status: number;
-  /** Seconds that the server asks us to wait; NaN when it does not ask. */
+  /** The Retry-After header in seconds, or NaN if the response has none. */
   readonly retryAfter: number;
   readonly text: string;
 }
 
 /**
- * The most connections at once. At first there are only two: a cold start loses more time by the CPU of a TLS handshake than by waiting for
- * a free connection. Later there are enough for reconciles of several Mysqls, with 7 requests side by side each. If that is too much for the
- * API server, its own fairness limits it.
+ * The maximum number of concurrent connections to the API server. A cold start uses only two, because a TLS
+ * handshake costs it more time than waiting for a free connection. The later limit allows several reconciles
+ * with 7 parallel requests each. If that is too much, the API server's priority and fairness throttles it.
  */
 const SOCKETS = { atFirst: 2, later: 32 };
-/** After so many requests the cold start is over: one reconcile needs them. */
+/** The number of requests after which the cold start counts as over. It is what one reconcile needs. */
 const FIRST_REQUESTS = 8;
 
 export function sender(credentials: Credentials): Send {
@@ -51,7 +54,8 @@ export function sender(credentials: Credentials): Send {
     try {
       let answer = await exchange(request, credentials, agent, signal);
       if (answer.status === 429 && answer.retryAfter >= 0) {
-        // the API server did nothing with this request, so even a write may be sent again: once, and within the deadline
+        // The API server has not processed a throttled request, so even a write is safe to retry. Retry once,
+        // within the deadline.
         await pause(answer.retryAfter * 1_000, undefined, { signal });
         answer = await exchange(request, credentials, agent, signal);
       }
@@ -65,7 +69,10 @@ export function sender(credentials: Credentials): Send {
   };
 }
 
-/** The server may close an idle connection just when we use it again. That says nothing about the server: try once more on another one. */
+/**
+ * Sends a request, and retries once if the server closed the idle connection just as it was reused. Such a
+ * reset does not mean that the server is unhealthy.
+ */
 async function exchange(
   request: Request,
   credentials: Credentials,
@@ -130,15 +137,18 @@ async function once(
 }
 
 /**
- * Statuses after which the same request may succeed. So it may after 401: the token is read again, and an API server that has just started
- * may not know a valid token yet.
+ * The 4xx statuses after which a retry may succeed. They include 401, because the token is reread, and an API
+ * server that has just started may not yet recognise a valid token.
  */
 const RETRYABLE: ReadonlySet<number> = new Set([401, 408, 409, 410, 425, 429]);
 
-/** Retryable for these statuses and for 5xx, Permanent for all others, and for a field that the schema does not know. */
+/**
+ * Converts an HTTP error response into a Failure. The statuses in `RETRYABLE` and 5xx are Retryable. All
+ * others are Permanent, and so is the 500 for a field that is not in the schema.
+ */
 export function toFailure(what: string, status: number, body: string): Failure {
   const message = `${what}: ${status} ${statusMessageOf(body)}`;
-  // measured: when a field is not in the schema, server-side apply answers 500 and not 422
+  // Server-side apply was observed to respond 500, not 422, to a field that is not in the schema.
   const unknownField = status === 500 && body.includes('field not declared in schema');
   return RETRYABLE.has(status) || (status >= 500 && !unknownField)
     ? new Retryable(message, { code: status })
@@ -150,7 +160,7 @@ function statusMessageOf(body: string): string {
     const parsed: unknown = JSON.parse(body);
     if (typeof parsed === 'object' && parsed && 'message' in parsed) return String(parsed.message);
   } catch {
-    // a proxy in between may answer in its own words
+    // The body is not JSON, for example because it comes from a proxy.
   }
   return body.slice(0, 500);
 }

@@ -1,4 +1,4 @@
-/** Where each kind lives in the API (Kubernetes API reference). */
+/** The API version and the URL paths of each kind, as given in the Kubernetes API reference. */
 import { API_VERSION, DATABASE_PLURAL, PLURAL } from '../api/names.ts';
 import type { Kind } from './cluster.ts';
 
@@ -31,7 +31,7 @@ export const apiVersionOf = (kind: Kind): string => RESOURCES[kind].apiVersion;
 
 const root = (apiVersion: string): string => (apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`);
 
-/** All objects of a kind, in one namespace or in all. */
+/** Returns the URL path for the objects of a kind in one namespace, or in all namespaces if none is given. */
 export function collectionPath(kind: Kind, namespace?: string): string {
   const { apiVersion, plural } = RESOURCES[kind];
   return namespace === undefined

@@ -1,3 +1,5 @@
+/** Evaluates a Kubernetes label selector against a set of labels. */
+
 import type { LabelSelector } from 'kubernetes-types/meta/v1.d.ts';
 
 export type Labels = Readonly<Record<string, string>>;

@@ -1,19 +1,28 @@
 /**
- * status.observedVersions of both kinds. Some objects cause no events, so a reconcile records the versions
- * that it has acted on, and the resync compares them with the live ones.
+ * Builds and compares `status.observedVersions` of a Mysql or MysqlDatabase. Some objects are not watched, so
+ * a reconcile records the versions that it has acted on, and the resync compares them with the live ones.
  */
 import { Permanent } from '../errors.ts';
 import type { Cluster, Kind, Live } from './cluster.ts';
 
-/** By `Kind/name`, in the namespace of the object that has this status. */
+/**
+ * Object versions by `Kind/name`. The objects are in the namespace of the Mysql or MysqlDatabase whose status
+ * holds this map.
+ */
 export type Versions = Readonly<Record<string, string>>;
 
-/** A Deployment's change shows in its pods, and a ServiceAccount's deletion takes its token Secret along. */
+/**
+ * The unwatched kinds whose versions the resync compares. Deployments are left out because a change shows in
+ * their pods, and ServiceAccounts because deleting one also deletes its token Secret.
+ */
 export const COMPARED_KINDS: readonly Kind[] = ['Secret', 'ConfigMap', 'CronJob', 'Role', 'RoleBinding'];
 
 type Metadata = Live['metadata'];
 
-/** Empty: there is no such object. The archiver keeps annotating a CronJob, so only its spec counts. */
+/**
+ * Returns the version to record for an object, or '' if it does not exist. For a CronJob only changes of the
+ * spec count, because the archiver keeps updating its annotations.
+ */
 function versionOf(kind: Kind, metadata: Metadata | undefined): string {
   if (!metadata) return '';
   return kind === 'CronJob' ? `${metadata.uid}/${metadata.generation}` : metadata.resourceVersion;
@@ -25,7 +34,10 @@ export const versionEntry = (kind: Kind, name: string, metadata: Metadata | unde
 
 export const mergeVersions = (all: readonly (Versions | undefined)[]): Versions => Object.assign({}, ...all);
 
-/** `forbidden`: the installation gives no access to this namespace. Throws Retryable or Permanent. */
+/**
+ * Compares the recorded versions with those of the live objects. Returns `forbidden` if the operator has no
+ * access to the namespace. Throws Retryable or Permanent.
+ */
 export async function compareVersions(
   namespace: string,
   versions: Versions,

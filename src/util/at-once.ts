@@ -1,4 +1,9 @@
-/** Requests of one reconcile or resync. */
+/** Runs an asynchronous function on each item of a list, with limited concurrency. */
+
+/**
+ * The maximum number of items in progress at once. It bounds the parallel requests of one reconcile or
+ * resync.
+ */
 const AT_ONCE = 8;
 
 export async function eachAtOnce<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {

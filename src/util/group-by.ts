@@ -1,4 +1,6 @@
-/** Map.groupBy, for code that the plugin runs on Node 20. */
+/**
+ * Groups items by key like Map.groupBy, which the kubectl plugin cannot use because it must run on Node 20.
+ */
 export function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
   const groups = new Map<string, T[]>();
   for (const item of items) {

@@ -1,3 +1,6 @@
-/** At most so many characters. Half a surrogate pair would come back changed from the API server, and be written again for ever. */
+/**
+ * Truncates a text to a maximum length, with an ellipsis at the end. A split surrogate pair is replaced,
+ * because the API server would return it changed, and every reconcile would write the text again.
+ */
 export const shorten = (text: string, most: number): string =>
   (text.length > most ? `${text.slice(0, most - 1)}…` : text).toWellFormed();
