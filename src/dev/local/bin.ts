@@ -1,5 +1,8 @@
 #!/usr/bin/env node
-/** The installed `mysql-operator`. Older Nodes lack what the programs use, zstd for one, so there it starts the Node that the package brings. */
+/**
+ * The entry point of the installed `mysql-operator` command. Node versions before 24 lack features that the
+ * programs use, such as zstd, so on those it starts the Node binary that comes with the package.
+ */
 import { spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
@@ -7,7 +10,10 @@ import { whenInterrupted } from './interrupt.ts';
 
 const NODE_MAJOR = 24;
 
-/** An optional dependency, which its install script completes. Ends the process when it is absent. */
+/**
+ * Returns the path of the Node binary from the optional dependency `node`, whose install script downloads it.
+ * Exits the process if the binary is missing.
+ */
 function packagedNode(): string {
   try {
     return createRequire(import.meta.url).resolve('node/bin/node');
@@ -32,6 +38,7 @@ if (Number.parseInt(process.versions.node, 10) >= NODE_MAJOR) {
   child.once('exit', (code) => process.exit(code ?? 1));
   await whenInterrupted();
   if (isResync) child.kill();
-  // no signal: the terminal sends Ctrl-C to both, and a second one would cut the cleanup short
+  // Disconnect instead of sending a signal. The terminal sends Ctrl-C to the child too, and a second signal
+  // would cut its cleanup short.
   else if (child.connected) child.disconnect();
 }

@@ -1,4 +1,7 @@
-/** One client for the button of the page: it connects through the primary Service, waits for the greeting, and leaves. */
+/**
+ * The client behind the status page's Connect button. It connects through the primary Service, waits for the
+ * server's greeting, and disconnects.
+ */
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { MysqlRef } from '../../api/names.ts';
@@ -6,10 +9,10 @@ import type { EmbeddedCluster } from '../fakes/cluster.ts';
 import { HERE } from '../fakes/processes/index.ts';
 import type { Servers } from './servers.ts';
 
-/** The first byte of a greeting's payload. */
+/** The MySQL protocol version, which is the first byte of a greeting's payload. */
 const PROTOCOL = 10;
 
-/** False: no server has greeted. */
+/** Connects to the Mysql's primary and disconnects again. Returns true if a server sent its greeting. */
 export async function connectOnce(
   ref: MysqlRef,
   { clients }: EmbeddedCluster,

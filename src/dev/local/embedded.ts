@@ -1,4 +1,8 @@
-/** The whole loop on one machine. From the HTTP request on, the function runs as in production. */
+/**
+ * Starts everything that `npm start` runs on this machine: the embedded Kubernetes API, the event sources,
+ * the reconciler, the archiver, the resync and the status page. The reconciler receives its events over HTTP
+ * and runs the production code.
+ */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
@@ -43,21 +47,23 @@ import { writeOf } from './show/writes.ts';
 
 export interface Embedded extends AsyncDisposable {
   readonly cluster: EmbeddedCluster;
-  /** Address of the function. */
+  /** The URL to which events for the reconciler are posted. */
   readonly sink: string;
-  /** Address of the page that shows what happens. */
+  /** The URL of the status page. */
   readonly page: string;
-  /** Path of the file. */
+  /** The path of the kubeconfig file for the embedded Kubernetes API. */
   readonly kubeconfig: string;
   readonly counts: { readonly events: number; readonly passes: number; readonly writes: number };
-  /** Resolves when every one of these Mysqls is Ready; gives the names of their ONLINE members. */
+  /** Waits until all of these Mysqls are Ready, and returns the names of their ONLINE members. */
   readonly ready: (mysqls: readonly JsonObject[]) => Promise<string[]>;
 }
 
-/** Milliseconds. */
 const RESYNC_EVERY = 60_000;
 
-/** Throws InvalidOption. */
+/**
+ * Starts the embedded cluster and the operator on it. Throws InvalidOption if a port, file or folder in the
+ * options cannot be used.
+ */
 export async function startEmbedded(options: StartOptions, show: Show): Promise<Embedded> {
   await using cleanup = new AsyncDisposableStack();
   const counts = { events: 0, passes: 0, writes: 0 };
@@ -83,13 +89,13 @@ export async function startEmbedded(options: StartOptions, show: Show): Promise<
 
   const clock = () => new Date();
   const send = sender(await kubeconfigCredentials(api.kubeconfig));
-  // no image is pulled here: the Jobs need only its name
+  // The embedded cluster pulls no images, so any image name will do for the Jobs.
   const config = readConfig({ PORT: `${options.port}`, OPERATOR_IMAGE: 'mysql-operator' }, undefined);
   const server = await startFunction({
     config,
     progress: servers?.progress ?? (async (address) => cluster.jobs.percentAt(address)),
     doorbell: servers?.doorbell ?? (async (address) => cluster.clients.answerAt(address)),
-    // a modelled pod that is ready has nothing that could fail
+    // A simulated pooler pod cannot fail once it is ready, so its login check always succeeds.
     pooler: servers?.pooler ?? (async () => ({ is: 'served' })),
     poolerPasswords: servers?.poolerPasswords ?? { lacking: async () => [], send: () => undefined },
     log: show.log,
@@ -200,7 +206,10 @@ function locked(file: string): () => void {
   }
 }
 
-/** The cluster that the file holds. Its kubeconfig is kept beside it, so that a shell that names it finds the cluster again. */
+/**
+ * Loads the cluster that is saved in the `--data` file. The kubeconfig gets a fixed path beside that file, so
+ * that a shell's exported KUBECONFIG still works after a restart.
+ */
 function restored(file: string): Restored & { readonly kubeconfig: string } {
   try {
     return { ...restoreFrom(file), kubeconfig: resolve(`${file}.kubeconfig`) };
@@ -248,7 +257,7 @@ function showReadiness({ api }: EmbeddedCluster, show: Show, servers: Servers | 
   });
 }
 
-/** Shows each new answer to a MysqlDatabase. */
+/** Prints the Ready condition of a MysqlDatabase whenever its message changes. */
 function showDatabases({ api }: EmbeddedCluster, show: Show): () => void {
   return api.onChange(({ type, before, stored: { object, namespace, name } }) => {
     if (object.kind !== DATABASE_KIND || type === 'DELETED') return;
@@ -257,7 +266,7 @@ function showDatabases({ api }: EmbeddedCluster, show: Show): () => void {
   });
 }
 
-/** Shows how the containers of backup Jobs end. */
+/** Prints the outcome of each container of a backup or restore Job when the container terminates. */
 function showSteps({ api, jobs }: EmbeddedCluster, show: Show): () => void {
   return api.onChange(({ before, stored: { object } }) => {
     if (object.kind !== 'Pod') return;
@@ -265,7 +274,10 @@ function showSteps({ api, jobs }: EmbeddedCluster, show: Show): () => void {
   });
 }
 
-/** Somebody uses the databases: each gets a transaction a second, so that there is something to lose and to restore. */
+/**
+ * Simulates an application that writes one transaction a second to each Mysql, so that there is data to lose
+ * and to restore. Returns a function that stops the writes.
+ */
 function use({ api, model }: EmbeddedCluster): () => void {
   const kind = api.kindOf(API_VERSION, KIND);
   const timer = setInterval(() => {
@@ -275,7 +287,7 @@ function use({ api, model }: EmbeddedCluster): () => void {
   return () => clearInterval(timer);
 }
 
-/** The UUID in the GTIDs of their transactions. */
+/** The UUID in the GTIDs of the simulated application's transactions. */
 const CLIENTS = 'c11e0000-0000-4000-8000-000000000000';
 
 function whenReady({ api }: EmbeddedCluster, mysqls: readonly JsonObject[]): Promise<string[]> {

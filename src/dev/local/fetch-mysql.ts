@@ -1,13 +1,16 @@
-/** `--fetch-mysql`: a server from conda-forge, kept in the user's cache. */
+/** Implements `--fetch-mysql`, which downloads MySQL from conda-forge into the user's cache folder. */
 import { spawnSync } from 'node:child_process';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { InvalidOption } from './options.ts';
 
-/** One that the tests run on. */
+/** The MySQL version that `--fetch-mysql` downloads. It is one of the versions that the tests run on. */
 export const FETCHED_VERSION = '8.4.2';
 
-/** Returns the folder with mysqld. Progress goes to standard error, so `--json` stays JSON. Throws InvalidOption. */
+/**
+ * Downloads MySQL unless it is cached, and returns the folder with mysqld. Progress goes to standard error,
+ * so that the output of `--json` stays valid. Throws InvalidOption if the download fails.
+ */
 export function fetchMysql(): string {
   const cache = process.env.XDG_CACHE_HOME || join(homedir(), '.cache');
   const folder = join(cache, 'mysql-operator', `mysql-${FETCHED_VERSION}`);

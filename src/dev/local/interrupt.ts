@@ -1,10 +1,10 @@
-/** When a local run has to end. */
+/** Detects when a local run of the operator has to shut down. */
 
 const POLL_MS = 1_000;
 
 /**
- * Resolves at Ctrl-C or SIGTERM, when npm is gone, which passes no signal on, and when bin.ts disconnects. A second Ctrl-C ends the process at
- * once, as Node does by itself.
+ * Resolves on Ctrl-C or SIGTERM, when the launcher in bin.ts disconnects, or when the parent npm process has
+ * exited, since npm forwards no signal. A second Ctrl-C ends the process at once, which is Node's default.
  */
 export const whenInterrupted = (): Promise<void> =>
   new Promise((resolve) => {

@@ -1,13 +1,16 @@
-/** Two runs on the same file would undo each other's work: the first one locks it. */
+/** Locks the `--data` file, because two runs on the same file would overwrite each other's changes. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { COMMAND } from './invocation.ts';
 import { isRunning } from './running.ts';
 
-/** Returns what unlocks it. Throws an Error that names the process that has it. */
+/**
+ * Locks the file and returns a function that unlocks it. If another process holds the lock, throws an Error
+ * with that process's id.
+ */
 export function lock(file: string): () => void {
   const path = `${file}.lock`;
   const holder = Number(readIfThere(path));
-  // a run that was killed leaves its lock behind
+  // A run that was killed leaves its lock file behind, so check that the holder still runs.
   if (holder && holder !== process.pid && isRunning(holder))
     throw new Error(`${file} is in use by another ${COMMAND}, process ${holder}`);
   writeFileSync(path, `${process.pid}`);

@@ -1,9 +1,14 @@
-/** Something that runs and can be lost for a while, as the event source is when Knative replaces its adapter. */
+/** Simulates the outage of the event source that occurs when Knative replaces its adapter. */
+
+/** A running service that can be stopped for a given time, after which it restarts by itself. */
 export interface Losable extends AsyncDisposable {
   lose(milliseconds: number): Promise<void>;
 }
 
-/** `start` returns what stops it. */
+/**
+ * Starts a service and returns a handle for suspending it. `start` must start the service and return a
+ * function that stops it.
+ */
 export function losable(start: () => () => Promise<void>): Losable {
   let stop: (() => Promise<void>) | undefined = start();
   let comesBack: NodeJS.Timeout | undefined;

@@ -1,4 +1,7 @@
-/** `npm start`: the whole loop on one machine, or the function alone against a real cluster. */
+/**
+ * The entry point of `npm start`. It runs the whole operator on an embedded cluster, or only the reconciler
+ * against a real cluster.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { startFunction } from '../../controller/function.ts';
 import { Permanent } from '../../errors.ts';
@@ -14,7 +17,7 @@ import { introduction } from './show/introduction.ts';
 import { Show } from './show/show.ts';
 
 const interrupted = whenInterrupted();
-// as in `npm start | head`
+// Exit quietly when standard output is closed, as in `npm start | head`.
 process.stdout.on('error', () => process.exit(1));
 
 async function main(): Promise<number> {

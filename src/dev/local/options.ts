@@ -1,4 +1,4 @@
-/** The command line of `npm start`. */
+/** Parses and validates the command line of `npm start`. */
 import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../util/message-of.ts';
@@ -12,7 +12,7 @@ export interface StartOptions {
   readonly help: boolean;
   readonly once: boolean;
   readonly format: Format;
-  /** File to apply; undefined: none. */
+  /** The YAML file to apply at the start, or undefined to apply nothing. */
   readonly file: string | undefined;
   readonly port: number;
   readonly apiPort: number;
@@ -21,17 +21,17 @@ export interface StartOptions {
   /** Seconds until --once gives up. */
   readonly timeout: number;
   readonly data: string | undefined;
-  /** The folder with the buckets of backups; undefined: they are in memory. */
+  /** The folder that holds the backup buckets, or undefined to keep them in memory. */
   readonly buckets: string | undefined;
   readonly kubeconfig: string | undefined;
-  /** The MySQL servers are modelled although there may be real ones on this machine. */
+  /** True to simulate the MySQL servers even if mysqld is installed. */
   readonly model: boolean;
-  /** Folder with mysqld and mysql; undefined: they are on the PATH. */
+  /** The folder with mysqld and mysql, or undefined to search the PATH. */
   readonly mysqld: string | undefined;
   readonly fetchMysql: boolean;
 }
 
-/** The message names the option and the way out. */
+/** A command-line option cannot be used. The message names the option and says how to correct it. */
 export class InvalidOption extends Error {
   override readonly name = 'InvalidOption';
 }
@@ -63,7 +63,7 @@ sample Mysql, and prints the changes of state and the failures. Press Ctrl-C to 
   --kubeconfig FILE   run only the reconciler here, against the real cluster of this kubeconfig
   --help              print this text`;
 
-/** Throws InvalidOption. */
+/** Parses the arguments and fills in the defaults. Throws InvalidOption for a wrong value or combination. */
 export function parseOptions(args: readonly string[]): StartOptions {
   const values = parse(args);
   const number = (
@@ -101,7 +101,8 @@ export function parseOptions(args: readonly string[]): StartOptions {
       `--buckets ${values.buckets}: there is no such folder. Make it, and in it a folder for each bucket`,
     );
   }
-  // the user may have changed the sample in a cluster that comes back: it is not applied again
+  // Do not apply the sample again to a cluster that resumes from `--data`, because the user may have changed
+  // it.
   const comesBack = values.data !== undefined && !values.once && existsSync(values.data);
   const sample = values['no-sample'] || comesBack ? undefined : SAMPLE;
   return {

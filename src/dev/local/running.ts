@@ -1,4 +1,4 @@
-/** Whether there is a process with this pid, whoever it belongs to. */
+/** Returns true if a process with this pid exists, even if it belongs to another user. */
 export function isRunning(pid: number): boolean {
   try {
     process.kill(pid, 0);

@@ -1,4 +1,4 @@
-/** Real MySQL servers for `npm start`, and a real client's way to their primary. */
+/** Runs real MySQL servers for `npm start`, and forwards local ports to their Services. */
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type MysqlRef, poolerName, primaryServiceName, readServiceName } from '../../api/names.ts';
@@ -34,7 +34,7 @@ import type { Show } from './show/show.ts';
 
 export interface Servers extends AsyncDisposable {
   readonly version: string;
-  /** The client that belongs to them. */
+  /** The path of the `mysql` client from the same installation as the servers. */
   readonly client: string;
   readonly processes: Processes;
   readonly members: Members;
@@ -44,19 +44,27 @@ export interface Servers extends AsyncDisposable {
   readonly pooler: AskPooler;
   readonly poolerPasswords: PoolerPasswords;
   readonly read: ArchivePorts['read'];
-  /** From now on, pods find the Services of this cluster, and these addresses in place of the given names. */
+  /**
+   * Lets the pods' processes resolve the Services of `api`. `names` maps further in-cluster addresses to
+   * their local replacements.
+   */
   connect(api: Api, names: Readonly<Record<string, string>>): void;
-  /** The local port that leads to the primary of a Mysql. */
+  /** Returns the local port that forwards to the primary of a Mysql. */
   primaryPort(ref: MysqlRef): Promise<number>;
   readPort(ref: MysqlRef): Promise<number>;
   poolerPort(ref: MysqlRef): Promise<number>;
 }
 
-/** A port of its own for the primary of each Mysql, from this one on. */
+/**
+ * The first local port to try when forwarding to a primary or a pooler. Each gets its own port from here up.
+ */
 const FIRST_PORT = 13_306;
 const FOLDER = join(podsFolder(), 'mysql-operator-');
 
-/** `data`: the file of the cluster. Then the volumes are kept beside it. */
+/**
+ * Sets up the runner of the pods' processes and a local object store. If `data` names the file in which the
+ * cluster is saved, the volumes are kept beside that file.
+ */
 async function startServers(
   installation: Installation,
   buckets: Buckets,
@@ -85,14 +93,14 @@ async function startServers(
       resolve: (text) => {
         const known = names[text];
         if (known) return known;
-        // the headless Service stands for all of its pods
+        // The address of a headless Service resolves to the local addresses of all its pods.
         return text.replace(/^([^.:]+)\.([^.:]+)\.svc:\d+$/, (whole, service, namespace) => {
           const ports = api ? portsOf(api, processes.book, namespace, service) : [];
           return ports.map((port) => `${HERE}:${port}`).join() || whole;
         });
       },
       reach,
-      // set by test/workload/local.ts
+      // POD_CGROUPS is set by test/workload/local.ts.
       cgroups: JSON.parse(process.env.POD_CGROUPS ?? '{}'),
       env: () => ({ STORE_ENDPOINT: store.url }),
     }),
@@ -126,7 +134,7 @@ async function startServers(
   };
 }
 
-/** Removes what processes have left that were killed. */
+/** Removes the temporary folders that killed runs have left behind. */
 function removeLeftovers(): void {
   for (const name of readdirSync(podsFolder())) {
     const path = join(podsFolder(), name);
@@ -135,12 +143,15 @@ function removeLeftovers(): void {
     try {
       rmSync(path, { recursive: true, force: true });
     } catch {
-      // it belongs to another user
+      // The folder belongs to another user, so leave it.
     }
   }
 }
 
-/** Undefined: the servers are modelled. Says why, and what to install. */
+/**
+ * Sets up real MySQL servers, or returns undefined if the servers are to be simulated. Unless the user chose
+ * the simulation, it prints why real ones are unavailable.
+ */
 export async function realServers(
   options: StartOptions,
   buckets: Buckets,
@@ -150,7 +161,8 @@ export async function realServers(
   const modelled = (why: string): undefined => {
     show.say(`The MySQL servers are modelled${why}`, { mysqld: null });
   };
-  // the pod scripts need bash 4.2 and GNU's tools. Who names a folder may have installed them
+  // The pod scripts need bash 4.2 and the GNU tools. Outside Linux, assume that only a user who passes
+  // `--mysqld` has installed them.
   if (process.platform !== 'linux' && options.mysqld === undefined) {
     if (options.fetchMysql) throw new InvalidOption('--fetch-mysql: real servers need Linux. Leave it out');
     return modelled(', because real ones need Linux.');

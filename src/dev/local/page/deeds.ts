@@ -1,4 +1,7 @@
-/** What the buttons of the page do: what the README suggests, by the same requests that kubectl would send. */
+/**
+ * The actions behind the buttons of the status page. They change the cluster with the same requests that
+ * kubectl would send.
+ */
 import { readFileSync } from 'node:fs';
 import type { Mysql } from '../../../api/mysql.ts';
 import { API_VERSION, backupName, KIND, type MysqlRef } from '../../../api/names.ts';
@@ -6,14 +9,17 @@ import type { EmbeddedCluster } from '../../fakes/cluster.ts';
 import { type JsonObject, textAt } from '../../fakes/kubernetes/index.ts';
 import { applyCommand, samplePath } from '../../paths.ts';
 
-/** Takes what it does and says in a line what it has done. Throws an Error with the way out. */
+/**
+ * Performs a button's action on a Mysql, and returns one line that describes what was done. If the action is
+ * not possible, it throws an Error that tells the user what to do.
+ */
 export type Deed = (ref: MysqlRef) => string | Promise<string>;
 
-/** Resolves with whether a server has answered. */
+/** Connects to a Mysql's primary, and resolves to true if a server responded. */
 export type Connect = (ref: MysqlRef) => Promise<boolean>;
 
 const MOST = 9;
-/** Milliseconds. */
+/** How long the "Lose events" button stops the event source. */
 const SOURCE_AWAY = 60_000;
 
 export function deedsOn(

@@ -1,4 +1,7 @@
-/** How far members are behind their primary. The status of a Mysql does not tell it, because it changes all the time, so the servers are asked. */
+/**
+ * Measures for the status page how far the members are behind their primary. It queries the servers, because
+ * the figure changes too often to be in the status of a Mysql.
+ */
 import type { Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../../api/mysql.ts';
 import { certificateName, secretName } from '../../../api/names.ts';
@@ -9,7 +12,7 @@ import type { Members } from '../../../mysql/members.ts';
 import { memberOf } from '../../../mysql/pods.ts';
 import { type Api, nameOf, namespaceOf } from '../../fakes/kubernetes/index.ts';
 
-/** Transactions that the primary has and the member has not executed, by the name of the member. */
+/** For each member's name, the number of the primary's transactions that the member has not executed yet. */
 export type Lag = Readonly<Record<string, number>>;
 
 export async function lagOf(api: Api, members: Members, mysql: Mysql, signal: AbortSignal): Promise<Lag> {

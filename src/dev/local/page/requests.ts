@@ -1,9 +1,12 @@
-/** Every request to the function, with its answer, however it was sent. Node itself tells of them, so the function need not know. */
+/**
+ * Observes every event request to the reconciler and its response, from any sender. It uses Node's
+ * diagnostics channels, so the reconciler needs no hook for it.
+ */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
 export interface Answered {
-  /** ce-type and ce-subject, as far as they are there. */
+  /** The request's `ce-type` header. Like `subject`, it is empty if the header is missing. */
   readonly type: string;
   readonly subject: string;
   readonly status: number;
@@ -15,7 +18,10 @@ interface Exchange {
   readonly response: ServerResponse;
 }
 
-/** `port`: of the function. Returns what ends it. */
+/**
+ * Calls back at the start and at the end of each POST request to the reconciler's `port`. Returns a function
+ * that unsubscribes.
+ */
 export function followRequests(
   port: number,
   { begun, answered }: { readonly begun: () => void; readonly answered: (one: Answered) => void },

@@ -1,4 +1,7 @@
-/** The page of `npm start`: one file of HTML, what happens as server-sent events, and the buttons. It is there for people on this machine alone. */
+/**
+ * Serves the status page of `npm start`: one HTML file, live updates as server-sent events, and the buttons'
+ * actions. It accepts only requests from this machine.
+ */
 import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -18,7 +21,7 @@ export interface PageOptions {
   readonly cluster: EmbeddedCluster;
   readonly members: Members;
   readonly show: Show;
-  /** The address of the function. */
+  /** The URL to which events for the reconciler are posted. */
   readonly sink: string;
   readonly port: number;
   readonly connect: Connect;
@@ -30,9 +33,9 @@ export interface Page extends AsyncDisposable {
 }
 
 const HTML = new URL('index.html', import.meta.url);
-/** Where the first picture stands in the file. */
+/** The placeholder in the HTML file that is replaced with the initial state as JSON. */
 const PLACE = '/* picture */';
-/** Milliseconds. */
+/** The delay for which changes are collected into one update of the page. */
 const [BURST, LAG_EVERY] = [150, 2_000];
 const MOST_ROWS = 200;
 
@@ -108,7 +111,7 @@ export async function servePage(options: PageOptions): Promise<Page> {
     text: `${status} after ${milliseconds} ms: ${MEANING[status] ?? 'unexpected status'}`,
   });
 
-  /** Nobody is asked while nobody looks. */
+  /** The timer that measures replica lag. It queries the members only while a browser has the page open. */
   const lag = setInterval(async () => {
     if (watchers.size === 0) return;
     const signal = AbortSignal.timeout(LAG_EVERY);
@@ -136,7 +139,7 @@ export async function servePage(options: PageOptions): Promise<Page> {
       response.writeHead(200, {
         'content-type': 'text/html; charset=utf-8',
         'cache-control': 'no-store',
-        // no other page may show this one and lead a click to its buttons
+        // Forbid framing, so that no other site can trick the user into clicking the buttons.
         'content-security-policy': "frame-ancestors 'none'",
       });
       response.end(readFileSync(HTML, 'utf8').replace(PLACE, () => first));
@@ -168,7 +171,7 @@ export async function servePage(options: PageOptions): Promise<Page> {
 
   const stops = [
     show.onRow((row) => {
-      // requests are shown with their answers, whoever has sent them
+      // Skip the rows about delivered events, because `followRequests` below adds a row for every request.
       if (row.what !== 'nudge' && (row.what !== 'event' || row.colour === 'red')) add(row);
     }),
     api.onChange(tell),
@@ -196,7 +199,10 @@ export async function servePage(options: PageOptions): Promise<Page> {
   };
 }
 
-/** `/apis/v1/namespaces/default/pods/db-0` is `pods default/db-0`. */
+/**
+ * Returns a short label for a CloudEvent. For example, the subject `/apis/v1/namespaces/default/pods/db-0`
+ * becomes `pods default/db-0`.
+ */
 function inWords(type: string, subject: string): string {
   const [, namespace, resource, name] = /\/namespaces\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(subject) ?? [];
   const about = name ? `${resource} ${namespace}/${name}` : subject;

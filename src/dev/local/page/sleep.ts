@@ -1,17 +1,27 @@
-/** When the function would be asleep on Knative. Here it is a part of this process, so only its requests can tell. */
+/**
+ * Estimates for the status page when Knative would have scaled the reconciler to zero. Locally the reconciler
+ * always runs in this process, so the estimate comes from the times of its requests.
+ */
 
-/** Milliseconds without a request after which Knative takes the pod away (knative/base/function.yaml). */
+/**
+ * The time without a request after which Knative removes the reconciler's pod (knative/base/function.yaml).
+ */
 export const WINDOW = 30_000;
 
 export interface Spell {
   readonly from: number;
-  /** Undefined: it is awake. */
+  /** When the reconciler would have scaled to zero, or undefined if it would still be running. */
   readonly to: number | undefined;
 }
 
-/** All times are in milliseconds since 1970. */
+/**
+ * Tracks the periods in which the reconciler would have a pod on Knative. All times are in milliseconds since
+ * the epoch.
+ */
 export class Sleep {
-  /** When it was awake, the last time at the end. */
+  /**
+   * The start and the last request activity of each period in which the reconciler was awake, oldest first.
+   */
   readonly #spells: { from: number; last: number }[] = [];
   #underWay = 0;
 

@@ -1,17 +1,20 @@
-/** Describes for a person how the containers of backup Jobs have ended. */
+/** Describes the outcome of each container of a backup or restore Job, for the output of `npm start`. */
 
 import { LABEL } from '../../../api/names.ts';
 import { parseTerminationMessage } from '../../../backup/status/termination-message.ts';
 import { at, type JsonObject, nameOf, namespaceOf, objectsAt, textAt } from '../../fakes/kubernetes/index.ts';
 
 export interface StepEnd {
-  /** `Pod default/mysql-sample-backup-29959440-x7k2p`. */
+  /** The container's pod, such as `Pod default/mysql-sample-backup-29959440-x7k2p`. */
   readonly subject: string;
   readonly text: string;
   readonly failed: boolean;
 }
 
-/** The containers that have ended since `before`. `logOf` gives the log of a container. */
+/**
+ * Returns the outcomes of the pod's containers that have terminated since its earlier version `before`.
+ * `logOf` returns the log of a container.
+ */
 export function stepEnds(
   pod: JsonObject,
   before: JsonObject | undefined,
@@ -24,7 +27,7 @@ export function stepEnds(
     .map(({ name, state }) => {
       const failed = at(state, 'terminated', 'exitCode') !== 0;
       const words = wordsFor(textAt(state, 'terminated', 'message') ?? '');
-      // each line of a log begins with its time
+      // Fall back to the last log line, without the timestamp at its start.
       const lastLine = logOf(namespaceOf(pod), nameOf(pod), String(name)).trim().split('\n').at(-1);
       const text = words || lastLine?.replace(/^\S+ /, '') || 'done';
       return { subject: `Pod ${namespaceOf(pod)}/${nameOf(pod)}`, text: `${String(name)}: ${text}`, failed };

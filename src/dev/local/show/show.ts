@@ -1,4 +1,4 @@
-/** Prints one line for everything that happens: text for a person, or JSON. */
+/** Prints the progress of `npm start` as text or JSON, and passes the same rows to the status page. */
 import { styleText } from 'node:util';
 import type { Condition } from '../../../api/mysql.ts';
 import { type MysqlRef, refKey } from '../../../api/names.ts';
@@ -18,7 +18,7 @@ export type Format = 'summary' | 'verbose' | 'json';
 
 type Colour = 'green' | 'yellow' | 'red' | 'cyan' | 'dim' | 'bold';
 
-/** One thing that has happened. */
+/** One line of the activity feed, such as an event, an API write or a change of state. */
 export interface Row {
   readonly what: string;
   readonly colour: Colour;
@@ -26,7 +26,10 @@ export interface Row {
   readonly text: string;
 }
 
-/** Wide enough for the longest name of the sample: `PodDisruptionBudget default/mysql-sample`. */
+/**
+ * The width of the subject column. It fits the sample's longest name, `PodDisruptionBudget
+ * default/mysql-sample`.
+ */
 const SUBJECT_WIDTH = 40;
 /** The HTTP status with which the reconciler accepts an event. */
 const ACCEPTED = 204;
@@ -38,13 +41,16 @@ export class Show {
   readonly #format: Format;
   readonly #print: (line: string) => void;
   readonly #started = performance.now();
-  /** The last line for a reconcile of each Mysql. A reconcile that wrote nothing and would repeat that line is not shown. */
+  /**
+   * The last line for a reconcile of each Mysql. A reconcile that wrote nothing and would repeat that line is
+   * not shown.
+   */
   readonly #said = new Map<string, string>();
-  /** The command that leads to the primary, by Mysql. */
+  /** The `mysql` command line that connects to each primary or pooler, by the Service's `namespace/name`. */
   readonly clients = new Map<string, string>();
   readonly #listeners = new Set<(row: Row) => void>();
   #ended = false;
-  /** The log of the function. */
+  /** The logger for the reconciler and the archiver. */
   readonly log = createLog('warn', { write: (line) => this.#logged(line) });
 
   constructor(format: Format, print: (line: string) => void = console.log) {
@@ -52,7 +58,7 @@ export class Show {
     this.#print = print;
   }
 
-  /** Also tells the listener of every row, until the returned function is called. */
+  /** Calls the listener with every row, printed or not. Returns a function that unsubscribes it. */
   onRow(listener: (row: Row) => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
@@ -104,11 +110,12 @@ export class Show {
   }
 
   reconcile(ref: MysqlRef, { state, message, writes, failure }: ReconcileResult): void {
-    // the event of a Service also asks for a Mysql of the Service's own name
+    // An event about a Service such as `shop-read` also reconciles a Mysql of that full name, which rarely
+    // exists. Hide the resulting `Gone`.
     if (state === 'Gone' && WATCHED.some((one) => one.isSuffixOptional && one.suffix?.test(ref.name))) return;
     const key = refKey(ref);
     const isDispatch = key === refKey(TENANT_SCAN_SUBJECT);
-    // each object gets a line of its own
+    // A successful scan of MysqlDatabases needs no line, because each MysqlDatabase gets its own.
     if (isDispatch && !failure) return;
     const colour = failure ? 'red' : state === 'Healthy' ? 'green' : 'yellow';
     const text = `${state}: ${message}${failure ? ` (${failure.message})` : ''}`;
@@ -129,7 +136,10 @@ export class Show {
     );
   }
 
-  /** Reports a change of a Mysql's Ready condition. The summary omits it, since `reconcile` prints its message. */
+  /**
+   * Reports a change of a Mysql's Ready condition. The summary omits it, since `reconcile` prints its
+   * message.
+   */
   ready(key: string, ready: boolean, message: string): void {
     this.#row(
       { ...readiness(ready), subject: `Mysql ${key}`, text: message },
@@ -146,7 +156,7 @@ export class Show {
     );
   }
 
-  /** How a person gets to the primary. A password that the operator made needs no quotes. */
+  /** Prints the `mysql` command that connects as root on a forwarded port, unless it was printed before. */
   client(key: string, mysql: string, port: number, password: string): void {
     const command = `${mysql} -h 127.0.0.1 -P ${port} -u root -p'${password.replaceAll("'", "'\\''")}'`;
     if (this.clients.get(key) === command) return;
@@ -157,15 +167,16 @@ export class Show {
     );
   }
 
-  /** The last line. Nothing is shown after it, although much still happens while everything ends. */
+  /** Prints the result of `--once` as the last line. Rows that arise during the shutdown are suppressed. */
   result(object: Readonly<Record<string, unknown>>): void {
     this.#print(JSON.stringify(object));
     this.#ended = true;
   }
 
   /**
-   * The answer to a rejected event has no body, so a person who posted it by hand sees the reason here. Failed reconciles are in the log too,
-   * but `reconcile` has shown them already. All other lines are faults of ours.
+   * Handles a line of the operator's log. It prints why an event was rejected, because the HTTP response has
+   * no body. It drops other warnings, since `reconcile` already prints failed reconciles. Errors indicate
+   * bugs in the operator, and are printed as they are.
    */
   #logged(line: string): void {
     const { level, msg, why } = JSON.parse(line) as Readonly<Record<string, unknown>>;

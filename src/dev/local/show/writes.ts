@@ -1,13 +1,13 @@
-/** Describes a write to the API server for a person. */
+/** Describes a write to the API server, for the output of `npm start`. */
 
 import { LABEL } from '../../../api/names.ts';
 import type { Request } from '../../../kubernetes/request.ts';
 import { type JsonObject, textAt } from '../../fakes/kubernetes/index.ts';
 
 export interface Write {
-  /** `Service default/mysql-sample-read`. */
+  /** The object that was written, such as `Service default/mysql-sample-read`. */
   readonly object: string;
-  /** `applied`, `status applied`, `created`, … */
+  /** What was done to the object, such as `applied`, `status applied` or `created`. */
   readonly verb: string;
 }
 
@@ -15,11 +15,11 @@ const VERBS = { POST: 'created', PATCH: 'patched', DELETE: 'deleted' } as const;
 const PATH =
   /^\/apis?\/(?:[^/]+\/)?v[^/]+\/namespaces\/(?<namespace>[^/]+)\/(?<plural>[^/]+)(?:\/(?<named>[^/]+))?(?:\/(?<part>[^/]+))?$/;
 
-/** Undefined: the request is a read. */
+/** Describes the write that a request makes, or returns undefined if the request is a read. */
 export function writeOf({ method, path, body, contentType }: Request): Write | undefined {
   if (method === 'GET') return undefined;
   const { namespace, plural = path, named, part } = PATH.exec(path)?.groups ?? {};
-  // the body of a deletion holds its options, not the object
+  // The body of a DELETE request holds DeleteOptions, not the object.
   const sent = method === 'DELETE' ? undefined : (body as JsonObject | undefined);
   const kind = textAt(sent, 'kind') ?? plural;
   if (kind === 'Event') {
