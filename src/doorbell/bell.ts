@@ -21,10 +21,11 @@ const DIAL_EVERY = 50;
  */
 const MOST_DIALS = 5;
 /**
- * The backoff between notifications to the reconciler, which doubles each time. They are repeated because any
- * of them may be lost.
+ * The first delay before the reconciler is notified again, in case a notification was lost. It doubles each
+ * time.
  */
-const [FIRST_PAUSE, LONGEST_PAUSE] = [1_000, 15_000];
+const FIRST_PAUSE = 1_000;
+const LONGEST_PAUSE = 15_000;
 
 export class Bell {
   readonly #options: BellOptions;

@@ -12,11 +12,10 @@ import type { Gate } from './gate.ts';
 import type { Head } from './relay.ts';
 import { type Traits, traitsOf } from './session/traits.ts';
 
-/**
- * The range of client ids lies above the ids that servers reach, and stays positive for drivers that read ids
- * as signed 32-bit integers.
- */
-const [FIRST_ID, IDS_END] = [2 ** 30, 2 ** 31];
+/** The lowest connection id that the pooler assigns to a client. It is above the ids that servers reach. */
+const FIRST_ID = 2 ** 30;
+/** The exclusive upper bound of client ids. It keeps them positive for drivers that read them as signed. */
+const IDS_END = 2 ** 31;
 const KILL = traitsOf('KILL 0');
 
 export class Clients {

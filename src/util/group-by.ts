@@ -1,3 +1,5 @@
+/** A replacement for Map.groupBy on older Node versions. */
+
 /**
  * Groups items by key like Map.groupBy, which the kubectl plugin cannot use because it must run on Node 20.
  */

@@ -1,3 +1,5 @@
+/** Checks whether the process that left a lock or a temporary folder is still running. */
+
 /** Returns true if a process with this pid exists, even if it belongs to another user. */
 export function isRunning(pid: number): boolean {
   try {

@@ -63,10 +63,14 @@ export interface Ok extends Ending {
 }
 
 /**
- * The data of the state-change and GTID session trackers does not begin with a length-encoded string, so it
- * is not parsed.
+ * The type code SESSION_TRACK_STATE_CHANGE. Its data does not begin with a length-encoded string, and is
+ * skipped.
  */
-const [STATE_CHANGE, GTIDS] = [2, 3];
+const STATE_CHANGE = 2;
+/**
+ * The type code SESSION_TRACK_GTIDS. Its data does not begin with a length-encoded string, and is skipped.
+ */
+const GTIDS = 3;
 
 /** Parses an OK packet from a connection that has the capability CLIENT_SESSION_TRACK. */
 export function parseOk(payload: Buffer): Ok {

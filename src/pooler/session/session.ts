@@ -32,10 +32,14 @@ export interface Tracking {
 }
 
 /**
- * The delays before a pinned session is probed again. A busy client should not be probed after each
- * statement, and a failed probe is retried because the missing grant may arrive.
+ * The minimum interval between probes of a pinned session, so that a busy client is not probed after each
+ * statement.
  */
-const [PROBE_AGAIN_MS, RETRY_PROBE_MS] = [500, 3_000];
+const PROBE_AGAIN_MS = 500;
+/**
+ * The delay before a failed call of the probe procedure is retried, since a missing grant may have arrived.
+ */
+const RETRY_PROBE_MS = 3_000;
 
 const HAS_BACKSLASH_BYTES = /big5|cp932|gbk|gb18030|sjis/;
 const WRITE_TIMEOUT = 'net_write_timeout';

@@ -10,11 +10,10 @@ export interface StatementText {
   readonly traits: Traits;
 }
 
-/**
- * The estimated memory overhead, besides the SQL itself, of each client's prepared statement and of each
- * distinct text.
- */
-const [STATEMENT_BYTES, TEXT_BYTES] = [200, 300];
+/** The estimated memory for one client's prepared statement, not counting its SQL. */
+const STATEMENT_BYTES = 200;
+/** The estimated memory overhead of each distinct SQL text. */
+const TEXT_BYTES = 300;
 
 export class StatementTexts {
   readonly #texts = new Map<string, StatementText & { uses: number }>();

@@ -36,7 +36,8 @@ const HTML = new URL('index.html', import.meta.url);
 /** The placeholder in the HTML file that is replaced with the initial state as JSON. */
 const PLACE = '/* picture */';
 /** The delay for which changes are collected into one update of the page. */
-const [BURST, LAG_EVERY] = [150, 2_000];
+const BURST = 150;
+const LAG_EVERY = 2_000;
 const MOST_ROWS = 200;
 
 const MEANING: Readonly<Record<number, string>> = {
