@@ -110,7 +110,7 @@ export class Client {
     const { database } = this.session.context;
     const [lease] = await this.#acquire(
       { ...this.credentials, database: isPlain(database) ? database : '' },
-      isBrief ? 'brief' : 'any',
+      isBrief ? 'control' : 'any',
     );
     await lease.server.within(OWN_TIMEOUT_MS, restore(lease.server, this.session));
     return lease;

@@ -15,7 +15,7 @@ function granted(queue: Queue<Waiter>, now: number) {
 test('no history gives out more slots than the pool or an account has, and every waiter is served in the end', () => {
   const step = fc.tuple(
     fc.constantFrom('a', 'b', 'limited'),
-    fc.constantFrom<Work>('login', 'brief', 'any'),
+    fc.constantFrom<Work>('login', 'control', 'any'),
     fc.option(fc.nat(), { freq: 2 }),
   );
   fc.assert(
@@ -66,7 +66,7 @@ test('a login passes the statements of the last ten seconds', () => {
 test('the last slot is for brief work that has waited a little', () => {
   const queue = new Queue<Waiter>(5);
   for (const since of [0, 1, 2, 3, 4]) queue.add(waiter('a', since));
-  queue.add(waiter('a', 5, 'brief'));
+  queue.add(waiter('a', 5, 'control'));
   const ordinary = granted(queue, 10);
   const [[brief, slot] = assert.fail()] = granted(queue, 200);
   assert.deepEqual([ordinary.length, brief.since, queue.promote(slot)], [4, 5, false]);

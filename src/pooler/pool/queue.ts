@@ -8,7 +8,7 @@ import type { WaitCause } from '../../api/pooler-report.ts';
  * What a client needs a server connection for. `control` is a short statement with which a driver sets up its
  * session or cancels a query.
  */
-export type Work = 'login' | 'brief' | 'any';
+export type Work = 'login' | 'control' | 'any';
 
 export interface Waiter {
   readonly account: string;
