@@ -12,6 +12,7 @@ import {
   type Greeting,
   type Login,
   loginPayload,
+  type Proof,
   parseAuthSwitch,
   parseGreeting,
   tlsRequest,
@@ -148,7 +149,7 @@ export class ServerConnection {
     this.wire.end(timeoutMs);
   }
 
-  #proof({ password }: Credentials): { plugin: string; answer: Buffer } {
+  #proof({ password }: Credentials): Proof {
     // Use mysql_native_password if the greeting names it, because servers before 8.0 lack
     // caching_sha2_password.
     const plugin = this.greeting?.plugin === 'mysql_native_password' ? this.greeting.plugin : CACHING_SHA2;
