@@ -1,4 +1,4 @@
-/** One step of a decision, as plain data: a write to the API server or a command to a member. */
+/** An action is one step of a decision, as plain data: a write to the API server or a command to a member. */
 import type { Command } from './commands.ts';
 import type { Write } from './writes.ts';
 

@@ -1,4 +1,7 @@
-/** Commands to members. Each kind of command is spelled here and nowhere else: its data in `Orders`, its meaning in `ORDERS`. */
+/**
+ * Defines the commands that the reconciler sends to members. `Commands` has the parameters of each kind of
+ * command, and `COMMANDS` its implementation.
+ */
 import { Retryable } from '../../errors.ts';
 import { inSomeGroup } from '../../mysql/group/group.ts';
 import type {
@@ -14,13 +17,13 @@ import type {
 import type { Safeguards } from './safeguards.ts';
 
 interface Commands {
-  /** Starts a group. */
+  /** Bootstraps a group on the member, or starts the member standalone if `data` says so. */
   readonly bootstrap: { readonly member: Member; readonly data: BeginningData };
   readonly join: { readonly member: Member; readonly seeds: readonly Member[] };
   readonly rebuild: { readonly member: Member; readonly donor: Member };
   readonly leave: { readonly member: Member };
   readonly cancel: { readonly member: Member };
-  /** Nothing but its `endsSessions`, for a change that still has to wait. */
+  /** Only ends the sessions that block a planned change, while the change itself still has to wait. */
   readonly endSessions: { readonly endsSessions: SessionsToEnd };
   readonly setPrimary: { readonly via: Member; readonly target: Member; readonly uuid: string };
   readonly setReadOnly: { readonly primary: Member; readonly readOnly: ReadOnly };
@@ -29,26 +32,30 @@ interface Commands {
 }
 type CommandOf<D extends keyof Commands> = { [K in D]: { readonly do: K } & Commands[K] }[D];
 export type Command = CommandOf<keyof Commands> & {
-  /** That comes first, and the command is given only if nothing is left to wait for. */
+  /**
+   * The sessions to end before the command. The command is skipped if any session must still be waited for.
+   */
   readonly endsSessions?: SessionsToEnd;
 };
 
-/** Who takes commands, and by what accounts. */
+/** The client, credentials and settings that are needed to execute commands on the members of one Mysql. */
 export interface Connections {
   readonly members: Members;
   readonly access: Access;
   /** Every member that has an address. */
   readonly all: readonly Member[];
-  /** For a new group. */
+  /** Whether a newly bootstrapped group uses preemptive garbage collection of its certification data. */
   readonly preemptiveGc: boolean;
-  /** May take seconds. */
+  /**
+   * Checks whether the other members can reach this member's administrative port. The check may take seconds.
+   */
   isAdminPortOpen(member: Member): Promise<boolean>;
-  /** For `WantedUsers.inUse`. */
+  /** Reads the names that admitted MysqlDatabases use, so that they are not dropped (`WantedUsers.inUse`). */
   namesOfTenants(): Promise<readonly string[]>;
 }
 
 interface Definition<O> extends Safeguards {
-  /** Throws Retryable or Permanent. */
+  /** Executes the command. Throws Retryable or Permanent. */
   carryOut(command: O, connections: Connections, signal: AbortSignal): Promise<void>;
 }
 
@@ -91,7 +98,7 @@ const COMMANDS: { readonly [D in keyof Commands]: Definition<CommandOf<D>> } = {
       members.setReadOnly(primary, access, readOnly, signal),
   },
   setUsers: {
-    // it may drop a database
+    // This command counts as disruptive because it may drop a database.
     disruptive: true,
     carryOut: async ({ primary, wanted }, { members, access, namesOfTenants }, signal) =>
       members.setUsers(
@@ -116,7 +123,10 @@ export const definitionOfCommand = <D extends keyof Commands>(
 const withPort = async (member: Member, connections: Connections): Promise<Member> =>
   (await connections.isAdminPortOpen(member)) ? member : { ...member, isAdminPortClosed: true };
 
-/** The last check before a group is started: somebody else may have started it since. */
+/**
+ * Queries all members again just before a bootstrap, and throws Retryable if any is in a group. Another
+ * process may have bootstrapped the group since the members were observed.
+ */
 async function refuseWhenGrouped({ members, access, all }: Connections, signal: AbortSignal): Promise<void> {
   const reports = await members.report(all, access, signal, { withoutSigns: true });
   const grouped = reports.find((report) => report.answered && inSomeGroup(report));

@@ -1,7 +1,15 @@
-/** What must hold before an action is carried out. */
+/** Defines the safeguards that an action can require. */
+
+/** Flags on a kind of action that select the checks which the apply stage makes before executing it. */
 export interface Safeguards {
-  /** It takes a member out of service or decides for the group, so it must rest on a fresh observation. */
+  /**
+   * The action takes a member out of service or affects the whole group, so it is refused if the observation
+   * behind it is stale.
+   */
   readonly disruptive?: true;
-  /** It was decided by which pods are outdated. When this reconcile has changed the StatefulSet, it is skipped, and the next reconcile decides anew. */
+  /**
+   * The action may depend on which pods are outdated. It is skipped if this reconcile has already changed the
+   * StatefulSet, and the next reconcile decides again.
+   */
   readonly byRevision?: true;
 }

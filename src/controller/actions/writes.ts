@@ -1,4 +1,7 @@
-/** Writes to the API server. Each kind of write is spelled here and nowhere else: its data in `Writes`, its meaning in `WRITES`. */
+/**
+ * Defines the reconciler's writes to the API server. `Writes` has the parameters of each kind of write, and
+ * `WRITES` its implementation.
+ */
 import type {
   Announcement,
   Cluster,
@@ -21,9 +24,12 @@ interface Writes {
   };
   readonly create: { readonly kind: Kind; readonly object: Named<Kinds[Kind]> };
   readonly delete: { readonly target: Identity };
-  /** Null: the label is to be absent. */
+  /** Sets labels. A null value removes the label. */
   readonly relabel: { readonly target: Identity; readonly labels: NonNullable<Marks['labels']> };
-  /** Null: the annotation is to be absent. `announcement` is posted once that is written. */
+  /**
+   * Sets annotations. A null value removes the annotation. `announcement` is a Kubernetes Event to post after
+   * the write has succeeded.
+   */
   readonly annotate: {
     readonly target: Identity;
     readonly annotations: NonNullable<Marks['annotations']>;
@@ -32,14 +38,14 @@ interface Writes {
   readonly patchMetadata: { readonly target: Identity; readonly marks: Marks };
   readonly patchSpec: { readonly target: Identity; readonly patch: SpecPatch };
   readonly setImage: { readonly target: Identity; readonly patch: ImagePatch };
-  /** A patch that takes all members out of service. */
+  /** A spec patch that takes all members out of service. Unlike `patchSpec`, it counts as disruptive. */
   readonly stop: Writes['patchSpec'];
 }
 type WriteOf<D extends keyof Writes> = { [K in D]: { readonly do: K } & Writes[K] }[D];
 export type Write = WriteOf<keyof Writes>;
 
 interface Definition<W> extends Safeguards {
-  /** Returns whether anything changed. Throws Retryable or Permanent. */
+  /** Executes the write, and returns whether anything changed. Throws Retryable or Permanent. */
   carryOut(write: W, cluster: Cluster, signal: AbortSignal): Promise<boolean>;
 }
 
@@ -56,8 +62,9 @@ const WRITES: { readonly [D in keyof Writes]: Definition<WriteOf<D>> } = {
   apply: {
     async carryOut({ kind, object, live }, cluster, signal) {
       const { metadata } = await cluster.apply(kind, object, live, signal);
-      // The API server may store an object in another form than it was sent, and then it is applied again in every reconcile. It counts as a change
-      // only if the resourceVersion moved: otherwise the function would requeue for ever.
+      // The API server may store an object in a different form than it was sent, and then every reconcile
+      // applies it again. Count the apply as a change only if the resourceVersion changed, or the reconciler
+      // would requeue forever.
       return metadata.resourceVersion !== live?.resourceVersion;
     },
   },
@@ -109,7 +116,7 @@ const WRITES: { readonly [D in keyof Writes]: Definition<WriteOf<D>> } = {
 export const definitionOfWrite = <D extends keyof Writes>(write: WriteOf<D>): Definition<WriteOf<D>> =>
   WRITES[write.do];
 
-/** `Kind/name` of the object that is written. */
+/** Returns `Kind/name` of the object that is written. */
 export const objectOf = (write: Write): string =>
   'object' in write
     ? `${write.kind}/${write.object.metadata.name}`

@@ -1,6 +1,7 @@
 /**
- * Carries out one decision. When an action fails, the others are still tried. A deletion or a switchover is skipped when this reconcile has already
- * changed what it was decided by.
+ * The apply stage, which executes the actions of one decision. If an action fails, the others are still
+ * tried. A deletion or a switchover is skipped if this reconcile has already changed an object on which that
+ * action was based.
  */
 
 import { statefulSetName } from '../../api/names.ts';
@@ -21,13 +22,16 @@ import type { Observed } from '../observe/observed.ts';
 import { readNamesOfTenants } from '../observe/tenant-names.ts';
 
 export interface Applied {
-  /** Actions that changed something. An apply that changed nothing does not count. */
+  /** The number of actions that changed something. An apply that changed nothing does not count. */
   readonly writes: number;
   readonly failures: readonly Failure[];
   readonly ended?: readonly EndedSessions[];
 }
 
-/** Milliseconds after which a disruptive action no longer rests on what was observed: a process that was frozen must observe again. */
+/**
+ * The maximum age of an observation on which a disruptive action may be based. A process that was frozen for
+ * longer must observe again.
+ */
 const STALE_AFTER = 5_000;
 
 export async function apply(
@@ -49,21 +53,24 @@ export async function apply(
   const set = `StatefulSet/${statefulSetName(observed.mysql.metadata.name)}`;
 
   let skipsOptional = false;
-  // one after the other, as objects build on each other
+  // Writes run in sequence, because later objects depend on earlier ones.
   for (const write of actions.filter(isWrite)) {
     const definition = definitionOfWrite(write);
-    // a pod that this reconcile has just relabelled has a new resourceVersion, and the API server would refuse the deletion
+    // Leave the write to the next reconcile if this one has changed the StatefulSet or the target. For
+    // example, a pod that was just relabelled has a new resourceVersion, so the API server would refuse its
+    // deletion.
     if (definition.byRevision && (changed.has(set) || changed.has(objectOf(write)))) continue;
     const isOptional = write.do === 'apply' && write.optional;
     if (isOptional && skipsOptional) continue;
     const result = await attempt(definition, () => definition.carryOut(write, sources.cluster, signal));
     if (result === true) changed.add(objectOf(write));
-    // Kubernetes would delete a token without its account, in every reconcile
+    // After one optional write fails, skip the other optional ones. Otherwise every reconcile would create
+    // the agent's token without its ServiceAccount, and Kubernetes would delete the token again.
     if (isOptional && result instanceof Error) skipsOptional = true;
     if (!(isOptional && result instanceof Permanent)) done.push(result);
   }
   const ended: EndedSessions[] = [];
-  // side by side, as each may take a second
+  // Commands run concurrently, because each may take a second.
   const commands = actions.filter(isCommand).map(async (command) => {
     const definition = definitionOfCommand(command);
     if (definition.byRevision && changed.has(set)) return false;

@@ -1,4 +1,7 @@
-/** A planned change that would cut sessions short, or make all writers wait for one, is held back for them (src/mysql/activity/grace-period.ts). */
+/**
+ * Delays a planned change, such as a switchover, while it would interrupt client sessions or make all writers
+ * wait for one session. src/mysql/activity/grace-period.ts decides which sessions to wait for.
+ */
 import type { State } from '../../api/reasons.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import { describeActivities } from '../../mysql/activity/activity.ts';
@@ -19,12 +22,18 @@ import type { Facts } from '../facts/facts.ts';
 import { type Answering, isAnswering, type MemberView } from '../facts/member-view.ts';
 
 export interface AfterSessions {
-  /** Without those that have to wait. The commands among the others end overdue sessions first. */
+  /**
+   * The actions that need not wait for sessions. A command for a planned change first ends the sessions that
+   * have exceeded the grace period.
+   */
   readonly actions: readonly Action[];
   readonly notes: readonly string[];
-  /** For status.awaitingSessionsSince. */
+  /** The time at which the change first had to wait, for status.awaitingSessionsSince. */
   readonly since?: string;
-  /** `timeout`: the wait ends at a time of which no event tells. */
+  /**
+   * What the change waits for: the end of long DDL, or the `timeout` of the grace period, which sends no
+   * event.
+   */
   readonly awaits?: 'ddl' | 'timeout';
 }
 
@@ -57,10 +66,12 @@ export function afterSessions(facts: Facts, state: State, all: readonly Action[]
     ...new Set(waiting.length > 0 ? waiting.map((one) => awaiting(one, wait)) : servers.flatMap(ending)),
     ...handoverNotes(facts, wait.gracePeriod),
   ];
-  // the command may have to be given again
+  // Keep the start time of the wait while the change is pending, because its command may have to be repeated.
   if (waiting.length === 0)
     return { actions, notes, ...(recorded && servers.length > 0 && { since: recorded }) };
-  // After long DDL, the others get their time anew. Not while it waits for them: a lock's age is unknown
+  // While long DDL runs, reset the start time, so that other sessions get a full grace period afterwards. Do
+  // not reset it while client sessions block the DDL: the age of a lock is unknown, so only the time waited
+  // can expire it.
   const startsAnew =
     waiting.some(({ awaited }) => awaited.some((one) => isLongDdl(one, wait))) &&
     waiting.every(({ blocking }) => blocking.every(({ isOwn, kind }) => isOwn || kind === 'ddl'));
@@ -69,7 +80,10 @@ export function afterSessions(facts: Facts, state: State, all: readonly Action[]
     : { actions, notes, awaits: 'timeout', since: recorded ?? timestamp(at) };
 }
 
-/** Only planned changes: what repairs an outage waits for nobody. */
+/**
+ * Returns the members that the action would promote, demote or make read-only. Only planned changes count,
+ * because the repair of an outage never waits for sessions.
+ */
 function changedBy(action: Action, { primary, memberViews }: Facts, state: State): readonly Changing[] {
   const as = (change: Change, view: MemberView | undefined): Changing[] =>
     view?.steady && isAnswering(view) ? [{ view, change }] : [];
@@ -97,13 +111,13 @@ function nextStep(action: Action, servers: readonly Judged[], wait: Wait): reado
   const endsSessions = { on: servers.map(({ view, change }) => ({ member: view.member, change })), wait };
   if (servers.some(mustWait))
     return servers.flatMap(overdueBlockers).length > 0 ? [{ do: 'endSessions', endsSessions }] : [];
-  // the sessions of a deleted pod are for its agent to end
+  // Only commands end sessions. When a pod is deleted, its agent ends them.
   return [isCommand(action) && servers.length > 0 ? { ...action, endsSessions } : action];
 }
 
 function awaiting({ view, awaited, blocking }: Judged, { gracePeriod }: Wait): string {
   const blockers = blocking.filter(({ kind }) => kind !== 'ddl');
-  // the advice to KILL must never stand beside an applier
+  // Leave out the DDL of replication appliers, because the message must never advise killing an applier.
   const ddl = awaited.filter(({ kind, isOwn }) => kind === 'ddl' && !isOwn);
   const named = ddl.length > 0 ? ddl : awaited.filter((one) => !blockers.includes(one));
   const behind = blockers.length > 0 ? `, which waits for ${describeActivities(blockers)}` : '';
@@ -124,7 +138,10 @@ const ending = ({ view, overdue }: Judged): readonly string[] =>
       ]
     : [];
 
-/** The agent of a terminating primary applies the same rule by itself. */
+/**
+ * Returns status sentences on the sessions that a terminating primary waits for or has ended. The primary's
+ * agent applies the grace period itself before it hands over.
+ */
 function handoverNotes(facts: Facts, gracePeriod: number): readonly string[] {
   const { primary, online } = facts;
   const ended = endedByAgents(facts);

@@ -1,3 +1,5 @@
+/** Decides how long to wait for members that do not respond during an outage, and what to advise the user. */
+
 import type { Facts } from '../facts/facts.ts';
 import { holdsData, type MemberView } from '../facts/member-view.ts';
 import { isLongAgo, outageMs } from '../facts/outage.ts';
@@ -6,8 +8,10 @@ import { hasReadyPod, isOnlineForPeer } from '../facts/unanswered.ts';
 import { AFTER_TOTAL_LOSS, acceptLossOf, names } from './sentences.ts';
 
 /**
- * How to wait for silent members of a cluster that had a group. For a while a start, a restart or a failover explains the silence, and the
- * trouble of a pod may pass. Only later is the user told how to give the members up, and the function stops requeueing.
+ * Returns whether to keep requeueing for the `missing` members of a cluster that had a group, and the advice
+ * for the status message. At first a start, a restart or a failover may explain why they do not respond, and
+ * a pod's problem may be temporary. Only later does the message explain how to accept their loss, and the
+ * reconciler stops requeueing.
  */
 export function awaiting(facts: Facts, missing: readonly MemberView[]) {
   const late = missing.filter((view) => isLateStarting(view, facts));
@@ -20,7 +24,10 @@ export function awaiting(facts: Facts, missing: readonly MemberView[]) {
   return { transitional: !overdue, wayOut: perhapsGone.length > 0 ? wayOutWithout(perhapsGone, facts) : '' };
 }
 
-/** Within the time for which the function requeues. */
+/**
+ * The length of an outage after which a member that is still starting counts as late. It must be shorter than
+ * the time for which the reconciler keeps requeueing.
+ */
 const LATE_START_MINUTES = 10;
 
 const isLateStarting = (view: MemberView, { isLongOutage, observed }: Facts): boolean =>
@@ -28,7 +35,10 @@ const isLateStarting = (view: MemberView, { isLongOutage, observed }: Facts): bo
   outageMs(observed) > LATE_START_MINUTES * 60_000 &&
   (view.busy === 'restarting' || isPending(view));
 
-/** Only its log tells a long crash recovery from crashes in place, so there is no annotation to paste. */
+/**
+ * Returns the advice for members that take very long to start. It offers no ready-made annotation to accept
+ * their loss, because only the log distinguishes a long crash recovery from repeated crashes.
+ */
 const adviceOnLate = (late: readonly MemberView[]): string =>
   ` After over ${LATE_START_MINUTES} minutes of outage, read the logs and Events of ${names(late)}. Wait for a start that advances.` +
   ' If it hangs or keeps crashing, fix the cause and delete the pod, which loses nothing.' +
@@ -37,25 +47,37 @@ const adviceOnLate = (late: readonly MemberView[]): string =>
 const isPending = ({ pod, stuck }: Pick<MemberView, 'pod' | 'stuck'>): boolean =>
   pod !== undefined && isServerPending(pod) && !stuck;
 
-/** Its server has taken our login, or a member that has a majority hears from it. */
+/**
+ * True if a member that sent no report is known to be running: its server accepted the operator's login, or a
+ * member with a majority sees it as ONLINE.
+ */
 const isAlive = (view: MemberView, facts: Facts): boolean =>
   facts.observed.reports.some((report) => report.name === view.name && !report.answered && report.slow) ||
   isOnlineForPeer(view, facts);
 
-/** Accepting the loss of a member that still serves would start a second group, so that is not offered. */
+/**
+ * The advice for members that do not respond although their pods are Ready. It does not offer to accept their
+ * loss, which would start a second group if they still serve.
+ */
 const ADVICE_ON_READY =
   " If clients can connect, check the operator's CPU and its network path to the members. Otherwise check the members' nodes.";
 
 const adviceOnBusy = (busy: readonly MemberView[]): string =>
   ` The server of ${names(busy)} is running and has its data. Check its load, volume and network; deleting its pod restarts it without loss.`;
 
-/** However long its image or its crash recovery takes. */
+/**
+ * True if the member is expected to respond without help: it is busy or starting, or only recently stopped
+ * responding. An image pull or a crash recovery may take any length of time.
+ */
 const isOnItsWay = ({ pod, stuck, busy, silentSince }: MemberView, now: Date): boolean =>
   busy !== undefined ||
   (silentSince !== undefined && !isLongAgo(silentSince, now)) ||
   isPending({ pod, stuck });
 
-/** Whoever gives up the only members with current data goes on with old data or with none, so this must be said. */
+/**
+ * Returns the advice on how to continue without the `gone` members. It says what would be lost, because
+ * giving up the only members with current data leaves old data or none.
+ */
 function wayOutWithout(gone: readonly MemberView[], facts: Facts): string {
   const who = names(gone);
   const condition = ` Bring ${gone.length > 1 ? 'them' : 'it'} back if you can. If ${who} will not come back,`;

@@ -1,4 +1,7 @@
-/** What a rule concludes. decide() adds the non-disruptive steps and makes a Decision of it. */
+/**
+ * Defines a rule and its result, the Conclusion. decide() adds the non-disruptive steps to a Conclusion to
+ * make a Decision.
+ */
 
 import type { BootstrapRecord, ShutdownRecord } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
@@ -13,25 +16,29 @@ export interface Conclusion {
   readonly message: string;
   readonly transitional: boolean;
   readonly unsure?: boolean;
-  /** At most one of these is disruptive, unless a dead group is stopped on all its members. */
+  /**
+   * The rule's actions. At most one is disruptive, except when a dead group is stopped on all of its members.
+   */
   readonly actions?: readonly Action[];
-  /** Another membership than the live one. */
+  /** The new replica count of the StatefulSet, if the rule changes it. */
   readonly membership?: Membership;
   readonly bootstrap?: BootstrapRecord;
-  /** The members are about to stop. */
+  /**
+   * The value for status.shutdown, which is set when the members are about to stop for hibernation or sleep.
+   */
   readonly shutdown?: ShutdownRecord;
   /** The member that the message advises to rebuild. */
   readonly rebuildCandidate?: string;
-  /** The member that is cloned now or next, and what the status is to keep of that. */
+  /** The member that is being rebuilt by a clone or is next in line, with its entry for status.rebuilds. */
   readonly rebuilt?: { readonly name: string; readonly record: Rebuild | undefined };
-  /** Default: all non-disruptive steps. */
+  /** Which non-disruptive steps may run in this state. By default, all of them do. */
   readonly allowedWork?: AllowedWork;
 }
 
-/** Undefined: the rule does not match, and the next one is asked. */
+/** A rule returns a conclusion if it matches the facts. If it returns undefined, the next rule is tried. */
 export type Rule = (facts: Facts) => Conclusion | undefined;
 
-/** What the first rule that matches concludes. */
+/** Returns the conclusion of the first rule that matches. */
 export function firstOf(rules: readonly Rule[], facts: Facts): Conclusion | undefined {
   for (const rule of rules) {
     const conclusion = rule(facts);

@@ -1,4 +1,7 @@
-/** Settings that do not take effect as they are written, or that trade durability. Clusters run with them, so they are no reason for Invalid. */
+/**
+ * Warns about MySQL settings that do not take effect as written, or that reduce durability. A cluster can run
+ * with them, so they do not make the spec Invalid.
+ */
 import type { Mysql } from '../../api/mysql.ts';
 import { contradictions, optionLines, turnsOn } from '../../mysql/config/options.ts';
 import { LOG_TABLE_PERCENT, QUERY_LOGS } from '../../mysql/config/query-logs.ts';
@@ -48,7 +51,10 @@ function tradedDurability(members: readonly MemberView[]): readonly string[] {
   return trades ? [`With ${trades} on ${names(trading)}, a power loss can lose acknowledged writes.`] : [];
 }
 
-/** To client-side apply, null means "remove". Only its annotation still has the entry. */
+/**
+ * Returns the keys of spec.config that were null in the user's manifest. Client-side `kubectl apply` removes
+ * such keys, so they appear only in its last-applied-configuration annotation.
+ */
 function droppedByKubectl({ metadata, spec: { config = {} } }: Mysql): readonly string[] {
   const applied = metadata.annotations?.['kubectl.kubernetes.io/last-applied-configuration'];
   if (!applied?.includes('null')) return [];

@@ -1,4 +1,7 @@
-/** A changed spec.config goes to the running members first. They set what they can, and tell what a new pod would not start with. */
+/**
+ * Handles a change of spec.config, which goes to the running members first. Their agents set the dynamic
+ * variables, and report any setting that would keep a new pod from starting.
+ */
 
 import { ANNOTATION } from '../../api/names.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
@@ -13,11 +16,15 @@ import { notWritable, storageDegraded } from './not-writable.ts';
 import { names, READING_LOGS } from './sentences.ts';
 import { switchingOver } from './switching-over.ts';
 
-/** No pod is added or replaced meanwhile. Objects are still written: the correction reaches the members in the ConfigMap. */
+/**
+ * Matches while a member has not yet checked the new spec.config, or has refused it. No pod is added or
+ * replaced meanwhile. Owned objects are still written, because a correction reaches the members through the
+ * ConfigMap.
+ */
 export const configuring: Rule = (facts) => {
   const behind = facts.staying
     .filter(({ config }) => config?.is === 'pending' || config?.is === 'refused')
-    // the new pod may be what repairs its agent
+    // Do not wait for an outdated pod whose agent is failing, because replacing the pod may repair the agent.
     .filter(({ agent, outdated }) => !(agent?.failure && outdated));
   if (!facts.group || behind.length === 0) return undefined;
   const wanted = configDigest(facts.spec);
@@ -46,7 +53,10 @@ export const configuring: Rule = (facts) => {
   );
 };
 
-/** A changed annotation also makes the kubelet refresh the pod's ConfigMap now, and not within a minute or two. */
+/**
+ * Annotates each pod with the digest of the spec.config that it was offered or has applied. Changing an
+ * annotation also makes the kubelet refresh the pod's ConfigMap at once, rather than within a minute or two.
+ */
 export const noteConfig = ({ staying }: Facts): readonly Action[] =>
   staying.flatMap(({ pod, config, answer, deleting }): Action[] => {
     if (!pod || !config || deleting || !readValue(answer?.agent, 'config')) return [];

@@ -1,6 +1,7 @@
 /**
- * Names each database that a user's list has, but that is neither declared nor on the primary. It is often a
- * typing error. It is only a warning, because the application or an import may create the database later.
+ * Warns about databases that an entry of spec.users refers to, but that are neither declared nor present on
+ * the primary. The cause is often a typing error. It is only a warning, because the application or an import
+ * may create the database later.
  */
 import { fieldOf, grantedDatabasesOf, presentUsers } from '../../api/users.ts';
 import { andMore } from '../../util/and-more.ts';

@@ -1,4 +1,8 @@
-/** Facts → Decision: the first rule that matches says what the state is, and the non-disruptive steps go on beside it. No I/O; only new passwords are random. */
+/**
+ * The decide stage, which turns Facts into a Decision. The first rule that matches determines the state, and
+ * the non-disruptive steps run alongside its actions. The stage does no I/O, and is deterministic except for
+ * new passwords.
+ */
 
 import type { State } from '../../api/reasons.ts';
 import { TRAITS } from '../../api/state-traits.ts';
@@ -74,7 +78,7 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
   const rebuilds = rebuildsAfter(facts, conclusion);
   const requests = requestsAfter(facts);
   const copies = allowedWork === 'all' ? copyUsedRequests(facts, sessions.actions) : [];
-  // a rule may repeat the message of the status
+  // Append only the sentences that the message lacks, because a rule may reuse the previous status message.
   const notes = [
     ...requestNotes(facts),
     ...rebuildNotes(facts, conclusion),

@@ -1,4 +1,7 @@
-/** What one reconcile concludes: one word for the state, one sentence for a person, and what is to be done about it now. */
+/**
+ * Defines the result of the decide stage: the state, a message for the user, the actions to execute, and
+ * whether to requeue.
+ */
 
 import type { BootstrapRecord, ShutdownRecord } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
@@ -7,32 +10,53 @@ import type { Action } from '../actions/action.ts';
 import type { Rebuild } from '../facts/rebuilds.ts';
 
 export interface Requeue {
-  /** `afterStatusWrite`: only if this reconcile changes the status. An action that was carried out causes a requeue in any case. */
+  /**
+   * When to requeue. `afterStatusWrite` means only if this reconcile changes the status. An executed action
+   * causes a requeue in any case.
+   */
   readonly when: 'always' | 'afterStatusWrite' | 'never';
-  /** It waits for a time, of which no event will tell. */
+  /** True if the decision waits for a timeout, whose expiry sends no event. */
   readonly hasTimeout: boolean;
-  /** Only the members' answers can change the decision, so most requeues need not read the API. */
+  /**
+   * True if only new member reports can change the decision, so that most requeues need not read the
+   * Kubernetes API.
+   */
   readonly awaitsOnlyMembers: boolean;
-  /** A client waits for the members to wake. */
+  /** True if a client is waiting for a sleeping Mysql to wake. */
   readonly isClientWaiting: boolean;
 }
 
 export interface Decision {
   readonly state: State;
-  /** One or two sentences for a person: what is waited for, which pods or members, and the way out where there is one. */
+  /**
+   * The status message. It says what the operator waits for, which pods or members are affected, and what the
+   * user can do.
+   */
   readonly message: string;
-  /** The writes are carried out in this order, then all commands side by side. */
+  /**
+   * The actions to execute. The API writes run first, in this order, and then all member commands run
+   * concurrently.
+   */
   readonly actions: readonly Action[];
   /** True while something is under way that may change within seconds. */
   readonly transitional: boolean;
   readonly requeue: Requeue;
-  /** The members' answers contradict each other, as they are from different moments. The next reconcile most likely tells more. */
+  /**
+   * True if the member reports contradict each other because they were read at different moments. The next
+   * reconcile will probably get consistent ones.
+   */
   readonly unsure: boolean;
-  /** Agents are being replaced, or are coming up, beside the state. The function requeues for that too. */
+  /**
+   * The progress of agents that are being replaced or are starting, which is independent of the state. The
+   * reconciler requeues while this is set.
+   */
   readonly agentProgress?: string | undefined;
-  /** The choice to be recorded in status (by compare-and-swap) before a later reconcile may act on it. */
+  /**
+   * The choice of the bootstrap member. It must be recorded in the status by compare-and-swap before a later
+   * reconcile may act on it.
+   */
   readonly bootstrap?: BootstrapRecord;
-  /** What the status is to keep of a hibernation or sleep. */
+  /** The value for status.shutdown, which records how the members stopped for hibernation or sleep. */
   readonly shutdown?: ShutdownRecord;
   /** When the planned change first had to wait for sessions. */
   readonly awaitingSessionsSince?: string;

@@ -1,4 +1,7 @@
-/** An accepted loss is final: members that were declared lost are marked, stopped and kept out until they are rebuilt (docs/adr/0012). */
+/**
+ * Handles members whose loss the user has accepted. The loss is final: they are marked, stopped and kept out
+ * of the group until they are rebuilt (docs/adr/0012).
+ */
 import { ANNOTATION } from '../../api/names.ts';
 import { contains } from '../../mysql/gtid.ts';
 import type { Action } from '../actions/action.ts';
@@ -14,8 +17,9 @@ import { withoutGroup } from './not-bootstrapped.ts';
 import { names } from './sentences.ts';
 
 /**
- * The notes that are missing before `starter` may start the group: one on the volume of each member that the user gave up, whether it still is
- * a member or not (docs/adr/0012). A member needs no note when the starter has all of its transactions.
+ * Returns the writes that mark volume claims as declared lost, which must precede the bootstrap
+ * (docs/adr/0012). Each member that the user gave up gets the annotation, even if the StatefulSet no longer
+ * includes it. A member needs none if the bootstrap member has all of its transactions.
  */
 export function missingNotes(
   { members, claims, acceptedLosses, at }: Facts,
@@ -37,8 +41,10 @@ export function missingNotes(
 }
 
 /**
- * Members that were declared lost still run Group Replication. They may have kept a group and take writes. Or MySQL rejoins them from ERROR, and the
- * new group admits them, because it has reused their GTIDs. They stop one at a time, so that such a group keeps its majority.
+ * Stops Group Replication on members that were declared lost and have come back. They may still form a group
+ * and accept writes. MySQL may also rejoin them from ERROR, and the new group would admit them because it has
+ * reused their GTIDs. They are stopped one at a time, so that their own group keeps its majority while they
+ * leave.
  */
 export const fencingLost: Rule = (facts) => {
   const running = facts.memberViews
@@ -51,12 +57,16 @@ export const fencingLost: Rule = (facts) => {
     message: `${names(running)} came back after being declared lost: stopping Group Replication there.`,
     transitional: true,
     actions: [{ do: 'leave', member: next.member }],
-    // the spec may be invalid
+    // Write no owned objects, because this rule runs before the spec is validated.
     allowedWork: 'noObjects',
   };
 };
 
-/** From ERROR, MySQL could rejoin a survivor to the group of the members that were declared lost, and bring it their data. */
+/**
+ * Before a bootstrap, stops Group Replication on surviving members in state ERROR. MySQL could otherwise
+ * rejoin them to the group of the members that were declared lost, from which they would receive the
+ * abandoned transactions.
+ */
 export const stoppingRejoins: Rule = (facts) => {
   const starter = facts.bootstrapPlan?.starter;
   if (!starter || !facts.members.some(({ declaredLost }) => declaredLost)) return undefined;
@@ -72,7 +82,11 @@ export const stoppingRejoins: Rule = (facts) => {
   };
 };
 
-/** Every other member was declared lost after the starter, so its data count again. With its mark it would be stopped at once. */
+/**
+ * Removes the declared-lost annotation from the bootstrap member's volume claim. All other members were
+ * declared lost after this one, so its data count again. With the annotation, it would be stopped right after
+ * the bootstrap.
+ */
 export const unmarkingStarter: Rule = (facts) => {
   const name = facts.bootstrapPlan?.starter?.name;
   const claim = facts.claims.find((one) => one.name === name && one.declaredLostAt !== undefined);
@@ -86,7 +100,11 @@ export const unmarkingStarter: Rule = (facts) => {
   );
 };
 
-/** A non-disruptive step. It comes before the join: afterwards nothing would tell a member that was empty from one that rejoined with its old data. */
+/**
+ * A non-disruptive step that removes the declared-lost annotation from members that have since been cloned or
+ * emptied. It must precede the join, after which a member that was empty looks the same as one that rejoined
+ * with its old data.
+ */
 export const unmarkRebuilt = ({ group, claims, memberViews }: Facts): readonly Action[] =>
   claims
     .filter(({ name, declaredLostAt }) => {
@@ -104,8 +122,9 @@ const unmark = ({ identity }: Claim): Action => ({
 });
 
 /**
- * A non-disruptive step, also under a spec that is invalid or no longer asks for the Role. Members that were cut off may have elected a primary, whose agent
- * would move the labels as soon as it reaches the API server.
+ * A non-disruptive step that removes the pods of declared-lost members from the agents' Role. Partitioned
+ * members may have elected their own primary, whose agent would move the role labels as soon as it reached
+ * the API server. The step runs even if the spec is invalid or no longer needs the Role.
  */
 export function revokeRouting(
   { observed: { mysql, children }, claims }: Facts,

@@ -1,3 +1,5 @@
+/** The rule for the state Errant, in which a member has transactions that its group lacks. */
+
 import { ANNOTATION, claimName } from '../../api/names.ts';
 import { canClone } from '../../mysql/dialect.ts';
 import { formatGtidSet } from '../../mysql/gtid.ts';
@@ -8,9 +10,11 @@ import type { Rule } from './conclusion.ts';
 import { names } from './sentences.ts';
 
 /**
- * A member outside the group holds transactions that the group does not have. It is named and kept out of the group, and never repaired silently:
- * the user may want to look at the transactions first. The user ends this state with the annotation `rebuild`, which clones the member anew, or
- * with a `spec.size` that leaves it out; its volume stays then. Scaling, rollouts and switchovers wait meanwhile, as their rules come later.
+ * Matches if a member outside the group has errant transactions. The member is reported and kept out, but
+ * never repaired automatically, because the user may want to inspect the transactions first. The user ends
+ * the state with the `rebuild` annotation, which replaces the member's data by a clone, or with a `spec.size`
+ * that excludes the member and keeps its volume. Scaling, rollouts and switchovers wait meanwhile, because
+ * their rules come later.
  */
 export const errant: Rule = (facts) => {
   const { group, staying, rebuildRequest, donor } = facts;
@@ -35,7 +39,10 @@ export const errant: Rule = (facts) => {
   };
 };
 
-/** A new image replaces the pod of an errant member first, so it may run another series than the group. */
+/**
+ * Returns why the member cannot clone from the donor, or undefined if it can. An errant member gets a new
+ * image first, so it may run a different MySQL release series than the group.
+ */
 function whyNoClone(view: MemberView, donor: MemberView | undefined): string | undefined {
   const { version = '' } = view;
   if (!canClone(version)) return `MySQL ${version} has no clone`;
@@ -44,7 +51,10 @@ function whyNoClone(view: MemberView, donor: MemberView | undefined): string | u
     : undefined;
 }
 
-/** A server that cannot clone gets the data of the group as a new member does, on a new volume. */
+/**
+ * Returns the advice on how to replace an errant member's data. A member that cannot clone needs a new
+ * volume, and then gets the group's data as a new member does.
+ */
 const wayOut = (cluster: string, { name, ordinal }: MemberView, obstacle: string | undefined): string =>
   obstacle
     ? `to replace all its data, delete the volume claim ${claimName(cluster, ordinal)} and the pod ${name}: ${obstacle}`

@@ -1,17 +1,26 @@
-/** spec.readOnly. The fence goes on and off whatever the state is: a promotion elsewhere may be waiting for it. */
+/**
+ * Fences or unfences the primary according to spec.readOnly. This happens regardless of the state, because
+ * the promotion of a follower elsewhere may be waiting for the fence.
+ */
 import type { Action } from '../actions/action.ts';
 import { isCatchingUp } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Rule } from './conclusion.ts';
 
-/** A follower is fenced at its bootstrap, and then by its agent alone: a command from here could overtake the promotion. */
+/**
+ * True if the primary must be fenced or unfenced. Always false for a follower, which is fenced at its
+ * bootstrap and afterwards only by its agent: a command from the reconciler could race with the promotion.
+ */
 function isDue({ primary, readOnly, follow }: Facts): boolean {
   const answer = primary?.answer;
   if (!answer || (follow && !follow.isPromoted)) return false;
   return readOnly ? !(answer.fenced && answer.superReadOnly) : answer.fenced === true;
 }
 
-/** A new primary must apply its backlog before it takes writes. */
+/**
+ * A non-disruptive step that fences or unfences the primary. A new primary is unfenced only after it has
+ * applied its backlog.
+ */
 export const setFence = (facts: Facts): readonly Action[] =>
   facts.primary?.member && isDue(facts) && (facts.readOnly || !isCatchingUp(facts.primary.answer))
     ? [{ do: 'setReadOnly', primary: facts.primary.member, readOnly: facts.readOnly }]
@@ -22,7 +31,8 @@ export const fencing: Rule = (facts) =>
     ? {
         state: 'Fencing',
         message: `Making ${facts.primary?.name} ${facts.readOnly ? 'read-only' : 'writable'}.`,
-        // a server without member actions refuses for good
+        // Do not requeue for a server that lacks Group Replication's member actions, because it will always
+        // refuse the fence.
         transitional: facts.primary?.answer?.fenced !== undefined,
       }
     : undefined;

@@ -1,7 +1,8 @@
 /**
- * No member is in a group. Every member must answer before one may start a group: the member whose executed and received transactions
- * contain those of all others. The choice is recorded in the status by compare-and-swap, and a later reconcile that finds it still true acts on it
- * (docs/adr/0003). These rules also start the group of a new cluster (NotBootstrapped), where all sets are empty.
+ * The rules that bootstrap a group when no member is in one. All members must respond first. The bootstrap
+ * member is the one whose executed and received transactions include those of all others. The choice is
+ * recorded in the status by compare-and-swap, and a later reconcile acts on it if it is still valid
+ * (docs/adr/0003). The same rules bootstrap a new cluster (NotBootstrapped), where all GTID sets are empty.
  */
 
 import { isPromoted } from '../../api/mysql.ts';
@@ -22,7 +23,7 @@ import { AFTER_TOTAL_LOSS, acceptLossOf, names, troubles } from './sentences.ts'
 import { isStartingReplication, startsStandalone } from './standalone.ts';
 import { unknownAvailability } from './unreachable.ts';
 
-/** A silent member may hold the last writes. */
+/** Delays the bootstrap while any member does not respond, because that member may have the latest writes. */
 export const silentMembers: Rule = (facts) => {
   if (!facts.bootstrapPlan || facts.silent.length === 0) return undefined;
   const { transitional, wayOut } = awaiting(facts, facts.silent);
@@ -37,10 +38,10 @@ export const silentMembers: Rule = (facts) => {
   };
 };
 
-/** A member that is being cloned or deleted has not had its last word. */
+/** Delays the bootstrap while a member is being cloned or deleted, because its report is not final. */
 export const busyMembers: Rule = (facts) => {
   if (!facts.bootstrapPlan) return undefined;
-  // once its loss is accepted, a member that is being deleted and does not answer is no longer waited for
+  // Do not wait for a terminating member that does not respond, once the user has accepted its loss.
   const busy = facts.members.filter(
     ({ name, deleting, answer }) =>
       answer?.cloning || (deleting && (answer || !facts.acceptedLosses.has(name))),
@@ -56,8 +57,9 @@ export const busyMembers: Rule = (facts) => {
 };
 
 /**
- * The volumes that had every acknowledged write are gone: only the user can say whether to go on without. When nobody holds anything, this means to
- * begin with an empty database, and there may be a better way.
+ * Matches if the volumes that had every acknowledged write are gone. Only the user can decide to continue
+ * without them. If no member has any data, continuing means an empty database, so the message first suggests
+ * how to get the data back.
  */
 export const lostWrites: Rule = (facts) => {
   const { lost = [], isEmpty } = facts.bootstrapPlan ?? {};
@@ -78,7 +80,7 @@ function wayBack({ spec, observed }: Facts): string {
     : 'Without spec.backup, there is nothing to restore from.';
 }
 
-/** No member answers with any data of its own. */
+/** Matches if there is no candidate for the bootstrap, because no member responds with usable data. */
 export const nothingLeft: Rule = (facts) => {
   if (facts.bootstrapPlan?.counted.length !== 0) return undefined;
   const half = facts.members.filter((view) => view.halfCloned);
@@ -102,7 +104,9 @@ export const nothingLeft: Rule = (facts) => {
       };
 };
 
-/** Members hold transactions that no single member has: only the user can say which ones may be lost. */
+/**
+ * Matches if no single member has all transactions. Only the user can decide which transactions may be lost.
+ */
 export const divergedMembers: Rule = (facts) => {
   if (!facts.bootstrapPlan || facts.bootstrapPlan.starter) return undefined;
   const { counted, everything } = facts.bootstrapPlan;
@@ -117,8 +121,8 @@ export const divergedMembers: Rule = (facts) => {
 };
 
 /**
- * The new group will use the GTIDs of lost transactions for others. The volumes of lost members are marked first, so that their data is
- * recognised when it comes back.
+ * Marks the volume claims of lost members before the bootstrap. The new group will reuse the GTIDs of the
+ * lost transactions, so only the mark identifies the old data if such a member comes back.
  */
 export const notingLost: Rule = (facts) => {
   const starter = facts.bootstrapPlan?.starter;
@@ -133,12 +137,16 @@ export const notingLost: Rule = (facts) => {
     : undefined;
 };
 
-/** The choice is recorded before anybody acts on it, so that two functions cannot start two groups, nor begin two timelines. */
+/**
+ * Records the bootstrap member in the status before any reconcile acts on the choice. This keeps two
+ * reconciler instances from starting two groups or two timelines.
+ */
 export const choosingStarter: Rule = (facts) => {
   const starter = facts.bootstrapPlan?.starter;
   if (!starter) return undefined;
   const record = facts.bootstrapRecord?.member === starter.name ? facts.bootstrapRecord : undefined;
-  // no group has run since a timeline was chosen for this member: it may have committed the timeline marker already
+  // Keep a timeline that is already recorded for this member. No group has run since it was chosen, but the
+  // member may have committed the timeline marker.
   const timeline = record?.history ?? timelineToBegin(facts, starter);
   if (record?.executed === starter.answer.executed && record.history === timeline && !record.done)
     return undefined;
@@ -156,7 +164,11 @@ export const choosingStarter: Rule = (facts) => {
   };
 };
 
-/** New data begin a timeline, and so does a loss: the group will give the GTIDs of lost transactions to others. Otherwise the last one goes on. */
+/**
+ * Returns the ID of the timeline that this bootstrap begins, or undefined if the current timeline continues.
+ * Empty data and data without a timeline marker begin one. So does a loss of data, because the group will
+ * reuse the GTIDs of the lost transactions.
+ */
 function timelineToBegin(facts: Facts, { transactions, answer }: Answering): string | undefined {
   if (transactions.size === 0) return firstTimeline(facts.at, answer.uuid);
   const hasLost = facts.acceptedLosses.size > 0 || wentBack(facts, transactions);
@@ -165,15 +177,19 @@ function timelineToBegin(facts: Facts, { transactions, answer }: Answering): str
   return newTimeline(facts.at, transactions, `${uid} ${resourceVersion}`);
 }
 
-/** Something is archived that no member has any more: somebody has put an old snapshot of the volumes back, or the disks have lost what they kept. */
+/**
+ * True if the binlog archive has transactions that the members no longer have. Either the volumes were
+ * restored from an old snapshot, or the disks lost writes.
+ */
 function wentBack({ archive }: Facts, transactions: GtidSet): boolean {
   const { history: timeline, gtids = '' } = archive?.archiverStatus ?? {};
   return timeline === timelineOf(transactions) && !contains(transactions, parseGtidSet(gtids));
 }
 
 /**
- * The server of the chosen member runs and answers, but no group can be started on it, as with a setting that Group Replication does not
- * accept. A pod of an old template is replaced, as its successor may have the cure.
+ * Matches if the bootstrap member responds but repeatedly fails to bootstrap, for example because Group
+ * Replication rejects a setting. A pod with an old template is replaced, because the new template may fix the
+ * cause. Otherwise the bootstrap is retried with backoff.
  */
 export const refusedStart: Rule = (facts) => {
   const starter = facts.bootstrapPlan?.starter;
@@ -188,7 +204,7 @@ export const refusedStart: Rule = (facts) => {
   };
 };
 
-/** The recorded member has every transaction: it starts the group. */
+/** Bootstraps the group on the member that is recorded in the status, which has every transaction. */
 export const startingGroup: Rule = (facts) => {
   const starter = facts.bootstrapPlan?.starter;
   return (
@@ -201,7 +217,10 @@ export const startingGroup: Rule = (facts) => {
   );
 };
 
-/** A start that is slow to fail would take minutes to count as refused. */
+/**
+ * Returns a sentence on the last failed start, if there is one. Without it, a start that fails slowly would
+ * show no error for minutes, until `refusedStart` matches.
+ */
 const lastFailure = (starter: Answering, facts: Facts): string =>
   starter.answer.refused?.failed === kindOfStart(facts)
     ? ` The last attempt failed: ${troubles([starter])}.`
@@ -225,13 +244,17 @@ const bootstrap = ({ member, answer }: Answering, { bootstrapRecord, users, read
     },
   }) as const;
 
-/** Refusals that are older than the choice came from attempts to join, so they do not count. */
+/**
+ * True if the bootstrap member has repeatedly failed to start. Failures from before it was chosen came from
+ * attempts to join, so they do not count.
+ */
 function isRefused({ answer }: Answering, { bootstrapRecord, at }: Facts): boolean {
   const { refused } = answer;
   if (!refused || !bootstrapRecord || !isRefusedAgainAndAgain(answer)) return false;
-  // nor do those of a group keep a member from serving alone
+  // Failures to start a group must not keep the member from starting standalone.
   if (bootstrapRecord.standalone && refused.failed !== 'standalone') return false;
-  // a growth has its own pauses, in which the member serves; the log still counts its earlier attempts
+  // A standalone member's attempts to start its group have their own backoff, during which it serves. Ignore
+  // the earlier attempts that its error log still shows.
   if (bootstrapRecord.growth && !refused.failed) return false;
   return at.getTime() - refused.secondsAgo * 1_000 >= Date.parse(bootstrapRecord.at);
 }

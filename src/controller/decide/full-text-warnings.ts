@@ -1,4 +1,7 @@
-/** Names the tables in which searches may miss rows, as the agents report them (src/agent/tasks/tables/full-text.ts). */
+/**
+ * Warns about tables in which full-text searches may miss rows after a crash or a clone. The agents report
+ * these tables (src/agent/tasks/tables/full-text.ts).
+ */
 import { isFollower } from '../../api/mysql.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
 import { shownTable } from '../../mysql/sql/catalog.ts';

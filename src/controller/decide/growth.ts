@@ -1,6 +1,8 @@
 /**
- * The attempts of a standalone member to start its group (docs/adr/0029). Each one pauses writes, so a failed one ends with the member serving
- * alone again, and the next one waits. `status.bootstrap.growth` is there until the group runs; without `standalone`, an attempt is under way.
+ * Handles timeouts, failures and backoff when a standalone member starts a group in order to scale up
+ * (docs/adr/0029). Each attempt pauses writes, so after a failure the member serves standalone until the next
+ * attempt. `status.bootstrap.growth` is set until the group runs. An attempt is in progress if
+ * `status.bootstrap.standalone` is absent at the same time.
  */
 import type { BootstrapRecord } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
@@ -11,17 +13,29 @@ import type { Conclusion, Rule } from './conclusion.ts';
 
 type Growth = NonNullable<BootstrapRecord['growth']>;
 
-/** Milliseconds. A bootstrap takes a few seconds. One that crashes mysqld leaves no other trace. */
+/**
+ * The time after which an attempt to start the group counts as failed. A bootstrap normally takes a few
+ * seconds, and one that crashes mysqld can be detected only by this timeout.
+ */
 const TIMEOUT = 30_000;
-/** Milliseconds. The resync comes every five minutes while a Mysql is not Ready. */
+/**
+ * The minimum delay before a failed attempt is retried. It matches the resync, which triggers a reconcile
+ * every five minutes while a Mysql is not Ready.
+ */
 const SHORTEST_PAUSE = 300_000;
 const LONGEST_PAUSE = 3_600_000;
 
-/** Only a group applies what a volume has in its relay log. */
+/**
+ * True if the member has applied every transaction that it has received. Otherwise it cannot run standalone,
+ * because only Group Replication applies the rest of its relay log.
+ */
 export const hasAppliedAll = ({ answer, transactions }: Answering): boolean =>
   contains(parseGtidSet(answer.executed), transactions);
 
-/** Failures under another spec do not count. */
+/**
+ * Returns the record of attempts to start the group, if it belongs to the current generation. Failures under
+ * an earlier spec do not count.
+ */
 const ofThisSpec = ({ bootstrapRecord, observed }: Facts): Growth | undefined =>
   bootstrapRecord?.growth?.generation === observed.mysql.metadata.generation
     ? bootstrapRecord?.growth
@@ -43,7 +57,10 @@ export function backingOff(facts: Facts): Conclusion | undefined {
   };
 }
 
-/** The member still serves, because the command to stop fails. Each one holds up all writers for a second. */
+/**
+ * Abandons the attempt to start a group if the standalone member could not be made read-only within the
+ * timeout. Each further try would block all writers for a second.
+ */
 export const givingUpStop: Rule = (facts) =>
   isOverdue(facts)
     ? failed(
@@ -54,8 +71,9 @@ export const givingUpStop: Rule = (facts) =>
     : undefined;
 
 /**
- * The member has stopped serving, and its group has failed or is no longer wanted. The rules of the full outage then start it standalone. Should the
- * group come up after all, it stays: the member takes no command to start while one is running.
+ * Returns a member to standalone mode if it has stopped serving to start a group, and that group has failed
+ * or is no longer wanted. The rules in full-outage.ts then start the member. If the group comes up after all,
+ * it stays, because a member accepts no start command while another is running.
  */
 export const givingUpGrowth: Rule = (facts) => {
   const { bootstrapRecord, size, bootstrapPlan, at } = facts;
@@ -73,7 +91,8 @@ export const givingUpGrowth: Rule = (facts) => {
   }
   const { refused } = starter.answer;
   if (refused?.failed !== 'group' && !isOverdue(facts)) return undefined;
-  // a start that cannot listen logs its error at once, and fails a minute later
+  // Also count an error that was logged during this attempt. A start that cannot listen on its port logs the
+  // error at once, but fails only a minute later.
   const isOfThisAttempt =
     refused &&
     (refused.failed ||
@@ -93,7 +112,7 @@ const isOverdue = ({ bootstrapRecord, at }: Facts): boolean =>
 function failed({ bootstrapRecord, at }: Facts, message: string, isTimeout: boolean): Conclusion | undefined {
   if (!bootstrapRecord?.growth) return undefined;
   const { failures } = bootstrapRecord.growth;
-  // a single timeout may only mean that the reconciler was away
+  // Retry at once after a first timeout, which may only mean that the reconciler was not running.
   const pause = isTimeout && failures === 0 ? 0 : Math.min(SHORTEST_PAUSE * 2 ** failures, LONGEST_PAUSE);
   const retryAt = timestamp(new Date(at.getTime() + pause));
   const growth = { ...bootstrapRecord.growth, failures: failures + 1, message, retryAt };

@@ -1,15 +1,18 @@
+/** The rule that restarts members which hang while leaving or joining a group that no longer exists. */
+
 import type { Rule } from './conclusion.ts';
 import { withoutGroup } from './not-bootstrapped.ts';
 import { names } from './sentences.ts';
 
 /**
- * Members wait for a group that is gone, and the bootstrap waits for them: one that leaves cannot report, and one that joins cannot bootstrap. They
- * are restarted (docs/adr/0038). Never beside a group that may live: it could be counting on them for its majority.
+ * Restarts mysqld on members that wait for a group that is gone (docs/adr/0038). They block the bootstrap: a
+ * member that is leaving cannot report, and one that is joining cannot bootstrap. The rule never matches
+ * while a group may still exist, because that group could need them for its majority.
  */
 export const restartingHung: Rule = (facts) => {
   const { bootstrapPlan, silent } = facts;
   if (!bootstrapPlan) return undefined;
-  // the silent ones may be that group
+  // Members that do not respond for an unknown reason may still form a group.
   if (silent.some(({ busy }) => !busy)) return undefined;
   const { starter } = bootstrapPlan;
   const leaving = silent.filter(({ busy }) => busy === 'leaving');

@@ -1,6 +1,10 @@
+/** The last rule, which reports the state Healthy or ReadOnly. */
+
 import type { Rule } from './conclusion.ts';
 
-/** Nothing is left to do: every member is ONLINE and up to date. */
+/**
+ * Matches any cluster with a group. No earlier rule has matched, so every member is ONLINE and up to date.
+ */
 export const healthy: Rule = ({ group, size, primary, readOnly }) => {
   const writes = readOnly ? 'refuses writes until spec.readOnly is removed' : 'accepts writes';
   return (

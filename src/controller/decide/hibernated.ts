@@ -1,6 +1,8 @@
+/** The rule for the state Hibernated. */
+
 import type { Rule } from './conclusion.ts';
 
-/** `spec.size` is 0 and no pod is left. All data is kept. */
+/** Matches if `spec.size` is 0 and no pod is left. The volumes keep all data. */
 export const hibernated: Rule = ({ size, replicas, sizeBeforeStop, memberViews }) =>
   size === 0 && replicas === 0 && memberViews.length === 0
     ? {

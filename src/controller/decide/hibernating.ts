@@ -1,14 +1,20 @@
+/** The rule for the state Hibernating, which stops all members when `spec.size` is 0. */
+
 import type { Rule } from './conclusion.ts';
 import { names, troubles } from './sentences.ts';
 import { shutdownStep } from './shutdown.ts';
 
-/** Milliseconds. Nobody wants to wait long for a cluster to hibernate, and its volumes keep what is not archived. */
+/**
+ * The maximum time that hibernation waits for the last writes to be archived. It is short because users
+ * expect a prompt stop, and the volumes keep any writes that were not archived.
+ */
 const TIMEOUT = 120_000;
 
 /**
- * `spec.size` is 0 and members still run. Their last writes go to the bucket first: while the cluster sleeps, nobody can read them anywhere else. Then the
- * replicas go to 0, and their number is noted in the same apply. Waking brings all members back before it judges which one has every transaction
- * (Starting).
+ * Matches if `spec.size` is 0 and members still run. Their last writes are archived first, because only the
+ * bucket can be read during hibernation. Then one apply scales the StatefulSet to 0 and records its previous
+ * replica count. On resuming, all of those members come back before the bootstrap member is chosen (state
+ * Starting).
  */
 export const hibernating: Rule = (facts) => {
   const { size, replicas, sizeBeforeStop = 0, memberViews } = facts;
@@ -24,7 +30,8 @@ export const hibernating: Rule = (facts) => {
       state: 'Hibernating',
       message: `Stopping ${replicas} members; their volumes stay.`,
       transitional: true,
-      // an earlier, higher note stays: replicas that somebody raised by hand meanwhile say nothing about the data
+      // Keep a higher count that was recorded earlier. Replicas that were raised by hand since then do not
+      // show how many volumes have data.
       membership: { replicas: 0, sizeBeforeStop: Math.max(replicas, sizeBeforeStop) },
     };
   }

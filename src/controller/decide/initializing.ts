@@ -1,9 +1,16 @@
-/** A Mysql is not Ready before spec.initSql has run. The member agent wakes the function at each step. */
+/**
+ * The rules that keep a Mysql from being Ready until spec.initSql has run. The member agent runs the files,
+ * and triggers a reconcile at each step.
+ */
 import { describeActivities } from '../../mysql/activity/activity.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Rule } from './conclusion.ts';
 
-/** A switchover or restart would interrupt a file for good, so planned changes wait. They go on when one of them may be the cure. */
+/**
+ * Holds back planned changes while spec.initSql is pending or running, because a file that a switchover or
+ * restart interrupts is never resumed. The rule does not match if initialization is blocked, since a planned
+ * change may remove the cause.
+ */
 export const initializing: Rule = (facts) => {
   const { initSql, primary } = facts;
   if (initSql?.step !== 'running' && initSql?.step !== 'waiting') return undefined;
@@ -18,10 +25,16 @@ export const initializing: Rule = (facts) => {
   };
 };
 
-/** Shorter statements would change the status all the time. */
+/**
+ * The minimum age of a statement that the status message names. Naming shorter ones would change the status
+ * constantly.
+ */
 const LONG_SECONDS = 10;
 
-/** The file's own statement, or what it may be waiting for. */
+/**
+ * Returns a sentence on the long-running sessions of the primary. They show the init file's current
+ * statement, or what may be blocking it.
+ */
 function longWork({ primary }: Facts): string {
   const long = primary?.answer?.activities?.filter(({ isOwn, seconds }) => !isOwn && seconds >= LONG_SECONDS);
   return long?.length ? ` Under way there: ${describeActivities(long)}.` : '';
@@ -32,7 +45,10 @@ export const initSqlFailed: Rule = (facts) => {
   return why ? { state: 'InitSqlFailed', message: `spec.initSql: ${why}.`, transitional: false } : undefined;
 };
 
-/** MySQL's text for these errors names no limit, and is not shown for a Secret. */
+/**
+ * Matches the MySQL errors for a transaction that is too large. They need extra advice, because MySQL's text
+ * names no limit and is hidden when the SQL comes from a Secret.
+ */
 const TOO_LARGE = /^error (3100|3231)\b/;
 const LIMIT_ADVICE =
   'The transaction may be too large for a group: split it, or first raise spec.resources.limits.memory. ';

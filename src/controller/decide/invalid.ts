@@ -1,3 +1,5 @@
+/** Validates the spec, and reports the state Invalid. */
+
 import { quantity } from '../../kubernetes/quantity.ts';
 import { refusedConfig, unsafeEntries } from '../../mysql/config/options.ts';
 import { unsafeByName } from '../../mysql/config/unsafe.ts';
@@ -12,9 +14,10 @@ import { refusedFollow } from '../features/follow/decide-invalid.ts';
 import { firstOf, type Rule } from './conclusion.ts';
 
 /**
- * A spec that cannot be. The CRD's schema refuses most mistakes at admission. This rule names the others: those that came by another way (an
- * older CRD, a direct write), and those that only the operator knows (reserved variables). The owned objects stay as they are, and the other
- * non-disruptive steps go on. `outage`: rules for a cluster whose group is gone.
+ * Returns the rule for an invalid spec. The CRD's schema rejects most mistakes at admission. This rule
+ * reports those that bypassed it (an older CRD, a direct write) and those that only the operator can detect,
+ * such as reserved variables. Owned objects are not written, but the other non-disruptive steps continue. If
+ * the cluster has lost its group, the `outage` rules still recover it.
  */
 export const invalidBut =
   (outage: readonly Rule[]): Rule =>
@@ -81,9 +84,10 @@ function faultsOf(facts: Facts): readonly string[] {
 }
 
 /**
- * A new image whose server cannot open the data. MySQL would tell only once the first member was restarted. An image that the StatefulSet has
- * already is not judged: its tag may mislead, and the members run. Where members differ, as when an upgrade is taken back, the oldest one counts:
- * the others can get their data from it.
+ * Returns an error if the new spec.image could not open the existing data, which MySQL would report only
+ * after the first member had restarted. An image that the StatefulSet already has is not checked, because its
+ * tag may be misleading and the members are running. If the members' versions differ, as when an upgrade is
+ * rolled back, the oldest counts, because the others can get their data from that member.
  */
 function refusedUpgrade({ spec, image, oldestVersion }: Facts): readonly string[] {
   if (!image || image === spec.image || !oldestVersion) return [];
@@ -91,7 +95,11 @@ function refusedUpgrade({ spec, image, oldestVersion }: Facts): readonly string[
   return obstacle ? [`spec.image: ${obstacle}`] : [];
 }
 
-/** With less, the kernel kills the members, some only after hours. A limit that the StatefulSet has already is not judged: its pods are there. */
+/**
+ * Returns an error if the memory limit is below the minimum. With less memory, members are OOM-killed, some
+ * only after hours. A limit that the StatefulSet already has is accepted because its pods exist, unless a
+ * standalone member is to become a group.
+ */
 function refusedMemory({ spec, memoryLimit, bootstrapRecord, standalone }: Facts): readonly string[] {
   const wanted = spec.resources?.limits?.memory;
   const isStandalone = standalone || bootstrapRecord?.standalone === true;
@@ -106,7 +114,10 @@ function refusedMemory({ spec, memoryLimit, bootstrapRecord, standalone }: Facts
   ];
 }
 
-/** An entry that the members have already is not refused, as that would freeze their objects: the state is Unsafe. */
+/**
+ * Returns an error for each new entry of spec.config that can lose data. An entry that is already rolled out
+ * leads to the state Unsafe instead, because Invalid would stop all updates of the owned objects.
+ */
 function refusedUnsafe(facts: Facts): readonly string[] {
   const named = refusedFollow(facts).join();
   return unsafeEntries(facts.spec.config)

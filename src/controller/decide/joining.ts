@@ -1,3 +1,5 @@
+/** The rules for the state Joining, in which a group exists but not every member is ONLINE in it. */
+
 import { isLaterView } from '../../mysql/group/group.ts';
 import { isCloneUnderWay } from '../facts/clones.ts';
 import type { Facts } from '../facts/facts.ts';
@@ -8,8 +10,10 @@ import type { Rule } from './conclusion.ts';
 import { names, troubles } from './sentences.ts';
 
 /**
- * A member outside the majority's view tells of a later view of the same group. Its answer is newer than those of the others: 5.7 answers nobody
- * while it starts or stops replication. Judged together, they would make it a stray, or its newest transactions errant. So all are asked again.
+ * Requeues if a member outside the majority's view reports a later view of the same group. Its report is then
+ * newer than the others, as happens because MySQL 5.7 does not respond while it starts or stops replication.
+ * Compared with the older reports, the member would seem to be in another group, or to have errant
+ * transactions.
  */
 export const askingAgain: Rule = ({ group, sayInGroup }) => {
   if (!group) return undefined;
@@ -27,9 +31,9 @@ export const askingAgain: Rule = ({ group, sayInGroup }) => {
 };
 
 /**
- * A member believes in another group than the majority's: it was paused and woke up, or it lost a split. It is told to leave, which also
- * fences it. Only a member that says ONLINE is told so. A member that is just joining may already
- * report the new view, while the answers of the others still show the old one.
+ * Makes a member leave if it reports a different group than the majority, as after a pause or a network
+ * partition. Leaving also fences the member. Only members that report ONLINE are affected, because a joining
+ * member may already report the new view while the others still report the old one.
  */
 export const removingStray: Rule = ({ group, sayInGroup }) => {
   if (!group) return undefined;
@@ -46,8 +50,8 @@ export const removingStray: Rule = ({ group, sayInGroup }) => {
 };
 
 /**
- * A clone that did not end has dropped the data of its member, which cannot join with the rest. It is cloned anew, one member at a time,
- * without asking: it holds nothing that anybody would want to look at first.
+ * Repeats the clone of a member that cannot join because an interrupted clone erased its data. Members are
+ * cloned one at a time. The user's consent is not needed, since such a member has nothing left to save.
  */
 export const cloningAnew: Rule = (facts) => {
   const due = facts.staying.filter((view) => view.halfCloned && !view.deleting && !mustWait(view.answer));
@@ -65,13 +69,17 @@ export const cloningAnew: Rule = (facts) => {
   return undefined;
 };
 
-/** During an upgrade, only some members are of its series, or none. */
+/**
+ * Returns a healthy member from which `view` can clone. During an upgrade, only some members run the same
+ * MySQL release series, or none.
+ */
 const donorFor = (view: MemberView, { donor, online, differing }: Facts): MemberView | undefined =>
   [donor, ...online].find((one) => one?.steady && canCloneFrom(one, view) && !differing.includes(one));
 
 /**
- * There is a group, but a member is not ONLINE in it yet, or the group has no primary at this moment. The non-disruptive step `join` gives the commands to join
- * (non-disruptive.ts). The rules after this one may count on every member that stays.
+ * Matches if a group exists, but a member is not yet ONLINE in it or it has no primary. The rule only
+ * reports: the step `join` in non-disruptive.ts sends the commands. Later rules can assume that every member
+ * within spec.size is ONLINE.
  */
 export const joining: Rule = ({ group, staying, primary, follow }) => {
   if (!group) return undefined;

@@ -1,9 +1,12 @@
+/** The rule for the state LockedOut, in which running members reject the operator's connections. */
+
 import type { Rule } from './conclusion.ts';
 import { names, troubles } from './sentences.ts';
 
 /**
- * Members run and do not let us in: a changed Secret has not reached them yet, or they take no more connections. They may be the group, so
- * no group is started, even if the user accepted a loss: it could be a second group beside one that still serves.
+ * Matches if no group is visible and some members reject the operator's login, because a changed Secret has
+ * not reached them or they have no free connection. These members may still serve as a group, so no second
+ * one is bootstrapped, even if the user has accepted their loss.
  */
 export const lockedOut: Rule = ({ group, members }) => {
   const closed = members.filter((view) => view.lockedOut);

@@ -1,10 +1,15 @@
+/** Keeps spec.commonMetadata up to date on Secrets and volume claims. */
+
 import { identityOf, type Kind, type Live } from '../../kubernetes/cluster.ts';
 import type { Action } from '../actions/action.ts';
 import { metadataPatch, NEVER_PRUNED } from '../desired/common-metadata.ts';
 import { isOurs } from '../desired/owner.ts';
 import type { Facts } from '../facts/facts.ts';
 
-/** A non-disruptive step: Secrets and volume claims get the labels and annotations that other objects get by their apply. */
+/**
+ * A non-disruptive step that patches the labels and annotations of Secrets and volume claims. Other owned
+ * objects get theirs through server-side apply.
+ */
 export function keepMetadata({ observed: { mysql, children, bindings, claims } }: Facts): readonly Action[] {
   const patch = (kind: Kind, live: Live | undefined, own?: typeof NEVER_PRUNED): Action[] => {
     const marks = live && isOurs(mysql, live) && metadataPatch(mysql, live.metadata, own);

@@ -1,4 +1,7 @@
-/** A member clones only from a donor of its own series, and before 8.0.37 of its own patch release (MySQL manual, Cloning Remote Data). */
+/**
+ * Handles upgrades in which a joining member has no compatible clone donor. A member can clone only from its
+ * own release series, and before 8.0.37 only from its own patch release (MySQL manual, Cloning Remote Data).
+ */
 import { needsClone } from '../../mysql/group/start-trouble.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
@@ -10,8 +13,9 @@ import { rollingOut } from './rolling-out.ts';
 import { haltingRollout } from './sidecars.ts';
 
 /**
- * Members of the new version need a clone, while the whole group has an old one, as when they were added before the rollout had begun. Waiting for
- * them would never end, so the rollout goes on as if they were not there, until one member can be their donor.
+ * Matches if members of the new MySQL version need a clone while the whole group runs the old one, as when
+ * they were added before the rollout began. They could never join, so the rollout continues without them
+ * until an upgraded member can be their donor.
  */
 export const upgradingDonor: Rule = (facts) => {
   const absent = facts.staying.filter(({ steady }) => !steady);
@@ -23,9 +27,13 @@ export const upgradingDonor: Rule = (facts) => {
   return firstOf([initializing, configuring, haltingRollout, rollingOut], group);
 };
 
-/** Any other failure may be the fault of the new image, and must stop the rollout. */
+/**
+ * True if the member cannot join only because no donor has a compatible version. Any other failure may be
+ * caused by the new image, and must stop the rollout.
+ */
 function lacksDonor(view: MemberView, { online }: Facts): boolean {
-  // after a clone of another series, it reports that clone's error. While the group lists it, it may recover from the binary logs
+  // A member that tried to clone from another release series reports that clone's error. As long as the group
+  // lists the member, it may still recover from the binary logs.
   if (!view.listed && (view.halfCloned || hasJustFailedToClone(view)))
     return !online.some((donor) => canCloneFrom(donor, view));
   return needsClone(view.trouble) && online.every(({ version }) => version !== view.version);

@@ -1,9 +1,12 @@
+/** The rule for the state NameConflict. */
+
 import type { Foreign } from '../facts/foreign.ts';
 import type { Rule } from './conclusion.ts';
 
 /**
- * An object with a name that we need belongs to somebody else. It is never taken over, and nothing disruptive happens meanwhile. The table of
- * owned objects says which non-disruptive steps go on beside it (desired/owned.ts).
+ * Matches if an object with a name that this Mysql needs has another owner. The object is never adopted, and
+ * no disruptive action runs meanwhile. The table in desired/owned.ts says which non-disruptive steps
+ * continue.
  */
 export const nameConflict: Rule = ({ foreign }) => {
   if (foreign.length === 0) return undefined;

@@ -1,6 +1,7 @@
 /**
- * Work that is harmless whatever the state is. All of these are done in every reconcile, in this order. Paused allows none of them, an invalid spec
- * writes no objects, and an object of somebody else may forbid some (desired/owned.ts).
+ * The steps that are safe in any state, such as labelling pods, repairing owned objects and joining members.
+ * Every reconcile runs them in the order of `steps`. Paused allows none of them, Invalid writes no owned
+ * objects, and a name conflict may forbid some (desired/owned.ts).
  */
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
@@ -48,17 +49,19 @@ import { removeRestoredRuns } from './waiting-for-velero.ts';
 
 interface Plan {
   readonly membership: Membership;
-  /** The state may change within seconds. */
+  /** True if the state is transitional, and so may change within seconds. */
   readonly isUnderWay: boolean;
-  /** The rule of this state clones a member. */
+  /** True if the matching rule starts a clone of a member in this reconcile. */
   readonly isRebuilding: boolean;
   readonly settings: DesiredSettings;
 }
 type Step = (facts: Facts, plan: Plan) => readonly Action[];
 
-/** Pods carry the labels that the Services select by: the roles that the group's majority sees. */
+/**
+ * Updates the pod labels by which the Services select, to match the roles that the group's majority reports.
+ */
 const relabel: Step = (facts) =>
-  // the primary first: kube-proxy may take up the next change only a second later
+  // Label the primary first, because kube-proxy may delay the changes after the first by a second.
   [...new Set([facts.primary ?? [], facts.memberViews].flat())].flatMap((view): Action[] => {
     const wanted = wantedLabels(facts, view);
     const { pod } = view;
@@ -77,8 +80,10 @@ interface Wanted {
 const NONE: Wanted = { role: null, reads: null };
 
 /**
- * In a group, the majority decides. Without a group, a member that answers and is not up loses its labels. A member that is silent or says
- * that it is up keeps them: our own blindness must not take a Service down. A member that was declared lost never has any.
+ * Returns the routing labels that a member should have, or undefined to leave them unchanged. In a group, the
+ * majority's view decides. Without a group, only a member that reports itself down loses its labels, because
+ * a fault between the operator and the members must not take a Service down. A member that was declared lost
+ * never has these labels.
  */
 function wantedLabels(facts: Facts, view: MemberView): Wanted | undefined {
   if (view.declaredLost) return NONE;
@@ -94,7 +99,10 @@ function wantedLabels(facts: Facts, view: MemberView): Wanted | undefined {
   };
 }
 
-/** Owned objects that are missing or not as desired are written. An object of somebody else is left alone. */
+/**
+ * Writes the owned objects that are missing or differ from their desired state. Objects of another owner are
+ * left alone.
+ */
 const applyOwned: Step = (facts, { membership, settings }) => {
   const { mysql, children } = facts.observed;
   return changes(facts.observed, membership, settings).filter(
@@ -109,7 +117,9 @@ const applyOwned: Step = (facts, { membership, settings }) => {
   );
 };
 
-/** Objects that the spec no longer asks for. The doorbell stays while the Services lead to it. */
+/**
+ * Deletes owned objects that the spec no longer needs. The doorbell is kept while the Services route to it.
+ */
 const remove: Step = ({ observed: { mysql, children, sleepNote } }) =>
   owned.flatMap(([child, { kind, isWanted }]): Action[] => {
     const live = child === 'doorbell' && sleepNote ? undefined : children[child];
@@ -118,12 +128,15 @@ const remove: Step = ({ observed: { mysql, children, sleepNote } }) =>
       : [];
   });
 
-/** Milliseconds. A member that has not joined by then may never come. */
+/**
+ * The maximum time that a due backup waits for members to join. A member that has not joined by then may
+ * never do so.
+ */
 const MEMBERS_FIRST = 300_000;
 
 /**
- * The first backup, and one after a gap in the archive, do not wait for the schedule. But new members go first, because each member serves a single
- * clone at a time.
+ * Creates a Job for a backup that should not wait for the schedule, such as the first one, or one after a gap
+ * in the binlog archive. Joining members take priority, because each donor serves only one clone at a time.
  */
 const backUp: Step = ({ observed, protection, online }, { isUnderWay }) => {
   const { mysql, jobs, children, dueBackup, at } = observed;
@@ -131,14 +144,17 @@ const backUp: Step = ({ observed, protection, online }, { isUnderWay }) => {
   if (isPremature(dueBackup, at)) return [];
   if (isUnderWay && at.getTime() - dueBackup.since < MEMBERS_FIRST) return [];
   const isRunning = runningPods(jobs.pods, 'backup').length > 0;
-  // a run may have ended since the status was written
+  // Check again that the backup is due, because a backup Job may have finished since the status was written.
   const good = protection.status?.lastSuccessfulBackup;
   if (isRunning || backupDueNow(mysql, children.backupJob, good, at)?.name !== dueBackup.name) return [];
   const object = children.backupJob && backupNow(mysql, children.backupJob, dueBackup.name);
   return object ? [{ do: 'create', kind: 'Job', object }] : [];
 };
 
-/** Only a comparison clears a difference, and the schedule may be a week away. */
+/**
+ * Creates a Job that verifies the next backup after a verification has found rows that differ from the
+ * database. Only another comparison clears that finding, and the next scheduled one may be a week away.
+ */
 const verifyAgain: Step = ({ observed: { mysql, jobs, children }, protection, online }) => {
   const name = verificationDue(mysql, protection.status);
   const { verifyJob: cronJob } = children;
@@ -149,8 +165,9 @@ const verifyAgain: Step = ({ observed: { mysql, jobs, children }, protection, on
 };
 
 /**
- * The pod of a run keeps its scratch volume, which is as large as the data. It goes once the status tells what the run has done. Only of the last
- * failure the pod stays until a later run succeeds: its log may tell more than its termination message.
+ * Deletes finished backup and verification pods once the status has their results, because each holds a
+ * scratch volume as large as the data. The pod of the last failure is kept until a later run succeeds, since
+ * its log may say more than its termination message.
  */
 const tidy: Step = ({ observed: { mysql, jobs } }) => {
   const { seenUntil = '', lastSuccessfulBackup: good, lastVerified: verified } = mysql.status?.backup ?? {};
@@ -162,7 +179,8 @@ const tidy: Step = ({ observed: { mysql, jobs } }) => {
     .filter(({ status }) => status?.phase === 'Failed')
     .toSorted((a, b) => endOf(b) - endOf(a))[0];
   const mendedAt = Math.max(...[good?.time, verified?.time].map(millisOf));
-  // only the log has all tables that differ
+  // Keep the failed pod while a row difference is reported, because only its log lists all tables that
+  // differ.
   const isDifferent = mysql.status?.backup?.difference !== undefined;
   const isWorthReading = (pod: Live<Pod>) => pod === lastFailure && (isDifferent || endOf(pod) > mendedAt);
   return runs
@@ -170,12 +188,13 @@ const tidy: Step = ({ observed: { mysql, jobs } }) => {
     .map((pod) => ({ do: 'delete', target: identityOf('Pod', pod) }));
 };
 
-/** Milliseconds that a Job waits for a lost node, after Kubernetes has given its pod up. */
+/** How long a Job waits for a lost node to return after Kubernetes has given up on the Job's pod. */
 const NODE_RETURNS_WITHIN = 300_000;
 
 /**
- * A Job whose pod never ends neither replaces it nor fails, and its CronJob starts no other. That of a restore stays: its pod may still write to
- * the member's volume.
+ * Deletes backup and verification Jobs whose pod is stuck on a lost node. Such a Job neither replaces the pod
+ * nor fails, and it keeps its CronJob from starting another. A restore Job is kept, because its pod may still
+ * write to the member's volume.
  */
 const abandonLostJobs: Step = ({ observed }) =>
   observed.jobs.idle.flatMap(({ job, pod }): Action[] => {
@@ -185,9 +204,10 @@ const abandonLostJobs: Step = ({ observed }) =>
   });
 
 /**
- * Members that answer and are in no group join the group that is there, when they are to stay and hold neither errant transactions nor half a
- * clone. The group would refuse a member while it still lists an earlier incarnation. A member that it refuses again and again waits longer and longer between its tries.
- * Those that need a clone take turns.
+ * Joins members that are OFFLINE or in ERROR to the existing group, unless they are to be removed, have
+ * errant transactions or have an incomplete clone. A member waits while the group still lists its previous
+ * incarnation, because the group would refuse it. Repeated failures are retried with backoff. Members that
+ * need a clone join one at a time.
  */
 const join: Step = (facts, { isRebuilding }) => {
   const { online, staying } = facts;
@@ -218,7 +238,10 @@ const join: Step = (facts, { isRebuilding }) => {
     .flatMap(({ member }): Action[] => (member ? [{ do: 'join', member, seeds }] : []));
 };
 
-/** Databases and users go to the primary when the spec or a password has changed, or when a lock has gone. */
+/**
+ * Applies spec.databases and spec.users on the primary when the spec or a password has changed, or when a
+ * lock that delayed them is released.
+ */
 const setUsers: Step = ({ users, primary, readOnly }) =>
   users?.isDue &&
   !readOnly &&
@@ -230,8 +253,9 @@ const setUsers: Step = ({ users, primary, readOnly }) =>
     : [];
 
 /**
- * Secrets for applications. A new one is there at once, so that pods which need it can start. A changed password is told only once the server
- * takes it, so that no application fails with it.
+ * Writes the connection Secret of each user. A new Secret is created at once, so that the pods which need it
+ * can start. A changed password is written only after the server accepts it, so that applications do not fail
+ * to log in with it.
  */
 const bind: Step = ({ observed: { mysql, children, bindings }, users }) =>
   presentUsers(mysql).flatMap((user): Action[] => {
@@ -239,7 +263,8 @@ const bind: Step = ({ observed: { mysql, children, bindings }, users }) =>
     if (!password) return [];
     const live = bindings[bindingName(mysql.metadata.name, user.name)];
     const wanted = binding(mysql, user, password, children.tls, poolerServiceIn(mysql, children, live));
-    // one that an earlier Mysql left behind is in the way for some seconds: to create is to try again until it is gone
+    // A Secret left by a deleted Mysql of the same name blocks the name for a few seconds. The create then
+    // fails, and is retried until that Secret is gone.
     if (!live || !isOurs(mysql, live)) {
       const object = withDigest(wanted);
       return [
@@ -262,7 +287,10 @@ const doneRequests = (facts: Facts): readonly string[] =>
 const isWoken = ({ observed, group, size, annotations }: Facts): boolean =>
   ANNOTATION.wake in annotations && !observed.sleepNote && (group !== undefined || size === 0);
 
-/** Annotations that have done their work are removed; that of a wake once the status tells who serves. */
+/**
+ * Removes the annotations of completed requests from the Mysql. The wake annotation is removed only once the
+ * status shows the primary and the ONLINE members.
+ */
 const cleanUp: Step = (facts) => {
   const { observed, primary, online, rebuildRequest } = facts;
   const { status } = observed.mysql;
@@ -302,7 +330,7 @@ const steps: readonly Step[] = [
   cleanUp,
 ];
 
-/** Those that write objects. */
+/** The steps that write owned objects, which are skipped when the allowed work is `noObjects`. */
 const OBJECTS: ReadonlySet<Step> = new Set([
   applyOwned,
   renewToken,
@@ -313,12 +341,14 @@ const OBJECTS: ReadonlySet<Step> = new Set([
   verifyAgain,
 ]);
 
-/** `allowed`: the non-disruptive steps that go on in this state. */
+/** Returns the actions of the non-disruptive steps that are `allowed` in the current state. */
 export const nonDisruptiveActions = (facts: Facts, plan: Plan, allowed: AllowedWork): readonly Action[] =>
   allowed === 'none'
     ? []
     : steps.filter((step) => allowed === 'all' || !OBJECTS.has(step)).flatMap((step) => step(facts, plan));
 
-/** Whether annotations wait to be removed in a later reconcile. */
+/**
+ * True if the Mysql still has annotations of completed requests, which a later reconcile may have to remove.
+ */
 export const hasCompletedAnnotations = (facts: Facts, allowed: AllowedWork): boolean =>
   allowed !== 'none' && (isWoken(facts) || doneRequests(facts).length > 0);

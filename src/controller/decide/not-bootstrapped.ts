@@ -1,3 +1,7 @@
+/**
+ * The rule for the state NotBootstrapped, and the test that distinguishes a new cluster from a full outage.
+ */
+
 import type { State } from '../../api/reasons.ts';
 import type { Facts } from '../facts/facts.ts';
 import { holdsData } from '../facts/member-view.ts';
@@ -5,8 +9,9 @@ import type { Rule } from './conclusion.ts';
 import { troubles } from './sentences.ts';
 
 /**
- * A new cluster: there never was a group, and nobody holds a transaction. Every member is asked all the same, as a volume of an earlier
- * cluster may be among them. Once all answer, the rules of the full outage start the group (full-outage.ts).
+ * Waits for all members of a new cluster to respond. No group has existed and no member is known to have
+ * data, but one may have the volume of an earlier cluster. Once all respond, the rules in full-outage.ts
+ * bootstrap the group.
  */
 export const notBootstrapped: Rule = (facts) =>
   facts.bootstrapPlan && facts.silent.length > 0 && isNew(facts)
@@ -17,9 +22,12 @@ export const notBootstrapped: Rule = (facts) =>
       }
     : undefined;
 
-/** False when there is something to recover. A silent member of a cluster that once had a group may hold all of it. */
+/**
+ * True if the cluster has no data to recover. If it once had a group, a member that does not respond may have
+ * all the data, so the cluster does not count as new.
+ */
 const isNew = ({ members, silent, bootstrapRecord }: Facts): boolean =>
   !members.some(holdsData) && (silent.length === 0 || bootstrapRecord === undefined);
 
-/** The word for a cluster without a group. */
+/** Returns the state to report for a cluster that has no group. */
 export const withoutGroup = (facts: Facts): State => (isNew(facts) ? 'NotBootstrapped' : 'FullOutage');

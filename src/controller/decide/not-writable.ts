@@ -1,4 +1,7 @@
-/** A group that is whole, and still cannot commit everywhere. The member agent wakes the function when that ends. */
+/**
+ * The rules for a complete group in which a member cannot commit, for example because its volume is full. The
+ * member agent triggers a reconcile when the problem ends.
+ */
 
 import { identityOf } from '../../kubernetes/cluster.ts';
 import { isOfDisk } from '../../mysql/protocol/blocker.ts';
@@ -10,9 +13,10 @@ import { blockers } from './sentences.ts';
 import { canSwitchTo, switchingOver } from './switching-over.ts';
 
 /**
- * `spec.primary` names another member, and the usual switchover would never come. A primary without a free connection does not answer, so the command
- * goes through its successor. One whose commits wait for its disk cannot hand over at all: its pod is deleted, and the others elect a primary. They
- * must be a sound majority without it, so they have every acknowledged write.
+ * Moves the primary role when `spec.primary` names another member but the primary is too blocked for a normal
+ * switchover. If the primary has no free connection, the command is sent through its successor. If its
+ * commits wait for its disk, it cannot hand over at all, so its pod is deleted and the others elect a
+ * primary. The others must form a healthy majority, which ensures that they have every acknowledged write.
  */
 export const leavingBlockedPrimary: Rule = (facts) => {
   const { primary, preferredPrimary: target, members } = facts;
@@ -31,7 +35,10 @@ export const leavingBlockedPrimary: Rule = (facts) => {
   };
 };
 
-/** Nothing is undone here: whoever locked the primary or set it read-only may have a reason. */
+/**
+ * Reports why the primary does not accept writes. The rule repairs nothing, because an administrator may have
+ * locked the primary or made it read-only on purpose.
+ */
 export const notWritable: Rule = ({ primary, readOnly }) => {
   if (primary?.blocker)
     return {
@@ -50,7 +57,10 @@ export const notWritable: Rule = ({ primary, readOnly }) => {
 
 const MOST_NAMED = 3;
 
-/** Without ages, as this state can last. */
+/**
+ * Returns a sentence that lists the sessions behind a global read lock. It omits their ages, which would keep
+ * changing the status while the lock lasts.
+ */
 function lockHolders({ blocker, answer }: MemberView): string {
   const holders = (answer?.activities ?? [])
     .filter(({ kind, statement }) => kind === 'lock' || statement === 'FLUSH')
@@ -61,7 +71,10 @@ function lockHolders({ blocker, answer }: MemberView): string {
     : '';
 }
 
-/** Such a secondary stays ONLINE and falls behind. */
+/**
+ * Reports members whose volume is full or failing. A secondary with such a volume stays ONLINE but falls
+ * behind.
+ */
 export const storageDegraded: Rule = ({ online }) => {
   const failing = online.filter(({ blocker }) => isOfDisk(blocker));
   return failing.length === 0

@@ -1,8 +1,10 @@
+/** The rule for the state Paused. */
+
 import { route } from '../features/sleep/decide-routes.ts';
 import type { Rule } from './conclusion.ts';
 import { resumeWrites } from './shutdown.ts';
 
-/** `spec.paused`: nothing is changed, and the status goes on telling what is there. */
+/** Matches if `spec.paused` is true. The operator then makes no changes, but keeps the status up to date. */
 export const paused: Rule = (facts) => {
   if (!facts.spec.paused) return undefined;
   const { sleepNote } = facts.observed;
@@ -11,7 +13,8 @@ export const paused: Rule = (facts) => {
     message: `spec.paused is true: nothing is changed until it is false again.${sleepNote ? ' Until then no connection wakes it.' : ''}`,
     transitional: false,
     allowedWork: 'none',
-    // the pause has called off a sleep or a hibernation, and the clients must get their members back
+    // If the pause has cancelled a sleep or a hibernation, route the clients back to the members and allow
+    // writes again.
     actions: sleepNote ? [] : [...route(facts), ...resumeWrites(facts)],
   };
 };

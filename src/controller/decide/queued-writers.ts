@@ -1,4 +1,7 @@
-/** Names what the statements on the primary queue behind. Only the application knows whether that may be ended. */
+/**
+ * Reports an idle lock holder that blocks statements on the primary. The operator does not end the holder,
+ * because only the application knows whether that is safe.
+ */
 import { describeHolder, howToRelease } from '../../mysql/activity/lock-holders.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
 import type { Facts } from '../facts/facts.ts';

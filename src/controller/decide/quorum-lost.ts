@@ -1,3 +1,5 @@
+/** The rule for the state QuorumLost. */
+
 import { seesMajority } from '../../mysql/group/group.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { mayHaveServedUnseen } from '../facts/unanswered.ts';
@@ -7,10 +9,10 @@ import { names, troubles } from './sentences.ts';
 import { unknownAvailability } from './unreachable.ts';
 
 /**
- * Members say that they are in a group, but no majority agrees. A missing member may hold transactions that the others lack, so this rule waits for
- * it and names it.
- * When all members answer and can form no majority, the group is stopped everywhere, and the next reconcile is a FullOutage. Stopping loses
- * nothing: a group without a majority acknowledges no write.
+ * Matches if members report that they are in a group, but no majority agrees. The rule waits for missing
+ * members, which may have transactions that the others lack. If all members respond and still form no
+ * majority, it stops Group Replication on all of them, and the next reconcile finds a FullOutage. Stopping
+ * loses nothing, because a group without a majority acknowledges no write.
  */
 export const quorumLost: Rule = (facts) => {
   const { group, sayInGroup, silent, isLongOutage } = facts;
@@ -44,9 +46,10 @@ export const quorumLost: Rule = (facts) => {
 };
 
 /**
- * Whether the group may still be alive. The answers are from slightly different moments. During a change of the view, some show the old view and some
- * the new one, and the others list a joining member before it says so itself. So the group may live as long as one member hears a majority, or more
- * than half of the members of one view say that they are in some group. A silent member may only have been slow.
+ * True if the group may still be alive: one member sees a majority, or more than half of the members of one
+ * view report that they are in some group. The member reports are from slightly different moments. During a
+ * view change, some show the old view and some the new one, and the group lists a joining member before that
+ * member reports so itself. A member that did not respond may only have been slow.
  */
 const mayReform = (sayInGroup: readonly MemberView[]): boolean =>
   sayInGroup.some(({ answer }) => {

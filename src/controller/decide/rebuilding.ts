@@ -1,4 +1,7 @@
-/** Clones the primary into a member that is not errant and still lacks its data. */
+/**
+ * Rebuilds a member as a clone of the primary when its data differ or its applier fails, although it has no
+ * errant transactions.
+ */
 
 import { ANNOTATION, claimName } from '../../api/names.ts';
 import { timestamp } from '../../api/timestamp.ts';
@@ -22,7 +25,10 @@ import { copyOf, isReplaced } from '../facts/tables.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { troubles } from './sentences.ts';
 
-/** Its tables differ, or its applier has failed. The primary is never among them. */
+/**
+ * True if an open `rebuild` annotation names this member, and the member's data differ or its applier has
+ * failed. This never applies to the primary.
+ */
 function isRequested(named: Answering, facts: Facts): boolean {
   const { rebuildRequest, differing } = facts;
   if (named.name !== rebuildRequest || isRequestServed(facts)) return false;
@@ -42,7 +48,10 @@ export function memberToRebuild(facts: Facts): Answering | undefined {
   );
 }
 
-/** The one in the status, if that is about this failure of this copy of the data. */
+/**
+ * Returns the status.rebuilds entry for a member whose applier has failed. The existing entry is reused if it
+ * describes the same failure on the same copy of the data.
+ */
 function recordFor(view: Answering, facts: Facts): Rebuild | undefined {
   const { name, answer } = view;
   if (!answer.applierError) return undefined;
@@ -58,10 +67,13 @@ function recordFor(view: Answering, facts: Facts): Rebuild | undefined {
     : { ...about, count: nextCount(view, facts), time: timestamp(facts.at) };
 }
 
-/** A member that stays away for longer without cloning or recovering has other trouble. */
+/**
+ * How long to wait for a rebuilt member to rejoin. A member that stays out for longer, without cloning or
+ * recovering, has a different problem.
+ */
 const RETURN_MS = 3_600_000;
 
-/** Its clone has begun, and it has neither joined nor failed since. */
+/** True if the member's rebuild has begun, and the member has neither joined nor failed since. */
 function isReturning(view: MemberView, facts: Facts): boolean {
   const { name, steady, state, answer } = view;
   const last = lastRebuild(facts, name);
@@ -72,8 +84,9 @@ function isReturning(view: MemberView, facts: Facts): boolean {
 }
 
 /**
- * Only the primary is certain to have what clients see. The member leaves a group only while the rest of it is
- * steady. A clone that nobody has asked for is first recorded in the status, so that no crash loses the backoff.
+ * Rebuilds one member by cloning the primary, which is the only member certain to have the data that clients
+ * see. The member leaves the group only while the rest of the group is healthy. An automatic rebuild is first
+ * recorded in the status, so that its backoff survives a crash of the reconciler.
  */
 export const rebuilding: Rule = (facts) => {
   const { memberViews, primary, tables, unlogged } = facts;
@@ -100,7 +113,7 @@ export const rebuilding: Rule = (facts) => {
   };
 };
 
-/** For the status. */
+/** Returns the new value of status.rebuilds. */
 export function rebuildsAfter({ observed, rebuildRequest }: Facts, { rebuilt }: Conclusion): Rebuild[] {
   const kept = (observed.mysql.status?.rebuilds ?? [])
     .filter(({ name }) => name !== rebuilt?.record?.name)
@@ -110,7 +123,10 @@ export function rebuildsAfter({ observed, rebuildRequest }: Facts, { rebuilt }: 
   return kept.concat(rebuilt?.record ?? []).sort((a, b) => a.name.localeCompare(b.name));
 }
 
-/** An annotation has no time, so that of the last clone tells the user whether it has had one. */
+/**
+ * Returns the Event that announces the removal of the `rebuild` annotation. An annotation has no timestamp,
+ * so the Event gives the time of the last clone, from which the user can see whether the request caused one.
+ */
 export function endOfRequest(facts: Facts): Announcement {
   const { observed, members, rebuildRequest: name } = facts;
   const clonedAt = members.find((view) => view.name === name)?.answer?.clonedAt;
@@ -127,7 +143,10 @@ export function endOfRequest(facts: Facts): Announcement {
   };
 }
 
-/** Why a member is not being rebuilt although it was asked for or cannot apply, and the way out. */
+/**
+ * Returns status sentences on members that are not being rebuilt despite a request or a failing applier. Each
+ * gives the reason and what the user can do.
+ */
 export function rebuildNotes(facts: Facts, { rebuilt }: Conclusion): readonly string[] {
   const { staying, rebuildRequest } = facts;
   const isUnknown = rebuildRequest !== undefined && !staying.some(({ name }) => name === rebuildRequest);

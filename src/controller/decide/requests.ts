@@ -1,4 +1,7 @@
-/** When the user's requests have done their work, and what is kept of them (facts/requests.ts). */
+/**
+ * Decides when the requests that users make by annotation are complete, and records them as used (see
+ * facts/requests.ts).
+ */
 import { isPromoted } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import { isSourceDeclaredLost } from '../../api/promotion.ts';
@@ -13,7 +16,7 @@ import { withDone } from '../facts/requests.ts';
 import { followKeys } from '../features/follow/desired.ts';
 import { isAcceptanceOver } from './unsafe.ts';
 
-/** For the status. */
+/** Returns the new value of status.requests, with the completed requests marked as done. */
 export function requestsAfter(facts: Facts): Requests {
   const { group, online, rebuildRequest, differing, requests, size, sizeBeforeStop, observed } = facts;
   if (requests.present.length === 0) return requests;
@@ -29,7 +32,10 @@ export function requestsAfter(facts: Facts): Requests {
   ]);
 }
 
-/** An ignored annotation is not removed: whatever has applied it would do so again. */
+/**
+ * Returns a status sentence for each request annotation that is ignored because it may have been used before.
+ * The operator does not remove such an annotation, because the tool that applied it would add it again.
+ */
 export const requestNotes = ({ requests: { present, used }, annotations }: Facts): readonly string[] =>
   present
     .filter(({ state }) => state === 'Ignored')
@@ -39,7 +45,10 @@ export const requestNotes = ({ requests: { present, used }, annotations }: Facts
         ` To ask again, set it to ${unusedValue(annotation, annotations[annotation] ?? '', used)}.`,
     );
 
-/** A claim that `others` write has its turn in the next reconcile, as a second write would conflict. */
+/**
+ * Copies the list of used requests from the status to an annotation on each volume claim. A claim that one of
+ * the `others` actions writes is left for the next reconcile, because a second write would conflict.
+ */
 export function copyUsedRequests({ observed }: Facts, others: readonly Action[]): readonly Action[] {
   const used = observed.mysql.status?.requests?.used.join();
   if (!used) return [];

@@ -1,4 +1,6 @@
-/** Whether to reconcile again without an event, because something is awaited of which no event may tell. */
+/**
+ * Decides whether to requeue, which is needed when the reconciler waits for something that may send no event.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { conditionOf } from '../../api/mysql.ts';
 import { TRAITS } from '../../api/state-traits.ts';
@@ -25,7 +27,8 @@ export function requeueOf(facts: Facts, decided: Decided, sessions?: AfterSessio
           ? 'afterStatusWrite'
           : 'never',
     hasTimeout,
-    // members tell nothing of a timeout, nor of the archive; and such requeues do not ask for their sessions
+    // A requeue that only queries the members would not notice a timeout or the archiver's progress, and does
+    // not read the members' sessions.
     awaitsOnlyMembers: decided.transitional && !hasTimeout && !sessions && arePodsInPlace(facts),
     isClientWaiting: isClientWaiting(facts),
   };
@@ -40,16 +43,22 @@ const awaitsChange = (
   tables.isUndecided ||
   pooler.isSettling ||
   awaitsJobs(observed) ||
-  // a restarting member must rejoin although another one waits for the user; `transitional` would hold back the Warning
+  // A restarting member must be rejoined even while an errant one waits for the user. Making the state
+  // `transitional` instead would delay the Warning Event.
   (state === 'Errant' && staying.some(({ answer, stuck }) => !answer && !stuck)) ||
-  // no event tells when a doorbell has stopped ringing
+  // A doorbell sends no event when it stops requesting a wake.
   (TRAITS[state].maySleep && observed.doorbells.some(({ answer }) => answer?.ringing)) ||
   isPremature(observed.dueBackup, at);
 
-/** How long a lock is polled. The resync takes over then, so that a forgotten lock keeps no reconciler running. */
+/**
+ * How long the reconciler polls for the release of a lock. Afterwards the resync takes over, so that a
+ * forgotten lock does not keep the reconciler running.
+ */
 const LOCK_POLL_MS = 120_000;
 
-/** True while a change of databases or users has only just begun to wait for a lock, whose end sends no event. */
+/**
+ * True while a change of databases or users has only just begun to wait for a lock, whose end sends no event.
+ */
 function awaitsLock({ users, observed, at }: Facts): boolean {
   if (!users?.isPostponed) return false;
   const degraded = conditionOf(observed.mysql.status, 'Degraded');
@@ -58,18 +67,30 @@ function awaitsLock({ users, observed, at }: Facts): boolean {
 
 const hasRecoveringAgent = ({ staying }: Facts): boolean => staying.some(({ agent }) => agent?.isRecovering);
 
-/** The backup that is due follows from the status, so the next reconcile finds it. */
+/**
+ * True if the status that this reconcile writes makes a backup due. Due backups are derived from the stored
+ * status, so another reconcile is needed to start it.
+ */
 const makesBackupDue = ({ protection: { reason } }: Facts): boolean =>
   reason === 'VersionChanged' || reason === 'BackupOutdated';
 
-/** So do the request in the ConfigMap, and the backup while the members differ. */
+/**
+ * True if this reconcile changes status.unloggedWrites. Another reconcile must follow, because the stored
+ * status determines the comparison request in the ConfigMap, and the backup while members differ.
+ */
 const changesUnlogged = ({ unlogged, observed }: Facts): boolean =>
   !isDeepStrictEqual(unlogged.status, observed.mysql.status?.unloggedWrites);
 
-/** So does the pooler's Deployment. */
+/**
+ * True if this reconcile changes status.pooler. Another reconcile must follow, because the pooler's
+ * Deployment is derived from the stored status.
+ */
 const changesPooler = ({ pooler, observed }: Facts): boolean =>
   !isDeepStrictEqual(pooler.status, observed.mysql.status?.pooler);
 
-/** Every pod has its address, and the StatefulSet is as it should be. */
+/**
+ * True if every member's pod has an address and is not terminating, and the StatefulSet controller has seen
+ * the latest change.
+ */
 const arePodsInPlace = ({ members, awaitsController }: Facts): boolean =>
   !awaitsController && members.length > 0 && members.every(({ member, deleting }) => member && !deleting);

@@ -14,7 +14,10 @@ const outdated = (...ordinals: readonly number[]) => {
   return cluster;
 };
 
-/** The StatefulSet as it is after an upgrade of the operator that has changed the template of pods with these revisions. */
+/**
+ * The StatefulSet as it is after an upgrade of the operator that has changed the template of pods with these
+ * revisions.
+ */
 function upgraded(mysql: Mysql, live: NonNullable<Children['statefulSet']>, alike: readonly string[]) {
   const note = JSON.stringify({ ...noteOn(live), alike });
   const noted = { ...live, metadata: { ...live.metadata, annotations: { [ANNOTATION.revisions]: note } } };

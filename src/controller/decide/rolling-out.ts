@@ -1,3 +1,5 @@
+/** The rules for the state RollingOut, which replace outdated pods one at a time. */
+
 import { identityOf } from '../../kubernetes/cluster.ts';
 import { canHandOver } from '../../mysql/dialect.ts';
 import { isOfDisk } from '../../mysql/protocol/blocker.ts';
@@ -12,17 +14,21 @@ import { canSwitchTo, switchTo } from './switching-over.ts';
 import { UNKNOWN_AGENT_IMAGE } from './waiting-for-pods.ts';
 
 /**
- * An outdated pod that does not serve is replaced first. This disturbs nobody, and a corrected image repairs the cluster without further help. So is
- * one that cannot run by itself and has the template of an earlier operator. A pod that runs but does not serve is replaced in two cases only. There
- * never was a group: then it holds nothing. Or a group exists without it: then it may still recover by itself, so every member of the new revision
- * must serve before it is replaced. In an outage it may hold the last writes.
+ * Replaces an outdated pod that is not serving, ahead of the normal rollout. No client is disturbed, and a
+ * corrected image thus repairs the cluster without further help. A stuck pod is also replaced if its template
+ * is equivalent but not the newest, as after an operator upgrade.
+ *
+ * A pod that runs without serving is replaced in only two cases. If there never was a group, the pod has no
+ * data. If a group exists without it, the pod may still recover by itself, so all members of the new revision
+ * must serve first. During an outage the pod is kept, because it may have the latest writes.
  */
 export const replacingBroken: Rule = (facts) => {
   const mayTouchRunning = facts.group ? isProven(facts) : !facts.bootstrapRecord;
   const broken = facts.memberViews.find((view) => {
     const { outdated, isNewest, deleting, stuck, state, answer } = view;
     if (deleting) return false;
-    // it is about to be removed, perhaps in the middle of the upgrade of its data
+    // Skip a member that a scale-down is about to remove. Its new pod could be stopped in the middle of
+    // upgrading its data.
     if (facts.group && view.ordinal >= facts.size) return false;
     if (!outdated) return isNewest === false && stuck;
     return state === 'NotReady' || (mayTouchRunning && !isServing(view) && !answer?.cloning);
@@ -30,16 +36,18 @@ export const replacingBroken: Rule = (facts) => {
   return broken && replace(broken, 'does not serve and is outdated: replacing it');
 };
 
-/** Every member that runs the new revision, or is about to, serves. */
+/** True if every member that runs the new revision, or is about to, is serving. */
 const isProven = (facts: Facts): boolean =>
   facts.staying.every(
     (view) => isServing(view) || (view.outdated && !view.deleting && view.state !== 'Missing'),
   );
 
 /**
- * Pods are outdated, as after a change of the image. Every member is steady, as Joining comes before this rule. The secondaries are replaced one at
- * a time, the highest ordinal first. Then the primary hands over to a member that is up to date, and its pod goes last. A group does not accept a
- * primary of a newer version than its other members: then the pod of the old primary is deleted, and the group elects another one.
+ * Replaces outdated pods, for example after a change of the image. All members are ONLINE, because `joining`
+ * precedes this rule. The secondaries are replaced one at a time, highest ordinal first. Then the primary
+ * switches over to an updated member, and its pod is replaced last. A group refuses a primary with a newer
+ * version than its other members, so in that case the old primary's pod is deleted and the group elects a new
+ * primary.
  */
 export const rollingOut: Rule = (facts) => {
   const { primary } = facts;
@@ -47,7 +55,8 @@ export const rollingOut: Rule = (facts) => {
   if (!facts.group || outdated.length === 0) return undefined;
   const secondary = outdated.findLast((view) => view.ordinal !== primary?.ordinal);
   if (secondary) return replace(secondary, `is outdated: replacing it (${outdated.length} to go)`);
-  // the primary stays while a member that cannot commit could follow it: storageDegraded tells why
+  // Keep the primary while a member with a full or failing volume could succeed it. `storageDegraded` reports
+  // the cause.
   if (facts.staying.some((view) => view !== primary && isOfDisk(view.blocker))) return undefined;
   const successor = successorOf(facts);
   if (successor && primary) {
@@ -70,7 +79,10 @@ const whyNot = ({ answer }: MemberView): string =>
     ? `cannot hand over on command in MySQL ${answer.version}`
     : 'cannot hand over to a newer version';
 
-/** Of equally fresh ones, by default the one that was replaced first: the last one has only just joined, and its caches are cold. */
+/**
+ * Chooses the next primary: the updated member with the least replica lag. A tie goes to spec.primary, and
+ * then to the member that was replaced first, because the last one has only just joined and has cold caches.
+ */
 function successorOf({ staying, preferredPrimary }: Facts): MemberView | undefined {
   const candidates = [preferredPrimary ?? [], staying.toReversed()].flat();
   return freshestOf(candidates.filter((view) => !view.outdated));
@@ -92,13 +104,15 @@ const AWAITING_REVISION: Conclusion = {
 };
 
 /**
- * Nobody knows yet which pods are outdated. This holds back a requested switchover: the rollout to come would switch the primary again.
+ * Waits until the StatefulSet controller has seen the latest change, before which it is unknown which pods
+ * are outdated. This delays a requested switchover, because the coming rollout would move the primary again.
  */
 export const awaitingRevision: Rule = (facts) => (facts.awaitsController ? AWAITING_REVISION : undefined);
 
 /**
- * The members match the live StatefulSet, but this reconcile is about to apply a newer one. Only a changed spec counts: a StatefulSet that somebody
- * edited, or that the API server stores in another form, still carries the digest of this spec.
+ * Reports RollingOut if the members match the live StatefulSet, but this reconcile is about to apply a newer
+ * one. Only a changed spec counts: a StatefulSet that was edited by hand, or that the API server stores in a
+ * different form, still carries the digest of the current spec.
  */
 export const newSpec: Rule = ({ membership, observed: { mysql, children, jobs, podDefaults } }) => {
   const live = children.statefulSet;

@@ -1,4 +1,10 @@
-/** Whether root gets in with the password of its Secret. Each member's agent tries it (src/agent/tasks/accounts/root.ts); older agents do not tell. */
+/**
+ * Warns if root cannot log in with the password in its Secret. Each member's agent tries the login
+ * (src/agent/tasks/accounts/root.ts).
+ *
+ * Legacy (pods of 3b61ee4): Agents of that release do not test root's login, so their members get no warning
+ * about it.
+ */
 import { secretName } from '../../api/names.ts';
 import type { RootLogin } from '../../mysql/protocol/root.ts';
 import { readValue } from '../../mysql/protocol/values.ts';

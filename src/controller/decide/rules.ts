@@ -1,4 +1,7 @@
-/** The behaviour of the operator in one list. The first rule that matches names the state and says what is done. */
+/**
+ * Lists all rules of the operator in order of priority. The first rule that matches determines the state and
+ * the actions.
+ */
 
 import { failingAgents } from '../features/agent/decide-failing.ts';
 import { restoring } from '../features/backup/decide-restoring.ts';
@@ -51,8 +54,8 @@ import { waitingForPods } from './waiting-for-pods.ts';
 import { restoredEmpty, waitingForVelero } from './waiting-for-velero.ts';
 
 /**
- * The group lost its majority, or is gone. Nobody can write, so this is repaired even while the spec asks for something that cannot be: the cluster
- * comes back as it was.
+ * The rules that recover a group which has lost its majority or is gone. No client can write then, so they
+ * run even while the spec is invalid, and bring the cluster back as it was.
  */
 const outage: readonly Rule[] = [
   lockedOut,
@@ -73,90 +76,169 @@ const outage: readonly Rule[] = [
 ];
 
 export const rules: readonly Rule[] = [
-  fallingAsleep, // spec.sleep: route the clients to the doorbell and stop the members, or call it off
+  // The Mysql is going to sleep. Route clients to the doorbell and stop the members, or cancel the sleep.
+  fallingAsleep,
 
-  // the user wants nothing done, or something that cannot be
-  paused, // spec.paused: change nothing, only report
-  fencingLost, // members that were declared lost are back and replicate: stop them, whatever the spec says
-  waitingForVelero, // a restored Mysql lacks its Secrets or volumes: make none in their place
-  asleep, // rest, or start the members as they were, whatever the spec says now
-  wakingForTenants, // only MysqlDatabases needed the members: go back to sleep, unless a client has come
-  awake, // they serve again: route the clients back
-  invalidBut(outage), // the spec cannot be: name the field, and change nothing but to end an outage
-  nameConflict, // somebody else has an object of our name: leave it alone
-  hibernated, // size 0 and no pod is left: rest
-  hibernating, // size 0: stop all members and keep their volumes
+  // --- The user has suspended the Mysql, or its spec cannot be applied.
 
-  // there is no data yet
-  restoring, // it is to come from a backup or another server: fill the first volume before any member starts
+  // While spec.paused is true, change nothing and only report.
+  paused,
+  // Stop Group Replication on members that came back after being declared lost, even if the spec is invalid.
+  fencingLost,
+  // Wait for Velero to restore the Secrets and volumes, instead of creating new ones in their place.
+  waitingForVelero,
+  // Let a sleeping Mysql sleep, or wake its members as they were, regardless of the current spec.
+  asleep,
+  // If the Mysql woke only to reconcile its tenants, put it back to sleep unless a client has connected.
+  wakingForTenants,
+  // The members serve again after a sleep, so route the clients back to them.
+  awake,
+  // If the spec is invalid, name the field and change nothing, except to recover from an outage.
+  invalidBut(outage),
+  // Report an object that has a name which this Mysql needs but another owner, and leave it alone.
+  nameConflict,
+  // If spec.size is 0 and no pod is left, there is nothing to do.
+  hibernated,
+  // If spec.size is 0, stop all members and keep their volumes.
+  hibernating,
 
-  // members cannot be judged yet
-  lockedOut, // members run and do not let us in: conclude nothing from their silence
-  growingUnstarted, // more members before there ever was a group: add them
-  shrinkingUnstarted, // fewer members before there ever was a group: remove the ones without data
-  applyingBacklog, // the new primary is not up to date yet: tell how much is left
-  askingVolumes, // a volume has no member that could tell what is on it: bring the member back
-  replacingBroken, // an outdated pod does not serve anyway: replace it first
-  waitingForPods, // pods are missing or do not run: name them and why
+  // --- The Mysql has no data yet.
 
-  // no majority
-  quorumLost, // members believe in a group without a majority: wait for the missing, or stop what is left
-  restartingHung, // members hang in leaving or joining that group: have their servers restarted
+  // Fill the first volume from a backup or another server before any member starts.
+  restoring,
 
-  // no group: the member that has every transaction starts one, and nobody does before it is certain which member that is
-  notBootstrapped, // a new cluster: every member must answer first
-  silentMembers, // a silent member may hold the last writes: wait for it, and later tell how to give it up
-  busyMembers, // a clone or a deletion is under way: wait for its end
-  restoredEmpty, // a restored Mysql has only empty volumes: the user decides
-  lostWrites, // the volumes with the last writes are gone: the user decides
-  nothingLeft, // no member holds data that counts: wait, or tell how to begin anew
-  divergedMembers, // no member has every transaction: the user decides which ones may be lost
-  notingLost, // data was declared lost: mark it before its GTIDs are used again
-  stoppingRejoins, // a survivor could rejoin the members that were declared lost: stop it
-  givingUpGrowth, // the first group of a standalone member has failed, or is no longer wanted: let it serve alone again
-  choosingStarter, // record the member that is to start the group
-  unmarkingStarter, // it was declared lost earlier, and is all that is left: remove its mark
-  refusedStart, // the group cannot be started on it: replace an outdated pod, or try again after longer and longer pauses
-  startingGroup, // the recorded member starts the group
+  // --- The state of the members is not fully known yet.
 
-  // a group, but not all of its members
-  askingAgain, // a member knows a newer view than the others: ask them all again
-  removingStray, // a member believes in another group: make it leave
-  cloningAnew, // a member lost its data to a clone that did not end: clone it again
-  errant, // a member holds transactions that the group lacks: name it and wait for the user
-  rebuilding, // a member cannot apply, or differs and the user asks for it: clone the primary
-  tablesDiffer, // members have other tables than the primary: name them, and keep the primary
-  keepingUncompared, // writes may have bypassed the binary log: keep the primary until the members' rows agree
-  leavingBlockedPrimary, // spec.primary names another member, and the primary cannot hand over as usual: go around it
-  upgradingDonor, // new members have no donor of their version: upgrade one
-  joining, // members are on their way into the group: wait for them
+  // Members that reject the operator's login may still be serving, so do not treat them as down.
+  lockedOut,
+  // Add members if spec.size was raised before the first bootstrap.
+  growingUnstarted,
+  // Remove members without data if spec.size was lowered before the first bootstrap.
+  shrinkingUnstarted,
+  // While a new primary applies its backlog, report how much is left.
+  applyingBacklog,
+  // During an outage, start the members that have a volume but no replica, to learn their transactions.
+  askingVolumes,
+  // Replace an outdated pod first if it is not serving anyway.
+  replacingBroken,
+  // Report the pods that are missing or not running, with the reasons.
+  waitingForPods,
 
-  // every member that stays is steady: one planned change at a time
-  waking, // the clients still come through the doorbell: that ends first
-  initializing, // spec.initSql runs: do not interrupt it
-  keepingUnloggedWrites, // a setting has kept writes from the other members: keep the primary until the user has saved them
-  onceSignsAreRead(scalingDown), // fewer members: they leave the group, then their pods go
-  configuring, // spec.config has changed: wait until the running members have checked it, and name what they refuse
-  scalingUp, // more members: add them, after the rollout of a new image
-  haltingRollout, // a new pod's sidecar is not ready: replace no further pod
-  onceSignsAreRead(rollingOut), // outdated pods: replace the secondaries one by one, the primary last
-  awaitingRevision, // which pods are outdated is not known yet: wait
-  refusingUnsafeSuccessor, // spec.primary names a member that may skip writes: wait
-  onceSignsAreRead(switchingOver), // spec.primary names another member: switch over
-  newSpec, // this reconcile applies a new spec: say so, and requeue
+  // --- The group has no majority.
 
-  // trouble that the operator can only report: it comes after the planned changes, so that a spec which fixes it is still applied
-  fencing, // the primary is not yet as read-only, or as writable, as the spec asks: setFence changes that
-  notWritable, // writes do not commit on the primary: name the cause and the way out
-  initSqlFailed, // spec.initSql cannot go on: the same
-  storageDegraded, // the volume of a secondary is full or fails: the same
-  growingStandalone, // more members for a standalone one: start its group, or name the tables that prevent it
-  unreadySidecars, // a sidecar keeps its member from the read Service: name it
-  unsafe, // a member has a setting that can lose writes: name it and the way out
-  uncompared, // the user has let the primary move although rows may differ: still name them
-  failingAgents, // an agent cannot be pulled, crashes or hangs: name the cause and the way out
-  following, // spec.follow: tell how the channel is, or what the promotion waits for
-  replicaLagging, // secondaries are too far behind to serve reads: name them, and what they wait for
-  startingToSleep, // no client has come for spec.sleep.afterIdle: note it
-  healthy, // nothing is left to do
+  // Wait for the missing members of a group without a majority. If all respond, stop that group.
+  quorumLost,
+  // Restart the servers that hang while leaving or joining a group that is gone.
+  restartingHung,
+
+  // --- There is no group. Bootstrap one only when it is certain which member has every transaction.
+
+  // In a new cluster, wait until every member responds.
+  notBootstrapped,
+  // Wait for unresponsive members, which may have the latest writes. Later, explain how to accept their loss.
+  silentMembers,
+  // Wait until no member is being cloned or deleted.
+  busyMembers,
+  // If Velero has restored only empty volumes, let the user decide how to continue.
+  restoredEmpty,
+  // If the volumes with the latest writes are gone, let the user decide how to continue.
+  lostWrites,
+  // If no member has usable data, wait, or explain how to start again.
+  nothingLeft,
+  // If no member has every transaction, let the user decide which transactions may be lost.
+  divergedMembers,
+  // Mark the volumes of members that were declared lost, before the new group reuses their GTIDs.
+  notingLost,
+  // Keep surviving members from automatically rejoining those that were declared lost.
+  stoppingRejoins,
+  // Return a member to standalone mode if its first group has failed or is no longer wanted.
+  givingUpGrowth,
+  // Record the bootstrap member in the status.
+  choosingStarter,
+  // If the only member left was itself declared lost earlier, remove that mark from its volume.
+  unmarkingStarter,
+  // If the bootstrap keeps failing, replace the pod if it is outdated, or else retry with backoff.
+  refusedStart,
+  // Bootstrap the group on the recorded member.
+  startingGroup,
+
+  // --- A group exists, but some members are outside it or have different data.
+
+  // If one member reports a newer group view than the others, query all members again.
+  askingAgain,
+  // If a member reports a different group than the majority, make it leave that group.
+  removingStray,
+  // Clone a member again if an interrupted clone has erased its data.
+  cloningAnew,
+  // Report a member that has transactions which the group lacks, and wait for the user.
+  errant,
+  // Clone the primary into a member whose applier fails, or on request into one whose data differ.
+  rebuilding,
+  // Report members whose tables differ from the primary's, and keep the current primary.
+  tablesDiffer,
+  // If writes may have bypassed the binary log, keep the current primary until the members' rows agree.
+  keepingUncompared,
+  // If spec.primary names another member and the primary is too blocked to hand over, force the change.
+  leavingBlockedPrimary,
+  // If new members have no clone donor of their MySQL version, upgrade an existing member.
+  upgradingDonor,
+  // Wait for the members that are joining the group.
+  joining,
+
+  // --- All members that are to stay are ONLINE. Make one planned change at a time.
+
+  // While clients still connect through the doorbell, finish the wake before any other change.
+  waking,
+  // Do not interrupt spec.initSql while it runs.
+  initializing,
+  // If a setting kept writes from replicating, keep the current primary until the user has saved them.
+  keepingUnloggedWrites,
+  // Make the members beyond spec.size leave the group, and then remove their pods.
+  onceSignsAreRead(scalingDown),
+  // Wait until the running members have checked a changed spec.config, and report what they refuse.
+  configuring,
+  // Add members up to spec.size, but only after any new image is rolled out.
+  scalingUp,
+  // Replace no further pod while a sidecar of an updated pod is not ready.
+  haltingRollout,
+  // Replace outdated pods: the secondaries one at a time, and the primary last.
+  onceSignsAreRead(rollingOut),
+  // Wait until the StatefulSet controller shows which pods are outdated.
+  awaitingRevision,
+  // Hold back a switchover to a member whose settings may make it skip writes.
+  refusingUnsafeSuccessor,
+  // Switch over if spec.primary names another member.
+  onceSignsAreRead(switchingOver),
+  // If this reconcile applies a changed StatefulSet, report a rollout and requeue.
+  newSpec,
+
+  // --- The remaining rules mostly report problems. They follow the planned changes, so that a spec which
+  // fixes a problem is still applied.
+
+  // Report that the primary does not yet match spec.readOnly. The step `setFence` makes the change.
+  fencing,
+  // If writes do not commit on the primary, report the cause and the remedy.
+  notWritable,
+  // If spec.initSql cannot continue, report the cause and the remedy.
+  initSqlFailed,
+  // Report a secondary whose volume is full or failing, with the remedy.
+  storageDegraded,
+  // To scale up a standalone member, start its group, or report the tables that prevent that.
+  growingStandalone,
+  // Report an unready sidecar that keeps its member out of the read Service.
+  unreadySidecars,
+  // Report a setting that can lose writes, with the remedy.
+  unsafe,
+  // Keep reporting that rows may differ, even after the user has allowed the primary to move.
+  uncompared,
+  // Report an agent that crashes, hangs or whose image cannot be pulled, with the remedy.
+  failingAgents,
+  // For a follower, report the state of replication, or what its promotion waits for.
+  following,
+  // Report secondaries that lag too much to serve reads, and what they wait for.
+  replicaLagging,
+  // If no client has connected for spec.sleep.afterIdle, record that the Mysql is going to sleep.
+  startingToSleep,
+  // No other rule has found anything to do, so report the cluster as healthy.
+  healthy,
 ];

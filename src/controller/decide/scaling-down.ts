@@ -1,3 +1,5 @@
+/** The rules for the state ScalingDown. */
+
 import type { MemberView } from '../facts/member-view.ts';
 import { freshestOf } from '../features/lag/decide.ts';
 import { announcing } from '../features/pooler/decide.ts';
@@ -6,8 +8,9 @@ import { names, troubles } from './sentences.ts';
 import { canSwitchTo, switchTo } from './switching-over.ts';
 
 /**
- * Fewer members are wanted. They leave the group first, the primary after a switchover where the group takes that command, and only then the
- * replicas go down. Joining comes before this rule in the list, so every member that stays is steady.
+ * Removes the members beyond spec.size. They leave the group first, and only then is the StatefulSet scaled
+ * down. A primary among them switches over before it leaves, if the group supports that. All remaining
+ * members are ONLINE, because `joining` precedes this rule.
  */
 export const scalingDown: Rule = (facts) => {
   const { group, size, primary } = facts;
@@ -35,15 +38,18 @@ export const scalingDown: Rule = (facts) => {
   return { ...base, message: `Removing ${names(doomed)}; the volumes stay.`, membership: { replicas: size } };
 };
 
-/** We cannot order out a member that is in the group but does not answer us: its pod has to be deleted. */
+/**
+ * Returns the advice for members that are in the group but do not respond to the operator. They cannot be
+ * sent the command to leave, so the user has to delete their pods.
+ */
 function wayOutOf(listed: readonly MemberView[]): string {
   const deaf = listed.filter((view) => view.pod && !view.answer);
   return deaf.length === 0 ? '' : `: ${troubles(deaf)}. If that stays so, delete the pod of ${names(deaf)}`;
 }
 
 /**
- * Fewer members are wanted before there ever was a group. A member whose volume is older than this Mysql stays until it has been asked: the
- * volume may hold transactions.
+ * Scales down a cluster that has never had a group. A member whose volume is older than this Mysql stays
+ * until it has been queried, because the volume may have transactions.
  */
 export const shrinkingUnstarted: Rule = (facts) => {
   const { size, claims } = facts;

@@ -1,16 +1,23 @@
+/** The rules that add replicas to the StatefulSet, with the state ScalingUp. */
+
 import type { Facts } from '../facts/facts.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { newSpec } from './rolling-out.ts';
 
-/** More members are wanted beside a group: the StatefulSet gets them, and they join. An outage is judged by the members that were there. */
+/**
+ * Scales the StatefulSet up to spec.size, after which the new members join. The rule requires a running
+ * group, because an outage is recovered with the members that existed before it.
+ */
 export const scalingUp: Rule = (facts) =>
   facts.group && !facts.standalone && facts.size > facts.replicas && !awaitsImage(facts)
     ? growing(facts)
     : undefined;
 
 /**
- * A new image is rolled out first: new members would get it, and cannot clone from donors of another version. A tag does not tell the version, so
- * any new image counts. The image alone does not tell that one is to come, as admission webhooks rewrite it.
+ * True if a new image must be rolled out before scaling up. New members would get that image, and cannot
+ * clone from donors of another version. Any new image counts, because a tag does not reveal the version. A
+ * pod whose image differs from the spec does not by itself prove that a rollout is due, because admission
+ * webhooks rewrite images.
  */
 function awaitsImage(facts: Facts): boolean {
   const others = facts.staying.filter(({ pod }) => pod?.spec?.containers[0]?.image !== facts.spec.image);
@@ -18,16 +25,19 @@ function awaitsImage(facts: Facts): boolean {
   return others.some(({ outdated }) => outdated) || (others.length > 0 && isUnknown());
 }
 
-/** More members are wanted before there ever was a group. This is always safe: every member must answer before one starts the group. */
+/**
+ * Scales up a cluster that has never had a group. This is always safe, because every member must respond
+ * before the bootstrap.
+ */
 export const growingUnstarted: Rule = (facts) =>
   !facts.group && !facts.bootstrapRecord && facts.replicas > 0 && facts.size > facts.replicas
     ? growing(facts)
     : undefined;
 
 /**
- * There are fewer replicas than wanted members, without a group. Somebody lowered them by hand, or raised
- * spec.size during the outage. Members whose volumes are there must be asked too before a group is started: the last writes may be on these
- * volumes alone.
+ * Scales up during an outage if members within spec.size have a volume but no replica. This happens when the
+ * StatefulSet was scaled down by hand, or spec.size was raised during the outage. These members must be
+ * queried before the bootstrap, because only their volumes may have the latest writes.
  */
 export const askingVolumes: Rule = (facts) => {
   const { group, size, replicas, claims } = facts;

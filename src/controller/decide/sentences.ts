@@ -1,4 +1,4 @@
-/** Parts of the messages that users read. */
+/** Formats the parts that several status messages share. */
 
 import { ANNOTATION } from '../../api/names.ts';
 import { blockedText } from '../facts/blocked.ts';
@@ -9,13 +9,16 @@ interface Named {
   readonly name: string;
 }
 
-/** `a`, `a and b`, `a, b and c`. */
+/** Joins the names as an English list: `a`, `a and b`, or `a, b and c`. */
 export function names(memberViews: readonly Named[]): string {
   const all = memberViews.map((view) => view.name);
   return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`;
 }
 
-/** `name why; name why`, to be followed by a full stop: what a server or the kubelet says may end in one already. */
+/**
+ * Lists each member with its problem, separated by semicolons. The caller adds the full stop, so one at the
+ * end of a server's or kubelet's message is removed.
+ */
 export const troubles = (memberViews: readonly MemberView[]): string =>
   memberViews
     .map(
@@ -24,19 +27,25 @@ export const troubles = (memberViews: readonly MemberView[]): string =>
     )
     .join('; ');
 
-/** A sentence for each member that cannot commit, with the way out. */
+/** Returns a sentence for each member that cannot commit, with the cause and the remedy. */
 export const blockers = (memberViews: readonly MemberView[]): string =>
   memberViews
     .flatMap(({ name, blocker, answer }) => (blocker ? `${name} ${blockedText(blocker, answer)}.` : []))
     .join(' ');
 
-/** How to go on without members that will not come back. Prints the whole value, so that pasting it keeps the losses accepted earlier. */
+/**
+ * Returns the instruction to accept the loss of the members in `more`. It shows the annotation's whole value,
+ * so that pasting it keeps the losses accepted earlier.
+ */
 export const acceptLossOf = ({ acceptance = [] }: Facts, more: readonly Named[]): string =>
   `annotate with ${ANNOTATION.acceptDataLoss}: ${[...acceptance, ...more.map(({ name }) => name)].join(',')}`;
 
-/** Where a person reads how data come back when no member has them any more. */
+/** The section of the manual on recovering data that no member has any more. */
 export const AFTER_TOTAL_LOSS = 'docs/user/backup.md#all-volumes-are-lost';
 
-/** For whoever has set the file of a query log to get at it, as to /dev/stderr. */
+/**
+ * A hint for users who have redirected the slow or general log, for example to /dev/stderr, in order to read
+ * it.
+ */
 export const READING_LOGS =
   'kubectl mysql slow-log and general-log print these logs from their default files.';

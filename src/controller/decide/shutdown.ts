@@ -1,6 +1,7 @@
 /**
- * Before the members of a Mysql with backups stop (docs/adr/0035): make the primary read-only, record its last transaction in the status, and wait
- * until that is archived. Once they have stopped, nobody can be asked what the bucket lacks.
+ * Prepares a Mysql with backups for hibernation or sleep (docs/adr/0035). It makes the primary read-only,
+ * records the final GTID set in the status, and waits until that set is archived. Once the members have
+ * stopped, they cannot be queried for transactions that the bucket lacks.
  */
 
 import type { ShutdownRecord } from '../../api/mysql.ts';
@@ -14,12 +15,17 @@ import type { Facts } from '../facts/facts.ts';
 
 export interface ShutdownStep {
   readonly shutdown?: ShutdownRecord;
-  /** Undefined: the members may stop. */
+  /**
+   * What the shutdown still waits for, as a phrase for the status message. Undefined if the members may stop.
+   */
   readonly waitsFor?: string;
   readonly actions?: readonly Action[];
 }
 
-/** `timeout`: milliseconds after which the members may stop whatever the bucket has. */
+/**
+ * Returns the next step before the members may stop. After `timeoutMs` they may stop even if the archive is
+ * incomplete.
+ */
 export function shutdownStep(facts: Facts, timeout = Number.POSITIVE_INFINITY): ShutdownStep {
   const { spec, primary, archive, at, observed } = facts;
   const { status, metadata } = observed.mysql;
@@ -28,16 +34,17 @@ export function shutdownStep(facts: Facts, timeout = Number.POSITIVE_INFINITY): 
   const since = live?.since ?? timestamp(at);
   const isOverdue = at.getTime() - millisOf(since) >= timeout;
   const last = lastTransactions(facts);
-  // a follower may apply more all the time
+  // After the timeout, stop recording a GTID set that is still changing, as a follower's may do forever.
   const executed = isOverdue && last !== live?.executed ? undefined : last;
   const shutdown = { since, generation: metadata.generation, ...(executed !== undefined && { executed }) };
   const waitsFor = archive ? 'the last writes are archived' : 'the last writes are recorded';
 
-  // The status goes first: it tells whom to make writable again, and must hold after a crash
+  // Write status.shutdown before acting. It must survive a crash of the reconciler, because it shows that the
+  // primary has to be made writable again.
   if (!live || live.executed !== executed) return { shutdown, waitsFor };
   if (isOverdue) return { shutdown };
   if (executed === undefined) {
-    // a server without clone has no backups
+    // A server without the clone plugin has no backups, so there is nothing to wait for.
     return primary?.member && canClone(primary.version ?? '')
       ? {
           shutdown,
@@ -54,7 +61,10 @@ export function shutdownStep(facts: Facts, timeout = Number.POSITIVE_INFINITY): 
     : { shutdown };
 }
 
-/** Undefined while somebody can write, or may have written more. */
+/**
+ * Returns the cluster's final GTID set. Returns undefined while any member can still commit, or may have
+ * transactions that are not known.
+ */
 function lastTransactions({ primary, members }: Facts): string | undefined {
   if (primary)
     return primary.answer?.superReadOnly && !primary.answer.becomingReadOnly && !isCatchingUp(primary.answer)
@@ -66,7 +76,10 @@ function lastTransactions({ primary, members }: Facts): string | undefined {
     : undefined;
 }
 
-/** The agent reports a read-only primary for some seconds longer than it is one. */
+/**
+ * True if the primary is still read-only from the preparation for a shutdown. The agent's report counts too,
+ * and it lasts a few seconds longer than the read-only mode itself.
+ */
 const isLeftReadOnly = ({ primary, readOnly, replicas, observed }: Facts): boolean =>
   observed.mysql.status?.shutdown !== undefined &&
   replicas > 0 &&
@@ -74,13 +87,17 @@ const isLeftReadOnly = ({ primary, readOnly, replicas, observed }: Facts): boole
   (primary?.answer?.superReadOnly === true ||
     readValue(primary?.answer?.agent, 'blocker') === 'PrimaryReadOnly');
 
-/** When the members are not to stop after all. */
+/** Makes the primary writable again after a hibernation or sleep was cancelled. */
 export const resumeWrites = (facts: Facts): readonly Action[] =>
   facts.primary?.member && isLeftReadOnly(facts) && !isCatchingUp(facts.primary.answer)
     ? [{ do: 'setReadOnly', primary: facts.primary.member, readOnly: false }]
     : [];
 
-/** While no rule stops the members: the record stays until a primary serves again, but its transactions are not the last ones any more. */
+/**
+ * Returns status.shutdown for a reconcile in which no rule stops the members. The record is kept until a
+ * primary accepts writes again. Its GTID set is dropped as soon as a primary runs, because the set is no
+ * longer final.
+ */
 export function keptShutdown(facts: Facts): ShutdownRecord | undefined {
   const { primary, replicas, observed } = facts;
   const live = observed.mysql.status?.shutdown;

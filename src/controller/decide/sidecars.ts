@@ -1,4 +1,7 @@
-/** A sidecar that is not ready takes its member out of the read Service, although the server is ONLINE. */
+/**
+ * The rules for sidecar containers that are not ready. Such a sidecar takes its member out of the read
+ * Service although the server is ONLINE.
+ */
 
 import type { MemberView } from '../facts/member-view.ts';
 import { sidecarTrouble } from '../facts/pod-trouble.ts';
@@ -6,7 +9,10 @@ import { agentFailing } from '../features/agent/decide-failing.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { names } from './sentences.ts';
 
-/** The same template would break the next member, too. */
+/**
+ * Halts a rollout while a sidecar or the agent of an updated pod is not ready, because the same template
+ * would break the next member too.
+ */
 export const haltingRollout: Rule = ({ staying }) => {
   if (!staying.some(({ outdated }) => outdated)) return undefined;
   const replaced = staying.filter(({ outdated }) => !outdated);

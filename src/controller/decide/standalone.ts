@@ -1,4 +1,7 @@
-/** A Mysql that is created with one member runs without Group Replication until it first grows (docs/adr/0029). */
+/**
+ * Decides when a member runs standalone, and when it starts a group. A Mysql that is created with one member
+ * runs without Group Replication until it is first scaled up (docs/adr/0029).
+ */
 
 import { conditionOf } from '../../api/mysql.ts';
 import { canClone } from '../../mysql/dialect.ts';
@@ -25,7 +28,10 @@ export function startsStandalone(facts: Facts, starter: Answering): boolean {
   return size === 1 && replicas === 1 && canClone(answer.version) && hasOwnScripts(pod?.spec);
 }
 
-/** The member has been made read-only in order to start its group, or is on its way back from that: this is no outage. */
+/**
+ * True if a standalone member was made read-only in order to start its group, or is returning to standalone
+ * mode after that. This planned pause is not reported as an outage.
+ */
 export const isStartingReplication = ({ bootstrapRecord, size, replicas, observed }: Facts): boolean =>
   bootstrapRecord !== undefined &&
   (bootstrapRecord.growth !== undefined ||
@@ -33,8 +39,9 @@ export const isStartingReplication = ({ bootstrapRecord, size, replicas, observe
   conditionOf(observed.mysql.status, 'Ready')?.reason === 'ScalingUp';
 
 /**
- * More members are wanted. The status first records that the next start is that of a group. Then the member stops serving, and the rules of the full
- * outage start the group. Until the group runs, the decision can be taken back (growth.ts).
+ * Handles a standalone member, and converts it to a group when spec.size exceeds 1. The status first records
+ * that the next start bootstraps a group. Then the member stops serving, and the rules in full-outage.ts
+ * bootstrap it. The conversion can be abandoned until the group runs (`givingUpGrowth`).
  */
 export const growingStandalone: Rule = (facts) => {
   const { primary, bootstrapRecord, size } = facts;

@@ -1,4 +1,7 @@
-/** A planned start takes the steps of a recovery from a full outage, with all of their guards. It is called an outage only when it fails. */
+/**
+ * Reports a planned start as Starting or Waking instead of FullOutage. Such a start takes the same steps as
+ * the recovery from a full outage, with all their safeguards, but is reported as an outage only if it fails.
+ */
 import type { State } from '../../api/reasons.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import type { Facts } from '../facts/facts.ts';
@@ -7,7 +10,10 @@ import { isPlannedStart } from '../facts/planned-start.ts';
 import { isWaking } from '../features/sleep/facts.ts';
 import type { Conclusion } from './conclusion.ts';
 
-/** Milliseconds for a pod to get a node, and again for its server to answer. */
+/**
+ * The time that a pod gets to be scheduled, and then again for its server to respond, before a planned start
+ * counts as an outage.
+ */
 const START_TIMEOUT = 300_000;
 
 export function stateOf({ state, transitional }: Conclusion, facts: Facts): State {
@@ -23,7 +29,8 @@ export function stateOf({ state, transitional }: Conclusion, facts: Facts): Stat
 function isOnItsWay({ pod, stuck, deleting }: MemberView, now: Date): boolean {
   if (!pod || deleting) return !stuck;
   const placedAt = pod.status?.startTime;
-  // an autoscaler may be adding a node for one that cannot be scheduled
+  // A stuck pod counts as failed only once it has a node. For an unschedulable pod, an autoscaler may be
+  // adding one.
   if (stuck && placedAt) return false;
   return now.getTime() - millisOf(placedAt ?? pod.metadata.creationTimestamp) < START_TIMEOUT;
 }

@@ -1,3 +1,5 @@
+/** The rule for the state SwitchingOver, and the switchover helpers that other rules share. */
+
 import { compareVersions, mayBeMadePrimary } from '../../mysql/dialect.ts';
 import { isOfDisk } from '../../mysql/protocol/blocker.ts';
 import type { Action } from '../actions/action.ts';
@@ -7,13 +9,14 @@ import { announcing } from '../features/pooler/decide.ts';
 import type { Rule } from './conclusion.ts';
 import { names } from './sentences.ts';
 
-/** `spec.primary` names another ONLINE member than the primary: a planned switchover, without failed writes. */
+/** Performs a planned switchover if `spec.primary` names an ONLINE member other than the current primary. */
 export const switchingOver: Rule = (facts) => {
   const { preferredPrimary: target, primary } = facts;
   if (!target || !primary || target.ordinal === primary.ordinal) return undefined;
-  // it could not commit: storageDegraded tells why
+  // Do not promote a member whose volume is full or failing. `storageDegraded` reports the cause.
   if (isOfDisk(target.blocker)) return undefined;
-  // nobody could write until it has caught up: replicaLagging tells so
+  // Do not promote a lagging member, because no client could write until it caught up. `replicaLagging`
+  // reports the lag.
   if (target.lag.isLagging) return undefined;
   if (target.answer && !canSwitchTo(facts, target)) {
     return {
@@ -30,7 +33,10 @@ export const switchingOver: Rule = (facts) => {
   };
 };
 
-/** Where an image is a tag that moves, the pods may go on running different versions. */
+/**
+ * Returns the message on why the member cannot become the primary. With a mutable image tag, the pods can run
+ * different MySQL versions indefinitely.
+ */
 function whyNot({ name }: MemberView, version: string, { online, primary }: Facts): string {
   const older = online.filter(({ answer }) => answer && compareVersions(answer.version, version) < 0);
   return older.length === 0
@@ -38,7 +44,10 @@ function whyNot({ name }: MemberView, version: string, { online, primary }: Fact
     : `${name} runs MySQL ${version} and cannot be the primary while ${names(older)} ${older.length === 1 ? 'is' : 'are'} older: a pod that is deleted gets the image as it is now.`;
 }
 
-/** Whether the group would take the command: a group of several versions only accepts a primary of the lowest one. */
+/**
+ * True if the group would accept a switchover to `target`. A group with mixed MySQL versions accepts only a
+ * primary of the lowest version.
+ */
 export const canSwitchTo = (facts: Facts, target: MemberView): boolean =>
   target.answer !== undefined &&
   mayBeMadePrimary(
@@ -46,7 +55,10 @@ export const canSwitchTo = (facts: Facts, target: MemberView): boolean =>
     facts.online.flatMap(({ answer }) => answer?.version ?? []),
   );
 
-/** The order is given through the primary when it answers, else through the target itself. */
+/**
+ * Returns the command that makes `target` the primary. It is sent to the current primary if that responds,
+ * and otherwise to the target itself.
+ */
 export function switchTo(facts: Facts, target: MemberView): readonly Action[] {
   const via = facts.primary?.answer ? facts.primary.member : target.member;
   return target.answer && target.member && via

@@ -1,3 +1,5 @@
+/** The rule for members whose table definitions differ from the primary's (state TablesDiffer). */
+
 import { ANNOTATION } from '../../api/names.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { canCloneFrom } from '../facts/rebuilds.ts';
@@ -8,8 +10,9 @@ import { notWritable } from './not-writable.ts';
 import { names } from './sentences.ts';
 
 /**
- * A change has bypassed the binary log, so another primary would show clients other tables. Only the user knows which ones are right. Switchovers,
- * rollouts and scaling wait, as their rules come later, unless `spec.size` leaves out every member that differs.
+ * Matches if a schema change has bypassed the binary log, so that clients would see different tables on
+ * another primary. Only the user knows which tables are right. Switchovers, rollouts and scaling wait because
+ * their rules come later, unless `spec.size` excludes every member that differs.
  */
 export const tablesDiffer: Rule = (facts) => {
   const { tables, staying, primary } = facts;

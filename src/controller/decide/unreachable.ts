@@ -1,9 +1,12 @@
-/** What the status says when members do not answer the operator. */
+/** Builds the status sentences for members that do not respond to the operator. */
 import type { Facts } from '../facts/facts.ts';
 import { hasReadyPod, possiblyServing } from '../facts/unanswered.ts';
 import { names } from './sentences.ts';
 
-/** Says why the members may still be serving. Undefined when nothing suggests that they are. */
+/**
+ * Returns a sentence on why unreachable members may still be serving clients, or undefined if nothing
+ * suggests that they are.
+ */
 export function unknownAvailability(facts: Facts): string | undefined {
   const serving = possiblyServing(facts);
   if (serving.length === 0) return undefined;
@@ -15,7 +18,10 @@ export function unknownAvailability(facts: Facts): string | undefined {
   return `The operator cannot tell whether the database serves: too few members answer it, but ${evidence}.`;
 }
 
-/** Suggests a NetworkPolicy as the cause, unless the state of the pods or their nodes explains the silence. */
+/**
+ * Suggests a NetworkPolicy as the reason why members do not respond, unless the state of their pods or nodes
+ * explains it.
+ */
 export function policyHint({ spec, members, observed }: Facts): readonly string[] {
   if (!observed.mayBeIsolated || !members.some(({ state }) => state === 'Unanswering')) return [];
   const remedy = spec.networkPolicy

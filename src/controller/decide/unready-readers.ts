@@ -1,7 +1,8 @@
 /**
- * When the read Service goes by the labels alone, and ignores readiness. It does so while an agent does not
- * run, and while no secondary's pod is Ready, because their servers still serve. It does not do so always,
- * because readiness takes a member out of the Service when nobody can write the labels.
+ * Decides when the read Service ignores pod readiness (`publishNotReadyAddresses`). It does so while an agent
+ * is not running or no secondary's pod is Ready, because the servers still serve then. At other times
+ * readiness counts, because it removes a failed member from the Service even when the role labels cannot be
+ * updated.
  */
 import { LABEL } from '../../api/names.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
@@ -17,8 +18,9 @@ export const isUnready = ({ pod }: MemberView): boolean =>
   pod?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'False') ?? false;
 
 /**
- * True if all secondaries fail their probes, as under overload. They keep their readers, which would otherwise
- * overload the primary next. A primary that serves reads already goes on until a secondary's pod is Ready.
+ * True if all secondaries fail their readiness probes, as under overload. They keep their read traffic, which
+ * would otherwise overload the primary next. If the primary already serves reads, it continues until a
+ * secondary's pod is Ready.
  */
 function hasOnlyUnreadySecondaries({ online, primary }: Facts): boolean {
   const secondaries = online.filter((view) => view !== primary && !view.deleting);
@@ -33,7 +35,10 @@ export const needsUnreadyReaders = (facts: Facts): boolean =>
       agent?.isAway && !deleting && (steady || pod?.metadata.labels?.[LABEL.reads] !== undefined),
   );
 
-/** A patch, so that it also works while the spec cannot be applied. A Service that leads to the doorbell is left to sleep-routes.ts. */
+/**
+ * Sets `publishNotReadyAddresses` on the read Service. It uses a patch, which also works while the spec
+ * cannot be applied. A Service that routes to the doorbell is left to features/sleep/decide-routes.ts.
+ */
 export function publishUnready(facts: Facts, isWanted: boolean): readonly Action[] {
   const { mysql, children, sleepNote } = facts.observed;
   const live = children.readService;

@@ -1,4 +1,7 @@
-/** A member has a setting that can lose writes. It keeps serving: only the user knows which rows are right, and what the setting was for. */
+/**
+ * The rules for the state Unsafe, in which a member has a setting that can lose writes. The member keeps
+ * serving, because only the user knows which rows are right and what the setting was for.
+ */
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import { unsafeByName } from '../../mysql/config/unsafe.ts';
@@ -10,11 +13,17 @@ import { type Conclusion, firstOf, type Rule } from './conclusion.ts';
 import { notWritable, storageDegraded } from './not-writable.ts';
 import { names } from './sentences.ts';
 
-/** Rows that bypassed the binary log are on one member. Switchovers, rollouts and scaling wait, as their rules come later. */
+/**
+ * Keeps the current primary after a setting let rows bypass the binary log, because those rows exist on only
+ * one member. Switchovers, rollouts and scaling wait, since their rules come later.
+ */
 export const keepingUnloggedWrites: Rule = (facts) =>
   facts.group && facts.settings.keepsPrimary ? concluding(facts) : undefined;
 
-/** `spec.primary` names a member that may have skipped writes. A rollout is not held back: it is what removes the setting. */
+/**
+ * Holds back a switchover if `spec.primary` names a member whose settings may have made it skip writes. A
+ * rollout is not held back, because it removes the setting.
+ */
 export const refusingUnsafeSuccessor: Rule = (facts) => {
   const { preferredPrimary: target, primary, settings } = facts;
   const mayLackRows = settings.findings.some(
@@ -29,7 +38,8 @@ export const unsafe: Rule = (facts) => {
   const { group, settings, observed } = facts;
   if (!group) return undefined;
   if (unsafeSentences(facts).length > 0) return concluding(facts);
-  // the next reconcile removes the annotation
+  // Stay transitional, so that another reconcile follows and removes the annotation that accepts the unlogged
+  // writes.
   return settings.isAccepted && observed.mysql.status?.settings?.membersMayDiffer
     ? { state: 'Unsafe', message: 'Every write is in the binary log again.', transitional: true }
     : undefined;
@@ -40,14 +50,20 @@ const isSettled = ({ isSuspected, unread, status }: Unlogged, mysql: Mysql): boo
   unread.length === 0 &&
   status?.signs?.length === mysql.status?.unloggedWrites?.signs?.length;
 
-/** Not before the status has let go of the difference, or it would hold the primary again. */
+/**
+ * True if the annotation that accepts unlogged writes can be removed. The stored status must first stop
+ * saying that members may differ, or it would block changes of the primary again.
+ */
 export const isAcceptanceOver = ({ settings, unlogged, observed: { mysql } }: Facts): boolean =>
   settings.isAccepted &&
   !settings.membersMayDiffer &&
   !mysql.status?.settings?.membersMayDiffer &&
   isSettled(unlogged, mysql);
 
-/** What keeps clients from their data comes first. */
+/**
+ * Returns the Unsafe conclusion, unless there is a more urgent problem with writes, storage or a follower's
+ * replication.
+ */
 function concluding(facts: Facts, ...more: readonly string[]): Conclusion {
   const other = firstOf([notWritable, storageDegraded, following], facts);
   return other && other.state !== 'Following'
@@ -55,7 +71,10 @@ function concluding(facts: Facts, ...more: readonly string[]): Conclusion {
     : { state: 'Unsafe', message: [...unsafeSentences(facts), ...more].join(' '), transitional: false };
 }
 
-/** Each setting with its way out, and what may differ already. */
+/**
+ * Returns the status sentences that name each unsafe setting with its remedy, and say whether the members may
+ * already differ.
+ */
 export function unsafeSentences(facts: Facts): readonly string[] {
   const { findings, entries } = facts.settings;
   const ofSql = findings.filter((one) => one.persisted || !entries.some((entry) => isSame(entry, one)));

@@ -1,3 +1,5 @@
+/** The rule for the state WaitingForPods. */
+
 import { waitsForLeftovers } from '../facts/leftovers.ts';
 import type { Rule } from './conclusion.ts';
 import { names, troubles } from './sentences.ts';
@@ -6,8 +8,9 @@ export const UNKNOWN_AGENT_IMAGE =
   'The operator does not know its own image, which the member agent runs: set OPERATOR_IMAGE on it.';
 
 /**
- * Pods of the membership do not exist or do not run, in a cluster that has its group or never had one. In a cluster that lost its group, a
- * missing pod is a matter of QuorumLost or FullOutage, which name the same causes and the way out.
+ * Matches if members' pods are missing or not running, in a cluster that has a group or never had one. If the
+ * cluster has lost its group, QuorumLost or FullOutage reports the missing pods instead, with advice on
+ * recovery.
  */
 export const waitingForPods: Rule = (facts) => {
   const { group, bootstrapRecord, replicas, staying, members, acceptedLosses, observed } = facts;

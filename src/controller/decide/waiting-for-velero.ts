@@ -1,6 +1,7 @@
 /**
- * Velero creates a namespace's objects one by one, and skips those that exist. A Secret or a volume that is
- * made for a restored Mysql would thus take the place of the real one.
+ * The rules that wait for Velero to finish restoring a Mysql. Velero creates a namespace's objects one by one
+ * and skips those that exist, so a Secret or volume claim that the operator created first would displace the
+ * real one.
  */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { controllerOf } from '../../api/live.ts';
@@ -13,7 +14,10 @@ import { isOwnedBy } from '../desired/owner.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 
-/** Secrets and claims send no events. After this time, the wait is left to the resync. */
+/**
+ * How long after the Mysql's creation the reconciler polls for restored Secrets and claims, which send no
+ * events. Afterwards the resync takes over.
+ */
 const REQUEUE_MS = 600_000;
 /** The init container that holds a pod while Velero copies files to its volumes. */
 const COPY_CONTAINER = 'restore-wait';
@@ -31,7 +35,11 @@ const waiting = ({ name, observed }: Facts, message: string, transitional = fals
   allowedWork: 'none',
 });
 
-/** It ends for good once the Mysql owns a StatefulSet, so that a hibernated one can resume with more members. */
+/**
+ * Holds back all work on a Mysql that Velero has restored, until its Secrets and volumes are there. The rule
+ * never matches once the Mysql owns a StatefulSet, so that a hibernated Mysql can resume with more members
+ * than it has volumes.
+ */
 export const waitingForVelero: Rule = (facts) => {
   const { mysql, children } = facts.observed;
   if (!isUnstarted(facts) || (children.statefulSet && isOwnedBy(mysql, children.statefulSet)))
@@ -39,11 +47,18 @@ export const waitingForVelero: Rule = (facts) => {
   return displacedClaims(facts) ?? unfinishedCopy(facts) ?? missingObjects(facts);
 };
 
-/** Backups of earlier releases hold the StatefulSet, whose controller waits for no claim. */
+/**
+ * Matches if Velero restored the StatefulSet before the volume claims, so that its controller created empty
+ * ones.
+ *
+ * Legacy (data of ab5f151): Velero backups from that release include the StatefulSet, so a restore checks for
+ * empty claims that it has created.
+ */
 const displacedClaims: Rule = (facts) => {
   const { mysql, claims, children } = facts.observed;
   const set = children.statefulSet;
-  // that of an earlier restore may have made claims that have data by now
+  // Ignore a StatefulSet from an earlier Velero restore, because the claims that it created may have data by
+  // now.
   if (!set || set.metadata.labels?.[RESTORE_LABEL] !== mysql.metadata.labels?.[RESTORE_LABEL])
     return undefined;
   const made = claims.filter((claim) => !isFromVelero(claim) && createdAt(claim) >= createdAt(set));
@@ -55,7 +70,10 @@ const displacedClaims: Rule = (facts) => {
   );
 };
 
-/** The claim's mark may be older than its volume, which the Job would overwrite. */
+/**
+ * Matches if a restored claim is annotated as still being filled by a restore or seed Job. The volume may be
+ * newer than that annotation, and a new Job would overwrite its data.
+ */
 const unfinishedCopy: Rule = (facts) => {
   const marked = facts.observed.claims.filter(({ metadata }) => metadata.annotations?.[ANNOTATION.restoring]);
   if (marked.length === 0) return undefined;
@@ -72,7 +90,8 @@ const missingObjects: Rule = (facts) => {
   const missing = [
     ...(children.secret ? [] : [`Secret ${secretName(name)}`]),
     ...(children.tls ? [] : [`Secret ${certificateName(name)}`]),
-    // without any claim, a hibernated follower would get a new group name
+    // Wait for at least one claim even at size 0. Without any, a hibernated follower would get a new group
+    // name.
     ...Array.from({ length: Math.max(size, facts.membership.replicas, 1) }, (_, ordinal) => ordinal)
       .filter((ordinal) => !claims.some((claim) => claim.ordinal === ordinal))
       .map((ordinal) => `volume claim ${claimName(name, ordinal)}`),
@@ -87,13 +106,19 @@ const missingObjects: Rule = (facts) => {
   );
 };
 
-/** A pod that replaced this one would start on half of the files. */
+/**
+ * True while Velero is still copying files into the pod's volumes. A replacement pod would start on an
+ * incomplete copy.
+ */
 const awaitsFiles = ({ spec, status }: Pod): boolean =>
   (spec?.initContainers ?? []).some(({ name }) => name === COPY_CONTAINER) &&
   status?.initContainerStatuses?.find(({ name }) => name === COPY_CONTAINER)?.state?.terminated?.exitCode !==
     0;
 
-/** Velero gives a claim a new volume when it has no snapshot. A Mysql that has served holds a timeline marker at least. */
+/**
+ * Matches if all volumes of a Mysql that Velero restored are empty, which happens when Velero has no
+ * snapshots of them. A Mysql that has ever served has at least one transaction, its timeline marker.
+ */
 export const restoredEmpty: Rule = (facts) =>
   isUnstarted(facts) && facts.bootstrapPlan?.isEmpty && facts.bootstrapPlan.everything.size === 0
     ? waiting(
@@ -103,7 +128,10 @@ export const restoredEmpty: Rule = (facts) =>
       )
     : undefined;
 
-/** A non-disruptive step. No Job adopts a restored pod, and it cannot use its scratch claim: it would count as running for ever. */
+/**
+ * A non-disruptive step that deletes Job pods which Velero has restored. No Job adopts such a pod and it
+ * cannot use its scratch claim, so it would count as running forever.
+ */
 export const removeRestoredRuns = ({ observed }: Facts): readonly Action[] =>
   observed.jobs.pods
     .filter((pod) => isFromVelero(pod) && !controllerOf(pod) && !pod.metadata.deletionTimestamp)

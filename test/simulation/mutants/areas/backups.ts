@@ -203,8 +203,8 @@ export const backups: readonly Guard[] = [
     name: 'same-tables',
     against: 'a planned switchover takes tables away from clients',
     file: 'src/controller/decide/rules.ts',
-    find: '  tablesDiffer, //',
-    replace: '  //',
+    find: '\n  tablesDiffer,',
+    replace: '',
     killers: ['src/controller/decide/tables-differ.test.ts'],
   },
   {

@@ -200,8 +200,8 @@ export const bootstrap: readonly Guard[] = [
     name: 'locked-out',
     against: 'a working group whose members only refuse our password is stopped, and another one started',
     file: 'src/controller/decide/rules.ts',
-    find: '  lockedOut, ',
-    replace: '',
+    find: '\n  lockedOut,\n  //',
+    replace: '\n  //',
     killers: ['src/controller/decide/locked-out.test.ts'],
   },
   {

@@ -8,8 +8,8 @@ export const unlogged: readonly Guard[] = [
     name: 'compared-first',
     against: 'a planned switchover takes unlogged rows away from clients',
     file: 'src/controller/decide/rules.ts',
-    find: '  keepingUncompared, //',
-    replace: '  //',
+    find: '\n  keepingUncompared,',
+    replace: '',
     killers: RULE,
   },
   {

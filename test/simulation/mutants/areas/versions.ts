@@ -46,8 +46,8 @@ export const versions: readonly Guard[] = [
     name: 'newer-view',
     against: 'a member whose answer is newer than those of the others is told to leave its group',
     file: 'src/controller/decide/rules.ts',
-    find: '  askingAgain, //',
-    replace: '  //',
+    find: '\n  askingAgain,',
+    replace: '',
     killers: ['src/controller/decide/joining.test.ts'],
   },
 ];
