@@ -1091,6 +1091,25 @@ spec:
                     properties:
                       name: { type: string, description: Name of the Job. }
                       message: { type: string, description: What it waits for. }
+                resync:
+                  type: object
+                  description: Internal. When the resync has to trigger the next reconcile.
+                  properties:
+                    next:
+                      type: object
+                      description: The earliest reconcile that is needed even if no object changes.
+                      required: [reason]
+                      properties:
+                        reason: { type: string, description: Why the reconcile is needed. }
+                        time: { type: string, description: When it is due. Absent if it is due now. }
+                    expected:
+                      type: object
+                      additionalProperties: { type: string }
+                      description: Properties that the StatefulSet and the pods have at rest. Any other value triggers a reconcile.
+                    seenUntil:
+                      type: object
+                      additionalProperties: { type: string }
+                      description: For each kind of change to a pod, the time up to which this status covers it. A later change triggers a reconcile.
                 observedVersions:
                   type: object
                   additionalProperties: { type: string }

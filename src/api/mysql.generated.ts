@@ -1437,6 +1437,36 @@ name: string
 message: string
 }[]
 /**
+ * Internal. When the resync has to trigger the next reconcile.
+ */
+resync?: {
+/**
+ * The earliest reconcile that is needed even if no object changes.
+ */
+next?: {
+/**
+ * Why the reconcile is needed.
+ */
+reason: string
+/**
+ * When it is due. Absent if it is due now.
+ */
+time?: string
+}
+/**
+ * Properties that the StatefulSet and the pods have at rest. Any other value triggers a reconcile.
+ */
+expected?: {
+[k: string]: string
+}
+/**
+ * For each kind of change to a pod, the time up to which this status covers it. A later change triggers a reconcile.
+ */
+seenUntil?: {
+[k: string]: string
+}
+}
+/**
  * Internal. Versions of the Secrets and other unwatched objects that were last acted on, by kind and name; empty for a missing one. The resync compares them.
  */
 observedVersions?: {

@@ -75,6 +75,8 @@ export const PURE = [
 
 /** The folder whose rules a path has: its own, or for a file of a feature the stage that begins its name. */
 export function layerOf(path: string): string {
+  // In the controller, a legacy folder is part of the folder that contains it.
+  if (/^controller\/.*\/legacy\//.test(path)) return layerOf(path.replace('/legacy/', '/'));
   const [, stage] = /^controller\/features\/\w+\/(desired|observe|facts|decide|report)[-.]/.exec(path) ?? [];
   return stage ? `controller/${stage}` : dirname(path);
 }

@@ -1,9 +1,14 @@
+import assert from 'node:assert/strict';
 import { refKey } from '../../src/api/names.ts';
-import { doubtAbout } from '../../src/controller/resync/converged.ts';
+import { reasonToReconcile } from '../../src/controller/resync/due.ts';
+import { doubtAbout } from '../../src/controller/resync/legacy/converged.ts';
 import { Summaries } from '../../src/controller/resync/summary.ts';
 import { REF, type Stage } from './stage.ts';
 
-/** Why the resync would post an event for the stage's Mysql. */
+/**
+ * Returns why the resync would post an event for the stage's Mysql, in the words of the legacy checks. Fails
+ * unless `status.resync` leads to the same decision.
+ */
 export function doubtOf(
   stage: Stage,
   agentBuild?: string,
@@ -11,7 +16,11 @@ export function doubtOf(
 ): string | undefined {
   const { api } = stage.cluster;
   const summaries = new Summaries();
-  summaries.addStatefulSet(stage.live('StatefulSet'));
+  if (stage.live('StatefulSet')) summaries.addStatefulSet(stage.live('StatefulSet'));
   for (const pod of [...api.list(api.kindOf('v1', 'Pod')), ...morePods]) summaries.addPod(pod as never);
-  return doubtAbout(stage.live('Mysql'), summaries.get(refKey(REF)), stage.ports.clock(), agentBuild);
+  const input = [stage.live('Mysql'), summaries.get(refKey(REF)), stage.ports.clock(), agentBuild] as const;
+  const legacy = doubtAbout(...input);
+  const reason = reasonToReconcile(...input);
+  assert.equal(reason === undefined, legacy === undefined, `status.resync: ${reason}; legacy: ${legacy}`);
+  return legacy;
 }

@@ -1,5 +1,6 @@
-/** The type of the functions that each contribute some fields to a Mysql's status. */
-import type { MysqlStatus } from '../../api/mysql.ts';
+/** The types of the functions that each contribute some fields to a Mysql's status. */
+import type { Mysql, MysqlStatus } from '../../api/mysql.ts';
+import type { Deadline, WorkloadChange, WorkloadProperty } from '../../api/resync.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
 
@@ -8,3 +9,19 @@ export type Fields<T> = { readonly [Key in keyof T]?: T[Key] | undefined };
 
 /** Returns the status fields that one feature owns. No two fragments return the same field. */
 export type StatusFragment = (facts: Facts, decision: Decision) => Fields<MysqlStatus>;
+
+/** The circumstances in which a feature needs a reconcile although no event has arrived. */
+export interface ResyncNeeds {
+  /** Entries that are false or undefined are ignored. */
+  readonly deadlines?: readonly (Deadline | false | undefined)[];
+  /** The values that the workload has at rest. An undefined value is not compared. */
+  readonly expected?: Fields<Record<WorkloadProperty, string | number | boolean>>;
+  /** The time up to which the status covers each kind of change, in milliseconds since 1970. */
+  readonly seenUntil?: Partial<Record<WorkloadChange, number>>;
+}
+
+/**
+ * Returns one feature's part of `status.resync`, given the Mysql with its new status. The result must not
+ * contain a time computed from `now`: every reconcile would write the status, and so trigger the next one.
+ */
+export type ResyncFragment = (mysql: Required<Mysql>, now: Date) => ResyncNeeds;

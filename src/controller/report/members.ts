@@ -1,10 +1,13 @@
 /** The status fields that describe the members: their states, which of them serve, and their volumes. */
 import type { MemberStatus, MysqlStatus } from '../../api/mysql.ts';
+import { podName } from '../../api/names.ts';
+import { isAsleep } from '../../api/sleep.ts';
+import { millisOf } from '../../api/timestamp.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { lagStatus } from '../features/lag/report.ts';
-import type { StatusFragment } from './fragment.ts';
+import type { ResyncFragment, StatusFragment } from './fragment.ts';
 
 /** The ONLINE members and the primary. While no member can be queried, the previous values are kept. */
 export const servingStatus: StatusFragment = (facts, { state }) => {
@@ -51,3 +54,40 @@ function memberStatus(view: MemberView): MemberStatus {
     ...(!serving && view.crashed ? { crashed: true } : {}),
   };
 }
+
+/** How much later than the member itself its readiness probe may report a change. */
+const PROBE_DELAY_MS = 60_000;
+
+export const membersResync: ResyncFragment = (mysql) => {
+  const { metadata, spec, status } = mysql;
+  const size = isAsleep(mysql) ? 0 : spec.size;
+  const awaitsSwitchover =
+    size > 0 && spec.primary !== undefined && status.primary !== podName(metadata.name, spec.primary);
+  const transitions = (status.conditions ?? []).map(({ lastTransitionTime }) => millisOf(lastTransitionTime));
+  return {
+    deadlines: [
+      awaitsSwitchover && { reason: 'its primary is not the preferred one' },
+      (status.nodes?.length ?? 0) !== size && { reason: 'members are not ONLINE' },
+    ],
+    expected: {
+      readyReplicas: size,
+      memberPods: size,
+      servingPods: size,
+      outdatedRevisions: 0,
+      primaryPod: size > 0 ? (status.primary ?? '') : undefined,
+    },
+    // If a server restarts inside its pod and every event is lost, only this time reveals the failover.
+    seenUntil: { memberReadiness: Math.max(0, ...transitions) + PROBE_DELAY_MS },
+  };
+};
+
+/**
+ * How long a volume expansion is polled, because claims cause no events. A stuck expansion has been reported
+ * by then, and must not wake the reconciler for ever.
+ */
+const EXPANSION_MS = 1_800_000;
+
+export const storageResync: ResyncFragment = ({ status }, now) => {
+  const isExpanding = now.getTime() - millisOf(status.storage?.expandingSince) < EXPANSION_MS;
+  return { deadlines: [isExpanding && { reason: 'a volume is being expanded' }] };
+};

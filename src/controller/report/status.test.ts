@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aCluster, type ClusterBuilder, gtids, ownGtids, secondsAgo } from '../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../api/names.ts';
+import { resyncStatus } from './resync.ts';
 import { sameStatus, statusOf } from './status.ts';
 
 function reported(cluster: ClusterBuilder) {
@@ -109,7 +110,9 @@ describe('two statuses are the same', () => {
       ...one,
       lastTransitionTime: secondsAgo(9_999),
     }));
-    const status = { ...reported(cluster), ...(conditions ? { conditions } : {}) };
+    const aged = { ...reported(cluster), ...(conditions ? { conditions } : {}) };
+    const { mysql, at } = cluster.decide().facts.observed;
+    const status = { ...aged, resync: resyncStatus({ ...mysql, status: aged }, at) };
     assert.ok(sameStatus(status, reported(cluster.status(status))));
   });
 

@@ -24,6 +24,7 @@ import { conditions } from './conditions.ts';
 import { crashesStatus } from './crashes.ts';
 import type { Fields, StatusFragment } from './fragment.ts';
 import { membersStatus, servingStatus } from './members.ts';
+import { resyncStatus } from './resync.ts';
 import { routingOf } from './routing.ts';
 
 /** The fields that the scale subresource reads. */
@@ -87,7 +88,8 @@ const FRAGMENTS: readonly StatusFragment[] = [
 
 export function statusOf(facts: Facts, decision: Decision, failures: readonly Failure[]): MysqlStatus {
   const fields = Object.assign({}, ...FRAGMENTS.map((fragment) => fragment(facts, decision)));
-  return normalize({ ...fields, conditions: conditions(facts, decision, failures) });
+  const status = normalize({ ...fields, conditions: conditions(facts, decision, failures) });
+  return { ...status, resync: resyncStatus({ ...facts.observed.mysql, status }, facts.at) };
 }
 
 /** Maximum length of a text in the status. Many texts quote a server, so they can have any length. */
@@ -102,6 +104,13 @@ const normalize = (status: Fields<MysqlStatus>): MysqlStatus =>
     typeof value === 'string' && key !== 'executed' ? shorten(value, MAX_TEXT_CHARS) : value,
   );
 
-/** Compares a live status with one that is about to be written, whose type allows undefined where JSON has nothing. */
-export const sameStatus = (live: MysqlStatus | undefined, next: MysqlStatus): boolean =>
-  isDeepStrictEqual(live, JSON.parse(JSON.stringify(next)));
+/**
+ * Returns true if the live status needs no write. Undefined values in `next` count as absent.
+ *
+ * Legacy (data of 7254da1): The CRD of that release cannot store `status.resync`, so the absence of that field
+ * alone causes no status write.
+ */
+export function sameStatus(live: MysqlStatus | undefined, next: MysqlStatus): boolean {
+  const compared = live?.resync ? next : { ...next, resync: undefined };
+  return isDeepStrictEqual(live, JSON.parse(JSON.stringify(compared)));
+}

@@ -5,7 +5,7 @@
 import { type MysqlRef, refOf } from '../../api/names.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import type { ReconcileResult } from '../../runtime/server/result.ts';
-import { unanswered } from './converged.ts';
+import { unanswered } from './unanswered.ts';
 
 /** Small, because a page has to fit beside the reconciles under way. */
 export const PAGE = 200;

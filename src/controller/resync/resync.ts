@@ -11,8 +11,8 @@ import { asFailure, type Failure } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import type { Post } from '../../runtime/event/post.ts';
 import { TENANT_SCAN_SUBJECT } from '../../runtime/event/queue-job.ts';
-import { doubtAbout } from './converged.ts';
 import { DatabaseSurvey } from './databases.ts';
+import { reasonToReconcile } from './due.ts';
 import { hasTurn } from './schedule.ts';
 import { Summaries } from './summary.ts';
 import { VersionSurvey } from './versions.ts';
@@ -72,7 +72,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
   const needsReconcile = (mysql: Mysql): boolean =>
     all ||
     hasTurn(mysql.metadata.uid ?? '', now, period) ||
-    doubtAbout(mysql, summaries.get(refKey(refOf(mysql))), now, options.agentBuild) !== undefined;
+    reasonToReconcile(mysql, summaries.get(refKey(refOf(mysql))), now, options.agentBuild) !== undefined;
   const deliver = async (ref: MysqlRef): Promise<void> => {
     const why = await post(ref, signal);
     tally[why === undefined ? 'delivered' : 'undelivered'] += 1;

@@ -12,10 +12,9 @@ import { isReady } from '../../../src/api/ready.ts';
 import { serverConnectionsOf } from '../../../src/controller/features/pooler/desired-pod.ts';
 import { issue } from '../../../src/controller/issuer.ts';
 import { reconcile } from '../../../src/controller/reconcile.ts';
-import { doubtAbout } from '../../../src/controller/resync/converged.ts';
-import { Summaries } from '../../../src/controller/resync/summary.ts';
 import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { Copy } from '../../simulation/mutants/mutate.ts';
+import { doubtOf } from '../../support/doubt.ts';
 import { deleteObject, editObject } from '../../support/hands.ts';
 import { checkOut, FIRST_RELEASE_OF, RELEASED } from '../../support/release.ts';
 import { aConvergedStage, aStage, REF, type Stage, signal } from '../../support/stage.ts';
@@ -74,10 +73,7 @@ const restart = (stage: Stage) => {
 /** Why the resync would wake the function two minutes later. */
 function doubt(stage: Stage): string | undefined {
   stage.advance(120_000);
-  const summaries = new Summaries();
-  for (const pod of podsOf(stage)) summaries.addPod(pod);
-  summaries.addStatefulSet(stage.live('StatefulSet'));
-  return doubtAbout(stage.live('Mysql'), summaries.get(`${REF.namespace}/${REF.name}`), stage.ports.clock());
+  return doubtOf(stage);
 }
 
 const store = { bucket: 'backups', credentialsSecret: 's3' };
@@ -116,6 +112,20 @@ for (const release of [FIRST_RELEASE_OF.modes, FIRST_RELEASE_OF.tenants, RELEASE
         assert.deepEqual(untouched(), before);
       });
   });
+
+test('a rollback removes status.resync, and the next upgrade brings it back', async () => {
+  const released = await reconcileOf(RELEASED);
+  await using stage = await aConvergedStage();
+  await convergedBy(released, stage);
+  assert.equal(stage.live('Mysql').status.resync, undefined);
+  stage.apply({ size: 5 });
+  await convergedBy(released, stage);
+  assert.equal(doubt(stage), undefined);
+  Object.assign(stage.ports, { ownImage: async () => 'operator:2' });
+  await stage.converged();
+  assert.equal(stage.live('Mysql').status.resync.expected.memberPods, '5');
+  assert.equal(doubt(stage), undefined);
+});
 
 test('a pooler of MySQL Router moves over by a rolling update and back, and nothing else changes', async () => {
   const released = await reconcileOf(FIRST_RELEASE_OF.tenants);

@@ -24,6 +24,7 @@ const COUNTERS: ReadonlySet<string> = new Set([
   'uid',
   'resourceVersion',
   'observedVersions',
+  'resync',
   'creationTimestamp',
   'generation',
   'lastTransitionTime',

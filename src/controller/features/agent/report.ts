@@ -1,4 +1,8 @@
 /** Reports the agents' release in the status. */
-import type { StatusFragment } from '../../report/fragment.ts';
+import type { ResyncFragment, StatusFragment } from '../../report/fragment.ts';
 
 export const agentStatus: StatusFragment = ({ agentRelease }) => ({ agent: agentRelease.record });
+
+export const agentResync: ResyncFragment = ({ status }) => ({
+  expected: { agentImage: status.agent?.image ?? '' },
+});

@@ -1,17 +1,34 @@
 /** Reports backups and restores in the status and in Kubernetes Events. */
 
-import { conditionOf } from '../../../api/mysql.ts';
+import { conditionOf, mayBeProtected } from '../../../api/mysql.ts';
 import type { ProtectionReason, State } from '../../../api/reasons.ts';
+import { millisOf } from '../../../api/timestamp.ts';
 import type { Announcement } from '../../../kubernetes/cluster.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { runOf } from '../../facts/runs.ts';
-import type { StatusFragment } from '../../report/fragment.ts';
+import type { ResyncFragment, StatusFragment } from '../../report/fragment.ts';
 import { reasonOf } from './facts-protection.ts';
 
 export const backupStatus: StatusFragment = ({ protection, pendingJobs }) => ({
   backup: protection.status,
   pendingJobs: pendingJobs.length > 0 ? [...pendingJobs] : undefined,
 });
+
+export const backupResync: ResyncFragment = ({ status }) => {
+  const { due, behindSince, seenUntil } = status.backup ?? {};
+  // A late backup or archive causes no event, so it needs reconciles until Protected reports a problem.
+  const looksProtected = mayBeProtected(status);
+  return {
+    deadlines: [
+      // The event of a deleted Job identifies its Mysql only by name, so pending Jobs are polled.
+      status.pendingJobs && { reason: 'a Job was pending' },
+      looksProtected && due !== undefined && { reason: 'a backup is due', time: due },
+      looksProtected && behindSince !== undefined && { reason: 'its archive is behind' },
+    ],
+    expected: { stuckJobPod: false },
+    seenUntil: { jobEnd: millisOf(seenUntil) },
+  };
+};
 
 /** A run that failed is told each time, as the next one may succeed before anybody looks. */
 export function ofBackups({ observed: { mysql }, protection }: Facts): readonly Announcement[] {

@@ -129,10 +129,10 @@ export const backups: readonly Guard[] = [
   {
     name: 'archive-asked-again',
     against: 'the archive stands still, and nobody looks after the first reconcile that missed something',
-    file: 'src/controller/resync/converged.ts',
-    find: "if (backup?.behindSince) return 'its archive lacked something';",
+    file: 'src/controller/features/backup/report.ts',
+    find: "looksProtected && behindSince !== undefined && { reason: 'its archive is behind' },",
     replace: '',
-    killers: ['src/controller/resync/converged.test.ts'],
+    killers: ['src/controller/resync/legacy/converged.test.ts'],
   },
   {
     name: 'told-until-known',

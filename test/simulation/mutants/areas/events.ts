@@ -117,9 +117,9 @@ export const events: readonly Guard[] = [
   {
     name: 'resync-doubt',
     against: 'a failover whose events were all lost is not seen by the resync',
-    file: 'src/controller/resync/converged.ts',
-    find: 'if (summary.changedAt > lastChange(status) + SLACK_MS)',
-    replace: 'if (summary.changedAt < 0)',
-    killers: ['src/controller/resync/converged.test.ts'],
+    file: 'src/controller/resync/workload.ts',
+    find: 'memberReadiness: summary.changedAt',
+    replace: 'memberReadiness: 0',
+    killers: ['src/controller/resync/legacy/converged.test.ts'],
   },
 ];

@@ -1,26 +1,17 @@
 /**
- * Can the resync prove, without asking any member, that a Mysql is converged? Pure. A needless doubt costs one event and a reconcile that writes
- * nothing. After a wrong proof, the Mysql would wait for up to an hour, until it has its turn anyway (schedule.ts).
+ * Decides whether a Mysql needs a reconcile when its status has no `resync` field. New features add nothing
+ * here: they declare their needs in report/resync.ts.
+ *
+ * Legacy (data of 7254da1): The statuses and the CRD of that release lack `status.resync`, so the resync
+ * derives from the other fields whether a Mysql needs a reconcile.
  */
-import { type Mysql, type MysqlStatus, mayBeProtected } from '../../api/mysql.ts';
-import { ANNOTATION, podName } from '../../api/names.ts';
-import { poolerReplicas } from '../../api/pooler.ts';
-import { recordedRequest } from '../../api/requests.ts';
-import { isAsleep } from '../../api/sleep.ts';
-import { millisOf } from '../../api/timestamp.ts';
-import type { Summary } from './summary.ts';
-
-/** What the user has asked for and the function has not answered yet. */
-export function unanswered(mysql: Mysql): string | undefined {
-  const { metadata, status } = mysql;
-  const { generation, annotations = {} } = metadata;
-  if (status?.observedGeneration !== generation) return 'its spec has not been reconciled';
-  return [ANNOTATION.rebuild, ANNOTATION.acceptDataLoss, ANNOTATION.wake].some(
-    (key) => key in annotations && recordedRequest(mysql, key)?.state !== 'Ignored',
-  )
-    ? 'an annotation waits'
-    : undefined;
-}
+import { type Mysql, type MysqlStatus, mayBeProtected } from '../../../api/mysql.ts';
+import { podName } from '../../../api/names.ts';
+import { poolerReplicas } from '../../../api/pooler.ts';
+import { isAsleep } from '../../../api/sleep.ts';
+import { millisOf } from '../../../api/timestamp.ts';
+import type { Summary } from '../summary.ts';
+import { unanswered } from '../unanswered.ts';
 
 /** Why the Mysql may need a reconcile; undefined when it is proven converged. */
 export function doubtAbout(

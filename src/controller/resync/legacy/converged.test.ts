@@ -2,10 +2,12 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import type { Live } from '../../api/live.ts';
-import type { Mysql } from '../../api/mysql.ts';
+import type { Live } from '../../../api/live.ts';
+import type { Mysql } from '../../../api/mysql.ts';
+import { resyncStatus } from '../../report/resync.ts';
+import { reasonToReconcile } from '../due.ts';
+import { Summaries } from '../summary.ts';
 import { doubtAbout } from './converged.ts';
-import { Summaries } from './summary.ts';
 
 const READY_AT = '2026-01-01T00:00:00Z';
 
@@ -63,11 +65,17 @@ function aCluster({ size = 3 } = {}) {
   return { mysql, set: set as Live<StatefulSet> | undefined, pods };
 }
 
+/** Returns the legacy reason, and checks that `status.resync` leads to the same decision. */
 function doubt({ mysql, set, pods }: ReturnType<typeof aCluster>): string | undefined {
   const summaries = new Summaries();
   for (const pod of pods) summaries.addPod(pod);
   if (set) summaries.addStatefulSet(set);
-  return doubtAbout(mysql, summaries.get('shop/a'), new Date('2026-01-02T00:00:00Z'));
+  const summary = summaries.get('shop/a');
+  const now = new Date('2026-01-02T00:00:00Z');
+  const legacy = doubtAbout(mysql, summary, now);
+  const status = { ...mysql.status, resync: resyncStatus({ status: {}, ...mysql }, now) };
+  assert.equal(reasonToReconcile({ ...mysql, status }, summary, now) === undefined, legacy === undefined);
+  return legacy;
 }
 const withStatus = (cluster: ReturnType<typeof aCluster>, status: Partial<Mysql['status']>) => ({
   ...cluster,

@@ -1,0 +1,55 @@
+/**
+ * Builds `status.resync` from the needs of all features. It records the workload that is expected, not the one
+ * that was observed. A change to a pod therefore costs no status write, and a repair that has failed or was
+ * interrupted remains visible as a difference.
+ */
+import { conditionOf, type Mysql } from '../../api/mysql.ts';
+import type { ResyncStatus } from '../../api/resync.ts';
+import { millisOf } from '../../api/timestamp.ts';
+import { agentResync } from '../features/agent/report.ts';
+import { backupResync } from '../features/backup/report.ts';
+import { poolerResync } from '../features/pooler/report.ts';
+import { sleepResync } from '../features/sleep/report.ts';
+import { unloggedResync } from '../features/unlogged/report.ts';
+import type { ResyncFragment } from './fragment.ts';
+import { membersResync, storageResync } from './members.ts';
+
+const conditionsResync: ResyncFragment = ({ status }) => ({
+  deadlines: [
+    conditionOf(status, 'Ready')?.status !== 'True' && { reason: 'it is not Ready' },
+    conditionOf(status, 'Progressing')?.status === 'True' && { reason: 'something is under way' },
+  ],
+});
+
+const FRAGMENTS: readonly ResyncFragment[] = [
+  conditionsResync,
+  sleepResync,
+  poolerResync,
+  membersResync,
+  storageResync,
+  agentResync,
+  unloggedResync,
+  backupResync,
+];
+
+/** Returns the field for a Mysql that already has the rest of its new status. */
+export function resyncStatus(mysql: Required<Mysql>, now: Date): ResyncStatus {
+  const needs = FRAGMENTS.map((fragment) => fragment(mysql, now));
+  const [next] = needs
+    .flatMap(({ deadlines = [] }) => deadlines.flatMap((deadline) => deadline || []))
+    .sort((a, b) => millisOf(a.time) - millisOf(b.time));
+  // A reconcile that is due now makes the comparisons needless.
+  if (next && next.time === undefined) return { next };
+  const expected = needs
+    .flatMap((need) => Object.entries(need.expected ?? {}))
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value]) => [key, String(value)]);
+  const seenUntil = needs
+    .flatMap((need) => Object.entries(need.seenUntil ?? {}))
+    .map(([key, time]) => [key, new Date(time).toISOString()]);
+  return {
+    ...(next && { next }),
+    expected: Object.fromEntries(expected),
+    seenUntil: Object.fromEntries(seenUntil),
+  };
+}

@@ -1,0 +1,36 @@
+/** Describes a Mysql's live StatefulSet and pods with the keys that `status.resync` uses. */
+import type { WorkloadChange, WorkloadProperty } from '../../api/resync.ts';
+import type { Summary } from './summary.ts';
+
+export interface Workload {
+  /** The values of each property. A property of individual pods can have several values, or none. */
+  readonly properties: ReadonlyMap<string, readonly unknown[]>;
+  /** The time of the last change of each kind, in milliseconds since 1970. */
+  readonly changedAt: ReadonlyMap<string, number>;
+}
+
+/**
+ * How long a Job's deleted pod counts as stuck. A pod on a lost node causes no events and may stay for ever,
+ * but after this time its Job has been reported or deleted.
+ */
+const STUCK_POD_MS = 1_800_000;
+
+export function workloadOf(summary: Summary, now: Date): Workload {
+  const { revisions, asAsked, runDueToEnd } = summary;
+  const properties: Record<WorkloadProperty, readonly unknown[]> = {
+    readyReplicas: [summary.convergedReplicas],
+    memberPods: [summary.pods],
+    servingPods: [summary.good],
+    outdatedRevisions: [revisions.filter((revision) => !asAsked.includes(revision)).length],
+    primaryPod: [summary.primary],
+    agentImage: summary.agentImages,
+    doorbellReady: [summary.hasDoorbell ?? false],
+    readyPoolers: [summary.poolers ?? 0],
+    stuckJobPod: [runDueToEnd !== undefined && now.getTime() - runDueToEnd < STUCK_POD_MS],
+  };
+  const changedAt: Record<WorkloadChange, number> = {
+    memberReadiness: summary.changedAt,
+    jobEnd: summary.runEndedAt,
+  };
+  return { properties: new Map(Object.entries(properties)), changedAt: new Map(Object.entries(changedAt)) };
+}
