@@ -6,13 +6,14 @@
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { controllerOf } from '../../api/live.ts';
 import { ANNOTATION, certificateName, claimName, secretName } from '../../api/names.ts';
-import { millisOf } from '../../api/timestamp.ts';
-import { isFromVelero, RESTORE_LABEL } from '../../api/velero.ts';
-import { identityOf, type Live } from '../../kubernetes/cluster.ts';
+import { isFromVelero } from '../../api/velero.ts';
+import { identityOf } from '../../kubernetes/cluster.ts';
 import type { Action } from '../actions/action.ts';
 import { isOwnedBy } from '../desired/owner.ts';
 import type { Facts } from '../facts/facts.ts';
-import type { Conclusion, Rule } from './conclusion.ts';
+import type { Rule } from './conclusion.ts';
+import { displacedClaims } from './legacy/restored-statefulset.ts';
+import { createdAt, listOf, waiting } from './velero-conclusion.ts';
 
 /**
  * How long after the Mysql's creation the reconciler polls for restored Secrets and claims, which send no
@@ -22,18 +23,8 @@ const REQUEUE_MS = 600_000;
 /** The init container that holds a pod while Velero copies files to its volumes. */
 const COPY_CONTAINER = 'restore-wait';
 
-const createdAt = ({ metadata }: Live): number => millisOf(metadata.creationTimestamp);
-const listOf = (objects: readonly Live[]): string => objects.map(({ metadata }) => metadata.name).join(', ');
-
 const isUnstarted = ({ observed, bootstrapRecord }: Facts): boolean =>
   isFromVelero(observed.mysql) && !bootstrapRecord;
-
-const waiting = ({ name, observed }: Facts, message: string, transitional = false): Conclusion => ({
-  state: 'WaitingForVelero',
-  message: `${message}: kubectl label mysql ${name} -n ${observed.mysql.metadata.namespace} ${RESTORE_LABEL}-`,
-  transitional,
-  allowedWork: 'none',
-});
 
 /**
  * Holds back all work on a Mysql that Velero has restored, until its Secrets and volumes are there. The rule
@@ -45,29 +36,6 @@ export const waitingForVelero: Rule = (facts) => {
   if (!isUnstarted(facts) || (children.statefulSet && isOwnedBy(mysql, children.statefulSet)))
     return undefined;
   return displacedClaims(facts) ?? unfinishedCopy(facts) ?? missingObjects(facts);
-};
-
-/**
- * Matches if Velero restored the StatefulSet before the volume claims, so that its controller created empty
- * ones.
- *
- * Legacy (data of ab5f151): Velero backups from that release include the StatefulSet, so a restore checks for
- * empty claims that it has created.
- */
-const displacedClaims: Rule = (facts) => {
-  const { mysql, claims, children } = facts.observed;
-  const set = children.statefulSet;
-  // Ignore a StatefulSet from an earlier Velero restore, because the claims that it created may have data by
-  // now.
-  if (!set || set.metadata.labels?.[RESTORE_LABEL] !== mysql.metadata.labels?.[RESTORE_LABEL])
-    return undefined;
-  const made = claims.filter((claim) => !isFromVelero(claim) && createdAt(claim) >= createdAt(set));
-  if (made.length === 0) return undefined;
-  return waiting(
-    facts,
-    `The StatefulSet was restored before ${listOf(made)}, and has made empty volumes instead. Delete it and ` +
-      'these claims, and restore again without StatefulSets. To go on and lose what only the real ones hold',
-  );
 };
 
 /**

@@ -6,7 +6,7 @@ import type {
   NetworkPolicyPeer,
   NetworkPolicyPort,
 } from 'kubernetes-types/networking/v1.d.ts';
-import type { Live, Named } from '../../api/live.ts';
+import type { Named } from '../../api/live.ts';
 import { hasSeveralMembers, type Mysql, type MysqlSpec } from '../../api/mysql.ts';
 import {
   ADMIN_PORT,
@@ -19,7 +19,6 @@ import {
   type PodKind,
   PROGRESS_PORT,
   poolerSelector,
-  replicationPolicyName,
   SQL_PORT,
   selectorLabels,
 } from '../../api/names.ts';
@@ -155,28 +154,5 @@ export function networkPolicy(kind: PodKind, mysql: Mysql, settings: DesiredSett
     kind: 'NetworkPolicy',
     metadata: ownedMetadata(mysql, networkPolicyName(name, kind)),
     spec: { policyTypes: ['Ingress', 'Egress'], ...rules[kind] },
-  };
-}
-
-/**
- * Keeps the group's port open after a rollback, when an earlier operator rewrites the members' policy. That
- * policy owns this one, which would shut out all clients if it were left alone.
- */
-export function replicationPolicy(mysql: Mysql, membersPolicy: Live<NetworkPolicy>): Named<NetworkPolicy> {
-  const type = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy' } as const;
-  const { name, uid } = membersPolicy.metadata;
-  const members = { podSelector: { matchLabels: selectorLabels(mysql.metadata.name) } };
-  return {
-    ...type,
-    metadata: {
-      ...ownedMetadata(mysql, replicationPolicyName(mysql.metadata.name)),
-      ownerReferences: [{ ...type, name, uid }],
-    },
-    spec: {
-      ...members,
-      policyTypes: ['Ingress', 'Egress'],
-      ingress: from([members], ADMIN_PORT),
-      egress: [{ to: [members], ports: tcp([ADMIN_PORT]) }],
-    },
   };
 }

@@ -38,7 +38,8 @@ import { awakeService, doorbell, hasDoorbell } from '../features/sleep/desired-d
 import { type Change, changeTo } from './change.ts';
 import { configMap } from './config-map.ts';
 import { disruptionBudget } from './disruption-budget.ts';
-import { networkPolicy, replicationPolicy } from './network-policies.ts';
+import { replicationPolicy } from './legacy/replication-policy.ts';
+import { networkPolicy } from './network-policies.ts';
 import { isOurs } from './owner.ts';
 import type { Pair } from './pair.ts';
 import type { ReleasedReaders } from './script-keys.ts';

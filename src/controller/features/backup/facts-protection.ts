@@ -19,7 +19,8 @@ import { type Archive, archiveStatus, troubleWith } from './facts-archive.ts';
 import { differenceIn, notComparedIn, withComparison, withoutObsolete } from './facts-comparison.ts';
 import { shortfallOf } from './facts-missing-writes.ts';
 import { settingsStatus } from './facts-replay-settings.ts';
-import { obstacleToRestore, withVersion } from './facts-restorable.ts';
+import { obstacleToRestore } from './facts-restorable.ts';
+import { withVersion } from './legacy/facts-version.ts';
 
 export interface Protection {
   readonly status: BackupStatus | undefined;

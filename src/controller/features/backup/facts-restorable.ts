@@ -10,28 +10,14 @@ import type { Good } from './desired-due.ts';
 import { outdatedBy } from './desired-outdated.ts';
 import { settingsStatus } from './facts-replay-settings.ts';
 
-type Backup = NonNullable<Good>;
+export type Backup = NonNullable<Good>;
 
 /** Oldest first. Those in the status count too, so that a member keeps its version while it restarts. */
-const versionsIn = ({ mysql, reports }: Observed): readonly string[] =>
+export const versionsIn = ({ mysql, reports }: Observed): readonly string[] =>
   [
     ...reports.flatMap((report) => (report.answered ? report.version : [])),
     ...(mysql.status?.members ?? []).flatMap(({ version }) => version ?? []),
   ].sort(compareVersions);
-
-/** Jobs of earlier releases did not report the version. The archiver reads it in the bucket, and a change of series shows it too. */
-export function withVersion(
-  good: Backup,
-  observed: Observed,
-  archiverStatus: ArchiverStatus | undefined,
-): Backup {
-  if (good.version) return good;
-  if (archiverStatus?.recovery?.backup === good.name)
-    return { ...good, version: archiverStatus.recovery.server };
-  const [oldest, ...others] = versionsIn(observed);
-  const isChanging = oldest && others.some((version) => seriesOf(version) !== seriesOf(oldest));
-  return isChanging ? { ...good, version: oldest } : good;
-}
 
 export function obstacleToRestore(
   good: Backup,

@@ -1,0 +1,18 @@
+/** The conclusion WaitingForVelero, and helpers for the rules that return it. */
+import type { Live } from '../../api/live.ts';
+import { millisOf } from '../../api/timestamp.ts';
+import { RESTORE_LABEL } from '../../api/velero.ts';
+import type { Facts } from '../facts/facts.ts';
+import type { Conclusion } from './conclusion.ts';
+
+export const createdAt = ({ metadata }: Live): number => millisOf(metadata.creationTimestamp);
+export const listOf = (objects: readonly Live[]): string =>
+  objects.map(({ metadata }) => metadata.name).join(', ');
+
+/** Appends to the message the command with which the user can end the wait. */
+export const waiting = ({ name, observed }: Facts, message: string, transitional = false): Conclusion => ({
+  state: 'WaitingForVelero',
+  message: `${message}: kubectl label mysql ${name} -n ${observed.mysql.metadata.namespace} ${RESTORE_LABEL}-`,
+  transitional,
+  allowedWork: 'none',
+});
