@@ -213,7 +213,8 @@ describe('a StatefulSet that has just changed', () => {
 
 describe('a pod that has just got another label', () => {
   test('is not deleted before the next reconcile', async () => {
-    // The API server would refuse a deletion in this reconcile: the resource version is another one.
+    // The API server would refuse a deletion in this reconcile, because the pod's resourceVersion has
+    // changed.
     await using stage = await aConvergedStage();
     const observed = await decideOnce(stage);
     const target = podIn(observed, 2);

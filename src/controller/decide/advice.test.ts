@@ -1,4 +1,4 @@
-/** Advice that destroys data comes after the harmless way, and says what would be lost. */
+/** Tests that status messages offer the harmless remedy first, and say what a destructive one would lose. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, type ClusterBuilder, gtids, ownGtids } from '../../../test/support/cluster.ts';

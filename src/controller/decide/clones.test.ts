@@ -3,7 +3,10 @@ import { describe, test } from 'node:test';
 import { aCluster, ownGtids, steps } from '../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../api/names.ts';
 
-/** Under another name, they would count as written without a group, and always be cloned. */
+/**
+ * The GTIDs use the real group name. With another UUID they would count as written outside the group, and a
+ * joining member would always be cloned.
+ */
 const group = aCluster().online().observed().access?.groupName;
 const gtids = (intervals: string) => `${group}:${intervals}`;
 

@@ -13,7 +13,7 @@ const APPLIED = { ...OFFERED, [ANNOTATION.config]: NEW };
 const REFUSED = `${NEW} refused unknown variable x`;
 const single = () => aCluster({ size: 1, config }).online();
 
-/** The pods were started without a spec.config. */
+/** Runs one reconcile on pods that were started without a spec.config. */
 function reconcile(cluster: ClusterBuilder, said?: string, annotations = {}, image = 'mysql:8.4') {
   const observed = cluster.observed();
   const pods = observed.pods.map((pod) => ({

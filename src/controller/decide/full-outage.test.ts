@@ -70,7 +70,8 @@ describe('the member that was chosen to start the group', () => {
     );
     assert.deepEqual([steps(decision), decision.transitional], [[], false]);
     assert.deepEqual(steps(refused(300).decide().decision), [`bootstrap db-0 at ${gtids('1-5')}`]);
-    // Its last start may still be under way, unseen. A start by another member would make a second group.
+    // The chosen member's last bootstrap may still be running unseen, so a bootstrap on another member could
+    // create a second group.
     const another = refused(1).replicas(2).offline(1, gtids('1-5')).decide().decision;
     assert.deepEqual([another.bootstrap, steps(another)], [undefined, []]);
   });
@@ -111,7 +112,7 @@ describe('a timeline', () => {
     assert.equal(begins(allAt(marked)), undefined);
     const accepting = () => allAt(marked).annotated({ [ANNOTATION.acceptDataLoss]: 'db-2' });
     assert.ok((begins(accepting()) ?? '') > TIMELINE);
-    // also when nothing was written since the last choice
+    // A new timeline also begins if nothing was written since the last bootstrap.
     assert.ok((begins(accepting().bootstrapped(0, marked, '')) ?? '') > TIMELINE);
   });
 
@@ -131,7 +132,7 @@ describe('a timeline', () => {
     assert.equal(archived('1-4'), undefined);
     assert.equal(archived('1-5'), undefined);
     assert.ok((archived('1-6') ?? '') > TIMELINE);
-    // what was lost by then belongs to an earlier timeline
+    // Archived transactions of an earlier timeline do not count as a new loss.
     assert.equal(archived('1-6', '019b7cb1-1100-7aaa-8aaa-aaaaaaaaaaaa'), undefined);
   });
 
@@ -144,7 +145,7 @@ describe('a timeline', () => {
     const command = (cluster: ClusterBuilder) =>
       cluster.decide().decision.actions.find((one) => one.do === 'bootstrap');
     assert.deepEqual(command(chosen())?.data, { expected: '', history: TIMELINE });
-    // the member has committed the timeline marker, and the group does not run yet
+    // The member has committed the timeline marker, but the group is not running yet.
     const { decision } = chosen().offline(0, MARKER).decide();
     assert.deepEqual([decision.state, decision.bootstrap?.history], ['NotBootstrapped', TIMELINE]);
     const accepted = allAt(gtids('1-5'))
@@ -170,7 +171,7 @@ describe('a timeline', () => {
 
 describe('the choice of the member that starts the group', () => {
   test('counts received transactions too, not only executed ones', () => {
-    // The member that has executed most need not have everything.
+    // The member that has executed the most transactions may lack some that another has only received.
     const cluster = allAt(gtids('1-8')).offline(0, gtids('1-10'));
     const { decision } = cluster.offline(1, gtids('1-8'), { received: gtids('9-11') }).decide();
     assert.equal(decision.state, 'FullOutage');
@@ -205,7 +206,7 @@ describe('the way to give up a silent member', () => {
   });
 
   test('is not told earlier', () => {
-    // This is true for a member that is stuck too: the cause may pass.
+    // A stuck member is waited for too, because the cause may be temporary.
     for (const cluster of [outage(10), outage(10).pod(2, { unscheduled: 'full' })]) {
       const { message, transitional } = cluster.decide().decision;
       assert.doesNotMatch(message, wayOut);
@@ -214,7 +215,7 @@ describe('the way to give up a silent member', () => {
   });
 
   test('is not told to a cluster that wakes', () => {
-    // It was without writes for hours, but it lacks nothing yet.
+    // The cluster has accepted no writes for a long time, but the member has only just gone missing.
     assert.doesNotMatch(outage(3_600, 10).decide().decision.message, wayOut);
   });
 
@@ -232,7 +233,7 @@ describe('the way to give up a silent member', () => {
   });
 
   test('also names the members whose loss is accepted already', () => {
-    // The annotation has one value, so the new one must name them all.
+    // The annotation has a single value, so the suggested one must name all lost members.
     const accepted = outage(60)
       .silent(1)
       .annotated({ [ANNOTATION.acceptDataLoss]: 'db-1' });
@@ -278,7 +279,7 @@ describe('a full outage', () => {
 
 describe('a running group without a record of its bootstrap', () => {
   test('gets one', () => {
-    // Without a record, its next outage would be taken for a new cluster.
+    // Without a bootstrap record, the cluster would be mistaken for a new one in its next outage.
     const cluster = aCluster().online(1);
     const { status, ...mysql } = cluster.observed().mysql;
     const facts = factsOf({ ...cluster.observed(), mysql });
@@ -408,7 +409,7 @@ describe('a member that is declared lost', () => {
     allAt(gtids('1-5'))
       .offline(0, gtids('1-6'))
       .annotated({ [ANNOTATION.acceptDataLoss]: 'db-0' });
-  /** The group has since used the GTID of its last transaction for another one. */
+  /** db-0 comes back after the group has reused the GTID of db-0's last transaction. */
   const back = () =>
     aCluster()
       .inView('view:1', [1, 2], { primary: 1, executed: gtids('1-9') })

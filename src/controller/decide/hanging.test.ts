@@ -17,7 +17,7 @@ const outage = () => aCluster().bootstrapped().offline(0).offline(1).offline(2).
 const JOINING = { starting: true, joining: true } as const;
 const OFFER = /accept-data-loss/;
 
-/** In pods that have the agent's container. */
+/** Returns the restarts of hung members that are decided when the pods have the agent's container. */
 function cancelsIn(cluster: ClusterBuilder) {
   const observed = cluster.observed();
   const spec = observed.children.statefulSet?.spec?.template.spec;

@@ -25,7 +25,10 @@ describe('a hibernated cluster', () => {
     const backup = { store: { bucket: 'backups' } };
     const record = { history: TIMELINE, since: secondsAgo(600), last: secondsAgo(60), at: secondsAgo(60) };
     const [all, some] = [gtids('1-10'), gtids('1-9')];
-    /** Its primary is read-only, and the status has had `executed` for so many seconds. */
+    /**
+     * Returns the decision for a hibernating cluster whose primary is read-only, and whose status recorded
+     * `executed` the given number of seconds ago.
+     */
     function decisionOf(archived: ArchiverStatus | undefined, executed?: string, seconds = 5) {
       const shutdown = { since: secondsAgo(seconds), generation: 1, ...(executed && { executed }) };
       const cluster = aCluster({ size: 0, backup }).replicas(3).online().status({ shutdown });
@@ -88,7 +91,7 @@ describe('a hibernated cluster', () => {
   });
 
   test('wakes with as many members as it had, whatever spec.size asks for', () => {
-    // The same apply removes the note.
+    // The same apply removes the annotation with the earlier size.
     for (const size of [1, 3, 5]) {
       const { decision } = aCluster({ size }).replicas(0).sizeBeforeStop(3).bootstrapped().decide();
       assert.equal(decision.state, 'WaitingForPods');

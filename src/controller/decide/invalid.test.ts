@@ -44,7 +44,7 @@ describe('an invalid Mysql', () => {
   });
 
   describe('whose new image cannot open the data', () => {
-    /** Three members of these versions under `mysql:8.0`, and then another image. */
+    /** Sets up three members of these versions with the image `mysql:8.0`, and then changes spec.image. */
     const upgrade = (image: string, ...versions: string[]) => {
       const cluster = aCluster({ image: 'mysql:8.0' }).online();
       const live = cluster.observed().children.statefulSet;

@@ -1,4 +1,4 @@
-/** What must hold whatever is observed, on random clusters in random trouble. */
+/** Tests the invariants of all decisions on random clusters with random faults. */
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import {
@@ -145,7 +145,8 @@ describe('a decision about any cluster', () => {
   });
 
   test('starts no group while a silent member may know more', () => {
-    // It starts none either while another group may live, or while the choice is not recorded.
+    // No group is bootstrapped either while another may exist, or before the choice of the member is
+    // recorded.
     always((cluster) => {
       const { facts, decision } = cluster.decide();
       const record = facts.observed.mysql.status?.bootstrap;

@@ -58,7 +58,7 @@ describe('a member with another view than the majority', () => {
   });
 
   test('is left alone when it joins and is only ahead of the others', () => {
-    // The joiner tells us of the new view before the others do.
+    // The joining member reports the new view before the others do.
     const ahead = aCluster()
       .inView('view:1', [0, 1], { primary: 0 })
       .inView('view:2', [2], { primary: 0, sees: { 0: 'ONLINE', 1: 'ONLINE', 2: 'RECOVERING' } });
@@ -68,20 +68,23 @@ describe('a member with another view than the majority', () => {
   });
 
   test('is asked again with all others when it is ahead of them, ONLINE and with new transactions', () => {
-    // 5.7 answers nobody while it starts replication, and then with the newest view
+    // MySQL 5.7 does not respond while it starts replication, and then reports the newest view.
     const ahead = aCluster()
       .inView('7:1', [0, 1], { primary: 0 })
       .inView('7:2', [2], { primary: 0, sees: { 0: 'ONLINE', 1: 'ONLINE' }, executed: gtids('1-12') });
     const { decision } = ahead.decide();
     assert.deepEqual([decision.state, decision.unsure, steps(decision)], ['Joining', true, []]);
-    // a rival group counts its own views
+    // A different group numbers its views independently, so its view does not count as newer.
     const rival = ahead.inView('8:2', [2], { primary: 2 }).decide().decision;
     assert.deepEqual([rival.unsure, steps(rival)], [false, ['leave db-2']]);
   });
 });
 
 describe('a member whose clone did not end', () => {
-  /** Killed while a clone dropped its data. Its GTIDs are still there, and one of them is its own. */
+  /**
+   * The member was killed while a clone erased its data. It still reports its GTIDs, one of which the group
+   * lacks.
+   */
   const half = { halfCloned: true };
   const beside = (size = 3) =>
     aCluster({ size })
@@ -124,7 +127,7 @@ describe('a member that the group refuses', () => {
   });
 
   test('tries ever later after that, and the function sleeps in between', () => {
-    /** Seconds after which it is told to join again. */
+    /** Returns the seconds until the next join after the given number of refusals. */
     const pause = (times: number) =>
       Array.from({ length: 600 }, (_, seconds) => seconds).find(
         (seconds) => steps(refused(times, seconds)).length > 0,
@@ -136,7 +139,7 @@ describe('a member that the group refuses', () => {
   });
 
   test('has the same state and message while it waits and while it tries', () => {
-    // If they changed, each try would write a status.
+    // The decisions must be equal apart from their actions, or each attempt would write the status.
     const { actions, ...waiting } = refused(9, 1);
     const trying = refused(9, 300);
     assert.deepEqual(steps(trying), JOIN);

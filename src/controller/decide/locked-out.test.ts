@@ -37,7 +37,8 @@ describe('members that do not let us in', () => {
   });
 
   test('do not begin a new outage each time: one that lets us in now and then is stopped in the end', () => {
-    // The others have left. Its clients wait for the group, until the server accepts no more connections
+    // Only db-2 is left in the group. Its clients' sessions pile up until the server accepts no more
+    // connections.
     const outage = () =>
       aCluster()
         .inView('view:1', [2], { primary: 2, sees: { 0: 'ONLINE', 1: 'ONLINE' } })

@@ -40,7 +40,7 @@ describe('an object that is not ours', () => {
   }
 
   test('stops every write of an object when it is the ConfigMap', () => {
-    // Pods would run its scripts. Members that run are still looked after.
+    // New pods would run the scripts of the foreign ConfigMap. Running members are still managed.
     const fresh = aCluster()
       .child('configMap', (made) => as(made, foreign))
       .child('statefulSet', () => undefined);

@@ -117,7 +117,7 @@ describe('a member outside the group', () => {
   });
 
   test('does not join while it is cloning, errant, being deleted or still listed', () => {
-    // It does not join either while there is no group, or no member that can be its seed.
+    // A member does not join either while there is no group, or no member that can be its seed.
     const beside = () => aCluster().online().inView('v', [0, 1], { primary: 0 });
     for (const [what, cluster] of [
       ['cloning', beside().offline(2, '', { cloning: true })],

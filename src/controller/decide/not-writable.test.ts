@@ -20,7 +20,10 @@ type Says = Readonly<Record<number, Partial<MemberAnswer>>>;
 const agent = (blocker: string): Partial<MemberAnswer> => ({ agent: { blocker } });
 const FULL = agent('DiskFull');
 
-/** One reconcile, so many seconds from now. Members that lock us out do so for want of connections. */
+/**
+ * Runs one reconcile `seconds` from now. Members that reject the login do so because they have no free
+ * connection.
+ */
 function reconcile(cluster: ClusterBuilder, says: Says = {}, seconds = 0) {
   const observed = cluster.observed();
   const reports = observed.reports.map((report, ordinal) => {

@@ -60,8 +60,8 @@ describe('a group that lost its majority', () => {
 
 describe('a group without a majority at this moment', () => {
   test('is left alone while its view is changing', () => {
-    // The members were asked at different moments:
-    // db-0 still tells of two members, db-1 already of three, db-2 had not joined yet when it was asked
+    // The members were queried at different moments: db-0 still reports two members, db-1 already three, and
+    // db-2 had not joined yet.
     const changing = aCluster()
       .inView('view:1', [0], { primary: 0, sees: { 1: 'ONLINE' } })
       .inView('view:2', [1], { primary: 0, sees: { 0: 'ONLINE', 2: 'RECOVERING' } })

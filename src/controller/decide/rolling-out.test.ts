@@ -41,7 +41,8 @@ describe('a rollout', () => {
   });
 
   test('deletes the pod of the primary when its version cannot hand over', () => {
-    // A primary cannot hand over to a newer version, and in 5.7 to nobody. Instead it leaves in good order.
+    // A primary cannot switch over to a newer version, and in MySQL 5.7 not at all. Instead it leaves the
+    // group cleanly.
     const at = (...versions: readonly string[]) => {
       const cluster = outdated(0);
       for (const [ordinal, version] of versions.entries()) cluster.version(ordinal, version);
@@ -110,7 +111,7 @@ describe('a rollout', () => {
   });
 
   test('replaces an outdated pod at once when it does not serve', () => {
-    // So a corrected image heals the cluster without a person.
+    // This lets a corrected image repair the cluster without manual steps.
     const cluster = aCluster()
       .inView('v', [0, 1], { primary: 0 })
       .pod(2, { waiting: 'ErrImagePull', outdated: true });
@@ -160,7 +161,8 @@ describe('a rollout', () => {
     const { decision } = outdated(0, 1, 2).notRolledOut().decide();
     assert.deepEqual([decision.state, steps(decision)], ['RollingOut', []]);
     assert.ok(decision.transitional);
-    // No event tells when the controller has looked. So we requeue, even while a person is needed.
+    // No event shows when the StatefulSet controller has seen a change, so the reconciler requeues even while
+    // it waits for the user.
     const stuck = aCluster().inView('v', [0, 1], { primary: 0 }).pod(2, { waiting: 'ImagePullBackOff' });
     assert.equal(stuck.decide().decision.transitional, false);
     assert.equal(stuck.notRolledOut().decide().decision.transitional, true);

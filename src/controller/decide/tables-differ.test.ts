@@ -10,7 +10,10 @@ import { decide } from './decide.ts';
 
 type Says = Partial<MemberAnswer>;
 
-/** So many tables in `shop`, scanned at one transaction and unchanged until another. */
+/**
+ * Builds an agent's report of `count` tables in `shop`, scanned at transaction `at` and unchanged up to
+ * `until`.
+ */
 const has = (count: number, at = 10, until = at): Says => ({
   agent: {
     table_digest: `${gtids(`1-${until}`)} ${gtids(`1-${at}`)} ${count} ${count ? `73686F70:${count}:A${count}` : '-'} A${count}.`,

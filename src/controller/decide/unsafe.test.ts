@@ -16,7 +16,10 @@ const FILTER = { binlog_ignore_db: 'audit' };
 const FILTERING: ServerSettings = { ...SAFE, binlog: { running: FILTER, isComplete: false } };
 const ACCEPTED = { [ANNOTATION.acceptUnloggedWrites]: 'true' };
 
-/** One reconcile, whose status the cluster keeps. `said`: of all members, or by ordinal. */
+/**
+ * Runs one reconcile and stores its status in the cluster. `said` has the settings that all members report,
+ * or a list by ordinal.
+ */
 function reconcile(
   cluster: ClusterBuilder,
   said: ServerSettings | readonly ServerSettings[] = SAFE,

@@ -1,6 +1,7 @@
 /**
- * The Secret `<name>-<user>`: all that an application needs to connect. Its keys and its type are those of the Service Binding convention. It is made
- * anew from `<name>-credentials` whenever it differs, so nothing is lost with it.
+ * Builds the connection Secret `<name>-<user>`, which has everything that an application needs to connect.
+ * Its keys and type follow the Service Binding specification. It is rebuilt from `<name>-credentials`
+ * whenever it differs, so deleting it loses nothing.
  */
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Named } from '../../api/live.ts';
@@ -18,7 +19,10 @@ import { databasesOf, type User } from '../../api/users.ts';
 import { type Children, hasOwnPooler } from './owned.ts';
 import { bareMetadata } from './owner.ts';
 
-/** Once a Secret has the pooler's keys, pods may refer to them. So without a pooler they stay, and lead to the primary. */
+/**
+ * Returns the Service to which the Secret's `pooler-host` and `pooler-uri` point, if it has these keys. Pods
+ * may refer to the keys, so after the pooler is removed they stay and point to the primary.
+ */
 export function poolerServiceIn(
   mysql: Mysql,
   children: Children,
@@ -29,7 +33,10 @@ export function poolerServiceIn(
   return live?.data?.['pooler-host'] ? primaryServiceName(name) : undefined;
 }
 
-/** For a Secret that keeps its password and database for now, as on a read-only Mysql. Undefined: its pooler's keys are right. */
+/**
+ * Returns the live Secret with only its pooler keys updated, or undefined if they are correct. It is used
+ * while the password and database cannot change yet, as on a read-only Mysql.
+ */
 export function withPoolerKeys(mysql: Mysql, children: Children, live: Secret): Named<Secret> | undefined {
   const service = poolerServiceIn(mysql, children, live);
   if (!service || textIn(live, 'pooler-host').startsWith(`${service}.`)) return undefined;
@@ -38,7 +45,7 @@ export function withPoolerKeys(mysql: Mysql, children: Children, live: Secret): 
   return wanted.metadata.name === live.metadata?.name ? wanted : undefined;
 }
 
-/** `certificate`: the Secret with the CA of the members. */
+/** Builds a user's connection Secret. `certificate` is the Secret that holds the members' CA. */
 export function binding(
   mysql: Mysql,
   user: User,

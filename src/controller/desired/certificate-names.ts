@@ -1,4 +1,4 @@
-/** The names and addresses in the certificate that the operator issues. */
+/** Computes the DNS names and IP addresses of the certificate that the operator issues. */
 import type { X509Certificate } from 'node:crypto';
 import type { Mysql } from '../../api/mysql.ts';
 import { nodesServiceName, poolerName, primaryServiceName, readServiceName } from '../../api/names.ts';
@@ -8,7 +8,10 @@ type Names = Required<Pick<IssueRequest, 'hosts' | 'addresses'>>;
 
 const USUAL_DOMAIN = 'cluster.local';
 
-/** All by which clients reach the members, whatever their search path. */
+/**
+ * Returns all DNS names and IP addresses by which clients can reach the members, whatever their DNS search
+ * path.
+ */
 export function namesOf(mysql: Mysql, domain: string = USUAL_DOMAIN): Names {
   const { dnsNames = [], ipAddresses = [] } = mysql.spec.certificate ?? {};
   const hosts = [
@@ -23,7 +26,11 @@ export function namesOf(mysql: Mysql, domain: string = USUAL_DOMAIN): Names {
   };
 }
 
-/** Every release has issued the usual ones, so only the others are looked for. A longer list has one that was removed. */
+/**
+ * True if the certificate has the wanted names and addresses. The default names are not checked, because
+ * every release has issued them. A certificate with more entries than wanted has one that was removed from
+ * the spec.
+ */
 export function hasNames(
   certificate: X509Certificate | undefined,
   mysql: Mysql,
@@ -41,7 +48,7 @@ export function hasNames(
 const OCTET = '(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)';
 const IPV4 = new RegExp(`^(${OCTET}[.]){3}${OCTET}$`);
 
-/** In its canonical form; undefined for text that is no address. */
+/** Returns an IP address in its canonical form, or undefined if the text is not an address. */
 export function ipAddress(text: string): string | undefined {
   if (IPV4.test(text)) return text;
   return /^[0-9a-f:.]+$/i.test(text) ? URL.parse(`http://[${text}]`)?.hostname.slice(1, -1) : undefined;

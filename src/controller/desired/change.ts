@@ -1,4 +1,4 @@
-/** One write that brings an owned object to what it should be. */
+/** Computes the write that brings one owned object to its desired state. */
 
 import { withGeneration } from '../../api/generation.ts';
 import type { Mysql } from '../../api/mysql.ts';
@@ -11,11 +11,13 @@ export interface Change<K extends Kind = Kind> {
   readonly kind: K;
   readonly object: Named<Kinds[K]>;
   readonly live: Identity | undefined;
-  /** The cluster works without it, so a quota or a policy that refuses it is no failure. */
+  /**
+   * The cluster works without this object, so it is not a failure if a quota or a policy rejects the write.
+   */
   readonly optional?: true;
 }
 
-/** Undefined when the live object already is as wanted. */
+/** Returns the apply that makes the live object match `wanted`, or undefined if it already matches. */
 export function changeTo<K extends Kind>(
   mysql: Mysql,
   kind: K,

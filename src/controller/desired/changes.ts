@@ -1,4 +1,4 @@
-/** All writes that bring a Mysql's objects to what they should be. */
+/** Computes all writes that bring a Mysql's owned objects and volume claims to their desired state. */
 
 import type { PersistentVolumeClaim, Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
@@ -32,7 +32,10 @@ interface Found extends Pick<BuildInput, 'passwords'> {
   readonly sleepNote?: SleepNote | undefined;
 }
 
-/** In the order in which they should be done; none when all is as desired. */
+/**
+ * Returns the necessary writes in the order in which to execute them. The list is empty if everything is up
+ * to date.
+ */
 export function changes(
   { mysql, children, claims, pods = [], reports = [], jobs, pair, sleepNote, warnings, passwords }: Found,
   membership: Membership,
@@ -63,7 +66,8 @@ export function changes(
   const size = volumeSize(mysql, claims, reports);
   return [
     ...owned
-      // its volumes would keep the follower's name for good, should the Secret's write fail
+      // Hold back the StatefulSet until the Secret has lost the group name of an earlier follower. If the
+      // Secret's write failed, the new volumes would keep that name permanently.
       .filter(([child]) => !(isAbandoned && child === 'statefulSet'))
       .flatMap(([child, { change }]) => change(input, children[child]) ?? []),
     ...claims.flatMap((live): Change[] => {
@@ -74,7 +78,10 @@ export function changes(
   ];
 }
 
-/** It is no follower, and has no data of one: the Secret that it has found has outlived its volumes. */
+/**
+ * True if the Mysql is not a follower and has no pods or data yet. A follower's group name in its Secret is
+ * then left over from an earlier Mysql whose volumes are gone.
+ */
 const startsAfresh = (
   { spec, status }: Mysql,
   claims: readonly Live<PersistentVolumeClaim>[],

@@ -1,6 +1,7 @@
 /**
- * Volume claims are made from a template that never changes. So each claim gets by itself what the spec says: its size (docs/adr/0006), and
- * whether it is deleted with the Mysql. No claim is ever asked to shrink.
+ * Updates the members' volume claims. A StatefulSet's claim template is immutable, so each claim is updated
+ * individually with its size (docs/adr/0006) and with the owner reference that deletes it with the Mysql. A
+ * claim is never asked to shrink.
  */
 import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
 import type { Live, Named } from '../../api/live.ts';
@@ -10,9 +11,9 @@ import { quantity } from '../../kubernetes/quantity.ts';
 import { isOurs, isOwnedBy, ownerReference } from './owner.ts';
 
 /**
- * The part of the claim to apply; undefined when it is as asked for. Always send size and owner together: an apply removes a field that an earlier
- * one set and this one leaves out. A claim that a deleted Mysql of this name still owns is about to be deleted. A second owner would stop that, so it
- * gets none.
+ * Returns the fields to apply to a claim, or undefined if it is up to date. Size and owner are always sent
+ * together, because an apply removes any field that an earlier apply set and this one omits. A claim that a
+ * deleted Mysql of the same name still owns gets no second owner, which would stop its garbage collection.
  */
 export function mendedClaim(
   mysql: Mysql,
@@ -22,7 +23,7 @@ export function mendedClaim(
   const owned = isOwnedBy(mysql, live);
   const shouldBeOwned = mysql.spec.storage?.whenDeleted === 'Delete' && isOurs(mysql, live);
   const has = `${live.spec?.resources?.requests?.storage ?? '0'}`;
-  // a claim that is not bound yet cannot be resized: it grows as soon as it is bound
+  // An unbound claim cannot be resized, so it is expanded once it is bound.
   const isTooSmall = live.status?.phase === 'Bound' && (quantity(wanted) ?? 0) > (quantity(has) ?? 0);
   if (!isTooSmall && owned === shouldBeOwned) return undefined;
   return {

@@ -1,4 +1,7 @@
-/** What spec.podTemplate names that the operator needs for itself. Each is refused by its field, since one of the two would silently lose. */
+/**
+ * Finds names, ports and mount paths in spec.podTemplate that conflict with the operator's own. Each conflict
+ * is reported with its field, because one of the two definitions would otherwise be silently ignored.
+ */
 import { posix } from 'node:path';
 import type { Container } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
@@ -7,7 +10,10 @@ import { ownPod } from './pod-template.ts';
 
 const FIELD = 'spec.podTemplate';
 
-/** What the scripts of a member read beside the variables that its container has. A test compares the two. */
+/**
+ * The environment variables that a member's scripts read in addition to those that the operator sets on the
+ * container. Users may not set them. A test compares this list with the scripts.
+ */
 export const SCRIPT_VARIABLES: ReadonlySet<string> = new Set(
   `ADOPT AT_ONCE CGROUP CLONE_CA CLONE_USER CONFIG CREDENTIALS DONORS_FILE EXTRA_CONFIG FOLLOW_GROUP FOLLOW_SOURCE
   HOST_NAME INIT_SQL_KIND LOOK METRICS MYSQL MYSQLD MYSQLD_INIT_OPTIONS MYSQLD_VERSION MYSQL_AGENT_MEMORY MYSQL_EMPTY_SCRATCH
@@ -20,7 +26,8 @@ export function clashesIn(mysql: Mysql): readonly string[] {
   const user = mysql.spec.podTemplate;
   if (!user) return [];
   const { env = [], volumes = [], volumeMounts = [] } = user;
-  // with /etc/passwd, whatever the installer has chosen
+  // Build the pod with its /etc/passwd mount and init container, so that they are reserved in every
+  // installation.
   const own = ownPod(mysql, 'any-image', { platformIds: true });
   const ownContainers = [...own.containers, ...(own.initContainers ?? [])];
   const [server] = own.containers;

@@ -1,6 +1,7 @@
 /**
- * spec.commonMetadata on Secrets and volume claims. These are created and not applied, so no apply could take a label away again. An annotation
- * lists the keys instead, and a merge patch keeps them in step.
+ * Maintains spec.commonMetadata on Secrets and volume claims. These objects are created rather than applied,
+ * so server-side apply could not remove a label from them. Instead, an annotation lists the managed keys, and
+ * a merge patch updates them.
  */
 import type { ObjectMeta } from 'kubernetes-types/meta/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
@@ -10,8 +11,9 @@ import type { Marks } from '../../kubernetes/cluster.ts';
 type Texts = Readonly<Record<string, string>>;
 
 /**
- * For the passwords and the CA, which have no owner. Argo CD 2 takes such an object for its own when app.kubernetes.io/instance names an
- * Application (Argo CD manual: Resource Tracking, Sync Options, Compare Options).
+ * Annotations that keep Argo CD from pruning the Secrets with the passwords and the CA, which may have no
+ * owner. Argo CD 2 treats such an object as its own if app.kubernetes.io/instance names an Application (Argo
+ * CD manual: Resource Tracking, Sync Options, Compare Options).
  */
 export const NEVER_PRUNED: Texts = {
   'argocd.argoproj.io/compare-options': 'IgnoreExtraneous',
@@ -25,7 +27,10 @@ function wantedOn({ spec }: Mysql, ownAnnotations: Texts): { labels: Texts; anno
   return { labels, annotations: { ...annotations, ...ownAnnotations, ...tracking } };
 }
 
-/** For an object that is about to be created. */
+/**
+ * Adds spec.commonMetadata, and the annotation that lists its keys, to the metadata of an object that is
+ * about to be created.
+ */
 export function withTrackedMetadata<Metadata extends ObjectMeta>(
   mysql: Mysql,
   metadata: Metadata,
@@ -38,7 +43,10 @@ export function withTrackedMetadata<Metadata extends ObjectMeta>(
   };
 }
 
-/** Undefined when the live object is as it should be. */
+/**
+ * Returns the merge patch that updates a live object's labels and annotations, or undefined if they are up to
+ * date.
+ */
 export function metadataPatch(mysql: Mysql, live: ObjectMeta, ownAnnotations: Texts = {}): Marks | undefined {
   const wanted = wantedOn(mysql, ownAnnotations);
   const [labelKeys = [], annotationKeys = []] = trackedOn(live);
@@ -57,7 +65,10 @@ const difference = (wanted: Texts, live: Texts, tracked: readonly string[]): Rec
       .map((key) => [key, wanted[key] ?? null]),
   );
 
-/** Nothing when somebody has spoilt the annotation. */
+/**
+ * Returns the label keys and annotation keys that the tracking annotation lists. The result is empty if that
+ * annotation is missing or malformed.
+ */
 function trackedOn({ annotations }: ObjectMeta): readonly (readonly string[])[] {
   const text = annotations?.[ANNOTATION.commonMetadata];
   try {

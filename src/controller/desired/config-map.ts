@@ -1,6 +1,7 @@
 /**
- * The ConfigMap `<name>-config`: option files of mysqld, the pod's scripts and the addresses to which they post. Nothing in it restarts a running member,
- * and of the settings only the dynamic variables of spec.config reach it (src/agent/tasks/config).
+ * Builds the ConfigMap `<name>-config`, with mysqld's option files, the pod's scripts and the URLs to which
+ * the agent posts events. A change of it never restarts a member. Of the MySQL settings, only the dynamic
+ * variables of spec.config reach a running server (src/agent/tasks/config).
  */
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import type { Named } from '../../api/live.ts';
@@ -43,10 +44,12 @@ export function configMap(
       'init.cnf': initCnf(mysql.spec.config),
       'my.cnf': myCnf(liveGroupName ?? groupNameOf(mysql), mysql.spec.config, configStamp(mysql.spec)),
       ...(settings.memberRouting ? { 'member-routing': 'on' } : {}),
-      // also without spec.backup: a kubelet may give the first Job the ConfigMap as it was a moment ago
+      // Write the proxy settings even without spec.backup, because a kubelet may give the first Job a
+      // slightly stale ConfigMap.
       ...(settings.jobProxy ? { 'job-proxy': JSON.stringify(settings.jobProxy) } : {}),
       ...(mysql.spec.sleep && { sleep: idleSettings(mysql.spec) }),
-      // not spec.size: in a scale-down, a member that is to leave would count for one that must join
+      // Use the replica count rather than spec.size. During a scale-down, a member that is about to leave
+      // would otherwise be counted in place of one that must still join.
       ...(follow && { ...follow, [REPLICAS_KEY]: `${replicas}` }),
       ...(comparison && { 'member-comparison': comparison }),
       ...(gracePeriod !== undefined && { [GRACE_PERIOD_KEY]: `${gracePeriod}` }),

@@ -1,16 +1,17 @@
 /**
- * The least that a LimitRange allows a container, where that is more than the agent's share. It is learnt from the refusal of a pod and kept on
- * the StatefulSet, so it takes neither a permission nor a request at rest.
+ * Tracks a LimitRange's minimum resources per container, where they exceed the agent's share. The minimum is
+ * parsed from the error with which a pod was rejected, and stored in an annotation on the StatefulSet. This
+ * needs no permission to read LimitRanges, and no request in a steady state.
  */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
 
-/** Quantities by resource. */
+/** The minimum Kubernetes quantity for each resource name, such as `cpu` or `memory`. */
 export type ContainerMinimum = Readonly<Record<string, string>>;
 
 const NOTED = /(cpu|memory)=([\d.]+\w*)/g;
-/** As the admission plugin LimitRanger words it. */
+/** Matches the error with which the LimitRanger admission plugin rejects a container that is too small. */
 const REFUSED = /minimum (cpu|memory) usage per Container is ([\d.]+\w*), but/g;
 
 export function containerMinimum(

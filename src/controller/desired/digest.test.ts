@@ -33,7 +33,7 @@ describe('a live object still matches the wanted one with', () => {
       [{ name: 'a' }, { name: 'b' }],
       [{ name: 'b', x: 1 }, { name: 'a' }],
     ],
-    // an apply would leave those of somebody else there too
+    // Server-side apply would also keep the items of other field managers.
     'named items beside those of somebody else': [
       [{ name: 'mysql', port: 3306 }],
       [
@@ -51,7 +51,7 @@ describe('a live object still matches the wanted one with', () => {
         { name: 'data', mountPath: '/a' },
       ],
     ],
-    // the API server drops empty values
+    // The API server drops empty values.
     'no field at all, when only empty values are wanted': [
       { emptyDir: {}, tolerations: [], nodeSelector: {}, affinity: { podAffinity: { required: [] } } },
       {},

@@ -1,6 +1,7 @@
 /**
- * Whether a live object is as desired, without a write. Two questions are asked. Was this very intent applied last? A digest in an annotation tells,
- * so that a field that is no longer wanted is noticed too. Does the live object still hold it? Somebody may have edited it.
+ * Checks whether a live object is up to date, without writing it. A digest in an annotation shows whether the
+ * same desired object was applied last, which also detects fields that are no longer wanted. A comparison of
+ * the fields then detects edits by others.
  */
 import { createHmac, hash } from 'node:crypto';
 import type { KubernetesObject } from '../../api/live.ts';
@@ -8,30 +9,43 @@ import { ANNOTATION } from '../../api/names.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
 import { isRecord } from '../../util/is-record.ts';
 
-/** Short and stable: object keys are sorted, arrays keep their order. */
+/**
+ * Returns a short, stable hash of a value. The order of object keys does not matter, but the order of array
+ * items does.
+ */
 export const digest = (value: unknown): string => hash('sha256', canonical(value), 'hex').slice(0, 16);
 
-/** For values with passwords: without the key, nobody can try guesses against it. */
+/**
+ * Returns an HMAC of a value that contains passwords. Without the key, the result cannot be used to test
+ * password guesses.
+ */
 export const keyedDigest = (key: string, value: unknown): string =>
   createHmac('sha256', key).update(JSON.stringify(value)).digest('base64url');
 
-/** Maps that server-side apply replaces as a whole (`x-kubernetes-map-type: atomic`). One more key in them changes what they select. */
+/**
+ * The maps that server-side apply replaces as a whole (`x-kubernetes-map-type: atomic`). They must match
+ * exactly, because an extra key changes what they select.
+ */
 const ATOMIC_MAPS: ReadonlySet<string> = new Set(['selector', 'nodeSelector']);
 
-/** The object with the digest of itself in its annotations. */
+/** Returns a copy of the object with its own digest in an annotation. */
 export function withDigest<T extends KubernetesObject>(object: T): T {
   const annotations = { ...object.metadata?.annotations, [ANNOTATION.applied]: digest(object) };
   return { ...object, metadata: { ...object.metadata, annotations } };
 }
 
-/** Whether a live object was last applied from this very intent; somebody may have edited it since. */
+/**
+ * True if `wanted` is exactly what was last applied to the live object. The object may have been edited
+ * since.
+ */
 export const isAppliedFrom = (wanted: KubernetesObject, live: KubernetesObject | undefined): boolean =>
   live?.metadata?.annotations?.[ANNOTATION.applied] === digest(wanted);
 
 /**
- * Whether every field of `wanted` is in `live`. Further fields of `live` (defaults of the API server, additions of others) do not count, as
- * server-side apply would not remove them. An empty wanted value that is absent in `live` is no difference: the API server does not keep those.
- * Lists of named objects are compared item by item, by name. Other lists, and selectors, are compared as a whole. Quantities are equal by value.
+ * True if every field of `wanted` has the same value in `live`. Extra fields in `live`, such as defaults or
+ * other managers' additions, are ignored because server-side apply would not remove them. An empty wanted
+ * value may be absent, because the API server drops such values. Lists of named objects are compared by name,
+ * and other lists and selectors as a whole. Quantities are compared by value.
  */
 export function isHeldBy(wanted: unknown, live: unknown): boolean {
   if (wanted === undefined || wanted === null) return true;
@@ -57,8 +71,9 @@ function listIsHeldBy(wanted: readonly unknown[], live: readonly unknown[]): boo
 }
 
 /**
- * 0 and false are not empty. The API server keeps them where their absence would mean something else, as in `automountServiceAccountToken: false`,
- * so one that somebody removed must come back.
+ * True for a value that the API server would drop. 0 and false are not empty: they are stored where their
+ * absence means something else, as in `automountServiceAccountToken: false`, and so must be restored if
+ * removed.
  */
 const isEmpty = (value: unknown): boolean =>
   value === undefined ||
@@ -79,7 +94,10 @@ function sameQuantity(a: unknown, b: unknown): boolean {
 
 const canonical = (value: unknown): string => JSON.stringify(sorted(value)) ?? 'null';
 
-/** A copy with sorted keys. In a plain loop: it goes over every owned object in every reconcile. */
+/**
+ * Returns a deep copy with sorted keys. It uses a plain loop for speed, because it runs on every owned object
+ * in every reconcile.
+ */
 function sorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sorted);
   if (!isRecord(value)) return value;

@@ -1,4 +1,7 @@
-/** Node drains may take one member at a time: the others keep their majority. The function's own rollouts do not ask. */
+/**
+ * Builds the PodDisruptionBudget, which lets node drains evict one member at a time so that the others keep
+ * their majority. The reconciler's own rollouts delete pods directly, and so bypass it.
+ */
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1.d.ts';
 import type { Named } from '../../api/live.ts';
 import type { Mysql } from '../../api/mysql.ts';

@@ -1,4 +1,7 @@
-/** The sidecar of spec.metrics. Its account is made by src/mysql/scripts/lib/accounts.sh, and is good only inside the pod. */
+/**
+ * Builds the mysqld-exporter sidecar for spec.metrics. Its MySQL account is created by
+ * src/mysql/scripts/lib/accounts.sh, and works only inside the pod.
+ */
 import type { Container, ResourceRequirements } from 'kubernetes-types/core/v1.d.ts';
 import { METRICS_USER } from '../../api/accounts.ts';
 import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
@@ -7,12 +10,16 @@ import { METRICS_KEY } from '../../api/secrets.ts';
 import { restricted } from './pod-security.ts';
 import type { PodDefaults } from './settings.ts';
 
-/** With its registry: CRI-O refuses a short name where it searches several. */
+/**
+ * The default exporter image. It includes the registry, because CRI-O rejects a short name if several search
+ * registries are configured.
+ */
 const IMAGE = 'docker.io/prom/mysqld-exporter:v0.18.0';
 const ARGS = [
   `--mysqld.address=127.0.0.1:${SQL_PORT}`,
   `--mysqld.username=${METRICS_USER}`,
-  // the connection does not leave the pod, and spec.tlsSecret need not name localhost
+  // Skip verification, because the connection stays inside the pod and the certificate of spec.tlsSecret need
+  // not name localhost.
   '--tls.insecure-skip-verify',
   '--collect.perf_schema.replication_group_members',
   '--collect.perf_schema.replication_group_member_stats',
@@ -21,7 +28,7 @@ const ARGS = [
 export function exporter({ metadata: { name }, spec }: Mysql, { exporterImage }: PodDefaults): Container[] {
   if (!spec.metrics) return [];
   const { image = exporterImage ?? IMAGE, args = [], resources } = spec.metrics;
-  // the exporter refuses a flag that is given twice
+  // The user's flags replace the defaults of the same name, because the exporter rejects a repeated flag.
   const given = new Set(args.map(flagOf));
   return [
     {
@@ -43,7 +50,10 @@ export function exporter({ metadata: { name }, spec }: Mysql, { exporterImage }:
 
 const flagOf = (arg: string): string => arg.replace(/^--(no-)?|=.*/gs, '');
 
-/** A quota that counts the members' CPU limit refuses a container without one. */
+/**
+ * Returns the exporter's default resources. It gets a CPU limit if the members have one, because a quota on
+ * CPU limits rejects a container without one.
+ */
 const resourcesBeside = ({ resources }: MysqlSpec): ResourceRequirements => ({
   requests: { cpu: '10m', memory: '32Mi' },
   limits: { memory: '64Mi', ...(resources?.limits?.cpu === undefined ? {} : { cpu: '200m' }) },

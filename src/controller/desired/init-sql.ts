@@ -1,4 +1,7 @@
-/** What a member needs for spec.initSql (src/agent/tasks/init-sql). The operator itself never reads the files. */
+/**
+ * Builds the volume and settings with which a member's agent runs spec.initSql (src/agent/tasks/init-sql).
+ * The reconciler never reads the SQL files.
+ */
 import type { EnvVar, Volume, VolumeMount } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 
@@ -13,7 +16,7 @@ interface PodParts {
 export function initSqlParts({ initSql }: MysqlSpec): PodParts {
   if (!initSql) return { volumes: [], mounts: [], env: [] };
   const { configMap = '', secret } = initSql;
-  // optional: members must still start when the files are deleted after their run
+  // The volume is optional, so that members still start if the files are deleted after they have run.
   const options = { defaultMode: 0o440, optional: true };
   const source = secret
     ? { secret: { secretName: secret, ...options } }
@@ -25,7 +28,9 @@ export function initSqlParts({ initSql }: MysqlSpec): PodParts {
   };
 }
 
-/** For the ConfigMap: when the files run, and their default database. */
+/**
+ * Returns the ConfigMap entry that says when the files of spec.initSql run, and with which default database.
+ */
 export function initSqlSettings({
   initSql,
   restore,

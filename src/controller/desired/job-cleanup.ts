@@ -1,8 +1,14 @@
-/** A retaining storage class keeps a scratch volume after its pod. So the step that ends a run empties it: the last one, or one that fails. */
+/**
+ * Makes a Job empty its scratch volume, because a storage class with the Retain policy keeps the volume after
+ * the pod is gone. The last step does this, or any step that fails.
+ */
 import type { Volume } from 'kubernetes-types/core/v1.d.ts';
 import type { Step } from './job-step.ts';
 
-/** For src/backup/job/scratch.ts and job.sh. The volume of a restore is a member's, and is never emptied. */
+/**
+ * Sets MYSQL_EMPTY_SCRATCH on each step, which the `backup` program and job.sh read. A restore's volume
+ * belongs to a member, and is never emptied.
+ */
 export function withCleanup(steps: readonly Step[], data: Volume): readonly Step[] {
   if (!data.ephemeral) return steps;
   return steps.map((step) => ({

@@ -1,4 +1,4 @@
-/** What the pod of a Job takes from the members' affinity, labels and annotations. */
+/** Derives the affinity, labels and annotations of a Job's pod from those of the members. */
 import type { Affinity, PodAffinityTerm } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { LABEL } from '../../api/names.ts';
@@ -14,13 +14,16 @@ const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution';
 export function jobAffinity({ metadata: { name }, spec }: Mysql, kind: JobKind): Affinity {
   const members = spec.podTemplate?.affinity as Affinity | undefined;
   if (kind !== 'restore' || !members) {
-    // a copy takes a core and a disk for itself, and a member that shares them would lose half of its speed
+    // Prefer nodes without members. Copying the data occupies a core and a disk, and would halve the speed of
+    // a member that shares them.
     return {
       ...apartFromMembers(name),
       ...(members?.nodeAffinity && { nodeAffinity: members.nodeAffinity }),
     };
   }
-  // The first pod of a volume decides where it lies. Only a pod that matches its own term may be the first of those that must be together
+  // A restore uses the members' affinity, because the first pod of a volume determines where the volume is
+  // placed. Drop required affinity to the members themselves: none runs yet, and the scheduler waives such a
+  // term only for a pod that matches it.
   const terms = listOf(members.podAffinity?.[REQUIRED]);
   const possible = terms.filter((term) => !selectsMembers(term, name));
   return possible.length === terms.length
@@ -28,14 +31,21 @@ export function jobAffinity({ metadata: { name }, spec }: Mysql, kind: JobKind):
     : { ...members, podAffinity: { ...members.podAffinity, [REQUIRED]: possible } };
 }
 
-/** Never one of the operator's domain: Services, the PodDisruptionBudget and the lists of members select by those. */
+/**
+ * Returns the user's labels for a Job's pod. Labels in the operator's domain are dropped, because the
+ * Services, the PodDisruptionBudget and the lists of members select by them.
+ */
 export const jobLabels = (mysql: Mysql, kind: JobKind): Marks =>
   withoutOwn({
     ...(kind === 'restore' ? mysql.spec.podTemplate?.labels : inheritedLabels(mysql)),
     ...mysql.spec.jobPodTemplate?.labels,
   });
 
-/** Anti-affinity works both ways: with a label by which members keep apart, a pod would find no node, or keep a member from its own. */
+/**
+ * Returns the labels of spec.podTemplate, except those by which members are spread across nodes.
+ * Anti-affinity is symmetric, so another pod with such a label would find no node, or would keep a member off
+ * its node.
+ */
 export function inheritedLabels({ spec: { podTemplate = {} } }: Mysql): Marks {
   const spreadBy = [
     ...listOf((podTemplate.affinity as Affinity | undefined)?.podAntiAffinity?.[REQUIRED]),
@@ -44,12 +54,15 @@ export function inheritedLabels({ spec: { podTemplate = {} } }: Mysql): Marks {
   return without(podTemplate.labels, (key) => spreadBy.includes(key));
 }
 
-/** The API server refuses an AppArmor profile for a container that the pod does not have. */
+/**
+ * Returns the annotations of spec.podTemplate that other pods can use. Those for the mysqld container are
+ * dropped, because the API server rejects an AppArmor profile for a container that the pod lacks.
+ */
 export const inheritedAnnotations = ({ spec }: Mysql): Marks =>
   withoutOwn(without(spec.podTemplate?.annotations, (key) => key.endsWith('/mysqld')));
 
 export const jobAnnotations = (mysql: Mysql): Marks => ({
-  // an evicted Job copies everything again
+  // Ask Karpenter not to evict the pod, because the Job would have to copy everything again.
   'karpenter.sh/do-not-disrupt': 'true',
   ...inheritedAnnotations(mysql),
   ...NATIVE_SIDECARS,
@@ -59,7 +72,11 @@ export const jobAnnotations = (mysql: Mysql): Marks => ({
 const without = (marks: Marks | undefined, isLeftOut: (key: string) => boolean): Marks =>
   Object.fromEntries(Object.entries(marks ?? {}).filter(([key]) => !isLeftOut(key)));
 
-/** The CRD leaves affinity open. What is malformed is for the API server to refuse, and must not end a reconcile here. */
+/**
+ * Returns the non-empty items of a list, or none if the value is not a list. The CRD does not validate fields
+ * such as affinity. A malformed value should be rejected by the API server, rather than crash the reconcile
+ * here.
+ */
 export const listOf = <Item>(list: Item[] | undefined): Item[] =>
   Array.isArray(list) ? list.filter(Boolean) : [];
 

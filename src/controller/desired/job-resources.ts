@@ -1,11 +1,17 @@
-/** What the containers of a Job request. A quota refuses a pod that leaves out a request or limit which it counts, so they name what the members name. */
+/**
+ * Computes the resource requests and limits of a Job's containers. They set the same kinds of resources as
+ * the members, because a ResourceQuota rejects a pod that omits a request or limit which it counts.
+ */
 import type { ResourceRequirements } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
 import type { JobKind, Step } from './job-step.ts';
 import { memberResources } from './member-resources.ts';
 
-/** Where CPU is short, it is shared by the requests, and the databases go first. */
+/**
+ * The maximum CPU request of a backup or verification. It is small so that the databases take priority,
+ * because a busy node shares CPU in proportion to the requests.
+ */
 const LITTLE_CPU = '100m';
 const DISK = 'ephemeral-storage';
 
@@ -16,15 +22,17 @@ export function jobResources(
 ): ResourceRequirements | undefined {
   const given = spec.jobPodTemplate?.resources;
   if (given) return given as ResourceRequirements;
-  // Kubernetes gives pods that ask for something far more CPU than pods that do not, and a backup would starve the database that it copies
+  // Request nothing if the members request nothing. Kubernetes gives pods with requests far more CPU than
+  // pods without, so a backup would starve the database that it copies.
   if (!spec.resources) return undefined;
-  // no member runs yet, and the node that gets the volume must have room for one
+  // A restore requests as much as a member. No member runs yet, and the node that gets the volume must have
+  // room for one.
   if (kind === 'restore') return withServer ? shareOf(spec, of) : (spec.resources as ResourceRequirements);
   const { requests = {}, limits = {} } = spec.resources;
   const cpu = requests.cpu ?? limits.cpu;
   const isLittle = (quantity(cpu ?? 0) ?? 0) < (quantity(LITTLE_CPU) ?? 0);
-  // A private server takes 250 MiB, and 17 kB for each table that it opens in a fresh copy. A member that joins by a clone needs as much, so what
-  // limits the members is enough here, too.
+  // The Job's own mysqld takes 250 MiB, plus 17 kB for each table that it opens in a fresh copy. A member
+  // that joins by a clone needs as much, so the members' memory limit is enough here too.
   const [memory, mostMemory] = of === 'operator' ? ['128Mi', '384Mi'] : ['384Mi', limits.memory];
   const most = present({ cpu: limits.cpu, memory: mostMemory, [DISK]: limits[DISK] });
   return {
@@ -33,14 +41,19 @@ export function jobResources(
   };
 }
 
-/** Together they request what a member does. Each has the member's limits: a row passes through both, and may be as large as the server takes. */
+/**
+ * Returns the resources of one of two containers that run side by side in a restore. Together they request as
+ * much as a member. Each gets the member's full limits, because every row passes through both and may be as
+ * large as the server allows.
+ */
 function shareOf({ agent: _, ...spec }: MysqlSpec, of: Step['of']): ResourceRequirements {
   const { server, agent } = memberResources(spec);
   const { requests = {}, limits = {} } = (spec.resources ?? {}) as ResourceRequirements;
   const part = of === 'operator' ? agent : server;
-  // a limit without a request is the request too
+  // Kubernetes uses the limit as the request if no request is set.
   const shares = { ...part?.limits, ...part?.requests };
-  // the request of any other resource must equal its limit
+  // Give extended resources only to the server's container. They cannot be split, because their request must
+  // equal their limit.
   const names = Object.keys({ ...limits, ...requests }).filter(
     (name) => of === 'member' || ['cpu', 'memory', DISK].includes(name),
   );

@@ -1,11 +1,17 @@
-/** What gives the server of a Job the system time zone of the members. A follower's preflight compares it, and a backup that records none is replayed in it. */
+/**
+ * Gives the MySQL server in a Job the same system time zone as the members. A follower's preflight compares
+ * this zone with the source's, and a backup that records no zone is replayed in it.
+ */
 import { posix } from 'node:path';
 import type { EnvVar } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import type { Mounted } from '../features/follow/desired.ts';
 
 const ZONE_FILES = /^\/(etc\/localtime|usr\/share\/zoneinfo)\//;
-/** Another pod may not get a claim, and nobody would fill an emptyDir. */
+/**
+ * The kinds of volume from which a Job can mount the members' time zone files. A claim may not be attachable
+ * to a second pod, and an emptyDir would stay empty.
+ */
 const SHAREABLE = ['hostPath', 'configMap', 'secret', 'projected'];
 
 export function zoneOf({ podTemplate = {} }: MysqlSpec): Mounted & { readonly env: readonly EnvVar[] } {
@@ -15,7 +21,7 @@ export function zoneOf({ podTemplate = {} }: MysqlSpec): Mounted & { readonly en
     ({ name, mountPath }) =>
       ZONE_FILES.test(posix.normalize(`${mountPath}/`)) && shareable.some((volume) => volume.name === name),
   );
-  // the user's names may be those of the Job's own volumes
+  // Rename the user's volumes, because their names may clash with those of the Job's own volumes.
   const renamed = <Named extends { readonly name: string }>(named: Named): Named => ({
     ...named,
     name: `zone-${shareable.findIndex(({ name }) => name === named.name)}`,

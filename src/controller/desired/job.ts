@@ -1,7 +1,8 @@
 /**
- * The Jobs that back up, restore and verify. Each runs containers one after the other on one volume: those of the operator's image speak to the bucket,
- * those of the member's image run a private server. The last one may have such a server beside it. They have no permissions in Kubernetes. Their pods do not carry the label of the cluster, because
- * its Services select by it.
+ * Builds the Jobs that back up, restore and verify. Each runs containers in sequence on one volume: those
+ * with the operator's image access the bucket, and those with the members' image run a private MySQL server.
+ * The last step may have such a server beside it. The pods have no Kubernetes permissions. They lack the
+ * cluster label, because the Services select by it.
  */
 import type { JobSpec, JobTemplateSpec } from 'kubernetes-types/batch/v1.d.ts';
 import type { Container, EnvVar, Volume } from 'kubernetes-types/core/v1.d.ts';
@@ -37,21 +38,27 @@ export interface JobInput {
   /** The operator's image. */
   readonly image: string;
   readonly steps: readonly [Step, ...Step[]];
-  /** The volume with the name `data`. */
+  /** The volume on which the steps work. It must be named `data`. */
   readonly data: Volume;
   readonly store: Store | undefined;
   readonly encryptionSecret: string | undefined;
   readonly defaults?: PodDefaults | undefined;
-  /** More volumes for all steps. */
+  /** Additional volumes, which every step mounts. */
   readonly mounted?: Mounted;
 }
 
-/** Seconds. A run that hangs must not hold up the next one for ever; a run over terabytes must have its time. */
+/**
+ * The deadline of a Job. It keeps a hung run from blocking the next one forever, but leaves time to copy
+ * terabytes.
+ */
 const MOST_SECONDS = 24 * 3_600;
 
 const SERVER = { name: JOB_SERVER_CONTAINER, of: 'member', run: 'serve.sh' } as const;
 
-/** Where backups go, and with which key. What an earlier place has is no backup for those who have changed it. */
+/**
+ * Returns a digest of the backup destination: the store and the name of the encryption Secret. After the user
+ * changes either, backups at the earlier destination no longer count.
+ */
 export const placeOf = ({
   store,
   encryptionSecret,
@@ -69,7 +76,8 @@ export function jobTemplate(input: JobInput, retries: number): JobTemplateSpec &
     ...NOT_BACKED_UP,
   };
   const last = steps.at(-1);
-  // not a native sidecar, which Kubernetes would restart in the middle of the program's work
+  // The server is an ordinary container, because Kubernetes would restart a native sidecar in the middle of
+  // the step's work.
   const beside = last?.withServer ? [{ ...last, ...SERVER }] : [];
   const own = withCleanup([...steps, ...beside], data).map((step) => container(step, input));
   const containers = needsPasswd(mysql.spec, defaults)
@@ -79,7 +87,7 @@ export function jobTemplate(input: JobInput, retries: number): JobTemplateSpec &
     metadata: withCommonMetadata(mysql, { labels }),
     spec: {
       backoffLimit: retries,
-      // an eviction uses up no attempt; the deadline still bounds the Job
+      // An eviction does not count against backoffLimit. The deadline still bounds the Job.
       podFailurePolicy: {
         rules: [{ action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget', status: 'True' }] }],
       },
@@ -93,7 +101,7 @@ export function jobTemplate(input: JobInput, retries: number): JobTemplateSpec &
           restartPolicy: 'Never',
           automountServiceAccountToken: false,
           enableServiceLinks: false,
-          // the private server of a run needs some seconds to close its files
+          // The Job's private MySQL server needs a few seconds to close its files.
           terminationGracePeriodSeconds: 30,
           securityContext: podSecurity(mysql.spec, defaults),
           affinity: jobAffinity(mysql, kind),
@@ -114,7 +122,10 @@ export function jobTemplate(input: JobInput, retries: number): JobTemplateSpec &
   };
 }
 
-/** A Secret that is missing does not keep the pod from starting: the program can say which one it is, and the pod could not. */
+/**
+ * Returns a volume for the Secret, if one is named. The volume is optional, so that the pod starts and its
+ * program can report which Secret is missing.
+ */
 const secretVolume = (name: string, secret: string | undefined): Volume[] =>
   secret ? [{ name, secret: { secretName: secret, optional: true, defaultMode: 0o440 } }] : [];
 
@@ -153,18 +164,22 @@ function commandOf({ of, run }: Step): string[] {
   return run.endsWith('.cjs') ? ['node', `/app/${run}`] : ['node', '/app/backup.cjs', run];
 }
 
-/** A later variable replaces an earlier one of the same name: the API server refuses to apply both. */
+/**
+ * Removes duplicate environment variables, keeping the last of each name. Server-side apply rejects
+ * duplicates.
+ */
 const byName = (variables: readonly EnvVar[]): Iterable<EnvVar> =>
   new Map(variables.map((variable) => [variable.name, variable])).values();
 
 const memberEnv = ({ metadata: { namespace, name }, spec }: Mysql): readonly EnvVar[] => [
-  // the scripts find the member's number in it
+  // The scripts read the member's ordinal from POD_NAME.
   { name: 'POD_NAME', value: podName(name, 0) },
   { name: 'POD_NAMESPACE', value: namespace },
   { name: 'CLUSTER', value: name },
   { name: 'NODES_SERVICE', value: nodesServiceName(name) },
   ...zoneOf(spec).env,
-  // a replayed ALTER TABLE needs as much room as it did on the members, whose own volumes a Job lacks
+  // If the members have their own TMPDIR, put temporary files on the data volume. A replayed ALTER TABLE
+  // needs as much space as it did on the members, and a Job lacks their extra volumes.
   ...(spec.podTemplate?.env?.some(({ name }) => name === 'TMPDIR')
     ? [{ name: 'TMPDIR', value: '/var/lib/mysql/job' }]
     : []),

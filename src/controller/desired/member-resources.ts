@@ -1,6 +1,7 @@
 /**
- * How a member's server and agent share spec.resources. Together they have exactly what it names, with its ratio of limit to request. So the pod
- * keeps its QoS class, and its place in a quota and on a node.
+ * Splits spec.resources between a member's server and agent containers. Their sum equals spec.resources, and
+ * both keep its ratio of limit to request. The pod therefore keeps its QoS class, its quota usage and its
+ * size for scheduling.
  */
 import type { Container, EnvVar, ResourceRequirements } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
@@ -8,14 +9,23 @@ import { quantity } from '../../kubernetes/quantity.ts';
 import type { ContainerMinimum } from './container-minimum.ts';
 
 const MIB = 2 ** 20;
-/** More than twice the agent's working set. The limit of a running pod must do for every later agent. */
+/**
+ * The maximum share of memory for the agent, which is more than twice its working set. The margin is needed
+ * because a running pod's limit must suffice for every later version of the agent.
+ */
 const AGENT_BYTES = 64 * MIB;
-/** A tenth starts the agent about as fast as the rest starts mysqld. With this much, a failover's work fits into a few CFS periods. */
+/**
+ * The maximum share of CPU for the agent, with which its work in a failover fits into a few CFS periods.
+ * Below this cap it gets a tenth of the CPU, which starts it about as fast as the rest starts mysqld.
+ */
 const AGENT_MILLICORES = 200;
-/** The bytes of the memory limit that the agent has. MySQL is sized from the whole limit (scripts/lib/memory.sh). */
+/**
+ * The environment variable that holds the agent's share of the memory limit, in bytes. The scripts need it
+ * because they size MySQL from the pod's whole limit (scripts/lib/memory.sh).
+ */
 const AGENT_MEMORY = 'MYSQL_AGENT_MEMORY';
 
-/** In whole units: bytes or millicores. */
+/** How to convert, format and split one kind of resource in whole units, which are bytes or millicores. */
 interface Resource {
   readonly units: (value: number) => number;
   readonly text: (units: number) => string;
@@ -39,7 +49,7 @@ type Name = keyof typeof RESOURCES;
 export interface MemberResources {
   readonly server: ResourceRequirements | undefined;
   readonly agent: ResourceRequirements | undefined;
-  /** For the server's container. */
+  /** Environment variables for the server's container, which give it the agent's share of the memory. */
   readonly env: readonly EnvVar[];
 }
 
@@ -51,7 +61,7 @@ export function memberResources(spec: MysqlSpec): MemberResources {
   if (given || isBestEffort) return { server: whole, agent: given, env: [] };
 
   const server = structuredClone(whole ?? {});
-  // where the members have no memory limit, the agent still gets one
+  // The agent gets a memory limit even if the members have none.
   const agent: ResourceRequirements = memory.limits
     ? {}
     : { requests: { memory: bytesText(AGENT_BYTES / 2) }, limits: { memory: bytesText(AGENT_BYTES) } };
@@ -69,7 +79,10 @@ export function memberResources(spec: MysqlSpec): MemberResources {
   return { server, agent, env: memory.limits ? [{ name: AGENT_MEMORY, value: `${memory.limits}` }] : [] };
 }
 
-/** Under a LimitRange that allows no container as small as the agent's share, it gets that minimum beside spec.resources. */
+/**
+ * Returns the spec with the agent's resources raised to a LimitRange's minimum per container. The agent then
+ * gets them in addition to spec.resources.
+ */
 export function withMinimum(spec: MysqlSpec, minimum: ContainerMinimum): MysqlSpec {
   const resources = structuredClone(memberResources(spec).agent);
   if (!resources) return spec;
@@ -82,7 +95,7 @@ export function withMinimum(spec: MysqlSpec, minimum: ContainerMinimum): MysqlSp
   return { ...spec, agent: { ...spec.agent, resources } };
 }
 
-/** The agent's part of what is named. */
+/** Returns the agent's share of the request and the limit of one resource, in bytes or millicores. */
 function shareOf(name: Name, whole: ResourceRequirements | undefined) {
   const [request, limit] = [unitsOf(name, whole?.requests), unitsOf(name, whole?.limits)];
   if (!limit) return { requests: request && RESOURCES[name].shareOf(request), limits: limit };
@@ -90,7 +103,10 @@ function shareOf(name: Name, whole: ResourceRequirements | undefined) {
   return { requests: request && Math.ceil(limits * (request / limit)), limits };
 }
 
-/** Undefined also for text that is no quantity: it stays with the server, and the API server says what is wrong with it. */
+/**
+ * Returns an amount in bytes or millicores, or undefined if it is missing or invalid. An invalid amount stays
+ * on the server's container, so that the API server reports the error.
+ */
 function unitsOf(name: Name, amounts: ResourceRequirements['limits']): number | undefined {
   const value = quantity(amounts?.[name] ?? '');
   return value === undefined || value < 0 ? undefined : RESOURCES[name].units(value);
@@ -101,7 +117,10 @@ function bytesText(bytes: number): string {
   return bytes % (1_024 * MIB) === 0 ? `${bytes / (1_024 * MIB)}Gi` : `${bytes / MIB}Mi`;
 }
 
-/** The spec.resources.limits.memory from which a server's container was made. */
+/**
+ * Returns the spec.resources.limits.memory from which a server's container was built, by adding the agent's
+ * share back.
+ */
 export function memoryLimitOf(server: Container | undefined): string | undefined {
   const own = server?.resources?.limits;
   const share = server?.env?.find(({ name }) => name === AGENT_MEMORY)?.value;

@@ -1,4 +1,7 @@
-/** The doorbell has the members' labels. Selectors that count members must leave it out, or it would keep one from its node. */
+/**
+ * Excludes the doorbell pod from label selectors that count members. The doorbell has the members' labels, so
+ * it could otherwise keep a member off its node.
+ */
 import type { PodSpec } from 'kubernetes-types/core/v1.d.ts';
 import type { LabelSelector } from 'kubernetes-types/meta/v1.d.ts';
 import { LABEL } from '../../api/names.ts';
@@ -11,7 +14,10 @@ export const butDoorbell = (selector: LabelSelector): LabelSelector => ({
   ].flat(),
 });
 
-/** The CRD leaves these fields open, so no shape is taken for granted. */
+/**
+ * Excludes the doorbell from every `labelSelector` at any depth. No structure is assumed, because the CRD
+ * does not validate these fields.
+ */
 const inAllSelectors = <Part>(part: Part): Part =>
   JSON.parse(JSON.stringify(part), (key, value) =>
     key === 'labelSelector' && value ? butDoorbell(value) : value,

@@ -1,8 +1,14 @@
-/** Labels and annotations of the spec that are the operator's own, or that the API server would refuse on each object without naming the field. */
+/**
+ * Validates the labels and annotations in the spec. It reports keys that are reserved for the operator, and
+ * invalid syntax, which the API server would reject on each object without naming the spec's field.
+ */
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { DOMAIN, ownedLabels } from '../../api/names.ts';
 
-/** Kubernetes documentation, Labels and Selectors: syntax and character set. */
+/**
+ * The syntax of a label's name or value (Kubernetes documentation, Labels and Selectors: syntax and character
+ * set).
+ */
 const NAME = '[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?';
 const KEY = new RegExp(`^([A-Za-z0-9]([-A-Za-z0-9.]{0,251}[A-Za-z0-9])?/)?${NAME}$`);
 const VALUE = new RegExp(`^(${NAME})?$`);

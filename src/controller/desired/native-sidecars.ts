@@ -1,7 +1,10 @@
+/** Configures how a service mesh injects its proxy into the pods of a Mysql. */
+
 /**
- * A mesh's proxy that is injected as an ordinary container starts after the init containers and never ends in a Job. In other pods it ends seconds
- * after SIGTERM, in the middle of a handover or a drain. Without any proxy, strict mTLS would keep a Job from the members. These annotations do not
- * ask for injection.
+ * Annotations that make a service mesh run its proxy as a native sidecar. They do not request injection. As
+ * an ordinary container, the proxy starts after the init containers and never exits in a Job. In other pods
+ * it exits seconds after SIGTERM, in the middle of a handover or a drain. Disabling the proxy is no
+ * alternative, because strict mTLS would then keep a Job from reaching the members.
  */
 export const NATIVE_SIDECARS: Readonly<Record<string, string>> = {
   'sidecar.istio.io/nativeSidecar': 'true',

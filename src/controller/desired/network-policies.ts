@@ -1,4 +1,7 @@
-/** The policies of spec.networkPolicy. Network plugins judge the port of an endpoint, and not that of its Service. */
+/**
+ * Builds the NetworkPolicies for spec.networkPolicy. The rules name the ports of pods rather than of
+ * Services, because those are what network plugins check.
+ */
 import type {
   NetworkPolicy,
   NetworkPolicyEgressRule,
@@ -30,19 +33,25 @@ const HTTPS = 443;
 
 const tcp = (ports: readonly number[]): NetworkPolicyPort[] =>
   [...new Set(ports)].map((port) => ({ protocol: 'TCP', port }));
-/** A rule without peers would admit everybody. */
+/**
+ * Returns an ingress rule for the peers. Without peers it returns no rule, because an empty `from` would
+ * admit all sources.
+ */
 const from = (peers: readonly NetworkPolicyPeer[], ...ports: number[]): NetworkPolicyIngressRule[] =>
   peers.length > 0 ? [{ from: [...peers], ports: tcp(ports) }] : [];
-/** A policy cannot name a host. A rule without ports would allow all. */
+/**
+ * Returns an egress rule for the ports on any host, because a NetworkPolicy cannot name a host. Without ports
+ * it returns no rule, because an empty rule would allow all traffic.
+ */
 const toAnyHost = (ports: readonly number[]): NetworkPolicyEgressRule[] =>
   ports.length > 0 ? [{ ports: tcp(ports) }] : [];
 
-/** Any host, for a cache on the node. OpenShift's servers listen on 5353. */
+/** Allows DNS to any host, so that a node-local cache works. OpenShift's DNS servers listen on port 5353. */
 const DNS: NetworkPolicyEgressRule = {
   ports: [53, 5_353].flatMap((port) => ['UDP', 'TCP'].map((protocol) => ({ protocol, port }))),
 };
 const API_SERVER_PORTS = [HTTPS, 6_443, 8_443];
-/** Where Knative's gateways run, and on which ports they take cluster-local HTTP. */
+/** Allows egress to the namespaces of Knative's gateways, on the ports for cluster-local HTTP. */
 const GATEWAY: NetworkPolicyEgressRule = {
   to: [
     {
@@ -101,7 +110,7 @@ export function networkPolicy(kind: PodKind, mysql: Mysql, settings: DesiredSett
     spec,
   } = mysql;
   const { clients = [], metrics = [] } = spec.networkPolicy ?? {};
-  // the doorbell has the members' labels
+  // This selector also matches the doorbell, which has the members' labels.
   const members = { podSelector: { matchLabels: selectorLabels(name) } };
   const jobs = { podSelector: { matchLabels: jobSelector(name) } };
   const pooler = { podSelector: { matchLabels: poolerSelector(name) } };

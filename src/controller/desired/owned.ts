@@ -1,7 +1,8 @@
 /**
- * Every object that a Mysql owns, one line each, in the order in which they are made: pods come last, as they need the rest. An object that has a
- * line here is observed, made, mended, and left alone while it belongs to somebody else. A new kind also needs a line in kubernetes/resources.ts
- * and the permissions (knative/base).
+ * The table of all objects that a Mysql owns, in order of creation. Workloads come last, because their pods
+ * need the rest. Each object in the table is observed, created and repaired, and is left alone if it has
+ * another owner. A new kind also needs an entry in kubernetes/resources.ts and RBAC permissions
+ * (knative/base).
  */
 
 import type { Deployment, StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
@@ -49,33 +50,39 @@ import type { DesiredSettings, Membership } from './settings.ts';
 import { statefulSet } from './statefulset.ts';
 import { tlsChange } from './tls.ts';
 
-/** The reason of the condition Protected once there is neither a spec.backup nor a CronJob of ours. */
+/** The reason of the Protected condition when spec.backup is unset and no backup CronJob is left. */
 export const NOT_CONFIGURED = 'NotConfigured';
 
-/** All that the objects are built from. */
+/** The inputs from which the owned objects are built. */
 export interface BuildInput {
   readonly mysql: Mysql;
   readonly membership: Membership;
   readonly settings: DesiredSettings;
-  /** The group's name as the live Secret has it, unless a follower is being seeded. */
+  /**
+   * The Group Replication group name. It comes from the live Secret, unless a follower is being seeded or the
+   * Secret is left over from one.
+   */
   readonly groupName: string | undefined;
   readonly passwords?: Readonly<Record<string, GivenPassword>> | undefined;
-  /** The operator's own image; undefined when it cannot be known now. */
+  /** The operator's own image, or undefined if it is currently unknown. */
   readonly image: string | undefined;
-  /** The certificate that the members are to show from now on. Undefined: the one that they have. */
+  /** A new TLS certificate and key for the members, or undefined to keep the current ones. */
   readonly pair: Pair | undefined;
-  /** False while a member runs that cannot show it. */
+  /** Whether Jobs can verify the members' TLS certificate. False while any member is unable to present it. */
   readonly canVerify?: boolean;
   /** Members whose volumes are marked as declared lost. */
   readonly declaredLost?: readonly string[];
-  /** The members sleep, or are not all back yet. */
+  /** True while the Mysql sleeps, and until all members are back after a wake. */
   readonly isStopped?: boolean;
   readonly releasedReaders?: ReleasedReaders;
-  /** Why the StatefulSet cannot create a pod. */
+  /** The warning that says why the StatefulSet cannot create a pod, if there is one. */
   readonly podRefusal?: string | undefined;
   readonly liveDoorbell?: Live<Deployment> | undefined;
   readonly membersPolicy?: Live<NetworkPolicy> | undefined;
-  /** The live objects that those of spec.pooler are built from. Undefined: they are not to be written. */
+  /**
+   * The live objects from which the pooler's objects are built, or undefined if the pooler's objects must not
+   * be written.
+   */
   readonly forPooler?: ForPooler | undefined;
 }
 
@@ -85,26 +92,35 @@ interface ForPooler {
 }
 
 /**
- * The work that goes on while an object of our name belongs to somebody else. `none`: the members themselves depend on the object, and
- * somebody else's pods, passwords or addresses are not ours to work with. `noObjects`: members that run are looked after, but no object is
- * written, as new pods would run somebody else's scripts.
+ * Which non-disruptive steps may run, for example while an object with a needed name has another owner.
+ * `none` applies if the members depend on that object, because the operator must not use another owner's
+ * pods, passwords or addresses. With `noObjects`, running members are still managed but no owned object is
+ * written, because new pods could run another owner's scripts.
  */
 export type AllowedWork = 'all' | 'noObjects' | 'none';
 
 interface Owned<K extends Kind = Kind> {
   readonly kind: K;
   readonly name: (cluster: string) => string;
-  /** The write that is due; undefined when the live object is as it should be. */
+  /** Returns the necessary write, or undefined if the live object is up to date. */
   change(input: BuildInput, live: Live<Kinds[K]> | undefined): Change<K> | undefined;
-  /** Absent: it is no conflict for the members. */
+  /**
+   * The work that may continue if this object has another owner. If absent, that case is not reported as a
+   * NameConflict.
+   */
   readonly whenForeign?: AllowedWork;
-  /** Whether it may be there: if not, it is not even looked for. Absent: always. */
+  /**
+   * Returns whether the object can exist. If not, the reconciler does not even read it. By default it is
+   * always read.
+   */
   readonly mayExist?: (mysql: Mysql, memberRouting: boolean) => boolean;
-  /** Whether the spec asks for it: if not, it is deleted. Absent: always. */
+  /**
+   * Returns whether the spec needs the object. If not, the object is deleted. By default it is always needed.
+   */
   readonly isWanted?: (mysql: Mysql) => boolean;
 }
 
-/** An object that is applied again whenever the live one differs. */
+/** Defines an owned object that is applied again whenever the live one differs. */
 const kept = <K extends Kind>(
   kind: K,
   name: (cluster: string) => string,
@@ -120,7 +136,10 @@ const kept = <K extends Kind>(
 const hasBackups = ({ spec }: Mysql): boolean => spec.backup !== undefined;
 type Build = typeof backupJob;
 
-/** One of the CronJobs. The condition Protected tells whether there may be one of an earlier spec. */
+/**
+ * Defines the backup or verification CronJob. Without spec.backup, the Protected condition shows whether one
+ * may be left from an earlier spec.
+ */
 const scheduled = (
   name: (cluster: string) => string,
   build: Build,
@@ -145,7 +164,10 @@ const scheduled = (
 
 const hasAgent = ({ spec }: Mysql, memberRouting = false): boolean => memberRouting && spec.size > 1;
 
-/** A part of the member agent's identity. Beside somebody else's account or Role nothing is written: members would get its rights. */
+/**
+ * Defines one of the objects that give the member agent its Kubernetes identity. If such an object has
+ * another owner, no objects are written, because the members would get that owner's permissions.
+ */
 const ofAgent = <K extends Kind>(
   kind: K,
   build: (mysql: Mysql, membership: Membership, declaredLost?: readonly string[]) => Named<Kinds[K]>,
@@ -162,7 +184,7 @@ const ofAgent = <K extends Kind>(
   mayExist: hasAgent,
 });
 
-/** status.sleep tells whether there may be a doorbell of an earlier spec. */
+/** True if a doorbell can exist. status.sleep shows that one may be left from an earlier spec. */
 const mayHaveDoorbell = ({ spec, status }: Mysql): boolean => (spec.sleep ?? status?.sleep) !== undefined;
 
 const ofPooler = <K extends Kind>(
@@ -206,7 +228,7 @@ const OWNED = {
     change: ({ mysql, pair }: BuildInput, live: Live<Secret> | undefined) => tlsChange(mysql, live, pair),
     whenForeign: 'all',
   },
-  // before its owner, so that it is deleted first
+  // This policy is listed before the members' policy, which owns it, so that it is deleted first.
   replicationPolicy: {
     ...policyFor('members'),
     name: replicationPolicyName,
@@ -221,7 +243,8 @@ const OWNED = {
   agentAccount: ofAgent('ServiceAccount', agentAccount),
   agentRole: {
     ...ofAgent('Role', agentRole),
-    // members that spec.size leaves out keep their token until they are gone
+    // Keep reading the Role during a scale-down to one member, because the members to be removed keep their
+    // token until they are gone.
     mayExist: (mysql: Mysql, memberRouting: boolean) => memberRouting && hasSeveralMembers(mysql),
   },
   agentRoleBinding: ofAgent('RoleBinding', agentRoleBinding),
@@ -271,7 +294,7 @@ const OWNED = {
     mayExist: mayHaveDoorbell,
   },
   pooler: {
-    // not before a new certificate is in the Secret: its pods would start with the old one
+    // Wait until a new certificate is in the Secret, or the pooler's pods would start with the old one.
     ...ofPooler('Deployment', ({ mysql, image, pair, settings }, { tls }) =>
       image && tls && !pair ? poolerDeployment(mysql, image, settings) : undefined,
     ),
@@ -282,7 +305,8 @@ const OWNED = {
     'PodDisruptionBudget',
     ({ mysql }, { pooler }) => pooler && poolerBudget(mysql, pooler),
   ),
-  // the pod of a backup wakes the Mysql
+  // A backup's pod wakes a sleeping Mysql, so the CronJob is suspended during sleep only once the data are
+  // backed up.
   backupJob: scheduled(backupName, backupJob, isBackedUp),
   verifyJob: scheduled(verifyName, verifyJob),
 } satisfies Readonly<Record<string, Owned>>;
@@ -290,13 +314,16 @@ const OWNED = {
 export type Child = keyof typeof OWNED;
 type KindOf<C extends Child> = (typeof OWNED)[C]['kind'];
 
-/** The live objects, found by their names; those of somebody else included. */
+/** The live objects that have the names of a Mysql's owned objects, including any that have another owner. */
 export type Children = { readonly [C in Child]: Live<Kinds[KindOf<C>]> | undefined };
 
-/** The lines above with their names. Object.entries forgets which names there are. */
+/** The entries of `OWNED`. The cast is needed because Object.entries loses the type of the keys. */
 export const owned = Object.entries(OWNED) as unknown as readonly (readonly [Child, Owned])[];
 
-/** `Service db-pooler`: as when another Mysql has that name. */
+/**
+ * Returns the kind and name of a pooler object that has another owner, such as `Service db-pooler` if another
+ * Mysql is named `db-pooler`.
+ */
 export function foreignPoolerObject(mysql: Mysql, children: Children): string | undefined {
   const objects = [children.pooler, children.poolerService, children.poolerBudget];
   const foreign = objects.find((live) => live && !isOurs(mysql, live));

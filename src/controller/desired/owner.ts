@@ -1,10 +1,16 @@
-/** Who owns what: the reference that garbage collection follows, and the test whether a live object is ours. */
+/**
+ * Builds the owner references and metadata of owned objects, and tests whether a live object belongs to a
+ * Mysql.
+ */
 import type { ObjectMeta, OwnerReference } from 'kubernetes-types/meta/v1.d.ts';
 import { controllerOf, type KubernetesObject, type Live, type Named } from '../../api/live.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { API_VERSION, KIND, LABEL, ownedLabels } from '../../api/names.ts';
 
-/** blockOwnerDeletion stays false: it would need the permission to set finalizers, and nothing here may hold up a deletion. */
+/**
+ * Returns a controller reference to the Mysql. blockOwnerDeletion is false, because true needs the permission
+ * to set finalizers, and no owned object should delay a deletion.
+ */
 export const ownerReference = ({ metadata: { name, uid } }: Mysql): OwnerReference => ({
   apiVersion: API_VERSION,
   kind: KIND,
@@ -16,7 +22,7 @@ export const ownerReference = ({ metadata: { name, uid } }: Mysql): OwnerReferen
 
 type Marked = Pick<ObjectMeta, 'labels' | 'annotations'>;
 
-/** spec.commonMetadata, with `own` on top. */
+/** Merges spec.commonMetadata with an object's `own` labels and annotations, which take precedence. */
 export function withCommonMetadata({ spec: { commonMetadata: common } }: Mysql, own: Marked = {}): Marked {
   const [labels, annotations] = [
     { ...common?.labels, ...own.labels },
@@ -28,7 +34,7 @@ export function withCommonMetadata({ spec: { commonMetadata: common } }: Mysql, 
   };
 }
 
-/** The metadata of an object that goes with its Mysql, without spec.commonMetadata. */
+/** Returns the metadata of an object that the Mysql owns, without spec.commonMetadata. */
 export const bareMetadata = (mysql: Mysql, name: string): ObjectMeta & Named['metadata'] => ({
   name,
   namespace: mysql.metadata.namespace,
@@ -36,13 +42,19 @@ export const bareMetadata = (mysql: Mysql, name: string): ObjectMeta & Named['me
   ownerReferences: [ownerReference(mysql)],
 });
 
-/** The same with spec.commonMetadata, and with what only this object has. */
+/**
+ * Returns the metadata of an object that the Mysql owns, with spec.commonMetadata and the object's `own`
+ * labels and annotations.
+ */
 export function ownedMetadata(mysql: Mysql, name: string, own: Marked = {}): ObjectMeta & Named['metadata'] {
   const bare = bareMetadata(mysql, name);
   return { ...bare, ...withCommonMetadata(mysql, { ...own, labels: { ...own.labels, ...bare.labels } }) };
 }
 
-/** Deleted with a Deployment, because the operator may delete no Service and no disruption budget. */
+/**
+ * Makes a Deployment the object's owner, so that the object is garbage-collected with it. The operator has no
+ * permission to delete Services or PodDisruptionBudgets itself.
+ */
 export const goingWith = <T extends Named>({ metadata: { name, uid } }: Live, object: T): T => ({
   ...object,
   metadata: {
@@ -55,8 +67,9 @@ export const isOwnedBy = (mysql: Mysql, object: KubernetesObject): boolean =>
   object.metadata?.ownerReferences?.some((owner) => owner.uid === mysql.metadata.uid) ?? false;
 
 /**
- * An object of our name is ours when this very Mysql controls it. Without a controller it is ours when it carries our label: a Secret that
- * was kept. An object that an earlier Mysql of this name still owns is not ours: garbage collection is about to take it.
+ * True if this Mysql is the object's controller. An object without a controller, such as a retained Secret,
+ * counts if it has the Mysql's cluster label. An object that a deleted Mysql of the same name still controls
+ * does not count, because it is about to be garbage-collected.
  */
 export function isOurs(mysql: Mysql, object: KubernetesObject): boolean {
   const controller = controllerOf(object);
@@ -64,7 +77,10 @@ export function isOurs(mysql: Mysql, object: KubernetesObject): boolean {
   return object.metadata?.labels?.[LABEL.cluster] === mysql.metadata.name;
 }
 
-/** An earlier Mysql of this name still owns it: garbage collection takes it within seconds. */
+/**
+ * True if a deleted Mysql of the same name still owns the object, which will be garbage-collected within
+ * seconds.
+ */
 export const isLeftOver = (mysql: Mysql, object: KubernetesObject): boolean =>
   !isOurs(mysql, object) &&
   (object.metadata?.ownerReferences ?? []).some(

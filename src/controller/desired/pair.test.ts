@@ -11,7 +11,7 @@ import { type Pair, pairIn } from './pair.ts';
 const now = new Date('2026-01-02T03:04:05Z');
 const newPair = (at = now) => issue({ name: 'db', hosts: ['db'], authority: undefined, now: at });
 
-/** As cert-manager writes it. */
+/** Builds a TLS Secret as cert-manager writes it. */
 const secretOf = ({ certificate, key, authority }: Pair, more: Record<string, string> = {}): Secret => ({
   data: Object.fromEntries(
     Object.entries({ 'tls.crt': certificate, 'tls.key': key, 'ca.crt': authority, ...more }).map(

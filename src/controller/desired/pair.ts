@@ -1,4 +1,7 @@
-/** A certificate with its key and its CA, all as PEM, and how they lie in a Secret: cert-manager uses the same names. */
+/**
+ * Reads and validates a TLS certificate with its private key and CA, all in PEM format. The keys of the
+ * Secret are the same as cert-manager's.
+ */
 
 import { createPrivateKey, hash, type X509Certificate } from 'node:crypto';
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
@@ -10,27 +13,35 @@ export interface Pair {
   readonly key: string;
   /** The certificate of the CA. */
   readonly authority: string;
-  /** The key of the CA. Undefined when somebody else has it. */
+  /** The CA's private key, or undefined if the user supplied the certificate. */
   readonly authorityKey?: string | undefined;
 }
 
-/** What is asked of who makes certificates. */
+/** The parameters for issuing a server certificate. */
 export interface IssueRequest {
-  /** For people who look at the certificate. */
+  /** A name that identifies the certificate to people who inspect it. */
   readonly name: string;
-  /** The DNS names that it is good for. */
+  /** The DNS names for which the certificate is valid. */
   readonly hosts: readonly string[];
-  /** The same for IP addresses. */
+  /** The IP addresses for which the certificate is valid. */
   readonly addresses?: readonly string[];
-  /** The CA that signs it. Undefined: a new one. */
+  /** The CA that signs the certificate, or undefined to create a new CA. */
   readonly authority: { readonly certificate: string; readonly key: string } | undefined;
   readonly now: Date;
-  /** For the pooler of an earlier release, as after a rollback: its clients without TLS encrypt their password with this key. */
+  /**
+   * Requests an RSA key.
+   *
+   * Legacy (pods of ab5f151): A Mysql with a pooler gets an RSA certificate, because clients without TLS
+   * encrypt their password with its key in that release's pooler, which also runs after a rollback.
+   */
   readonly needsRsa?: true;
 }
 export type Issue = (request: IssueRequest) => Promise<Pair>;
 
-/** The pair in a Secret; or, in words that follow the Secret's name, what keeps a server from using it. */
+/**
+ * Returns the certificate, key and CA in a Secret. If a server could not use them, returns the reason as a
+ * phrase to follow the Secret's name, such as "has no tls.key".
+ */
 export function pairIn(secret: Secret, now: Date): Pair | string {
   const missing = Object.values(PAIR_KEY).find((key) => textIn(secret, key).trim() === '');
   if (missing) return `has no ${missing}`;
@@ -47,12 +58,16 @@ export function pairIn(secret: Secret, now: Date): Pair | string {
   return {
     certificate: pemOf(chain),
     key,
-    // mysqld looks for the CAs between the two only here, and refuses a certificate whose root it does not reach
+    // Add the intermediate CAs, because mysqld looks for them only in the CA file, and rejects a certificate
+    // that it cannot chain to a root.
     authority: pemOf([...authorities, ...between]),
   };
 }
 
-/** Checks that have passed, for as long as `certificateIn` keeps the certificate. Every reconcile repeats them. */
+/**
+ * Caches of successful key and signature checks, which every reconcile repeats. An entry lasts as long as
+ * `certificateIn` caches its certificate.
+ */
 const keyDigests = new WeakMap<X509Certificate, string>();
 const signerFingerprints = new WeakMap<X509Certificate, string>();
 
@@ -82,7 +97,7 @@ function rootOf(
 ): X509Certificate | undefined {
   const issuer = others.find((one) => isSignedBy(certificate, one));
   if (!issuer || issuer.checkIssued(issuer)) return issuer;
-  // each step leaves one out, so that a circle ends
+  // Each step removes one certificate from the candidates, so that a cyclic chain cannot recurse forever.
   return rootOf(
     issuer,
     others.filter((one) => one !== issuer),

@@ -1,4 +1,7 @@
-/** The containers, variables, volumes and mounts of spec.podTemplate. */
+/**
+ * Adds the user's containers, environment variables, volumes and mounts from spec.podTemplate to a member's
+ * pod.
+ */
 import type { Container, PodSpec } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { SERVER_CONTAINER } from '../../api/names.ts';
@@ -14,7 +17,8 @@ export function withAdditions(own: PodSpec, { podTemplate: user = {} }: MysqlSpe
           volumeMounts: [...(container.volumeMounts ?? []), ...volumeMounts],
         }
       : container;
-  // the user's come first: one of them may give the volume its owner, which ours checks
+  // The user's init containers run first, because one may set the volume's ownership, which the operator's
+  // init container checks.
   const inits = [...initContainers.map(admissible), ...(own.initContainers ?? [])];
   return {
     ...own,

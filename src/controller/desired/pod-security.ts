@@ -1,4 +1,4 @@
-/** As whom the pods of members and Jobs run. */
+/** Builds the security contexts of the pods of members and Jobs, including their user and group IDs. */
 import type {
   Container,
   PodSecurityContext,
@@ -11,14 +11,17 @@ import type { PodDefaults } from './settings.ts';
 /** Uid and gid of the user mysql in the official image and in Debian's. */
 const MYSQL_IDS: PodSecurityContext = { runAsUser: 999, runAsGroup: 999, fsGroup: 999 };
 
-/** What the Pod Security Standard `restricted` asks of a container. */
+/** The container settings that the Pod Security Standard `restricted` requires. */
 export const unprivileged: SecurityContext = {
   allowPrivilegeEscalation: false,
   capabilities: { drop: ['ALL'] },
 };
 export const restricted: SecurityContext = { ...unprivileged, readOnlyRootFilesystem: true };
 
-/** Undefined: the ids of the image's user mysql. */
+/**
+ * Returns the security context that the user or the installation has chosen, or undefined to run as the
+ * image's `mysql` user.
+ */
 const chosenContext = (
   { podTemplate }: MysqlSpec,
   { platformIds }: PodDefaults,
@@ -31,7 +34,10 @@ export const podSecurity = (spec: MysqlSpec, defaults: PodDefaults): PodSecurity
   ...(chosenContext(spec, defaults) ?? MYSQL_IDS),
 });
 
-/** The image may not know the pod's uid, and auth_socket needs a name for it. Then an init container writes an /etc/passwd (docs/adr/0031). */
+/**
+ * True if an init container must write an /etc/passwd (docs/adr/0031). The image may have no entry for the
+ * pod's uid, and MySQL's auth_socket plugin needs a user name for it.
+ */
 export const needsPasswd = (spec: MysqlSpec, defaults: PodDefaults): boolean =>
   chosenContext(spec, defaults) !== undefined;
 

@@ -48,7 +48,10 @@ const volumeMounts = [
   { name: 'pod-info', mountPath: '/etc/mysql-pod', readOnly: true },
 ];
 
-/** Running pods keep an earlier template (docs/adr/0026), so the function and the scripts must work with both. */
+/**
+ * The expected pod template. Running pods keep an earlier template (docs/adr/0026), so after a change the
+ * reconciler and the scripts must work with both.
+ */
 const PINNED: PodTemplateSpec = {
   metadata: { labels, annotations },
   spec: {
@@ -190,7 +193,7 @@ describe('spec.podTemplate', () => {
   });
 
   test('cannot set the labels of a role', () => {
-    // Every new pod would be a primary behind the Service.
+    // A role label in the template would put every new pod behind the primary Service.
     const { metadata } = podTemplate(
       aMysql({
         podTemplate: {

@@ -1,4 +1,4 @@
-/** The pod of a member. */
+/** Builds the pod template of the members. */
 import type {
   Affinity,
   Container,
@@ -41,21 +41,32 @@ import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-
 import { ownCopyCommand, startCommand } from './script-keys.ts';
 import type { PodDefaults } from './settings.ts';
 
-/** Seconds. First stop.sh hands the primary over (it waits up to 45 s for that), then mysqld shuts down cleanly. */
+/**
+ * The pod's termination grace period. It lets stop.sh hand over the primary role, which takes up to 45 s, and
+ * then lets mysqld shut down cleanly.
+ */
 const GRACE_SECONDS = 120;
 
 /**
- * Each run of a probe costs the node some 40 ms of CPU, most of it in the container runtime. So the pod is probed often only until its member is
- * ONLINE for the first time. After that the role labels take a member out of its Services, and the probe is there for when nobody can write them.
+ * The settings that the startup and readiness probes share. Each run costs the node about 40 ms of CPU,
+ * mostly in the container runtime, so a pod is probed often only until its member is first ONLINE. Afterwards
+ * the role labels take a member out of its Services, and the probe is a fallback for when they cannot be
+ * written.
  */
 const PROBE: Probe = {
   exec: { command: ownCopyCommand('probe.sh') },
   timeoutSeconds: 2,
   successThreshold: 1,
 };
-/** The kubelet restarts a container after so many failures of its startup probe. But a member may wait for days, for a clone or for a person. */
+/**
+ * A failure threshold that the startup probe never reaches. The kubelet would otherwise restart a member that
+ * waits, possibly for days, for a clone or for the user.
+ */
 const NEVER = 2 ** 31 - 1;
-/** A waking client needs no probe, and the first ones would only take CPU from the server that it waits for. */
+/**
+ * The initial delay of the startup probe with spec.sleep. A client that wakes the Mysql does not depend on
+ * the probe, and early probes would only take CPU from the starting server.
+ */
 const WAKE_SECONDS = 3;
 
 export function podTemplate(mysql: Mysql, agentImage: string, defaults: PodDefaults = {}): PodTemplateSpec {
@@ -63,7 +74,7 @@ export function podTemplate(mysql: Mysql, agentImage: string, defaults: PodDefau
   const { podTemplate: user = {} } = mysql.spec;
   const config = configDigest(mysql.spec);
   const annotations = {
-    // the cluster autoscaler takes an emptyDir for data, and would keep the node
+    // Without this annotation, the cluster autoscaler treats an emptyDir as data and never removes the node.
     'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': 'tmp,run',
     'kubectl.kubernetes.io/default-container': SERVER_CONTAINER,
     ...NATIVE_SIDECARS,
@@ -81,7 +92,10 @@ export function podTemplate(mysql: Mysql, agentImage: string, defaults: PodDefau
   };
 }
 
-/** Without the user's containers, variables and volumes. */
+/**
+ * Builds the operator's part of a member's pod, without the user's containers, environment variables and
+ * volumes.
+ */
 export function ownPod(mysql: Mysql, agentImage: string, defaults: PodDefaults): PodSpec {
   const {
     metadata: { name },
@@ -95,7 +109,7 @@ export function ownPod(mysql: Mysql, agentImage: string, defaults: PodDefaults):
     enableServiceLinks: false,
     terminationGracePeriodSeconds: GRACE_SECONDS,
     securityContext: podSecurity(spec, defaults),
-    // the CRD leaves these fields open: the API server validates them when the StatefulSet is applied
+    // The CRD does not validate these fields. The API server does so when the StatefulSet is applied.
     affinity: (user.affinity as Affinity | undefined) ?? apartFromMembers(name, [NODE, ZONE]),
     ...placement(mysql, defaults),
     ...(user.topologySpreadConstraints
@@ -114,14 +128,19 @@ export function ownPod(mysql: Mysql, agentImage: string, defaults: PodDefaults):
   };
 }
 
-/** With the server's resources, which a quota asks for and the scheduler counts only once. */
+/**
+ * Builds the init container that writes /etc/passwd. It has the server's resources, because a quota requires
+ * some and the scheduler does not add an init container's to the others.
+ */
 const passwdFor = ({ ports, startupProbe, readinessProbe, lifecycle, ...server }: Container): Container => ({
   ...server,
   name: PASSWD.name,
   command: ['bash', `/etc/mysql-operator/${PASSWD.run}`],
 });
 
-/** Where the pods may run and as whom: the same for members and for the pods of backup Jobs. */
+/**
+ * Returns the scheduling settings, pull Secrets and service account that the pods of members and Jobs share.
+ */
 export const placement = (
   { spec: { podTemplate: user = {} } }: Mysql,
   defaults: PodDefaults,
@@ -130,14 +149,17 @@ export const placement = (
   ...(user.tolerations ? { tolerations: user.tolerations as Toleration[] } : {}),
   ...(user.priorityClassName ? { priorityClassName: user.priorityClassName } : {}),
   ...pullSecrets(user.imagePullSecrets, defaults.imagePullSecrets),
-  // Both fields: the API server copies the name into the old field `serviceAccount`. If this apply did not own it, the account would stay when
-  // the spec drops it.
+  // Set both fields, because the API server copies the name into the deprecated `serviceAccount`. If the
+  // operator did not own that field too, the account would stay after it was removed from the spec.
   ...(user.serviceAccountName
     ? { serviceAccountName: user.serviceAccountName, serviceAccount: user.serviceAccountName }
     : {}),
 });
 
-/** Each name once: the API server refuses to apply a list with a key twice. */
+/**
+ * Merges the user's and the installation's image pull Secrets without duplicates, which server-side apply
+ * rejects.
+ */
 function pullSecrets(
   user: PodSpec['imagePullSecrets'] = [],
   installers: readonly string[] = [],
@@ -147,7 +169,7 @@ function pullSecrets(
   return imagePullSecrets.length > 0 ? { imagePullSecrets } : {};
 }
 
-/** All but the data. */
+/** Returns the volumes that both members and Jobs have, except for the data volume. */
 export const memberVolumes = (mysql: Mysql): Volume[] => [
   { name: 'config', configMap: { name: configMapName(mysql.metadata.name), defaultMode: 0o444 } },
   {
@@ -180,7 +202,10 @@ export const memberMounts: VolumeMount[] = [
   { name: 'run', mountPath: '/var/run/mysqld' },
 ];
 
-/** Without the key of the CA. A member starts without the Secret, too: its server then shows the certificate that it has made itself. */
+/**
+ * Returns the volume with the TLS certificate, which omits the CA's private key. A member also starts without
+ * the Secret, and its server then presents a certificate that it generated itself.
+ */
 const tlsVolume = (cluster: string): Volume => ({
   name: 'tls',
   secret: {
@@ -191,7 +216,10 @@ const tlsVolume = (cluster: string): Volume => ({
   },
 });
 
-/** Tells the member agent where the Services lead, without a request to the API server. */
+/**
+ * A downward API volume with the pod's role label. From it the agent learns how the Services route, without a
+ * request to the API server.
+ */
 const POD_INFO: Volume = {
   name: 'pod-info',
   downwardAPI: {
@@ -200,17 +228,28 @@ const POD_INFO: Volume = {
   },
 };
 
-/** False for a pod of the release whose agent ran from the live ConfigMap, and knew only groups. */
+/**
+ * True if the pod runs its own copy of the scripts, which the `pod-info` volume indicates.
+ *
+ * Legacy (pods of 78f6dde): The agent of these pods runs from the live ConfigMap and supports only groups, so
+ * their members never start standalone.
+ */
 export const hasOwnScripts = (pod: PodSpec | undefined): boolean =>
   pod?.volumes?.some(({ name }) => name === POD_INFO.name) ?? false;
 
-/** Mounted also where there is no such Secret, so that switching member routing on or off changes no pod. */
+/**
+ * Returns the volume with the agent's API token. It is mounted even if the Secret does not exist, so that
+ * switching member routing on or off changes no pod.
+ */
 const agentVolume = (cluster: string): Volume => ({
   name: AGENT_TOKEN_VOLUME,
   secret: { secretName: agentName(cluster), defaultMode: 0o440, optional: true },
 });
 
-/** A role label in the template would put every new pod behind the primary Service. */
+/**
+ * Removes the keys in the operator's domain from the user's labels or annotations. For example, a role label
+ * in the template would put every new pod behind the primary Service.
+ */
 export const withoutOwn = (labels: Readonly<Record<string, string>> = {}): Record<string, string> =>
   Object.fromEntries(Object.entries(labels).filter(([key]) => !key.startsWith(`${DOMAIN}/`)));
 
@@ -261,7 +300,10 @@ function container(mysql: Mysql): Container {
 export const NODE = 'kubernetes.io/hostname';
 const ZONE = 'topology.kubernetes.io/zone';
 
-/** Members avoid each other's nodes and zones where there are enough of them. The Jobs that copy them avoid only their nodes. */
+/**
+ * Returns a preferred anti-affinity to the members. Members use it to spread across nodes and zones, and
+ * backup Jobs to avoid only the members' nodes.
+ */
 export const apartFromMembers = (name: string, topologyKeys: readonly string[] = [NODE]): Affinity => ({
   podAntiAffinity: {
     preferredDuringSchedulingIgnoredDuringExecution: topologyKeys.map((topologyKey) => ({

@@ -1,6 +1,11 @@
+/** Computes the resource limits that a Mysql's auxiliary pods need under a ResourceQuota. */
+
 import type { MysqlSpec } from '../../api/mysql.ts';
 
-/** A quota refuses a pod that leaves out a limit which it counts, so the pods beside the members name what the members name. */
+/**
+ * Returns CPU and ephemeral storage limits for an auxiliary pod, each only if the members set that resource
+ * too. A quota rejects a pod that omits a limit which it counts.
+ */
 export function quotaLimits({ resources: members }: MysqlSpec, cpu: string): Record<string, string> {
   const disk = 'ephemeral-storage';
   const hasDisk = members?.requests?.[disk] !== undefined || members?.limits?.[disk] !== undefined;

@@ -1,4 +1,7 @@
-/** The note on the StatefulSet by which pods outlive an upgrade of the operator (api/revisions.ts). It is written together with the template. */
+/**
+ * Computes the StatefulSet annotation that lists equivalent pod revisions, so that an operator upgrade
+ * restarts no pod (api/revisions.ts). This revision record is written together with the template.
+ */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
 import { isOfGeneration } from '../../api/generation.ts';
@@ -7,7 +10,10 @@ import type { Mysql } from '../../api/mysql.ts';
 import { newestRevision, noteOn, type RevisionNote, restartedAt } from '../../api/revisions.ts';
 import { digest } from './digest.ts';
 
-/** All in the spec that the template depends on: its test finds what is missing. */
+/**
+ * Returns a digest of all spec fields on which the pod template depends. A test detects fields that are
+ * missing here.
+ */
 const askedOfPods = ({
   spec: { image, resources, agent, config, credentialsSecret, podTemplate, initSql, metrics, sleep, follow },
   status,
@@ -22,11 +28,16 @@ const askedOfPods = ({
     initSql,
     metrics,
     sleeps: sleep && true,
-    // once it is promoted, removing spec.follow restarts nothing
+    // Ignore spec.follow after the promotion, so that removing it restarts no pod.
     follows: follow && !status?.follow?.promotedAt ? [follow.credentialsSecret, follow.caSecret] : undefined,
   });
 
-/** The first releases wrote no note. A template that they applied from the present spec is as asked. */
+/**
+ * Returns the revision record of the live StatefulSet.
+ *
+ * Legacy (data of 256a944): StatefulSets of that release have no revision record, so a template that was
+ * applied from the current generation is assumed to match the spec.
+ */
 const noteOrImplied = (mysql: Mysql, live: Live<StatefulSet>): RevisionNote | undefined =>
   noteOn(live) ??
   (isOfGeneration(mysql, live)
@@ -52,8 +63,9 @@ export function revisionNote(
 }
 
 /**
- * The template changes although the owner has asked for nothing else, or only for another spec.config, which is judged pod by pod (facts/config.ts).
- * The live image is compared too: when somebody has edited the template, pods of that revision are not as asked.
+ * True if the template changes only because of the operator or of spec.config, which is checked pod by pod
+ * (facts/config.ts). The existing pods can then stay. The live image is compared too, because pods from a
+ * template that was edited by hand do not match the spec.
  */
 const isOnlyOurs = (mysql: Mysql, note: RevisionNote, now: RevisionNote, live: Live<StatefulSet>): boolean =>
   note.template !== now.template &&
@@ -67,13 +79,16 @@ function alikeFromNowOn({ alike }: RevisionNote, live: Live<StatefulSet>): reado
   return [...new Set([...stillNeeded, ...(newest ? [newest] : [])])];
 }
 
-/** The revision that belongs into the note is not known yet. Without it, the change would restart every database. */
+/**
+ * True if the StatefulSet's update must wait until its controller has published the current revision. That
+ * revision has to be recorded as equivalent, or the update would restart every member.
+ */
 export function isTooEarly(mysql: Mysql, live: Live<StatefulSet> | undefined, wanted: StatefulSet): boolean {
   const note = live && noteOrImplied(mysql, live);
   if (!note || !wanted.spec || newestRevision(live) !== undefined) return false;
   return isOnlyOurs(mysql, note, revisionNote(mysql, wanted.spec.template, live), live);
 }
 
-/** Whether the live template was made from a spec that asked the same of the pods. */
+/** True if the live template was built from the same pod-related spec fields as the current ones. */
 export const isAsAsked = (mysql: Mysql, live: Live<StatefulSet>): boolean =>
   noteOrImplied(mysql, live)?.asked === askedOfPods(mysql);

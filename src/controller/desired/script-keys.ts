@@ -1,6 +1,9 @@
 /**
- * The scripts in the ConfigMap (docs/adr/0007). Their keys have a prefix, because pods of the releases whose agent was a script read the plain names:
- * those keys stay as they are, until no such pod is left.
+ * Stores the pod's scripts as keys of the ConfigMap (docs/adr/0007). The keys of the current scripts have a
+ * prefix.
+ *
+ * Legacy (pods of 3b61ee4): These pods run their agent as a script and read ConfigMap keys without a prefix,
+ * so those keys stay unchanged until no such pod is left.
  */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod, PodSpec } from 'kubernetes-types/core/v1.d.ts';
@@ -9,14 +12,19 @@ import type { Live } from '../../api/live.ts';
 import { newestRevision } from '../../api/revisions.ts';
 import type { Scripts } from '../../mysql/scripts.ts';
 
-/** It copies the keys with the prefix into the pod, and runs one of them. */
+/**
+ * The entry script, which copies the prefixed scripts from the ConfigMap into the pod and runs one of them.
+ */
 const START = 'start.sh';
 const PREFIX = 'script.';
 const OWN_COPY = '/var/run/mysqld/scripts';
 
 export const startCommand = (script: string): string[] => ['bash', `/etc/mysql-operator/${START}`, script];
 
-/** For a probe or a hook. It goes on working whatever another version of the operator makes of the ConfigMap. */
+/**
+ * Returns the command that runs a probe or hook from the pod's own copy of the scripts. The copy keeps
+ * working when another version of the operator rewrites the ConfigMap.
+ */
 export const ownCopyCommand = (script: string): string[] => ['bash', `${OWN_COPY}/${script}`];
 
 const forEach = (names: readonly string[], text: (name: string) => string): Scripts =>
@@ -24,13 +32,26 @@ const forEach = (names: readonly string[], text: (name: string) => string): Scri
 
 const starter = (name: string): string => `exec bash "\${0%/*}/${START}" ${name}`;
 
-/** The Jobs of all releases call these, and get the scripts of the operator that reads their results. */
+/**
+ * Unprefixed wrappers that the Jobs of all releases call. They run the current scripts, so a Job's results
+ * match the operator that reads them.
+ */
 const JOB_STARTERS = forEach(['adopt.sh', 'clone.sh', 'facts.sh', 'serve.sh'], starter);
 
-/** A released one comes first: a released pod must not begin with a copy of our scripts. */
+/**
+ * The wrapper for passwd.sh, which an init container runs.
+ *
+ * Legacy (pods of 3b61ee4): The passwd.sh of that release takes precedence over the current one, because its
+ * pods must not start with a copy of the current scripts.
+ */
 const PASSWD_STARTER = forEach(['passwd.sh'], starter);
 
-/** For released pods whose keys were deleted. One that has no copy with its agent fails, and is replaced. */
+/**
+ * Fallback scripts that redirect to the pod's own copy.
+ *
+ * Legacy (pods of 3b61ee4): If their script keys were deleted from the ConfigMap, these pods use their own
+ * copy. A pod without a copy that includes its agent fails, and is replaced.
+ */
 const TO_OWN_COPY = forEach(['run.sh', 'probe.sh', 'stop.sh'], (name) =>
   [
     `own=\${RUN:-/var/run/mysqld}/scripts`,
@@ -41,7 +62,10 @@ const TO_OWN_COPY = forEach(['run.sh', 'probe.sh', 'stop.sh'], (name) =>
   ].join('\n'),
 );
 
-/** Who may read the released keys: released members, or perhaps a pod that began a moment ago. */
+/**
+ * Which pods may still read the unprefixed script keys of an earlier release: some `members`, `none`, or
+ * `unknown` if such a pod may have just started.
+ */
 export type ReleasedReaders = 'members' | 'unknown' | 'none';
 
 export function releasedReaders(
@@ -50,7 +74,7 @@ export function releasedReaders(
   jobs: readonly Pod[],
 ): ReleasedReaders {
   if ([set?.spec?.template, ...members].some((pod) => isReleased(pod?.spec))) return 'members';
-  // a controller that has not seen the new template still makes pods from the old one
+  // A StatefulSet controller that has not seen the new template still creates pods from the old one.
   const mayStartOld = set !== undefined && newestRevision(set) === undefined;
   return mayStartOld || jobs.some((pod) => endOf(pod) === 0) ? 'unknown' : 'none';
 }

@@ -1,6 +1,7 @@
 /**
- * The Secret `<name>-credentials`: the passwords of the accounts and the group's name. It is created once, and only a passwordSecret replaces a password. It
- * lives as long as the data: with retained volumes it has no owner, so that a Mysql made again under this name finds the passwords of its old
+ * Builds the Secret `<name>-credentials`, with the accounts' passwords and the group name. It is created
+ * once, and only a passwordSecret replaces a password in it. It lives as long as the data: if volumes are
+ * retained it has no owner, so that a Mysql recreated under the same name finds the passwords for its old
  * volumes.
  */
 
@@ -25,7 +26,7 @@ import type { Change } from './change.ts';
 import { NEVER_PRUNED, withTrackedMetadata } from './common-metadata.ts';
 import { isOwnedBy, ownerReference } from './owner.ts';
 
-/** By key. */
+/** The values of a Secret by key. */
 type Values = Readonly<Record<string, string>>;
 
 const encoded = (values: Values): Values =>
@@ -36,7 +37,10 @@ const encoded = (values: Values): Values =>
 export const holdsAll = (live: Secret | undefined, values: Values): boolean =>
   Object.entries(values).every(([key, text]) => textIn(live, key) === text);
 
-/** Those of passwordSecrets are copied here, where the members find them. */
+/**
+ * Returns the passwords from the users' passwordSecrets, under their keys in the credentials Secret. They are
+ * copied there so that the members can read them.
+ */
 export const givenValues = (passwords: Readonly<Record<string, GivenPassword>> = {}): Values =>
   Object.fromEntries(
     Object.entries(passwords).flatMap(([user, { password }]) =>
@@ -52,9 +56,12 @@ const keysFor = (mysql: Mysql): readonly SecretKey[] => [
 ];
 
 /**
- * A missing Secret is created and not applied: an apply would replace the passwords of a Secret that another reconcile has made since. What is
- * due on a live one is applied to that very version. `wantedGroup` differs from the live name only where a new follower finds the Secret of an
- * earlier Mysql, which may be its source's source, or a new Mysql that of a follower.
+ * Returns the write that the credentials Secret needs, if any. A missing Secret is created rather than
+ * applied, because an apply would overwrite the passwords if another reconcile had just created it. An update
+ * is conditional on the observed resourceVersion.
+ *
+ * `wantedGroup` differs from the live group name in only two cases: a new follower finds the Secret of an
+ * earlier Mysql, which may be its source's source, or a new Mysql finds the Secret of an earlier follower.
  */
 export function secretChange(
   mysql: Mysql,
@@ -71,7 +78,10 @@ export function secretChange(
   return object && { do: 'apply', kind, object, live: identityOf(kind, live) };
 }
 
-/** Without an owner. A later apply adds one if the spec wants it, but could not remove one that a create has set. */
+/**
+ * Builds a new credentials Secret without an owner. A later apply adds one if the spec requires it, whereas
+ * an apply could not remove an owner that the create had set.
+ */
 export const newSecret = (mysql: Mysql, newPassword: () => string, given: Values = {}): Named<Secret> =>
   asCreated(mysql, secretWith(encoded(given), mysql, newPassword));
 
@@ -81,9 +91,9 @@ export const asCreated = (mysql: Mysql, secret: Named<Secret>): Named<Secret> =>
 });
 
 /**
- * The Secret with the keys that the live one lacks and the owner that it should have; undefined when nothing is amiss. It contains all live values,
- * as an apply removes a field that an earlier one set and this one leaves out. It is applied with the live resourceVersion, so it overwrites no
- * value that was set meanwhile.
+ * Returns the Secret with any missing keys and the right owner, or undefined if it is up to date. The result
+ * includes all live values, because an apply removes any field that an earlier apply set and this one omits.
+ * It is applied with the live resourceVersion, so it overwrites no concurrent change.
  */
 export function mendedSecret(
   live: Secret,
@@ -126,15 +136,18 @@ function secretWith(
   };
 }
 
-/** For a Secret that has none. A follower's stays in the status, because spec.follow may be removed after the promotion. */
+/**
+ * Returns the group name for a Secret that has none. A follower's group name is kept in the status, because
+ * spec.follow may be removed after the promotion.
+ */
 export function groupNameOf({ metadata: { namespace, name, uid }, spec, status }: Mysql): string {
   const kept = status?.bootstrap && status.groupName;
   return kept ?? (spec.follow ? followerGroupName(uid) : groupName(namespace, name));
 }
 
 /**
- * A UUID (version 5 layout) from namespace and name, not from the uid. So the group keeps its name when the Secret was deleted, and when a Mysql is
- * made again over kept volumes.
+ * Derives the group name, a UUID in version 5 layout, from the namespace and name. The uid is not used, so
+ * the group keeps its name if the Secret is deleted or the Mysql is recreated on retained volumes.
  */
 export function groupName(namespace: string, name: string): string {
   const hash = createHash('sha1').update(`mysql.example.com/${namespace}/${name}`).digest();

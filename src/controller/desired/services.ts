@@ -1,4 +1,6 @@
-/** Three Services: one name per pod, one for writing, one for reading. */
+/**
+ * Builds a Mysql's three Services: a headless one for the pods' DNS names, one for writes and one for reads.
+ */
 import type { Service } from 'kubernetes-types/core/v1.d.ts';
 import type { Named } from '../../api/live.ts';
 import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
@@ -12,7 +14,10 @@ import {
 } from '../../api/names.ts';
 import { ownedMetadata } from './owner.ts';
 
-/** Headless: gives each pod its stable DNS name, also while it is not ready, because members must find each other to become so. */
+/**
+ * Builds the headless Service that gives each pod a stable DNS name. It includes unready pods, because
+ * members must find each other to become ready.
+ */
 export const nodesService = (mysql: Mysql): Named<Service> =>
   service(mysql, nodesServiceName(mysql.metadata.name), {
     clusterIP: 'None',
@@ -20,7 +25,10 @@ export const nodesService = (mysql: Mysql): Named<Service> =>
     selector: selectorLabels(mysql.metadata.name),
   });
 
-/** The writable primary. Not-ready pods are published: the label alone decides, and it comes from the group's majority. */
+/**
+ * Builds the Service for the primary. It ignores readiness and selects only by the role label, which follows
+ * the group's majority.
+ */
 export const primaryService = (mysql: Mysql): Named<Service> =>
   service(
     mysql,
@@ -32,7 +40,10 @@ export const primaryService = (mysql: Mysql): Named<Service> =>
     mysql.spec.services?.primary,
   );
 
-/** ONLINE secondaries, and the primary when it is alone; a pod that is not ready gets no reads. */
+/**
+ * Builds the read Service, which selects the ONLINE secondaries, or the primary if it is alone. A pod that is
+ * not ready gets no reads.
+ */
 export const readService = (mysql: Mysql): Named<Service> =>
   service(
     mysql,
@@ -45,7 +56,10 @@ export const readService = (mysql: Mysql): Named<Service> =>
 
 type Exposure = NonNullable<NonNullable<MysqlSpec['services']>['primary']>;
 
-/** What the spec leaves out is not applied, so a `type` that somebody has patched in stays. */
+/**
+ * Builds a Service for the MySQL port. Fields that the spec omits are not applied, so a `type` that was
+ * patched in by hand stays.
+ */
 export function service(
   mysql: Mysql,
   name: string,

@@ -1,37 +1,45 @@
-/** What the desired objects need to know besides the Mysql. */
+/** Defines the inputs, other than the Mysql, from which its owned objects are built. */
+
+/** The operator-wide settings that are needed, besides the Mysql itself, to build its owned objects. */
 export interface DesiredSettings {
   /** Where the agent in a member's pod posts its notifications: `http://host[:port]/path`. */
   readonly notifyUrl: string;
-  /** Where it posts that the binary log has something to archive. */
+  /** The URL to which a member's agent posts when the binary log has new transactions to archive. */
   readonly archiveUrl: string;
   /** The pod's scripts by file name (src/mysql/scripts). */
   readonly scripts: Readonly<Record<string, string>>;
   /** Whether an elected primary may move the role labels itself (docs/adr/0027). */
   readonly memberRouting?: boolean;
-  /** The proxy variables of the Jobs (src/backup/job/proxy.ts). */
+  /** The HTTP proxy environment variables for Jobs (src/backup/job/proxy.ts). */
   readonly jobProxy?: Readonly<Record<string, string | undefined>> | undefined;
   readonly podDefaults?: PodDefaults | undefined;
-  /** The operator's own. */
+  /** The namespace in which the operator runs. */
   readonly namespace?: string;
-  /** The DNS domain of the Kubernetes cluster. Undefined: cluster.local. */
+  /** The DNS domain of the Kubernetes cluster. The default is cluster.local. */
   readonly clusterDomain?: string | undefined;
-  /** A fresh random password of letters, digits and a dash. */
+  /** Generates a random password of letters, digits and a dash. */
   readonly newPassword: () => string;
 }
 
-/** How many members the StatefulSet has (replicas) and, while it has none, how many it will have again (sizeBeforeStop). */
+/**
+ * The number of members: the StatefulSet's `replicas` and, during hibernation or sleep, the count to restore
+ * afterwards (`sizeBeforeStop`).
+ */
 export interface Membership {
   readonly replicas: number;
   readonly sizeBeforeStop?: number;
 }
 
-/** What the installer has chosen for pods whose Mysql is silent about it. A change restarts no member. */
+/**
+ * The installation's defaults for pod settings that a Mysql does not specify. Changing them restarts no
+ * member.
+ */
 export interface PodDefaults {
-  /** Pods name no uid and gid. */
+  /** If true, pods specify no uid or gid, so that the platform can assign them. */
   readonly platformIds?: boolean | undefined;
   readonly exporterImage?: string | undefined;
-  /** Unused, and reported as such. */
+  /** An obsolete setting for the pooler's image. It has no effect, and is read only to report that. */
   readonly poolerImage?: string | undefined;
-  /** Names of Secrets for the operator's image. They are added to the Mysql's own. */
+  /** The names of pull Secrets for the operator's image. They are added to those of the Mysql. */
   readonly imagePullSecrets?: readonly string[] | undefined;
 }

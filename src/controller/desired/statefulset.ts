@@ -1,6 +1,7 @@
 /**
- * The StatefulSet. It is Parallel, because members must find each other to start a group. It is OnDelete, because the function decides which member
- * is disturbed next. Its replicas are the durable membership (facts/membership.ts) and not spec.size.
+ * Builds the members' StatefulSet. Its pod management is Parallel, because members must find each other to
+ * start a group. Its update strategy is OnDelete, because the reconciler decides which member restarts next.
+ * Its replica count is the durable membership (facts/membership.ts), which can differ from spec.size.
  */
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
@@ -19,20 +20,26 @@ import { podTemplate } from './pod-template.ts';
 import { revisionNote } from './revisions.ts';
 import type { Membership, PodDefaults } from './settings.ts';
 
-/** Undefined: the operator does not know its own image now, and the live template has no agent whose image could stay. */
+/**
+ * Returns the image for the agent: the operator's own, or the one in the live template if the operator's is
+ * currently unknown. Returns undefined if neither is available.
+ */
 export const agentImageFor = (
   ownImage: string | undefined,
   live: StatefulSet | undefined,
 ): string | undefined => ownImage ?? agentContainerOf(live?.spec?.template.spec)?.image;
 
-/** Without an image for the agent, the live template stays and members can still be added, stopped and started. Undefined: there is none. */
+/**
+ * Builds the StatefulSet. If no agent image is known, the live pod template is kept, so that members can
+ * still be added, stopped and started. Returns undefined if there is no live template either.
+ */
 export function statefulSet(
   mysql: Mysql,
   membership: Membership,
   live: Live<StatefulSet> | undefined,
   ownImage: string | undefined,
   defaults?: PodDefaults,
-  /** Why the live one cannot create a pod. */
+  /** The warning that says why the live StatefulSet cannot create a pod, if there is one. */
   refusal?: string,
 ): Named<StatefulSet> | undefined {
   const { name } = mysql.metadata;
@@ -48,7 +55,8 @@ export function statefulSet(
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
     metadata: ownedMetadata(mysql, statefulSetName(name), {
-      // restored before its claims, it would make empty ones
+      // Exclude the StatefulSet from Velero backups. If it were restored before its claims, it would create
+      // empty ones.
       labels: NOT_BACKED_UP,
       annotations: {
         ...(revisions && { [ANNOTATION.revisions]: revisions }),
@@ -64,7 +72,8 @@ export function statefulSet(
       podManagementPolicy: 'Parallel',
       updateStrategy: { type: 'OnDelete' },
       revisionHistoryLimit: 3,
-      // Always Retain: the controller would only handle claims whose pods exist, and a StatefulSet that is deleted by hand must not delete the data.
+      // Always retain the claims. The StatefulSet controller would handle only claims whose pods exist, and
+      // deleting the StatefulSet by hand must not delete the data.
       persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain', whenScaled: 'Retain' },
       selector: { matchLabels: selectorLabels(name) },
       template,
@@ -73,7 +82,10 @@ export function statefulSet(
   };
 }
 
-/** The API server allows no change of it, so the live size, class and metadata stay. Claims are mended one by one (claims.ts). */
+/**
+ * Builds the volume claim template. It is immutable, so an existing one keeps its size, class and metadata.
+ * The claims themselves are updated individually (claims.ts).
+ */
 export function claimTemplate(mysql: Mysql, live: StatefulSet | undefined): PersistentVolumeClaim {
   const stored = live?.spec?.volumeClaimTemplates?.find((claim) => claim.metadata?.name === 'data');
   const liveSpec = stored?.spec;

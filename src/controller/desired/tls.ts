@@ -1,7 +1,8 @@
 /**
- * The Secret `<name>-certificate`: the certificate that all members show, and its CA. The operator signs one itself, or takes over the one that
- * spec.tlsSecret names, once it has found it in order. So no member starts with a pair that its server refuses, and the operator knows every
- * certificate by which a member may prove who it is (docs/adr/0024).
+ * Builds the Secret `<name>-certificate`, with the TLS certificate of all members and its CA. The operator
+ * either issues the certificate, or validates and copies the one in spec.tlsSecret. Thus no member starts
+ * with a certificate that its server rejects, and the operator knows every certificate that a member may
+ * present (docs/adr/0024).
  */
 
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
@@ -16,19 +17,34 @@ import { fits, type IssueRequest, type Pair, pairIn } from './pair.ts';
 import { asCreated, livesAsLongAsData, livingAsLongAsData } from './secret.ts';
 
 const DAY = 86_400_000;
-/** Milliseconds before its end in which the operator renews its own certificate. The hourly resync brings it here in time. */
+/**
+ * How long before expiry the operator renews a certificate that it has issued. The hourly resync ensures a
+ * reconcile within that time.
+ */
 const RENEWAL = 30 * DAY;
-/** The same for its CA. No certificate may outlive the CA that has signed it. */
+/**
+ * The minimum remaining validity with which the operator's CA signs another certificate. Otherwise the CA is
+ * replaced, because no certificate may outlive its CA.
+ */
 const AUTHORITY_RENEWAL = 120 * DAY;
 
-/** Only in our own Secret. Empty: the certificate is the user's. */
+/**
+ * The entry for the CA's private key, which only the operator's Secret has. It is empty if the user supplied
+ * the certificate.
+ */
 const AUTHORITY_KEY = 'ca.key';
 const MOST_EARLIER = 5;
 
-/** What has to come into the Secret. Undefined: what is there is good. */
+/**
+ * The update that the certificate Secret needs: `take` the user's certificate, or `issue` a new one.
+ * Undefined if the current one can stay.
+ */
 export type DuePair = { readonly take: Pair } | { readonly issue: IssueRequest } | undefined;
 
-/** `given`: the Secret that spec.tlsSecret names. While it is not in order, the certificate that is there stays as long as it is valid. */
+/**
+ * Decides whether the members need a new certificate. `given` is the Secret that spec.tlsSecret names. While
+ * that Secret is unusable, the current certificate stays for as long as it is valid.
+ */
 export function duePair(
   mysql: Mysql,
   live: Secret | undefined,
@@ -50,7 +66,7 @@ export function duePair(
       : mysql.spec.tlsSecret;
     if (mayStay) return undefined;
   }
-  // clients know the CA, so it stays even when the certificate is lost
+  // Reuse the CA even if the server certificate is lost, because clients trust that CA.
   const canSign =
     fits(certificateIn(authority.certificate), authority.key) &&
     lasts(authority.certificate, AUTHORITY_RENEWAL);
@@ -71,7 +87,10 @@ const holds = (live: Secret | undefined, { certificate, key, authority }: Pair):
   textIn(live, PAIR_KEY.key) === key &&
   textIn(live, PAIR_KEY.authority) === authority;
 
-/** Created and not applied while it is missing, as `<name>-credentials` is, and for the same reason. */
+/**
+ * Returns the write that the certificate Secret needs, if any. A missing Secret is created rather than
+ * applied, because an apply would overwrite one that another reconcile had just created.
+ */
 export function tlsChange(
   mysql: Mysql,
   live: Live<Secret> | undefined,
@@ -101,7 +120,8 @@ function secretWith(mysql: Mysql, pair: Pair, earlier: readonly string[]): Named
     [PAIR_KEY.certificate]: pair.certificate,
     [PAIR_KEY.key]: pair.key,
     [PAIR_KEY.authority]: pair.authority,
-    // an apply could not remove a key that a create has set
+    // Write an empty value rather than omit the key, because an apply cannot remove a key that the create has
+    // set.
     [AUTHORITY_KEY]: pair.authorityKey ?? '',
     [EARLIER]: earlier.join('\n'),
   };

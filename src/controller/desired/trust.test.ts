@@ -7,7 +7,7 @@ import { verifyJob } from '../features/backup/desired.ts';
 import { changes } from './changes.ts';
 import { podTemplate } from './pod-template.ts';
 
-/** The pod of a backup, while so many members are from before there were certificates. */
+/** Returns the pod of a backup while `old` members have pods without the certificate volume. */
 function podBeside(old: number) {
   const observed = aCluster({ backup: { store: { bucket: 'backups' } } }).observed();
   const { spec = assert.fail() } = podTemplate(observed.mysql, 'operator:1');

@@ -1,4 +1,7 @@
-/** Gives a Job the public part of `<name>-certificate`. Where it is mounted, the Job verifies members before it sends a password (docs/adr/0024). */
+/**
+ * Mounts the public part of the Secret `<name>-certificate` into a Job. With this mount, the Job verifies a
+ * member's certificate before it sends a password (docs/adr/0024).
+ */
 import type { JobTemplateSpec } from 'kubernetes-types/batch/v1.d.ts';
 import { certificateName } from '../../api/names.ts';
 import { EARLIER, PAIR_KEY } from '../../api/secrets.ts';
@@ -12,7 +15,7 @@ export function withTrust(cluster: string, template: JobTemplateSpec): JobTempla
       secretName: certificateName(cluster),
       items: [PAIR_KEY.certificate, PAIR_KEY.authority, EARLIER].map((key) => ({ key, path: key })),
       defaultMode: 0o440,
-      // without the Secret the folder is empty, and nobody is trusted
+      // If the Secret is missing, the folder is empty and the Job trusts no member.
       optional: true,
     },
   });

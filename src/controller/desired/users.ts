@@ -1,4 +1,6 @@
-/** spec.databases and spec.users, as the primary is told to make them. */
+/**
+ * Translates spec.databases and spec.users into the databases, accounts and grants to set up on the primary.
+ */
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { dropsOf } from '../../api/drops.ts';
 import type { Mysql } from '../../api/mysql.ts';
@@ -10,11 +12,14 @@ import { keyedDigest } from './digest.ts';
 
 export interface Requested {
   readonly wanted: WantedUsers;
-  /** What the operator itself does not do. */
+  /** The entries that the reconciler rejects without sending them to MySQL, each with its reason. */
   readonly refused: Refused;
 }
 
-/** Undefined while a password is missing: the reconcile makes it. `isTaken`: whether a Secret of that name is somebody else's. */
+/**
+ * Returns the wanted databases and users, or undefined until the reconcile has generated any missing
+ * password. `isTaken` returns whether a Secret of the given name has another owner.
+ */
 export function requestedUsers(
   mysql: Mysql,
   secret: Secret | undefined,
@@ -80,7 +85,10 @@ export function requestedUsers(
 
 const READ = ['SELECT', 'SHOW VIEW'];
 const WRITE = [...READ, 'CREATE TEMPORARY TABLES', 'DELETE', 'EXECUTE', 'INSERT', 'LOCK TABLES', 'UPDATE'];
-/** All that a database has. By their names, so that some of them can be taken back while the user works with the others. */
+/**
+ * All database-level privileges. They are listed by name instead of as ALL, so that some can be revoked while
+ * the user keeps working with the others.
+ */
 const ALL = [
   ...WRITE,
   'ALTER',
@@ -95,7 +103,9 @@ const ALL = [
   'TRIGGER',
 ];
 
-/** One for each place, and always in the same order. */
+/**
+ * Returns a user's grants, merged into one for each privilege level (such as `shop.*`), in a stable order.
+ */
 export function grantsOf({ owner = [], readWrite = [], readOnly = [], grants = [] }: User): readonly Grant[] {
   const all = [
     ...owner.map((name) => ({ privileges: ALL, on: `${name}.*` })),

@@ -1,4 +1,7 @@
-/** How large the members' volumes are to be: spec.storage.size, or what they have grown to within spec.storage.maxSize. */
+/**
+ * Computes the size of the members' volumes: spec.storage.size, or the size to which they have grown
+ * automatically, up to spec.storage.maxSize.
+ */
 
 import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
 import type { Live } from '../../api/live.ts';
@@ -13,23 +16,32 @@ type Claim = Live<PersistentVolumeClaim>;
 type Size = string | number | undefined;
 
 const GIB = 2 ** 30;
-/** Large steps, as some providers allow only a few expansions a day. */
+/**
+ * The factor by which a nearly full volume grows. It is large because some providers allow only a few
+ * expansions a day.
+ */
 const GROWTH = 1.5;
-/** A file system offers at least this part of its volume. A member that reports less has measured before the last expansion. */
+/**
+ * The minimum fraction of a volume that its file system offers. If a member reports a smaller size, its
+ * measurement is from before the last expansion.
+ */
 const USABLE = 0.8;
 
 export const bytesOf = (size: Size): number => quantity(size ?? 0) ?? 0;
 export const requestOf = (claim: Claim): Size => claim.spec?.resources?.requests?.storage;
 export const capacityOf = (claim: Claim): Size => claim.status?.capacity?.storage;
 
-/** Of equal ones, the first. */
+/** Returns the largest of the quantities, and the first of them if several are equal. */
 export const largest = (...sizes: readonly Size[]): string =>
   `${sizes.reduce((most, size) => (bytesOf(size) > bytesOf(most) ? size : most), 0)}`;
 
 export const isExpanding = (claim: Claim): boolean =>
   capacityOf(claim) !== undefined && bytesOf(requestOf(claim)) > bytesOf(capacityOf(claim));
 
-/** Undefined while no pod runs on it. The expansion of such a claim cannot end, as a file system grows only when it is mounted. */
+/**
+ * Returns the report of the member that uses the claim, or undefined if no pod runs on it. The expansion of
+ * an unused claim cannot finish, because a file system grows only while it is mounted.
+ */
 export function reportOn(
   mysql: Mysql,
   claim: Claim,
@@ -39,13 +51,19 @@ export function reportOn(
   return reports.find(({ name }) => ordinal !== undefined && name === podName(mysql.metadata.name, ordinal));
 }
 
-/** `size`, but at least spec.storage.size, and beyond that at most maxSize. */
+/**
+ * Clamps `size` between spec.storage.size and spec.storage.maxSize. Without maxSize, the result is
+ * spec.storage.size.
+ */
 export function withinSpec(mysql: Mysql, size: Size): string {
   const most = mysql.spec.storage?.maxSize;
   return largest(specSize(mysql), bytesOf(size) > bytesOf(most) ? most : size);
 }
 
-/** One size for all claims, since all members hold the same data. The claims themselves remember how far they have grown. */
+/**
+ * Returns the size to request for all claims, which is the same because all members hold the same data.
+ * Earlier growth is read from the claims' own requests.
+ */
 export function volumeSize(mysql: Mysql, claims: readonly Claim[], reports: readonly MemberReport[]): string {
   const isPending = claims.some((claim) => isExpanding(claim) && reportOn(mysql, claim, reports));
   const needed = claims.map((claim) => {
