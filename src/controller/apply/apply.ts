@@ -101,12 +101,12 @@ const unexpected = (cause: unknown): Retryable => new Retryable(`unexpected: ${m
 function refuseWhenStale(observed: Observed, { clock }: Sources): void {
   const age = clock().getTime() - observed.at.getTime();
   if (age > STALE_AFTER)
-    throw new Retryable(`what was observed is ${age} ms old: requeueing before any disruptive action`);
+    throw new Retryable(`the observed state is ${age} ms old: requeueing before any disruptive action`);
 }
 
 function connectionsOf(observed: Observed, { members, cluster }: Sources, signal: AbortSignal): Connections {
   const { mysql, pods, access } = observed;
-  if (!access) throw new Retryable('the Secret with the accounts is not complete yet');
+  if (!access) throw new Retryable('the credentials Secret is not complete yet');
   return {
     members,
     access,

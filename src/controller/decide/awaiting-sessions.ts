@@ -127,14 +127,14 @@ function awaiting({ view, awaited, blocking }: Judged, { gracePeriod }: Wait): s
   const waitsForXa = ddl.length > 0 && readValue(view.answer.agent, 'idle_holder')?.holder === 'xa';
   if (causes.length === 0 || waitsForXa) return waiting;
   return causes.some(({ kind }) => kind === 'ddl')
-    ? `${waiting} This DDL is not ended: to go on without it, KILL its session.`
+    ? `${waiting} The operator does not interrupt this DDL: to go on without it, KILL its session.`
     : `${waiting} Sessions are ended after ${gracePeriod} s (spec.transactionGracePeriodSeconds).`;
 }
 
 const ending = ({ view, overdue }: Judged): readonly string[] =>
   overdue.length > 0
     ? [
-        `Ending on ${view.name}, which takes until the rollback or commit is over: ${describeActivities(overdue)}.`,
+        `Ending sessions on ${view.name}, and waiting for their rollback or commit: ${describeActivities(overdue)}.`,
       ]
     : [];
 

@@ -40,7 +40,7 @@ const isLateStarting = (view: MemberView, { isLongOutage, observed }: Facts): bo
  * their loss, because only the log distinguishes a long crash recovery from repeated crashes.
  */
 const adviceOnLate = (late: readonly MemberView[]): string =>
-  ` After over ${LATE_START_MINUTES} minutes of outage, read the logs and Events of ${names(late)}. Wait for a start that advances.` +
+  ` After over ${LATE_START_MINUTES} minutes of outage, read the logs and Events of ${names(late)}. If the start is making progress, wait.` +
   ' If it hangs or keeps crashing, fix the cause and delete the pod, which loses nothing.' +
   ' If it can never start, see docs/user/troubleshooting.md#accept-the-loss-of-members.';
 

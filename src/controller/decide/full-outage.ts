@@ -90,7 +90,7 @@ export const nothingLeft: Rule = (facts) => {
   const wayOut =
     unasked.length > 0
       ? `. ${names(unasked.map(({ identity }) => identity))} may hold the only copy: bring back ${names(unasked)}, or see ${AFTER_TOTAL_LOSS}.`
-      : `, and nobody else holds any. ${wayBack(facts)} To begin with an empty database instead, delete their volume claims and pods.`;
+      : `, and no other member holds any. ${wayBack(facts)} To begin with an empty database instead, delete their volume claims and pods.`;
   return half.length > 0
     ? {
         state: 'FullOutage',
@@ -115,7 +115,7 @@ export const divergedMembers: Rule = (facts) => {
   );
   return {
     state: withoutGroup(facts),
-    message: `No member has every transaction: ${lacks.join('; ')}. Save what you need from each. To go on and lose what some members hold alone, name those: ${acceptLossOf(facts, [{ name: '<member>,…' }])}.`,
+    message: `No member has every transaction: ${lacks.join('; ')}. Save what you need from each. To go on and lose what only some members hold, name those members: ${acceptLossOf(facts, [{ name: '<member>,…' }])}.`,
     transitional: false,
   };
 };
@@ -130,7 +130,7 @@ export const notingLost: Rule = (facts) => {
   return starter && notes.length > 0
     ? {
         state: withoutGroup(facts),
-        message: `${starter.name} has every transaction that counts; recording the lost members first.`,
+        message: `${starter.name} has every transaction that is to be kept; recording the lost members first.`,
         transitional: true,
         actions: notes,
       }

@@ -37,7 +37,7 @@ const LONG_SECONDS = 10;
  */
 function longWork({ primary }: Facts): string {
   const long = primary?.answer?.activities?.filter(({ isOwn, seconds }) => !isOwn && seconds >= LONG_SECONDS);
-  return long?.length ? ` Under way there: ${describeActivities(long)}.` : '';
+  return long?.length ? ` Long-running sessions: ${describeActivities(long)}.` : '';
 }
 
 export const initSqlFailed: Rule = (facts) => {

@@ -69,7 +69,7 @@ function faultsOf(facts: Facts): readonly string[] {
   for (const address of spec.certificate?.ipAddresses ?? [])
     if (!ipAddress(address))
       faults.push(
-        `spec.certificate.ipAddresses: ${address} is no IP address: correct it, or move it to dnsNames`,
+        `spec.certificate.ipAddresses: ${address} is not an IP address: correct it, or move it to dnsNames`,
       );
   return [
     ...faults,

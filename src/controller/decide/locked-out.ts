@@ -13,7 +13,7 @@ export const lockedOut: Rule = ({ group, members }) => {
   if (group || closed.length === 0) return undefined;
   const hint = closed.every(({ blocker }) => blocker)
     ? ''
-    : ' A changed Secret reaches a pod within two minutes; one that is deleted takes it at its next start.';
+    : ' A changed Secret reaches a pod within two minutes; a pod that you delete gets it at its next start.';
   return {
     state: 'LockedOut',
     message: `${names(closed)} cannot be queried, but may still be serving: ${troubles(closed)}.${hint}`,

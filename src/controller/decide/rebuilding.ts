@@ -177,5 +177,5 @@ function noteOn(view: Answering, facts: Facts): string | undefined {
   const doubt = isAsked ? undefined : healingObstacle(view, facts);
   return doubt
     ? `${name} is not rebuilt automatically: ${doubt}. ${save} annotate with ${ANNOTATION.rebuild}: ${name}.`
-    : `${name} is rebuilt after that.`;
+    : `${name} is waiting for its turn to be rebuilt.`;
 }

@@ -41,7 +41,7 @@ export const requestNotes = ({ requests: { present, used }, annotations }: Facts
     .filter(({ state }) => state === 'Ignored')
     .map(
       ({ annotation }) =>
-        `The annotation ${annotation} is ignored, as it may be from an earlier occasion: remove it, also from the manifest.` +
+        `The annotation ${annotation} is ignored, as it may be left over from an earlier request: remove it, also from the manifest.` +
         ` To ask again, set it to ${unusedValue(annotation, annotations[annotation] ?? '', used)}.`,
     );
 

@@ -47,7 +47,7 @@ export const askingVolumes: Rule = (facts) => {
 
 const growing = ({ size, replicas }: Facts): Conclusion => ({
   state: 'ScalingUp',
-  message: `Adding ${size - replicas} members to ${replicas}.`,
+  message: `Adding ${size - replicas} members to the existing ${replicas}.`,
   transitional: true,
   membership: { replicas: size },
 });

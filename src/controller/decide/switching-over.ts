@@ -41,7 +41,7 @@ function whyNot({ name }: MemberView, version: string, { online, primary }: Fact
   const older = online.filter(({ answer }) => answer && compareVersions(answer.version, version) < 0);
   return older.length === 0
     ? `${name} cannot be made the primary on command in MySQL ${version}: without ${primary?.name} the group elects another one.`
-    : `${name} runs MySQL ${version} and cannot be the primary while ${names(older)} ${older.length === 1 ? 'is' : 'are'} older: a pod that is deleted gets the image as it is now.`;
+    : `${name} runs MySQL ${version} and cannot be the primary while ${names(older)} ${older.length === 1 ? 'is' : 'are'} older: delete an older pod to restart it with the current image.`;
 }
 
 /**

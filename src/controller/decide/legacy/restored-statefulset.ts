@@ -20,6 +20,6 @@ export const displacedClaims: Rule = (facts) => {
   return waiting(
     facts,
     `The StatefulSet was restored before ${listOf(made)}, and has made empty volumes instead. Delete it and ` +
-      'these claims, and restore again without StatefulSets. To go on and lose what only the real ones hold',
+      'these claims, and restore again without StatefulSets. To go on and lose what only the original volumes hold',
   );
 };
