@@ -1,12 +1,15 @@
 /**
- * Lets the resync notice an upgrade of the operator without waking the function. They share an image, but not its name: Knative replaces the
- * function's tag by a digest.
+ * Identifies the build of the agent, so that the resync can detect an operator upgrade without waking the
+ * reconciler. Both run the same image, but its name cannot be compared, because Knative replaces the
+ * reconciler's tag with a digest.
  */
 import { hash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** A digest of the agent's bundle and of the Node that runs it. Undefined outside the image. */
+/**
+ * Returns a digest of the agent's bundle and the Node.js version, or undefined outside the operator's image.
+ */
 export function agentBuild(folder: string = import.meta.dirname): string | undefined {
   const bundle = join(folder, 'agent.bundle.cjs');
   if (!existsSync(bundle)) return undefined;

@@ -1,7 +1,10 @@
-/** The DNS domain of the Kubernetes cluster that this pod runs in. */
+/** Detects the DNS domain of the Kubernetes cluster that this pod runs in. */
 import { readFileSync } from 'node:fs';
 
-/** The kubelet gives a pod the search domain NAMESPACE.svc.DOMAIN (Kubernetes docs, DNS for Services and Pods). Undefined outside a pod. */
+/**
+ * Returns the cluster domain from resolv.conf, or undefined outside a pod. The kubelet gives each pod the
+ * search domain NAMESPACE.svc.DOMAIN (Kubernetes docs, DNS for Services and Pods).
+ */
 export function clusterDomainOf(
   namespace: string | undefined,
   file: string = '/etc/resolv.conf',

@@ -92,7 +92,7 @@ test('the help texts name every variable that is read', () => {
   const env = new Proxy<Record<string, string>>({ K_SINK: 'http://ours' }, { get });
   readConfig(env, undefined);
   readResyncConfig(env);
-  // set by Kubernetes and Knative, not by people
+  // Kubernetes and Knative set these variables, so the help does not list them.
   for (const name of ['HOSTNAME', 'K_SERVICE', 'KUBERNETES_SERVICE_HOST', 'KUBERNETES_SERVICE_PORT'])
     read.delete(name);
   const lines = `${help(functionVariables())}\n${help(resyncVariables())}`;

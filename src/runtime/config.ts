@@ -1,9 +1,11 @@
-/** Reads the environment variables, all in one place, and checks them before anything starts. */
+/**
+ * Reads and validates the environment variables of the reconciler, the archiver and the resync at startup.
+ */
 import { parseArgs } from 'node:util';
 import type { ApiAccess } from '../kubernetes/credentials.ts';
 import { messageOf } from '../util/message-of.ts';
 
-/** What every function that takes events has. */
+/** The settings that the reconciler and the archiver share as servers of CloudEvents. */
 interface ServingConfig extends ApiAccess {
   readonly port: number;
   readonly logLevel: string;
@@ -18,16 +20,29 @@ interface ServingConfig extends ApiAccess {
 }
 
 export interface Config extends ServingConfig {
-  /** Where members post their notifications. Each cluster's ConfigMap has it. */
+  /**
+   * The URL to which members post notifications for the reconciler. It is written to each Mysql's ConfigMap.
+   */
   readonly notifyUrl: string;
-  /** Where the primary posts that there is something to archive. Each cluster's ConfigMap has it, too. */
+  /**
+   * The URL to which a primary's agent posts requests for binlog archiving. It is written to each Mysql's
+   * ConfigMap.
+   */
   readonly archiveUrl: string;
-  /** The operator's own image, which member agents, Jobs, doorbells and poolers run; undefined: it is read from the pod of this process. */
+  /**
+   * The operator's own image, which agents, Jobs, doorbells and poolers run. If undefined, it is read from
+   * the reconciler's pod.
+   */
   readonly image: string | undefined;
   readonly namespace: string;
-  /** Off unless set, because it needs RBAC permissions that earlier manifests do not grant. */
+  /**
+   * True if the agent of an elected primary may update the role labels itself.
+   *
+   * Legacy (data of 78f6dde): Manifests of that release do not grant the RBAC permissions that member routing
+   * needs, so it is off unless MEMBER_ROUTING is set.
+   */
   readonly memberRouting: boolean;
-  /** HTTP_PROXY, HTTPS_PROXY and NO_PROXY for the Jobs. Absent: none is set. */
+  /** The values of HTTP_PROXY, HTTPS_PROXY and NO_PROXY for Jobs. Absent if none is configured. */
   readonly jobProxy?: Environment;
   readonly podDefaults: {
     readonly platformIds: boolean;
@@ -35,43 +50,54 @@ export interface Config extends ServingConfig {
     readonly poolerImage: string | undefined;
     readonly imagePullSecrets: readonly string[];
   };
-  /** Undefined: cluster.local. */
+  /** The value of CLUSTER_DOMAIN: the DNS domain of the Kubernetes cluster, such as cluster.local. */
   readonly clusterDomain: string | undefined;
 }
 
 export interface ArchiveConfig extends ServingConfig {
-  /** The address of the reconcile function. */
+  /** The URL of the reconciler. */
   readonly notifyUrl: URL;
   readonly policy: StorePolicy;
 }
 
-/** Where the installer lets the archiver go. An endpoint is an origin, or AMAZON. */
+/**
+ * The object stores that the operator's administrator allows the archiver to access. Each endpoint is a URL
+ * origin, or the value of AMAZON.
+ */
 export interface StorePolicy {
-  /** For all Mysqls. Empty: any. */
+  /** The only endpoints that any Mysql may use. An empty list allows all endpoints. */
   readonly allowedEndpoints: readonly string[];
-  /** For the archiver's own identity, besides Amazon's. */
+  /** The endpoints, besides Amazon S3, at which the archiver may use its own cloud identity. */
   readonly identityEndpoints: readonly string[];
-  /** For the archiver's own identity: `bucket` or `bucket/prefix`. Empty: any. */
+  /**
+   * The buckets for which the archiver may use its own cloud identity, as `bucket` or `bucket/prefix`. An
+   * empty list allows all buckets.
+   */
   readonly identityBuckets: readonly string[];
 }
 
-/** Stands for all endpoints of Amazon S3. */
+/** The entry in a list of endpoints that matches all endpoints of Amazon S3. */
 export const AMAZON = 'aws';
 
 export interface ResyncConfig extends ApiAccess {
   readonly logLevel: string;
-  /** Where the events go. */
+  /** The URL of the reconciler, to which the resync posts its events. */
   readonly sink: URL;
-  /** The address of the archive function. Undefined: there is none. */
+  /** The URL of the archiver, or undefined if none is installed. */
   readonly archiveSink: URL | undefined;
-  /** Further CloudEvents extensions for each event, as a SinkBinding of Knative sets them. */
+  /**
+   * Additional CloudEvents extensions for each event, from K_CE_OVERRIDES as a Knative SinkBinding sets it.
+   */
   readonly extensions: Readonly<Record<string, string>>;
   readonly period: number;
   readonly concurrency: number;
   readonly deadline: number;
 }
 
-/** A variable or argument is not valid. The message names it and says which value would be valid. */
+/**
+ * Thrown for an invalid environment variable or argument. The message names it and describes the valid
+ * values.
+ */
 export class InvalidConfig extends Error {
   override readonly name = 'InvalidConfig';
 }
@@ -84,7 +110,7 @@ interface NumberVariable {
   readonly meaning: string;
 }
 
-/** The default, the bounds and the meaning of each variable. The help texts are made from these. */
+/** The reconciler's numeric environment variables, each with its default, its bounds and its help text. */
 const FUNCTION_NUMBERS = {
   PORT: { value: 8_080, least: 0, most: 65_535, meaning: 'TCP port to listen on; 0: any free one' },
   REPLY_BUDGET_MS: {
@@ -126,7 +152,10 @@ const FUNCTION_NUMBERS = {
   },
 } as const satisfies Record<string, NumberVariable>;
 
-/** Differs in what a log takes: a sender waits until all of it is in the bucket, and each reconcile needs memory. */
+/**
+ * The archiver's numeric environment variables. Its timeouts are longer than the reconciler's, because a
+ * sender waits until the binary log is uploaded. Its concurrency is lower, because each upload needs memory.
+ */
 const ARCHIVE_NUMBERS = {
   ...FUNCTION_NUMBERS,
   REPLY_BUDGET_MS: {
@@ -158,7 +187,10 @@ const RESYNC_NUMBERS = {
 
 const LEVELS = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'];
 
-/** Throws InvalidConfig. `namespace` is the content of the service account's namespace file, when there is one. */
+/**
+ * Reads the reconciler's configuration, or throws InvalidConfig. `namespace` is the pod's namespace, or
+ * undefined outside a pod.
+ */
 export function readConfig(env: Environment, namespace: string | undefined): Config {
   const service = env.K_SERVICE || OPERATOR;
   return {
@@ -195,13 +227,19 @@ function clusterDomain({ CLUSTER_DOMAIN: text }: Environment): string | undefine
   );
 }
 
-/** Not the proxy of this process: tenants can read what is passed on, and an injected address may hold a password. */
+/**
+ * Reads the proxy settings for Jobs from the JOB_* variables. The reconciler's own proxy settings are not
+ * passed on, because an injected URL may hold a password, and users of a Mysql's namespace can read its Jobs.
+ */
 function jobProxy(env: Environment): Pick<Config, 'jobProxy'> {
   const set = ['HTTP_PROXY', 'HTTPS_PROXY', 'NO_PROXY'].filter((name) => env[`JOB_${name}`]);
   return set.length ? { jobProxy: Object.fromEntries(set.map((name) => [name, env[`JOB_${name}`]])) } : {};
 }
 
-/** Throws InvalidConfig. `namespace`: as above. */
+/**
+ * Reads the archiver's configuration, or throws InvalidConfig. `namespace` is the pod's namespace, or
+ * undefined outside a pod.
+ */
 export function readArchiveConfig(env: Environment, namespace: string | undefined): ArchiveConfig {
   const service = env.K_SERVICE || OPERATOR + ARCHIVE;
   const notifyUrl = functionUrl(env, 'NUDGE_URL', service.replace(new RegExp(`${ARCHIVE}$`), ''), namespace);
@@ -212,7 +250,7 @@ export function readArchiveConfig(env: Environment, namespace: string | undefine
   };
 }
 
-/** Throws InvalidConfig. */
+/** Reads which endpoints and buckets the archiver may access. Throws InvalidConfig for a malformed entry. */
 export function readStorePolicy(env: Environment): StorePolicy {
   const list = (name: string, what: string, parse: (entry: string) => string | undefined): string[] =>
     (env[name]?.trim() ? env[name].split(',') : []).map((entry) => {
@@ -236,11 +274,13 @@ export function readStorePolicy(env: Environment): StorePolicy {
   };
 }
 
-/** The name of the reconcile function, and of the namespace, unless somebody has chosen others. The archive function is named after it. */
+/**
+ * The default name of the reconciler's Service and of its namespace. The archiver's name adds a suffix to it.
+ */
 const OPERATOR = 'mysql-operator';
 const ARCHIVE = '-archive';
 
-/** Where a function takes events: what the variable says, or its Service. */
+/** Returns the URL in the environment variable `variable`, or by default the in-cluster URL of `service`. */
 function functionUrl(
   env: Environment,
   variable: string,
@@ -252,7 +292,10 @@ function functionUrl(
   return url;
 }
 
-/** `instance`: the name of this process when the environment has none. */
+/**
+ * Reads the settings that the reconciler and the archiver share. `instance` names this process if HOSTNAME is
+ * not set.
+ */
 function serving(
   env: Environment,
   table: Readonly<Record<keyof typeof FUNCTION_NUMBERS, NumberVariable>>,
@@ -274,7 +317,7 @@ function serving(
   };
 }
 
-/** Throws InvalidConfig. */
+/** Reads the resync's configuration, or throws InvalidConfig. */
 export function readResyncConfig(env: Environment): ResyncConfig {
   const number = numbersFrom(env, RESYNC_NUMBERS);
   return {
@@ -329,7 +372,7 @@ function httpUrl(name: string, text: string, protocols: readonly string[], meani
   throw new InvalidConfig(`${name} must be ${meaning}, not ${JSON.stringify(text)}`);
 }
 
-/** `{"extensions": {"name": "value"}}` (Knative's SinkBinding). */
+/** Parses K_CE_OVERRIDES, which a Knative SinkBinding sets to `{"extensions": {"name": "value"}}`. */
 function overrides(text: string): Readonly<Record<string, string>> {
   try {
     const parsed: unknown = JSON.parse(text);
@@ -344,7 +387,7 @@ function overrides(text: string): Readonly<Record<string, string>> {
   }
 }
 
-/** The meaning ends in the default, in brackets. */
+/** The name and help text of an environment variable. The text ends with the default in parentheses. */
 export type Variable = readonly [name: string, meaning: string];
 
 export const help = (lines: readonly Variable[]): string =>
@@ -414,7 +457,10 @@ export const resyncVariables = (): readonly Variable[] => [
   ...COMMON,
 ];
 
-/** The flags among `args`; throws InvalidConfig for an argument that is none of `flags`. */
+/**
+ * Returns the boolean flags that are set in `args`. Throws InvalidConfig for an argument that is not in
+ * `flags`.
+ */
 export function readFlags<Flag extends string>(
   args: readonly string[],
   flags: readonly Flag[],

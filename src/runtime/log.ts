@@ -1,4 +1,7 @@
-/** Structured logs on stdout. No code logs a secret. The redaction is there in case somebody logs a whole object one day. */
+/**
+ * Creates the structured logger, which writes to stdout. No code logs a secret, so the redaction is only a
+ * safeguard against logging a whole object by mistake.
+ */
 import { type DestinationStream, type Logger, pino } from 'pino';
 
 export const createLog = (level: string, destination: DestinationStream = pino.destination(1)): Logger =>

@@ -1,16 +1,17 @@
-/** Runs a function that takes events, from its start until a signal ends it. */
+/** Runs the server process of the reconciler or the archiver, from startup until a signal ends it. */
 import { existsSync, readFileSync } from 'node:fs';
 import type { Logger } from 'pino';
 import type { RunningServer } from './server/start.ts';
 
 const NAMESPACE_FILE = '/var/run/secrets/kubernetes.io/serviceaccount/namespace';
 
-/** Undefined outside a pod. */
+/** Returns the namespace of this pod, or undefined outside a pod. */
 export const ownNamespace = (): string | undefined =>
   existsSync(NAMESPACE_FILE) ? readFileSync(NAMESPACE_FILE, 'utf8').trim() : undefined;
 
 export async function serve(log: Logger, start: () => Promise<RunningServer>): Promise<void> {
-  // a bug of ours: end the process, so that the next event finds a fresh one, which reads everything anew
+  // An uncaught exception is a bug. Exit, so that the next event reaches a fresh process that reads all state
+  // again.
   process.on('uncaughtException', (err) => {
     log.fatal({ err }, 'unexpected');
     process.exit(1);
@@ -23,6 +24,7 @@ export async function serve(log: Logger, start: () => Promise<RunningServer>): P
   };
   process.once('SIGTERM', end);
   process.once('SIGINT', end);
-  // logged last, because whoever reads this line may end the process at once
+  // Log this only after the signal handlers are installed, because a reader of the line may send a signal at
+  // once.
   log.info({ port: server.port }, 'listening');
 }

@@ -59,7 +59,7 @@ test('a notification and a resync event name the Mysql in their subject', () => 
   assert.equal(refOf({ ...notify('shop/orders'), type: 'com.example.mysql.resync' }), 'shop/orders');
 });
 
-// such a name must never become part of a request to the API server
+// An invalid name must never become part of a request to the API server.
 test('an event with a name that Kubernetes does not allow is malformed', () => {
   const names = ['', '..', 'a/../b', 'A', 'a_b', '-a', 'a-', 'a..b', 'a'.repeat(254), 'a b', 'a%2fb'];
   for (const name of names) {

@@ -1,6 +1,7 @@
 /**
- * Which Mysql does an event concern? The function takes only names from an event, checks that they are valid, and reads everything else
- * live. It finds a pod's Mysql by the pod's name: that costs no read, and works for a pod that is already gone.
+ * Maps a CloudEvent to the Mysql that it concerns. Only names are taken from the event, after validation, and
+ * everything else is read live. A pod's Mysql is derived from the pod's name, which needs no API request and
+ * also works for a deleted pod.
  */
 import {
   API_VERSION,
@@ -18,11 +19,14 @@ import {
 import { type QueueJob, reconcileJob, TENANT_SCAN_SUBJECT } from './queue-job.ts';
 import { WATCHED } from './watched.ts';
 
-/** The attributes of a CloudEvent that matter here. Their values come from the sender and may be anything. */
+/** The CloudEvent attributes that the operator uses. They come from the sender, and are not validated yet. */
 export interface ReceivedEvent {
   readonly type: string;
   readonly subject: string | undefined;
-  /** This one and the next three are extensions that the ApiServerSource sets. */
+  /**
+   * `kind`, `apiversion`, `name` and `namespace` are extensions with which the ApiServerSource names the
+   * object.
+   */
   readonly kind: string | undefined;
   readonly apiversion: string | undefined;
   readonly name: string | undefined;
@@ -30,8 +34,10 @@ export interface ReceivedEvent {
 }
 
 /**
- * `job`: the Job that the event may be about, or whose pod. Its labels know better than its name. `also`: another Mysql that could own an object
- * of this name.
+ * What an event is about.
+ * - `job` is set if the event may be about that Job or one of its pods. The Job's labels identify its Mysql
+ *   more reliably than its name does.
+ * - `also` is a second Mysql that could own an object of this name.
  */
 export type Concern =
   | {
@@ -51,7 +57,10 @@ export type Concern =
   | { readonly is: 'nobody'; readonly why: string; readonly job?: MysqlRef }
   | { readonly is: 'malformed'; readonly why: string };
 
-/** The operator's own event types. Their subject is `namespace/name` of a Mysql, and anyone may post them by hand. */
+/**
+ * The operator's own event types. Their subject is `namespace/name` of a Mysql, and anyone may post them by
+ * hand.
+ */
 export const NOTIFICATION = 'com.example.mysql.nudge';
 export const RESYNC = 'com.example.mysql.resync';
 const KINDS: ReadonlyMap<string, string> = new Map([
@@ -63,12 +72,18 @@ const KINDS: ReadonlyMap<string, string> = new Map([
 ]);
 const ADAPTER = /^dev\.knative\.apiserver\.(ref|resource)\.(add|update|delete)$/;
 
-/** An object's name may be several RFC 1123 labels, joined by dots (Kubernetes API reference, Names). */
+/**
+ * Matches an RFC 1123 label. An object name is one or more of them, joined by dots (Kubernetes API reference,
+ * Names).
+ */
 const LABEL = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/;
 const isName = (text: string): boolean =>
   text.length <= 253 && text.split('.').every((part) => LABEL.test(part));
 
-/** `ownNamespace`: where the adapter runs. Undefined: its pods are like any others. */
+/**
+ * Returns what an event is about. `ownNamespace` is the namespace of the ApiServerSource's adapter. If it is
+ * undefined, the adapter's pods get no special treatment.
+ */
 export function concernOf(event: ReceivedEvent, ownNamespace?: string): Concern {
   if (event.type === NOTIFICATION || event.type === RESYNC) return fromSubject(event);
   return ADAPTER.test(event.type)
@@ -76,7 +91,10 @@ export function concernOf(event: ReceivedEvent, ownNamespace?: string): Concern 
     : { is: 'nobody', why: `events of type ${event.type} are not ours` };
 }
 
-/** Returns the job whose result answers the event, and possibly another one that runs in the background. */
+/**
+ * Returns the queue job whose result determines the response to the event, and possibly another job that runs
+ * in the background.
+ */
 export function jobsFor(concern: Extract<Concern, { trigger: string }>): {
   readonly main: QueueJob;
   readonly background?: QueueJob | undefined;
@@ -107,7 +125,10 @@ function fromSubject({ type, subject }: ReceivedEvent): Concern {
   return { is: 'mysql', ref: { namespace, name }, trigger: type };
 }
 
-/** The extensions name the object. Where a sender left them out, the subject does: `/apis/<apiVersion>/namespaces/<ns>/<plural>/<name>`. */
+/**
+ * Returns what an event of the ApiServerSource is about. The object is named by the event's extensions, or if
+ * those are missing, by its subject: `/apis/<apiVersion>/namespaces/<ns>/<plural>/<name>`.
+ */
 function fromAdapter(event: ReceivedEvent, ownNamespace: string | undefined): Concern {
   const path = /^\/apis\/(.+)\/namespaces\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(event.subject ?? '');
   const kind = event.kind ?? KINDS.get(path?.[3] ?? '');
@@ -137,14 +158,15 @@ function fromAdapter(event: ReceivedEvent, ownNamespace: string | undefined): Co
     };
   }
   const isPod = kind === 'Pod' && apiVersion === 'v1';
-  // a Deployment's pods end in five characters, and no ordinal has so many
+  // The adapter's pods belong to a Deployment, so their names end in five random characters. A member's
+  // ordinal is never that long.
   if (isPod && namespace === ownNamespace && /^apiserversource-.*[a-z0-9]{5}$/.test(name))
     return { is: 'adapter', namespace, trigger };
   const isJob = kind === 'Job' && apiVersion === 'batch/v1';
   const job = isJob ? name : isPod && jobOfPod(name);
   const deployed = isPod && clusterOfDeployed(name);
   const cluster = (job ? clusterOfJob(job) : isPod && parsePodName(name)?.cluster) || deployed;
-  // the pooler of `a-backup` looks like a Job of `a`
+  // A name can fit two Mysqls: a pooler pod of the Mysql `a-backup` looks like a Job pod of the Mysql `a`.
   const also = job && deployed && deployed !== cluster && { also: { namespace, name: deployed } };
   const ofJob = job ? { job: { namespace, name: job } } : {};
   return cluster

@@ -7,7 +7,10 @@ export interface Attributes extends Readonly<Record<string, string>> {
   readonly subject: string;
 }
 
-/** Adds an id where none is given. The CloudEvents SDK is not used: it would double the agent's memory. */
+/**
+ * Returns the HTTP headers of a CloudEvent, with a random id unless one is given. It avoids the CloudEvents
+ * SDK, which would double the agent's memory.
+ */
 export function eventHeaders(attributes: Attributes): Record<string, string> {
   const all = { specversion: '1.0', id: randomUUID(), ...attributes };
   return Object.fromEntries(Object.entries(all).map(([name, value]) => [`ce-${name}`, value]));

@@ -5,16 +5,23 @@ import { isRecord } from '../../util/is-record.ts';
 import { messageOf } from '../../util/message-of.ts';
 import type { ReceivedEvent } from './concern.ts';
 
-/** Thrown when a request is not a valid CloudEvent. The message is for whoever runs the sender; it goes to the log, never into the answer. */
+/**
+ * Thrown if a request is not a valid CloudEvent. The message is logged for the sender's administrator, and is
+ * never sent in the response.
+ */
 export class Malformed extends Error {
   override readonly name = 'Malformed';
 }
 
 const STRUCTURED = 'application/cloudevents+json';
 
-/** Throws Malformed. Reads the body in structured mode only: in binary mode the body is the payload, and that is never used. */
+/**
+ * Parses a request as a CloudEvent, or throws Malformed. The body is read only in structured mode. In binary
+ * mode it holds the event's data, which the operator never uses.
+ */
 export function parseEvent(headers: IncomingHttpHeaders, body: string): ReceivedEvent {
-  // the SDK compares the media type exactly as it was sent: with capitals or parameters it would take the event for another mode
+  // Normalize the media type. The SDK compares it literally, so capitals or parameters would select the wrong
+  // mode.
   const mediaType = (headers['content-type'] ?? '').split(';')[0]?.trim().toLowerCase() ?? '';
   if (mediaType.startsWith('application/cloudevents-batch')) {
     throw new Malformed('batches are not taken: post one event a request');
@@ -39,7 +46,7 @@ export function parseEvent(headers: IncomingHttpHeaders, body: string): Received
 }
 
 function binaryEvent(headers: IncomingHttpHeaders): CloudEvent<unknown> {
-  // the SDK gets only the attributes: a payload that is not JSON must not make the event malformed
+  // Pass only the attributes to the SDK, so that a payload that is not JSON cannot make the event malformed.
   const attributes = Object.fromEntries(Object.entries(headers).filter(([name]) => name.startsWith('ce-')));
   requireAttributes((name) => attributes[`ce-${name}`]);
   return toEvent(attributes, undefined);
@@ -60,7 +67,10 @@ function structuredEvent(body: string): CloudEvent<unknown> {
   return toEvent({ 'content-type': STRUCTURED }, body);
 }
 
-/** The SDK would fill in a missing id, version or time. So the attributes are checked before the SDK gets them. */
+/**
+ * Throws Malformed if a required attribute is missing. This must run before the SDK parses the event, because
+ * the SDK would fill in a missing id, version or time.
+ */
 function requireAttributes(sent: (name: string) => unknown): void {
   for (const name of ['specversion', 'id', 'source', 'type']) {
     const value = sent(name);

@@ -13,7 +13,7 @@ after(() => {
   }
 });
 
-/** A server in place of the function, which gives these answers one after the other. */
+/** Starts a fake reconciler that sends the given responses in order. */
 async function aFunction(...answers: ((response: ServerResponse) => void)[]) {
   const received: IncomingHttpHeaders[] = [];
   const server = createServer((request, response) => {

@@ -1,4 +1,4 @@
-/** Posts the event for one Mysql to a function, and tries again when that may help. */
+/** Posts a CloudEvent about one Mysql to the reconciler or the archiver, and retries transient failures. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { type MysqlRef, refKey } from '../../api/names.ts';
 import { messageOf } from '../../util/message-of.ts';
@@ -9,21 +9,30 @@ import { eventHeaders } from './headers.ts';
 export interface PostOptions {
   readonly sink: URL;
   readonly type: typeof NOTIFICATION | typeof RESYNC;
-  /** Who posts: a part of the operator. */
+  /** The name of the sending program, which becomes part of the event's `source`. */
   readonly from: string;
   readonly extensions?: Readonly<Record<string, string>>;
   readonly clock: () => Date;
-  /** Default: 3. */
+  /** The maximum number of attempts. The default is 3. */
   readonly tries?: number;
-  /** Milliseconds. Default: long enough for a cold start and the reply budget. A function that is up answers within 2 s. */
+  /**
+   * The timeout of one attempt in milliseconds. The default allows for a cold start plus the reply budget. A
+   * running reconciler responds within 2 s.
+   */
   readonly timeout?: number;
 }
 
-/** Resolves with undefined when the function took the event, otherwise with the reason why not. Never rejects. */
+/**
+ * Posts an event about a Mysql. Resolves with undefined on success, or with the reason for the failure. It
+ * never rejects.
+ */
 export type Post = (ref: MysqlRef, signal: AbortSignal) => Promise<string | undefined>;
 
 const DEFAULT_PAUSE_MS = 1_000;
-/** Statuses after which it may help to try again. The function itself only says 503, but a proxy in between may say the others. */
+/**
+ * The HTTP statuses that are worth a retry. The operator's services send only 503, but a proxy in between may
+ * send the others.
+ */
 const MAY_PASS: ReadonlySet<number> = new Set([404, 408, 425, 429, 502, 503, 504]);
 
 export function poster({
@@ -38,7 +47,7 @@ export function poster({
   const pool = connectionPool(sink);
 
   return async (ref, signal) => {
-    // built once, so that all tries have the same id
+    // Build the headers once, so that all attempts have the same event id.
     const headers = eventHeaders({
       ...extensions,
       type,
@@ -56,7 +65,7 @@ export function poster({
 
 interface FailedAttempt {
   readonly why: string;
-  /** Undefined: another try would fail too. */
+  /** The delay before the next attempt, or undefined if the failure is permanent. */
   readonly retryInMs?: number;
 }
 

@@ -1,11 +1,19 @@
-/** The owned kinds in knative/base/source.yaml whose names tell their Mysql. Pods and Jobs take more. */
+/** Lists the watched kinds of owned objects whose Mysql can be derived from the object's name. */
+
+/**
+ * A kind that knative/base/source.yaml watches, and whose objects are named after their Mysql. Pods and Jobs
+ * have more complex names, and are handled separately.
+ */
 interface Watched {
   readonly apiVersion: string;
   readonly kind: string;
   readonly plural: string;
-  /** What follows the Mysql's name. */
+  /** Matches the part of an object's name that follows the name of its Mysql. */
   readonly suffix?: RegExp;
-  /** The Service `a-read` may also be the primary Service of a Mysql `a-read`. */
+  /**
+   * True if objects of this kind also exist without a suffix, which makes names ambiguous. The Service
+   * `a-read` may belong to the Mysql `a` or to the Mysql `a-read`.
+   */
   readonly isSuffixOptional?: true;
 }
 

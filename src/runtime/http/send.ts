@@ -1,8 +1,11 @@
-/** One HTTP request without a body, between the operator's own programs. `fetch` would slow a cold start. */
+/**
+ * Sends HTTP requests without a body between the operator's programs. It avoids `fetch`, which would slow a
+ * cold start.
+ */
 import * as http from 'node:http';
 import { urlToHttpOptions } from 'node:url';
 
-/** The request failed before there was a connection, so the server has not seen it. */
+/** Thrown if a request failed before the connection was established, so the server has not received it. */
 export class NotConnected extends Error {
   override readonly name = 'NotConnected';
 }
@@ -12,30 +15,38 @@ type Target = URL | { readonly host: string; readonly port: number; readonly pat
 export interface HttpRequest {
   readonly method?: 'GET' | 'POST';
   readonly headers?: http.OutgoingHttpHeaders;
-  /** For the whole exchange. */
+  /** The timeout for the whole request, from connecting to reading the response. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
-  /** From `connectionPool`. Without it, the request has a connection of its own. */
+  /** A pool from `connectionPool`. Without one, the request opens its own connection. */
   readonly pool?: http.Agent;
-  /** Reads the response's body, and fails on a longer one. Without it, the body is discarded. */
+  /**
+   * If set, the response body is read, and a body above this size fails the request. Otherwise it is
+   * discarded.
+   */
   readonly maxBodyBytes?: number;
 }
 
 export interface HttpResponse {
   readonly status: number;
-  /** The status is 2xx. */
+  /** True if the status is 2xx. */
   readonly ok: boolean;
   readonly headers: http.IncomingHttpHeaders;
   readonly body: string;
 }
 
-/** TLS is loaded on demand, which spares the doorbell its memory. */
+/**
+ * Returns the http or https module for a target. https is loaded on demand, to save memory in the doorbell.
+ */
 const transportOf = (target: Target) =>
   target instanceof URL && target.protocol === 'https:' ? process.getBuiltinModule('node:https') : http;
 
 export const connectionPool = (url: URL): http.Agent => new (transportOf(url).Agent)({ keepAlive: true });
 
-/** Resolves with a response of any status. Rejects when none has come in time. */
+/**
+ * Sends a request, and resolves with the response whatever its status. Rejects on a network error or a
+ * timeout.
+ */
 export function send(target: Target, request: HttpRequest): Promise<HttpResponse> {
   const { method, headers, timeoutMs, signal, pool } = request;
   let timer: NodeJS.Timeout | undefined;
@@ -63,7 +74,7 @@ async function read(response: http.IncomingMessage, request: HttpRequest): Promi
 
 async function bodyOf(response: http.IncomingMessage, { pool, maxBodyBytes }: HttpRequest): Promise<string> {
   if (maxBodyBytes === undefined) {
-    // a connection returns to its pool only at the end of the response
+    // Drain the body, because a connection returns to its pool only at the end of the response.
     if (pool) for await (const _ of response);
     else response.destroy();
     return '';

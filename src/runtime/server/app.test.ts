@@ -8,7 +8,7 @@ import { createLog } from '../log.ts';
 import { type AppOptions, createApp } from './app.ts';
 import { Queue } from './queue.ts';
 
-/** No reconcile ends, and a reply budget is spent when the test says so. */
+/** Returns an app whose reconciles never end, and whose reply budget runs out when the test triggers that. */
 function anApp(promise: NonNullable<AppOptions['promise']>) {
   const queue = new Queue({
     concurrency: 1,

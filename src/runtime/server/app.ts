@@ -1,4 +1,7 @@
-/** The HTTP side of the function: it takes one CloudEvent and answers with its outcome, a status code without a body. */
+/**
+ * The HTTP handler of the reconciler and the archiver. It accepts one CloudEvent per request, and responds
+ * with a status code and no body.
+ */
 import express, { type ErrorRequestHandler, type Express, type Request, type Response } from 'express';
 import type { Logger } from 'pino';
 import type { MysqlRef } from '../../api/names.ts';
@@ -13,28 +16,43 @@ import { type Later, later as onTheClock } from './timer.ts';
 export interface AppOptions {
   readonly queue: Queue;
   readonly log: Logger;
-  /** Milliseconds that a sender waits at most. A reconcile that takes longer goes on by itself. */
+  /**
+   * The maximum time that a sender waits for its response, in milliseconds. A reconcile that takes longer
+   * continues in the background.
+   */
   readonly replyBudget: number;
   /**
-   * What a 204 promises. `taken`: nobody needs to send the event again, as the function requeues. So a reconcile that takes longer than the
-   * reply budget is answered 204: the adapter sends events one by one, and a slow answer delays all others. `finished`: nothing is left to do, and
-   * until then the answer is 202.
+   * What a 204 response means.
+   * - `taken`: the event need not be resent, because the server requeues by itself. A reconcile that exceeds
+   *   the reply budget also gets 204, because the adapter sends events one at a time, and a slow response
+   *   delays all others.
+   * - `finished`: no work is left. Until then, the response is 202.
    */
   readonly promise?: 'taken' | 'finished';
-  /** The Mysql that a Job works for. Where it gives none, the name in the event decides. */
+  /**
+   * Looks up the Mysql that a Job belongs to. If it returns undefined, the Mysql is derived from the name in
+   * the event.
+   */
   readonly jobOwner?: (job: MysqlRef) => Promise<MysqlRef | undefined>;
-  /** Where the adapter runs. An event about its pods starts a scan for missed events. */
+  /**
+   * The namespace of the ApiServerSource's adapter. An event about the adapter's pods starts a scan for
+   * missed events.
+   */
   readonly adapterNamespace?: string;
   /** Called before an event of the resync is queued, where it may merge with others. */
   readonly onResync?: (ref: MysqlRef) => void;
   readonly later?: Later;
 }
 
-/** The API server takes objects of up to 1.5 MiB (etcd's request limit). In Resource mode the adapter sends the whole object, as JSON. */
+/**
+ * The maximum size of a request body. In Resource mode the adapter sends the whole object as JSON, and the
+ * API server accepts objects of up to 1.5 MiB (etcd's request limit).
+ */
 const BODY_LIMIT = '3mb';
 /**
- * Senders that wait for a reconcile. Each holds a connection, and every member of every Mysql may be one. The others get at once what they would get
- * after the reply budget. The resync, which must be slowed down by the answers, has fewer.
+ * The maximum number of requests that wait for their reconcile. Each holds a connection, and every member of
+ * every Mysql may send one. Further events are queued and get their response at once. The resync, which
+ * relies on slow responses for backpressure, sends fewer requests than this at a time.
  */
 const MOST_WAITING = 100;
 
@@ -50,7 +68,8 @@ export function createApp(options: AppOptions): Express {
   app.disable('x-powered-by');
   app.disable('etag');
 
-  // for the readiness probe, and for Knative's activator, which probes before it sends the first event
+  // These paths serve the readiness probe, and Knative's activator, which probes before it sends the first
+  // event.
   app.get(['/healthz', '/'], (_request, response) => void response.status(200).end());
 
   app.post('/{*any}', express.raw({ type: () => true, limit: BODY_LIMIT }), async (request, response) => {
@@ -74,12 +93,13 @@ export function createApp(options: AppOptions): Express {
     }
     if (event.type === RESYNC && concern.is === 'mysql') options.onResync?.(concern.ref);
     const { main, background } = jobsFor(concern);
-    // its failure is in the log
+    // Ignore a failure of the background job, because it has already been logged.
     if (background) queue.enqueue(background, concern.trigger).catch(() => undefined);
     const outcome = queue
       .enqueue(main, concern.trigger, traceOf(request))
       .then(outcomeAfter, (): Outcome => 'retry');
-    // the adapter sends one event at a time, so those of many MysqlDatabases coalesce only if it does not wait
+    // Respond to a tenant's event at once. The adapter sends one event at a time, so the events of many
+    // tenants can be merged in the queue only if the adapter does not wait.
     const isTenantEvent = concern.is === 'tenants' && ![RESYNC, NOTIFICATION].includes(event.type);
     if (promise === 'taken' && (waiting >= MOST_WAITING || isTenantEvent)) return soFar;
     waiting += 1;
@@ -91,7 +111,10 @@ export function createApp(options: AppOptions): Express {
   }
 }
 
-/** Where tracing is on, Knative sends the trace with each event (W3C Trace Context). Its id in the log leads from there to the reconcile. */
+/**
+ * Returns the trace id from the `traceparent` header (W3C Trace Context), which Knative sends if tracing is
+ * on. The id is logged to link the trace to its reconcile.
+ */
 const traceOf = ({ headers }: Request): string | undefined =>
   /^[0-9a-f]{2}-([0-9a-f]{32})-/.exec(String(headers.traceparent))?.[1];
 
@@ -100,7 +123,10 @@ function answer(response: Response, outcome: Outcome): void {
   response.status(STATUS[outcome]).end();
 }
 
-/** Gives `late` when the budget is spent. The reconcile goes on after that answer, and a drain waits for it. */
+/**
+ * Returns the outcome, or `late` if the reply budget runs out first. The reconcile then continues, and a
+ * shutdown waits for it.
+ */
 async function withinBudget(
   outcome: Promise<Outcome>,
   late: Outcome,
@@ -116,8 +142,9 @@ async function withinBudget(
 }
 
 /**
- * A sender's fault is answered 400, also where express says 413: the adapter would send the event again after a 413. Our own fault is
- * answered 503 and never 500: the adapter would drop the event after a 500.
+ * Returns the Express error handler. All client errors get 400, even where Express would send 413, after
+ * which the adapter would resend the event. Internal errors get 503, because the adapter would drop the event
+ * after a 500.
  */
 const refuse =
   ({ log }: AppOptions): ErrorRequestHandler =>

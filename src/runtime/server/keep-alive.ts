@@ -1,12 +1,16 @@
 /**
- * Knative ends a pod that has had no request for 30 s, with the requeues that it has planned. A request to the function's own Service counts as
- * traffic. One that fails costs only time: the resync takes over.
+ * Keeps the pod running by sending requests to its own Knative Service. Knative stops a pod after 30 s
+ * without a request, which would lose the scheduled requeues. A failed request only causes a delay, because
+ * the resync picks the work up.
  */
 import { send } from '../http/send.ts';
 
 const EVERY_MS = 5_000;
 
-/** The returned function keeps the pod for another half minute. */
+/**
+ * Returns a function that postpones the pod's scale-down for about 30 s. It sends at most one request every 5
+ * s.
+ */
 export function keepAlive(ownUrl: string, clock: () => Date): () => void {
   let sentAt = Number.NEGATIVE_INFINITY;
   return () => {

@@ -1,12 +1,20 @@
+/** Defines the possible responses to an event, and their HTTP status codes. */
+
 /**
- * How the function answers an event. After a 503, Knative's adapter sends the event again (6 times in about 3 s). After a 400 it drops the
- * event. It would also drop it after a 500 or 409, so the function never answers with these. No answer has a body: behind a Broker, a body
- * that is not a CloudEvent counts as a failure.
+ * The response to an event. Knative's adapter resends an event after a 503 (6 times in about 3 s), and drops
+ * it after a 400. It would also drop the event after a 500 or 409, so those are never sent. No response has a
+ * body, because a Broker treats a body that is not a CloudEvent as a failure.
  */
 export type Outcome =
-  /** Nobody needs to send the event again: its reconcile has ended, or still runs after the reply budget, or there was nothing to do. */
+  /**
+   * The event need not be resent: its reconcile has ended or continues in the background, or there was
+   * nothing to do.
+   */
   | 'done'
-  /** The function is at work and goes on by itself. Only a sender that waits for the end needs to ask again. */
+  /**
+   * The work continues in the background. The sender needs to resend the event only to learn when it has
+   * ended.
+   */
   | 'underWay'
   /** The reconcile could not be finished: the sender should send the event again. */
   | 'retry'
@@ -20,5 +28,5 @@ export const STATUS: Readonly<Record<Outcome, number>> = {
   malformed: 400,
 };
 
-/** Seconds that a sender should wait before it tries again. The resync does, the adapter does not. */
+/** The value of the Retry-After header, in seconds. The resync honours it, but Knative's adapter does not. */
 export const RETRY_AFTER = 1;

@@ -187,7 +187,7 @@ test('an event that arrives while the members are asked has its own reconcile, a
   );
 });
 
-/** So many Mysqls whose peeks are due, and end when the test says so. */
+/** Returns a queue with `count` Mysqls whose polls are due. The test decides when each poll ends. */
 async function duePeeks(count: number, concurrency: number) {
   const made = aQueue({ concurrency });
   const peeks: { name: string; end: (hasNews: boolean) => void }[] = [];

@@ -1,6 +1,7 @@
 /**
- * Each Mysql has an entry of its own. An entry runs one reconcile at a time; all events that arrive during a reconcile share the one after it. The entries of
- * different Mysqls run side by side, up to a limit. When a reconcile asks for a requeue, its entry plans one; an event resets the count of requeues.
+ * The work queue, which has one entry for each Mysql. An entry runs one reconcile at a time, and all events
+ * that arrive meanwhile are merged into the next one. Different entries run concurrently, up to a limit. An
+ * entry schedules a requeue if its reconcile requests one, and each event resets the count of requeues.
  */
 import { keyOfJob, namespaceOfJob, type QueueJob } from '../event/queue-job.ts';
 import {
@@ -16,16 +17,19 @@ import { type Later, later as onTheClock } from './timer.ts';
 import { type WorkerLimits, Workers } from './workers.ts';
 
 export interface QueueOptions extends RequeuePolicy, WorkerLimits {
-  /** Runs one reconcile; rejects only for errors that nobody expects. */
+  /** Runs one job. It rejects only for unexpected errors, and reports other failures in its result. */
   readonly run: (job: QueueJob, trigger: string, trace?: string) => Promise<ReconcileResult>;
   readonly later?: Later;
 }
 
-/** After so many times without news the API is read all the same: it may tell of something that no event did. */
+/**
+ * Every this many requeues, a full reconcile runs even if polling the members has found no change. Kubernetes
+ * objects may have changed without an event.
+ */
 const MOST_PEEKS = 10;
-/** Milliseconds. */
+/** The timeout for one poll of a Mysql's members, in milliseconds. */
 const PEEK_DEADLINE = 2_000;
-/** Peeks that may run while reconciles have all workers. */
+/** The number of polls of members that may run even when reconciles occupy all workers. */
 const RESERVED_PEEKS = 2;
 
 interface Waiting {
@@ -36,17 +40,20 @@ interface Waiting {
 
 interface Entry {
   readonly job: QueueJob;
-  /** The next reconcile, if one is wanted and has not begun; `trigger` and `trace` are of the first event that asked for it. */
+  /**
+   * The next reconcile, if one is requested and has not started. Its `trigger` and `trace` come from the
+   * first event that requested it.
+   */
   waiting: Waiting | undefined;
   running: boolean;
   requeues: RequeueCounts;
-  /** Times in a row that only the members were asked. */
+  /** The number of requeues since the last full reconcile that have only polled the members. */
   peeks: number;
-  /** Cancels the planned requeue. */
+  /** Cancels the scheduled requeue. */
   callOff: (() => void) | undefined;
 }
 
-/** A requeue that is due, and asks the members alone. */
+/** A due requeue that only polls the members for changes, instead of running a full reconcile. */
 interface Peek {
   readonly entry: Entry;
   readonly last: LastReconcile;
@@ -69,19 +76,22 @@ export class Queue {
     this.#later = options.later ?? onTheClock;
   }
 
-  /** Resolves with the first reconcile that begins after this call. All events of a Mysql that wait for its next reconcile share that reconcile. */
+  /**
+   * Queues a job, and resolves with the result of its first run that starts after this call. All calls that
+   * wait for the same job share that run.
+   */
   enqueue(job: QueueJob, trigger: string, trace?: string): Promise<ReconcileResult> {
     const entry = this.#entry(job);
     entry.requeues = NO_REQUEUES;
     return this.#want(entry, trigger, trace);
   }
 
-  /** Passes that run or wait for a place. */
+  /** The number of jobs that are running or waiting for a worker. */
   get size(): number {
     return this.#workers.size;
   }
 
-  /** Plans no more requeues; resolves when no reconcile runs and none waits. */
+  /** Stops scheduling requeues, and resolves once no job is running or waiting. */
   async drain(): Promise<void> {
     this.#closing = true;
     for (const entry of this.#entries.values()) entry.callOff?.();
@@ -119,7 +129,7 @@ export class Queue {
 
   #fillPlaces(): void {
     for (let entry = this.#workers.take(); entry; entry = this.#workers.take()) void this.#run(entry);
-    // Each peek has a connection to every member, so they too are limited. No reconcile waits for one
+    // Polls are limited too, because each connects to every member. They take no worker from the reconciles.
     while (this.#peeks.busy < Math.max(RESERVED_PEEKS, this.#workers.idle)) {
       const peek = this.#peeks.take();
       if (!peek) return;
@@ -159,7 +169,10 @@ export class Queue {
     entry.callOff = this.#later(next.after, () => this.#reconcileOrPeek(entry, result));
   }
 
-  /** Asks the members first, when the last reconcile can. A whole reconcile follows on news, and now and then without. */
+  /**
+   * Handles a due requeue. If the last reconcile allows it, the members are polled first, and a full
+   * reconcile follows only after a change or on reaching MAX_POLLS.
+   */
   #reconcileOrPeek(entry: Entry, last: LastReconcile): void {
     entry.peeks += 1;
     if (!last.hasNews || entry.peeks >= MOST_PEEKS) {
@@ -178,7 +191,7 @@ export class Queue {
     const { entry, last } = peek;
     const hasNews = await last.hasNews?.(AbortSignal.timeout(PEEK_DEADLINE)).catch(() => true);
     this.#peeks.release(namespaceOfJob(entry.job));
-    // an event that came meanwhile has its own reconcile
+    // An event that arrived during the poll has cancelled it, and has queued a reconcile already.
     if (!peek.isCalledOff) {
       if (hasNews) this.#reconcileAgain(entry);
       else this.#requeue(entry, last);
@@ -187,7 +200,7 @@ export class Queue {
   }
 
   #reconcileAgain(entry: Entry): void {
-    // nobody awaits this reconcile, and its failure is in the log
+    // Ignore a failure, because no sender waits for this reconcile and the failure has already been logged.
     this.#want(entry, 'look again').catch(() => undefined);
   }
 

@@ -6,7 +6,10 @@ import type { ReconcileResult } from './result.ts';
 
 type RunJob = (job: QueueJob, signal: AbortSignal) => Promise<ReconcileResult>;
 
-/** What the queue calls for each reconcile. `deadline`: in milliseconds; without it, a cluster that hangs would keep its place for ever. */
+/**
+ * Wraps `run` with a timeout of `deadline` milliseconds and a log line for each job. Without the timeout, a
+ * Mysql that hangs would occupy a worker forever.
+ */
 export function logged(run: RunJob, log: Logger, deadline: number) {
   return async (job: QueueJob, trigger: string, trace?: string): Promise<ReconcileResult> => {
     const started = performance.now();

@@ -16,7 +16,7 @@ const converged: ReconcileResult = {
 const underWay: ReconcileResult = { ...converged, state: 'Joining', again: true };
 const failing: ReconcileResult = { ...converged, failure: new Retryable('conflict') };
 
-/** The pauses before each requeue when every reconcile ends like this one. */
+/** Returns the delay before each requeue if every reconcile ends with `result`. */
 function pausesOf(result: ReconcileResult): number[] {
   const pauses: number[] = [];
   let so: RequeueCounts = NO_REQUEUES;

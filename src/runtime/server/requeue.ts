@@ -1,18 +1,22 @@
 /**
- * How often the function reconciles a Mysql again without an event. Such requeues only follow a change while the function's pod runs anyway.
- * Their number is limited: when a change takes longer, notifications and the resync wake the function.
+ * Decides whether and when to reconcile a Mysql again without an event. Requeues only track a change in
+ * progress while the reconciler's pod is running anyway, and their number is limited. If a change takes
+ * longer, notifications and the resync wake the reconciler.
  */
 import type { Failure } from '../../errors.ts';
 import type { ReconcileResult } from './result.ts';
 
 export interface RequeuePolicy {
-  /** Milliseconds from the reconcile of an event to the first requeue after it. */
+  /** The delay between an event's reconcile and the first requeue, in milliseconds. */
   readonly requeueAfter: number;
-  /** The most requeues in a row without an event in between. */
+  /** The maximum number of consecutive requeues without an event. */
   readonly maxRequeues: number;
 }
 
-/** What a planned requeue keeps of its reconcile. Not the error: its stack holds on to all that was observed. */
+/**
+ * The part of a reconcile's result that a scheduled requeue retains. It omits the Error object, whose stack
+ * would keep all observed state in memory.
+ */
 export interface LastReconcile extends Pick<ReconcileResult, 'again' | 'writes'> {
   readonly failure: Pick<Failure, 'name'> | undefined;
   readonly isUrgent?: true | undefined;
@@ -33,40 +37,46 @@ export const forRequeue = ({
   hasNews,
 });
 
-/** What happened since the last event. */
+/** The counts of a Mysql's requeues and failed reconciles since its last event. */
 export interface RequeueCounts {
   readonly requeues: number;
-  /** Passes in a row that failed Retryable. */
+  /** The number of consecutive reconciles that failed with a Retryable error. */
   readonly failures: number;
-  /** Passes in a row that changed nothing and failed Permanent. */
+  /** The number of consecutive reconciles that wrote nothing and failed with a Permanent error. */
   readonly refusals: number;
 }
 
 export interface NextRequeue extends RequeueCounts {
-  /** Milliseconds until this requeue. */
+  /** The delay until this requeue, in milliseconds. */
   readonly after: number;
 }
 
 export const NO_REQUEUES: RequeueCounts = { requeues: 0, failures: 0, refusals: 0 };
 
 /**
- * How often the function itself tries a failed reconcile again. Mostly the sender of the event does that. But a requeue has no sender, and a reconcile
- * may fail after its event was answered.
+ * The maximum number of times that the queue retries a failed reconcile. Usually the event's sender retries,
+ * but a requeue has no sender, and a reconcile may fail after the response was sent.
  */
 const MOST_FAILURES = 3;
 /**
- * After this many reconciles that changed nothing while something was refused, the function stops requeueing: most likely the change cannot go on
- * without what was refused. If it can, there was time enough for a failover, and events still wake the function.
+ * Requeues stop after this many consecutive reconciles that wrote nothing and failed with a Permanent error,
+ * because the change probably depends on the rejected request. If it does not, the limit leaves enough time
+ * for a failover, and events still wake the reconciler.
  */
 const MOST_REFUSALS = 60;
-/** Factor from one pause to the next: half a second grows to five seconds in about 150 requeues, which take five minutes. */
+/**
+ * The backoff factor between requeues. It grows 0.5 s to 5 s over about 150 requeues, which take five
+ * minutes.
+ */
 const GROWTH = 1.015;
 const MAX_PAUSE_MS = 5_000;
 
-/** Milliseconds. Such requeues are not counted. */
+/**
+ * The requeue delay while clients are waiting, in milliseconds. Such requeues do not count towards the limit.
+ */
 const URGENT = 50;
 
-/** The next requeue after `result`; undefined when the function can wait for the next event. */
+/** Returns the delay and the updated counts for the next requeue, or undefined to wait for the next event. */
 export function nextRequeue(
   result: LastReconcile,
   so: RequeueCounts,

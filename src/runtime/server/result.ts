@@ -1,23 +1,24 @@
-/** What the server knows of a reconcile, whatever that looks at and does. */
+/** Defines the result that a reconcile or an archiver run returns to the server and its queue. */
 import type { Failure } from '../../errors.ts';
 
 export interface ReconcileResult {
-  /** One word for what the reconcile has found, for the log. */
+  /** The state that the reconcile has found, as one word for the log. */
   readonly state: string;
   readonly message: string;
-  /** Uid of the Mysql that was looked at; undefined when Gone. */
+  /** The UID of the reconciled Mysql, or undefined if it is gone or could not be read. */
   readonly uid: string | undefined;
-  /** Writes that reached their destination, failed ones not counted. */
+  /** The number of successful writes that the reconcile has made. */
   readonly writes: number;
-  /** True when something is under way or was just changed: requeue soon. */
+  /** True to request a requeue soon, because a change is in progress or was just made. */
   readonly again: boolean;
-  /** Clients wait for what is under way: requeue at once. */
+  /** True to request an immediate requeue, because clients are waiting for the change in progress. */
   readonly isUrgent?: true;
   /**
-   * Asks the members alone whether another reconcile would find anything new. Present when this reconcile changed nothing and waits for members that
-   * all have an address: then most requeues need not read the API.
+   * Polls only the members, and returns true if another reconcile would find a change. It is present if this
+   * reconcile changed nothing and waits for members that all have an address. Most requeues then need no
+   * request to the Kubernetes API.
    */
   readonly hasNews?: (signal: AbortSignal) => Promise<boolean>;
-  /** The first failure; the rest of the work was tried all the same. */
+  /** The first failure of the reconcile. The remaining work was still attempted. */
   readonly failure: Failure | undefined;
 }

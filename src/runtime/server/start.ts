@@ -1,4 +1,7 @@
-/** The function as a server. When it is closed, it finishes the reconciles that have begun. */
+/**
+ * Starts the HTTP server and the work queue of the reconciler or the archiver, and shuts them down
+ * gracefully.
+ */
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Logger } from 'pino';
@@ -22,11 +25,14 @@ export interface ServerOptions
   /** Runs a scan of all Mysqls. A server without it, such as the archiver, ignores requests for a scan. */
   readonly scan?: (job: ScanJob, signal: AbortSignal) => Promise<ReconcileResult>;
   readonly log: Logger;
-  /** TCP port; 0 lets the kernel choose. */
+  /** The TCP port to listen on. 0 lets the kernel choose one. */
   readonly port: number;
-  /** Undefined: listen on all interfaces, as a container must. */
+  /** The address to listen on. By default the server listens on all interfaces, as it must in a container. */
   readonly host?: string;
-  /** These three are in milliseconds. */
+  /**
+   * The maximum time that a sender waits for its response. It and the two deadlines below are in
+   * milliseconds.
+   */
   readonly replyBudget: number;
   readonly reconcileDeadline: number;
   readonly drainDeadline: number;
@@ -35,15 +41,19 @@ export interface ServerOptions
 
 export interface RunningServer {
   readonly port: number;
-  /** As an event about this Mysql would. */
+  /** Queues a reconcile of the Mysql, as if an event about it had arrived. */
   enqueue(ref: MysqlRef, trigger: string): void;
-  /** Takes no more events and waits for the reconciles that run or wait, at most for the drain deadline; true when all ended in time. */
+  /**
+   * Stops accepting events, and waits for running and queued reconciles until the drain deadline. Returns
+   * true if all of them ended in time.
+   */
   close(): Promise<boolean>;
 }
 
 /**
- * Longer than the 90 s of Knative's proxies, so that the proxy closes an idle connection first. If the server did, it could close the
- * connection just when the proxy sends a request on it, and that request would be lost.
+ * The timeout for idle HTTP connections. It exceeds the 90 s of Knative's proxies, so that the proxy closes
+ * first. Otherwise the server could close a connection just as the proxy sends a request, which would be
+ * lost.
  */
 const KEEP_ALIVE_MS = 120_000;
 
@@ -56,7 +66,7 @@ const SCAN_IGNORED: ReconcileResult = {
   failure: undefined,
 };
 
-/** Throws Permanent when it cannot listen on the port. */
+/** Starts the server. Throws Permanent if it cannot listen on the port. */
 export async function startServer(options: ServerOptions): Promise<RunningServer> {
   const { log, port, host, reconcile, scan = async () => SCAN_IGNORED } = options;
   const run = (job: QueueJob, signal: AbortSignal): Promise<ReconcileResult> =>
@@ -71,7 +81,8 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     if (closing) response.setHeader('Connection', 'close');
   });
   server.on('request', createApp({ ...options, queue }));
-  // a request that is not HTTP, or has too many headers: Node would answer 408 or 431, and the function promises only the codes in outcome.ts
+  // Respond with 400 to a request that is not valid HTTP or has too many headers. Node would send 408 or 431,
+  // but the server uses only the status codes in outcome.ts.
   server.on('clientError', (_error, socket) => {
     if (socket.writable)
       socket.end('HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Length: 0\r\n\r\n');
@@ -87,14 +98,14 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   const close = async (): Promise<boolean> => {
     closing = true;
     const answered = new Promise<void>((resolve) => server.close(() => resolve()));
-    // a connection that is kept alive would keep the server open
+    // Close each connection after its response, because a keep-alive connection would keep the server open.
     for (const response of unanswered) if (!response.headersSent) response.setHeader('Connection', 'close');
     const draining = Promise.all([queue.drain(), answered]).then(() => true);
     const drained = await withTimeout(draining, options.drainDeadline, false);
     server.closeAllConnections();
     return drained;
   };
-  // the failure of a reconcile is in the log
+  // Ignore a failure of the reconcile, because it has already been logged.
   const enqueue = (ref: MysqlRef, trigger: string): void =>
     void queue.enqueue(reconcileJob(ref), trigger).catch(() => undefined);
   return { port: (server.address() as AddressInfo).port, enqueue, close };

@@ -1,7 +1,14 @@
-/** Calls `run` after `ms` milliseconds, and returns a function that cancels that. Tests pass a version with their own time. */
+/** Defines the timer that the server and its queue use, so that tests can replace it. */
+
+/**
+ * Calls `run` after `ms` milliseconds, and returns a function that cancels the call. Tests pass an
+ * implementation with a simulated clock.
+ */
 export type Later = (ms: number, run: () => void) => () => void;
 
-/** Does not keep the process alive: a requeue that is only planned must not delay its end. */
+/**
+ * The real timer. It does not keep the process alive, because a scheduled requeue must not delay the exit.
+ */
 export const later: Later = (ms, run) => {
   const timer = setTimeout(run, ms).unref();
   return () => clearTimeout(timer);

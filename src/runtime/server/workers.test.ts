@@ -48,7 +48,7 @@ for (const [name, config] of Object.entries({
       }
     });
 
-/** Adds a task for each letter, which is also its namespace. Gives those that start. */
+/** Adds a task for each letter, which is also its namespace. Returns the letters of the tasks that start. */
 function started(workers: Workers<string>, letters = ''): string {
   for (const letter of letters) workers.add(letter, letter);
   const task = workers.take();

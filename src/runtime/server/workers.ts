@@ -1,16 +1,16 @@
 /** Shares the workers among namespaces, so that the stalled work of one does not hold up the others. */
 
 export interface WorkerLimits {
-  /** Workers that any namespace may fill. */
+  /** The number of shared workers, all of which one namespace may occupy. */
   readonly concurrency: number;
-  /** Further workers, only for namespaces that have none. Default: 0. */
+  /** The number of additional workers for namespaces that have no running task. The default is 0. */
   readonly reservedWorkers?: number;
 }
 
 export class Workers<Task> {
   readonly #shared: number;
   readonly #all: number;
-  /** By namespace, in the order of their turns. No list is empty. */
+  /** The waiting tasks by namespace, with the namespaces in round-robin order. No list is empty. */
   readonly #waiting = new Map<string, Task[]>();
   /** The namespace of each busy worker. */
   readonly #busy: string[] = [];
@@ -21,7 +21,7 @@ export class Workers<Task> {
     this.#all = concurrency + reservedWorkers;
   }
 
-  /** Tasks that run or wait. */
+  /** The number of tasks that are running or waiting. */
   get size(): number {
     return this.#size;
   }
@@ -30,7 +30,7 @@ export class Workers<Task> {
     return this.#busy.length;
   }
 
-  /** Workers without a task, the reserved ones included. */
+  /** The number of workers without a task, including the reserved ones. */
   get idle(): number {
     return this.#all - this.#busy.length;
   }
@@ -42,7 +42,9 @@ export class Workers<Task> {
     this.#size += 1;
   }
 
-  /** A task that may start now. It has a worker until `release`. */
+  /**
+   * Returns the next task that may start now, if any. The task occupies a worker until `release` is called.
+   */
   take(): Task | undefined {
     if (this.#busy.length >= this.#all) return undefined;
     const next = this.#leastServed();
