@@ -6,7 +6,7 @@ import { eventsIn, Refused } from './answers.ts';
 
 const MOST = 2 ** 24 - 1;
 
-/** The packets for one answer, as a server sends them. */
+/** Splits one payload into packets, as a server sends them. */
 function framed(answer: Buffer): Buffer {
   const packets: Buffer[] = [];
   for (let at = 0; ; at += MOST) {

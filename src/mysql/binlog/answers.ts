@@ -1,23 +1,30 @@
 /**
- * Takes the events out of what a server answers to a dump. The driver would put each event together first, and a row may have a gigabyte.
- * Source of the format: MySQL's documentation of its protocol, "MySQL Packets" and "COM_BINLOG_DUMP_GTID".
+ * Extracts the binlog events from the packets that a server sends in response to a binlog dump request. The
+ * driver is bypassed because it would buffer each event whole, and a row can be a gigabyte long.
+ *
+ * The format is in MySQL's protocol documentation, under "MySQL Packets" and "COM_BINLOG_DUMP_GTID".
  */
 
-/** A packet begins with its length (3 bytes) and its number (1). One of this length goes on in the next one. */
+/**
+ * The maximum payload length of a packet. A payload of this length continues in the next packet. Each packet
+ * begins with a header that holds its length (3 bytes) and its sequence number (1 byte).
+ */
 const FULL = 0xffffff;
 const FRAME = 4;
-/** The first byte of an answer. An event follows the first of these. */
+/** The first payload byte of a packet that carries a binlog event. 0xfe marks the end of the dump instead. */
 const EVENT = 0x00;
 const END = 0xfe;
-/** Bytes of a packet without an event, which is held until it is whole. */
+/** The maximum size of an error or EOF packet. Unlike events, these packets are buffered until complete. */
 const MOST_PACKET_BYTES = 64 * 1024;
 
-/** What the server has refused, with the number that mysql2 would give it. */
+/** An error packet that the server sent during a dump. It has `errno`, like the errors of mysql2. */
 export class Refused extends Error {
   override readonly name = 'Refused';
   readonly errno: number;
 
-  /** `packet`: 0xff, number (2 bytes), `#` and five letters of the SQL state, text. */
+  /**
+   * Parses an error packet: 0xff, the error number (2 bytes), `#`, the SQL state (5 bytes) and the message.
+   */
   constructor(packet: Buffer) {
     super(packet.toString('utf8', 9));
     this.errno = packet.readUInt16LE(1);
@@ -25,17 +32,17 @@ export class Refused extends Error {
 }
 
 /**
- * The events, one after the other, up to the end that the server tells. Throws Refused, or when the server falls silent before. Reuses the chunks
- * that it gets.
+ * Yields the bytes of the binlog events without their packet headers, until the server sends EOF. Modifies
+ * the input chunks in place. Throws DumpError for an error packet, and Error if the stream ends before EOF.
  */
 export async function* eventsIn(answers: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let held: Buffer = Buffer.alloc(0);
-  /** Bytes of the current packet that are still to come. */
+  /** The number of bytes of the current packet that have not been read yet. */
   let ahead = 0;
   let goesOn = false;
   for await (const chunk of answers) {
     const data = held.length > 0 ? Buffer.concat([held, chunk]) : chunk;
-    // the events move together over the frames between them
+    // Compact the buffer in place, by copying the event bytes over the packet headers between them.
     let from = 0;
     let to = 0;
     for (;;) {

@@ -1,4 +1,4 @@
-/** What a dump makes of a log. Logs of real servers: test/mysqld/backup/binlog.test.ts. */
+/** Tests dumps against a fake server. test/mysqld/backup/binlog.test.ts covers the logs of real servers. */
 import assert from 'node:assert/strict';
 import { buffer } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
@@ -22,7 +22,7 @@ const rotateTo = (file: string) => eventOf(BEGINS.rotate, Buffer.from(`\x04\0\0\
 const HEARTBEAT = eventOf(BEGINS.heartbeat, Buffer.from('some transactions were skipped'));
 const refusal = (text: string) => Buffer.from(`\xff\xd4\x04#HY000${text}`, 'latin1');
 
-/** Reads from a server that answers with these events, each in a packet of its own, and then with `last`. */
+/** Runs a dump against a fake server that sends each event in its own packet, and then `last`. */
 async function dumped(
   events: readonly Buffer[],
   limit = 1_000_000,

@@ -1,4 +1,4 @@
-/** What a member's log has beyond a set of transactions, as a binlog file. */
+/** Streams the transactions of a member's binary log that are not in a given GTID set, as one binlog file. */
 
 import type { GtidSet } from '../gtid.ts';
 import type { Target } from '../sql/connect.ts';
@@ -10,37 +10,49 @@ import { Scanner } from './scanner.ts';
 import { lengthIn, type Transaction, transactionIn } from './transaction.ts';
 import { type Unsafe, unsafeIn } from './unsafe.ts';
 
-/** What a dump has read. */
+/** A summary of the binlog file that a dump has produced. */
 export interface Read {
   readonly added: GtidSet;
-  /** The earliest and the latest commit, in microseconds since 1970, by the clock of the primary. Undefined when there was nothing to read. */
+  /**
+   * `first` and `last` are the earliest and the latest commit time in the file, in microseconds since the
+   * epoch by the primary's clock. Both are undefined if the file has no transaction.
+   */
   readonly first: number | undefined;
   readonly last: number | undefined;
   /** The last transaction in the file. Undefined when there is none. */
   readonly end: { readonly gtid: string; readonly committedAt: number } | undefined;
   /** The last transaction in the file that is unsafe to replay. */
   readonly unsafe?: Unsafe;
-  /** Length of the file. */
+  /** The size of the binlog file in bytes. */
   readonly bytes: number;
-  /** Whether the log has no more. */
+  /**
+   * True if the dump reached the end of the member's binary log, and false if it stopped at the size limit.
+   */
   readonly isEnd: boolean;
-  /** `SELECT @@version` of the server that wrote the log. */
+  /** The MySQL version (`@@version`) of the server that wrote the binary log. */
   readonly server: string;
 }
 
-/** The member has deleted logs with transactions that are wanted, or was cloned after them. Another member may still have them. */
+/**
+ * Thrown if the member's binary log lacks requested transactions, because the member has purged them or was
+ * cloned after them. Another member may still have them.
+ */
 export class Purged extends Error {
   override readonly name = 'Purged';
 }
 
-/** The number of every error that ends a dump. Only its text tells more. */
+/** The MySQL error number for every failed binlog dump. Only the error message distinguishes the causes. */
 const DUMP_FAILED = 1236;
-/** Of the GTIDs in one file, which stay in memory. A group's log has a few. */
+/**
+ * The maximum number of intervals in the GTID set of one file, which is held in memory. A group's binary log
+ * normally has only a few.
+ */
 const MOST_INTERVALS = 10_000;
 
 /**
- * All transactions that `have` lacks, from one member, as a binlog file: whole ones, up to the end that the log has now, or to the end of the
- * transaction in which the file reaches `limit` bytes. When there are none, there is not a single chunk.
+ * Streams the transactions that are not in the GTID set `have` from one member, as a binlog file. The file
+ * holds only whole transactions. It ends at the current end of the member's log, or after the transaction in
+ * which it reaches `limit` bytes. If there is no such transaction, the dump yields no chunks.
  */
 export class Dump {
   readonly #target: Target;
@@ -52,17 +64,20 @@ export class Dump {
     (event) => this.#sees(event),
   );
   readonly #added = new GrowingSet();
-  /** Bytes up to the end of the newest transaction. */
+  /** The scanner's byte count at which the current transaction will be complete. */
   #least = 0;
   #first: number | undefined;
   #last: number | undefined;
   #end: Transaction | undefined;
   #unsafe: Unsafe | undefined;
-  /** What the member tells at the beginning of each log, of the one that is being read. */
+  /**
+   * The rotate, format description and previous-GTIDs events with which the member began the log file that is
+   * being read.
+   */
   #rotate = NOTHING;
   #format = NOTHING;
   #previousGtids = NOTHING;
-  /** The beginning of the file. Nothing as long as there is no transaction. */
+  /** The header of the output file. It is empty until the first transaction arrives. */
   #head = NOTHING;
   #isFull = false;
   #isEnd = false;
@@ -74,7 +89,7 @@ export class Dump {
     this.#signal = signal;
   }
 
-  /** To be called once. Throws Purged, Retryable or Permanent. */
+  /** Yields the bytes of the binlog file. Call it only once. Throws Purged, Retryable or Permanent. */
   async *chunks(): AsyncGenerator<Uint8Array> {
     let isBegun = false;
     try {
@@ -87,7 +102,8 @@ export class Dump {
         if (this.#isFull) return;
       }
       this.#scanner.end();
-      // a member that is told to stop the dump (KILL QUERY) does so between two events, and says that this was the end of its log
+      // After KILL QUERY, the server ends the dump between any two events and sends a normal EOF. So check
+      // that the last transaction is complete.
       if (this.#scanner.bytes < this.#least) throw new Error('it has stopped within a transaction');
       this.#isEnd = true;
     } catch (error) {
@@ -97,7 +113,7 @@ export class Dump {
     }
   }
 
-  /** To be called after the last chunk. */
+  /** Returns a summary of the binlog file. Call it after the last chunk has been read. */
   result(): Read {
     return {
       added: this.#added.set,
@@ -128,8 +144,9 @@ export class Dump {
         if (!isBegun) this.#head = Buffer.concat([MAGIC, this.#format, this.#previousGtids, this.#rotate]);
         this.#note(event);
         return true;
-      // Each log numbers its transactions anew, and by these numbers a replay knows which of them may run at the same time. Without the rotate
-      // event, it would compare them with those of another log, and change rows before they are there
+      // Keep rotate events. Sequence numbers restart in each log file, and a replay uses them to decide which
+      // transactions may run in parallel. Without the rotate event, a replay would compare numbers from
+      // different files, and could update rows before they are inserted.
       case BEGINS.rotate:
         this.#rotate = event;
         return isBegun;

@@ -1,6 +1,8 @@
 /**
- * What this program must know about the events of a binary log. Each begins with 19 bytes: time (4), type (1), server_id (4), length with
- * these bytes (4), position (4), flags (2). All numbers are little-endian. Source: MySQL's libs/mysql/binlog/event.
+ * Defines the layout and the types of the binlog events that the operator reads.
+ *
+ * Each event has a header of 19 bytes: timestamp (4), type (1), server_id (4), length including the header
+ * (4), position (4) and flags (2). All numbers are little-endian. Source: MySQL's libs/mysql/binlog/event.
  */
 
 /** The first bytes of every binlog file. */
@@ -11,7 +13,10 @@ export const TYPE_AT = 4;
 export const SERVER_ID_AT = 5;
 export const LENGTH_AT = 9;
 
-/** The events that begin something. Every other event belongs to the transaction before it. */
+/**
+ * The type codes of boundary events, which either start a transaction or lie outside any transaction. Every
+ * other event belongs to the transaction that was started last.
+ */
 export const BEGINS = {
   stop: 3,
   rotate: 4,
@@ -20,11 +25,11 @@ export const BEGINS = {
   transaction: 33,
   previousGtids: 35,
   newHeartbeat: 41,
-  /** Since 8.3, for GTIDs with a tag. */
+  /** Starts a transaction whose GTID has a tag (MySQL 8.3 and later). */
   taggedTransaction: 42,
 } as const;
 
-/** The events of a transaction that tell of changes in words, and not as rows. */
+/** The type codes of events that record a change as a statement or an incident, instead of as rows. */
 export const TELLS = { query: 2, loadData: 18, incident: 26 } as const;
 
 export const typeOf = (event: Buffer): number | undefined => event[TYPE_AT];
@@ -32,13 +37,15 @@ export const typeOf = (event: Buffer): number | undefined => event[TYPE_AT];
 export const isTransaction = (event: Buffer): boolean =>
   typeOf(event) === BEGINS.transaction || typeOf(event) === BEGINS.taggedTransaction;
 
-/** `SELECT @@version` of the server that wrote this format event. */
+/** Returns the MySQL version (`@@version`) of the server that wrote a format description event. */
 export const versionIn = (event: Buffer): string =>
   event.toString('latin1', HEADER + 2, HEADER + 52).replace(/\0+$/, '');
 
 const VIEW_CHANGE = 37;
 
-/** Whether this beginning of a binlog file has a change of the group's view. */
+/**
+ * True if `file`, which holds the first bytes of a binlog file, has a Group Replication view change event.
+ */
 export function hasViewChange(file: Buffer): boolean {
   for (
     let at = MAGIC.length;

@@ -1,4 +1,7 @@
-/** A GTID set that grows by one transaction at a time. Logs hold them nearly in order, so each is next to the last ones. */
+/**
+ * Builds a GTID set one transaction at a time. A binary log holds GTIDs nearly in order, so the search for
+ * the right interval starts at the end.
+ */
 import type { GtidSet } from '../gtid.ts';
 
 export class GrowingSet {

@@ -8,28 +8,35 @@ import { eventsIn } from './answers.ts';
 import { dumpRequest } from './request.ts';
 import { spokenOn } from './timeout.ts';
 
-/** The server ends an earlier reader with the same id, so each takes another one. Members have small ones. */
+/**
+ * The range from which each dump draws a random server_id, because the server disconnects an earlier reader
+ * with the same id. The ids of members are below this range.
+ */
 const SERVER_IDS = [2 ** 31, 2 ** 32] as const;
-/** Milliseconds. A server that looks for the first event reads a gigabyte of its log in a few seconds. */
+/**
+ * How long to wait for data from the server, in milliseconds. A server sends nothing while it searches for
+ * the first event, but it scans a gigabyte of its log in a few seconds.
+ */
 const SILENCE = 30_000;
 
 /**
- * The events of all logs with transactions that `have` lacks, without those transactions that it has, up to the end that the log has now. The
- * connection ends with the last event, or when no more of them are asked for.
+ * Yields the member's binlog events up to the current end of its log, skipping the transactions in `have`.
+ * The connection closes after the last event, or when the caller stops iterating.
  */
 export async function* eventsOf(target: Target, have: GtidSet, signal: AbortSignal): AsyncGenerator<Buffer> {
   using server = await Session.open({ ...sessionOptionsOf(target, signal), timeout: SILENCE });
   const { socket } = server.driver;
   try {
     addAbortSignal(signal, socket);
-    // a reader that does not say that it knows checksums is refused. Before 8.0.26, servers know only the second name
+    // The server rejects a reader that has not declared support for checksums. Servers before 8.0.26 know
+    // only @master_binlog_checksum.
     await server.query("SET @source_binlog_checksum = 'CRC32', @master_binlog_checksum = 'CRC32'");
-    // from here on, the driver sees nothing of what comes
+    // Detach the driver from the socket, so that the dump can be read directly.
     socket.removeAllListeners('data');
     socket.write(dumpRequest(have, randomInt(...SERVER_IDS)));
     yield* eventsIn(spokenOn(socket, SILENCE));
   } finally {
-    // a server that is busy sending does not listen to a goodbye
+    // Destroy the socket, because a server that is busy sending would not read a COM_QUIT.
     socket.destroy();
   }
 }

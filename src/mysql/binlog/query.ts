@@ -1,15 +1,21 @@
-/** Reads a query event: a statement that is logged as text. Source of the format: MySQL's libs/mysql/binlog/event/statement_events.h. */
+/**
+ * Parses a binlog query event, which holds a statement as text. The format is in MySQL's
+ * libs/mysql/binlog/event/statement_events.h.
+ */
 import { HEADER, LENGTH_AT } from './events.ts';
 
 export interface Query {
-  /** The current database. Empty: there was none. */
+  /** The session's default database, or an empty string if it had none. */
   readonly database: string;
   readonly text: string;
-  /** Only the beginning of the text was read. */
+  /** True if `text` is only the beginning of the statement. */
   readonly isCut: boolean;
-  /** DDL that was committed together with its event. Only InnoDB can do that, so it involved no table of another engine. */
+  /**
+   * True for atomic DDL, which commits together with its binlog event. Only InnoDB supports atomic DDL, so
+   * the statement involved no table of another engine.
+   */
   readonly isAtomic: boolean;
-  /** False under NO_BACKSLASH_ESCAPES. */
+  /** False if the statement ran with the SQL mode NO_BACKSLASH_ESCAPES. */
   readonly backslashEscapes: boolean;
 }
 
@@ -19,7 +25,7 @@ const VARIABLES_AT = HEADER + 13;
 const CHECKSUM = 4;
 
 const CODE = { sqlMode: 1, timeZone: 5, catalog: 6, invoker: 11, databases: 12, ddlXid: 17 } as const;
-/** Bytes of the other status variables that precede `ddlXid`, by their code. */
+/** The sizes in bytes of the fixed-length status variables that can precede `ddlXid`, by their type code. */
 const FIXED: Readonly<Record<number, number>> = {
   0: 4,
   1: 8,
@@ -32,11 +38,13 @@ const FIXED: Readonly<Record<number, number>> = {
   13: 3,
   16: 1,
 };
-/** In place of their number: too many databases to name them. */
+/** The database count that a query event carries when it affects too many databases to list their names. */
 const UNNAMED = 254;
 const NO_BACKSLASH_ESCAPES = 1 << 20;
 
-/** `event`: the whole of it, or enough to reach its text. */
+/**
+ * Parses a query event. The buffer may be truncated, as long as it reaches the start of the statement text.
+ */
 export function queryIn(event: Buffer): Query {
   const databaseAt = VARIABLES_AT + event.readUInt16LE(VARIABLES_LENGTH_AT);
   const databaseEnd = databaseAt + event.readUInt8(DATABASE_LENGTH_AT);
@@ -55,7 +63,10 @@ export function queryIn(event: Buffer): Query {
   };
 }
 
-/** Infinity after a code whose length is not known. */
+/**
+ * Returns the offset of the status variable after the one at `at`, or Infinity if the length of the one at
+ * `at` is unknown.
+ */
 function nextVariable(event: Buffer, at: number): number {
   const code = event.readUInt8(at);
   const afterText = (from: number): number => from + 1 + event.readUInt8(from);

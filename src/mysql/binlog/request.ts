@@ -1,13 +1,21 @@
-/** COM_BINLOG_DUMP_GTID: asks a server for all transactions that are not in a set. Source of the format: MySQL's documentation of its protocol. */
+/**
+ * Encodes the command COM_BINLOG_DUMP_GTID, which requests all transactions that are not in a GTID set. The
+ * format is in MySQL's protocol documentation.
+ */
 import type { GtidSet } from '../gtid.ts';
 
 const COMMAND = 0x1e;
-/** The dump ends with the log instead of waiting for more (1), and goes by GTIDs (4). */
+/**
+ * The dump flags: 1 ends the dump at the end of the log instead of blocking, and 4 selects events by GTID.
+ */
 const FLAGS = 1 | 4;
-/** Position 4 of a file without a name: the server finds the file. */
+/** The start position in the binlog file. The request names no file, because the server finds it by GTID. */
 const POSITION = 4n;
 
-/** The whole packet. `serverId`: as whom the reader is known. The server ends an earlier reader of the same one. */
+/**
+ * Returns the packet that requests all transactions outside `have`. `serverId` identifies the reader, and the
+ * server disconnects an earlier reader with the same id.
+ */
 export function dumpRequest(have: GtidSet, serverId: number): Buffer {
   const set = encodeGtidSet(have);
   const packet = Buffer.concat([
@@ -22,7 +30,10 @@ export function dumpRequest(have: GtidSet, serverId: number): Buffer {
   return Buffer.concat([uint(3, packet.length), uint(1, 0), packet]);
 }
 
-/** Servers before 8.3 know only the first of the two codings, and no tags. */
+/**
+ * Encodes a GTID set in MySQL's binary format. The tagged format is used only if the set has tags, because
+ * servers before 8.3 do not support it.
+ */
 function encodeGtidSet(set: GtidSet): Buffer {
   const isTagged = [...set.keys()].some((source) => source.includes(':'));
   const count = BigInt(set.size);

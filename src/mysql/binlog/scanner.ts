@@ -1,37 +1,44 @@
-/** Follows the events of a binary log through chunks of any size, and lets through those that are wanted. */
+/** Finds the events in a binlog stream that arrives in chunks of any size, and filters them. */
 import { BEGINS, HEADER, LENGTH_AT, TELLS, TYPE_AT } from './events.ts';
 
 const BEGINNINGS: ReadonlySet<number | undefined> = new Set(Object.values(BEGINS));
 const TELLING: ReadonlySet<number | undefined> = new Set(Object.values(TELLS));
-/** Bytes of an event that begins something. The longest lists the previous GTIDs, in 40 bytes for each server. */
+/**
+ * The maximum number of bytes of one event to buffer. Boundary events must fit, and the largest of them lists
+ * the previous GTIDs, with 40 bytes for each server.
+ */
 const MOST_EVENT_BYTES = 1024 * 1024;
 
-/** An event may have a gigabyte. Only those that begin something are held until they are whole, and they are small. So is the beginning of a statement. */
+/**
+ * A streaming filter for binlog events. An event can be a gigabyte long, so the scanner buffers only boundary
+ * events, which are small, and the beginning of each statement.
+ */
 export class Scanner {
   readonly #wants: (event: Buffer) => boolean;
   readonly #sees: (event: Buffer) => void;
   #passes = true;
-  /** Bytes of the current event that are still to come. */
+  /** The number of bytes of the current event that have not been read yet. */
   #ahead = 0;
-  /** The beginning of an event, held back until there is enough to judge it. */
+  /** The first bytes of an incomplete event, buffered until enough has arrived to inspect the event. */
   #held: Buffer = Buffer.alloc(0);
   #bytes = 0;
 
   /**
-   * `wants` is asked about each event that begins something. Those that belong to it share its fate. `sees` is shown each of TELLS that is let through, or
-   * its first megabyte.
+   * `shouldKeep` is called for each boundary event, and its result also applies to all events up to the next
+   * boundary. `onStatement` is called with the first megabyte of each kept event whose type is in
+   * STATEMENT_EVENTS.
    */
   constructor(wants: (event: Buffer) => boolean, sees: (event: Buffer) => void) {
     this.#wants = wants;
     this.#sees = sees;
   }
 
-  /** Bytes that were let through. While `wants` is asked: those before the event in question. */
+  /** The number of bytes kept so far. During a call of `shouldKeep`, it excludes the event being decided. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** What is let through, in parts of the chunk itself where that is possible. */
+  /** Yields the bytes of `chunk` that belong to kept events, without copying them where possible. */
   *scan(chunk: Buffer): Generator<Buffer> {
     const data = this.#held.length > 0 ? Buffer.concat([this.#held, chunk]) : chunk;
     let from = 0;
@@ -65,7 +72,7 @@ export class Scanner {
     if (this.#passes && at > from) yield data.subarray(from, at);
   }
 
-  /** Throws when the log ends within an event. */
+  /** Marks the end of the stream. Throws if the last event is incomplete. */
   end(): void {
     if (this.#ahead > 0 || this.#held.length > 0) throw new Error('the binary log ends within an event');
   }

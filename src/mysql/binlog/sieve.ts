@@ -1,12 +1,13 @@
-/** Takes transactions out of a binlog file while it streams through. */
+/** Filters the transactions of a binlog file as it streams. */
 import { isTransaction, MAGIC } from './events.ts';
 import { Scanner } from './scanner.ts';
 import { type Transaction, transactionIn } from './transaction.ts';
 import { type Unsafe, unsafeIn } from './unsafe.ts';
 
 /**
- * The same file without the transactions that are not to be kept. `keep` is called once for each, in their order, and `onUnsafe` for what is
- * unsafe to replay in those that are kept. Throws when this is no binlog file, or when it ends within an event.
+ * Yields the binlog file without the transactions for which `keep` returns false. `keep` is called once for
+ * each transaction, in order. `onUnsafe` is called for each event of a kept transaction that is unsafe to
+ * replay. Throws if the input is not a binlog file, or if it ends within an event.
  */
 export async function* sieve(
   file: AsyncIterable<Uint8Array>,

@@ -1,9 +1,12 @@
-/** Gives up a member that has vanished or hangs. The system itself would wait for hours. */
+/**
+ * Reads a socket with an idle timeout, to detect a member that has vanished or hangs. The operating system
+ * alone would wait for hours.
+ */
 import type { Duplex } from 'node:stream';
 
 /**
- * What arrives on the socket. Destroys it when nothing has arrived for `silence` milliseconds. Only the time counts in which somebody waits for the
- * member, and not the time that the reader takes.
+ * Yields the chunks that arrive on the socket, and destroys the socket if a read waits longer than
+ * `timeoutMs`. The time that the caller spends on a chunk does not count.
  */
 export async function* spokenOn(socket: Duplex, silence: number): AsyncGenerator<Buffer> {
   const chunks: AsyncIterator<Buffer> = socket[Symbol.asyncIterator]();

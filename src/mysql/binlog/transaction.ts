@@ -1,13 +1,16 @@
-/** Reads the event with which a transaction begins: which one it is, when and where it was committed, and how long it is. */
+/** Parses the GTID event that starts a transaction, for its GTID, commit time, origin server and length. */
 import { BEGINS, HEADER, SERVER_ID_AT, typeOf } from './events.ts';
 
 export interface Transaction {
-  /** As in a GTID set: `uuid`, or `uuid:tag`. */
+  /** The part of the GTID before the transaction number: `uuid` or `uuid:tag`. */
   readonly source: string;
   readonly number: number;
-  /** Microseconds since 1970, by the clock of the primary that committed it. The same in the logs of all members. */
+  /**
+   * The commit time in microseconds since the epoch, by the clock of the primary that committed the
+   * transaction. It is the same in the logs of all members.
+   */
   readonly committedAt: number;
-  /** server_id of that primary. */
+  /** The server_id of the primary that committed the transaction. */
   readonly origin: number;
 }
 
@@ -16,10 +19,16 @@ export function transactionIn(event: Buffer): Transaction {
   return { source, number, committedAt, origin: event.readUInt32LE(SERVER_ID_AT) };
 }
 
-/** False: it has only rows, and so defines no table. `rbr_only` in the output of mysqlbinlog. */
+/**
+ * False if the GTID event marks its transaction as holding only row events, which rules out DDL. mysqlbinlog
+ * prints that case as `rbr_only=yes`.
+ */
 export const mayHaveStatement = (event: Buffer): boolean => (fieldsOf(event).flags & 1) === 1;
 
-/** Bytes of the whole transaction in this log, with this event. 0: MySQL 5.7 does not tell. */
+/**
+ * Returns the size in bytes of the transaction that a GTID event starts, including that event. Returns 0 for
+ * MySQL 5.7, which does not record the size.
+ */
 export const lengthIn = (event: Buffer): number => fieldsOf(event).length;
 
 type Fields = Omit<Transaction, 'origin'> & { readonly length: number; readonly flags: number };
@@ -27,7 +36,10 @@ type Fields = Omit<Transaction, 'origin'> & { readonly length: number; readonly 
 const fieldsOf = (event: Buffer): Fields =>
   typeOf(event) === BEGINS.taggedTransaction ? tagged(event) : plain(event);
 
-/** Where the fields of an event without a tag lie. A server that got the transaction from another one writes both commit times. */
+/**
+ * The offsets of the fields in an untagged GTID event. A server that replicated the transaction writes two
+ * commit times: its own, and then the original one.
+ */
 const UUID_AT = HEADER + 1;
 const NUMBER_AT = HEADER + 17;
 const TIME_AT = HEADER + 42;
@@ -36,13 +48,13 @@ const TIME_BYTES = 7;
 const plain = (event: Buffer): Fields => ({
   source: uuidFrom(event.toString('hex', UUID_AT, UUID_AT + 16)),
   number: event.readUInt32LE(NUMBER_AT) + event.readUInt32LE(NUMBER_AT + 4) * 2 ** 32,
-  // MySQL 5.7 has only the whole second in which the transaction began
+  // MySQL 5.7 records no commit time, so fall back to the second in which the transaction began.
   committedAt: timeIn(event) || event.readUInt32LE(0) * 1_000_000,
   length: plainLength(event),
   flags: event.readUInt8(HEADER),
 });
 
-/** 0 when the primary did not tell. */
+/** Returns the original commit time of an untagged GTID event in microseconds, or 0 if it has none. */
 function timeIn(event: Buffer): number {
   if (!hasTime(event)) return 0;
   const at = hasOriginal(event) ? TIME_AT + TIME_BYTES : TIME_AT;
@@ -50,10 +62,15 @@ function timeIn(event: Buffer): number {
 }
 
 const hasTime = (event: Buffer): boolean => event.length >= TIME_AT + TIME_BYTES;
-/** The highest bit of the first time tells that there is a second one. */
+/**
+ * True if the original commit time follows the server's own. The highest bit of the first time flags this.
+ */
 const hasOriginal = (event: Buffer): boolean => event.readUInt8(TIME_AT + TIME_BYTES - 1) >= 0x80;
 
-/** It stands behind the times: in one byte up to 250, otherwise in those that follow. */
+/**
+ * Returns the transaction length from an untagged GTID event. The length follows the commit times as a
+ * length-encoded integer: a first byte up to 250 is the value, and a greater one announces more bytes.
+ */
 function plainLength(event: Buffer): number {
   if (!hasTime(event)) return 0;
   const at = TIME_AT + TIME_BYTES * (hasOriginal(event) ? 2 : 1);
@@ -62,19 +79,22 @@ function plainLength(event: Buffer): number {
   return bytes ? event.readUIntLE(at + 1, bytes) : first;
 }
 
-/** By the first byte. After 254 there are eight, but the last two are always zero. */
+/**
+ * The number of bytes to read of a length-encoded integer, by its first byte. Eight bytes follow 254, but the
+ * last two are always zero.
+ */
 const FOLLOWING: Readonly<Record<number, number>> = { 252: 2, 253: 3, 254: 6 };
 
 const uuidFrom = (hex: string): string =>
   `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`;
 
 /**
- * With a tag, the event is a message of numbered fields, and all integers have a variable length. Source: MySQL's libs/mysql/serialization,
- * and `Gtid_event::define_fields`.
+ * Parses a tagged GTID event, which is a sequence of numbered fields with variable-length integers. Source:
+ * MySQL's libs/mysql/serialization and `Gtid_event::define_fields`.
  */
 function tagged(event: Buffer): Fields {
   const message = new Message(event, HEADER);
-  // version of the coding, length, last field that must be understood
+  // Skip the header: the encoding version, the length, and the id of the last mandatory field.
   for (let head = 0; head < 3; head += 1) message.integer();
   let [source, number, time, original, flags] = ['', 0, 0, 0, 0];
   let field = message.integer();
@@ -101,7 +121,10 @@ class Message {
     this.#at = at;
   }
 
-  /** The ones at the low end of the first byte tell how many bytes follow. Signed integers come out doubled. */
+  /**
+   * Reads a variable-length integer. The number of trailing 1 bits in the first byte is the number of bytes
+   * that follow. For a signed field, the result is twice the value.
+   */
   integer(): number {
     const first = this.#event.readUInt8(this.#at);
     const length = 32 - Math.clz32(~first & (first + 1));
@@ -112,7 +135,7 @@ class Message {
     return high * 2 ** (8 - length) + (first >> length);
   }
 
-  /** Each byte is an integer of its own. */
+  /** Reads `count` bytes, each of which is encoded as a variable-length integer. */
   bytes(count: number): Buffer {
     return Buffer.from(Array.from({ length: count }, () => this.integer()));
   }

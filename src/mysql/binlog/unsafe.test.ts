@@ -7,7 +7,10 @@ import { TELLS } from './events.ts';
 import { sieve } from './sieve.ts';
 import { lacksRows, type Unsafe } from './unsafe.ts';
 
-/** The event is that of transaction 2. `size`: of the chunks. */
+/**
+ * Returns the unsafe transactions in a file that has `event` in transaction 2, read in chunks of `size`
+ * bytes.
+ */
 async function foundIn(event: Buffer, size = 1_000, isKept = true): Promise<readonly Unsafe[]> {
   const file = binlogOf({ number: 1 }, { number: 2, event }, { number: 3 });
   const chunks = async function* () {

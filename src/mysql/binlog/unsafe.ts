@@ -1,6 +1,8 @@
 /**
- * Finds what is unsafe to replay: the log has a statement in place of the rows that it wrote, and on a restored backup that statement may write others.
- * A backup has no rows of MEMORY tables and no files from outside, and a replay has its own order of rows without a key.
+ * Detects transactions that are unsafe to replay: the binary log holds a statement instead of the rows that
+ * it wrote, and the statement may write different rows on a restored backup. That can happen because a backup
+ * lacks the rows of MEMORY tables and any external files, and because a replay may store the rows of a table
+ * without a key in another order.
  */
 import { microTimestamp } from '../../api/timestamp.ts';
 import { tokensOf, unquoted } from '../sql/lexer.ts';
@@ -8,7 +10,11 @@ import { TELLS, typeOf } from './events.ts';
 import { type Query, queryIn } from './query.ts';
 import type { Transaction } from './transaction.ts';
 
-/** `lacksRows`: they are known not to be in the log. Otherwise a replay is mostly right, and nobody can tell. */
+/**
+ * The kinds of unsafe transactions, each with its wording for messages. `lacksRows` is true if rows are known
+ * to be missing from the binary log. For the other kinds a replay is usually correct, but that cannot be
+ * verified.
+ */
 const KINDS = {
   engine: { lacksRows: true, did: (table: string) => `changed the engine of ${table}, which was not InnoDB` },
   tablespace: { lacksRows: true, did: (table: string) => `imported a tablespace into ${table}` },
@@ -18,12 +24,14 @@ const KINDS = {
 } as const;
 
 export interface Unsafe {
-  /** A key of KINDS. A later release may write others. */
+  /**
+   * Why the transaction is unsafe, as a key of KINDS. A later release may store kinds that this one lacks.
+   */
   readonly kind: string;
   readonly gtid: string;
-  /** In RFC 3339. */
+  /** The commit time in RFC 3339 format. */
   readonly committedAt: string;
-  /** Not kept in the bucket, whose indexes are not encrypted. */
+  /** The affected table. Its name is not stored in the bucket, because segment indexes are not encrypted. */
   readonly table?: string;
 }
 
@@ -33,14 +41,20 @@ const kindOf = ({ kind }: Unsafe) => Object.entries(KINDS).find(([name]) => name
 
 export const lacksRows = (unsafe: Unsafe): boolean => kindOf(unsafe)?.lacksRows ?? true;
 
-/** To follow the word "transaction". */
+/** Describes an unsafe transaction for a message. The caller puts the word "transaction" before the text. */
 export const whatItDid = (unsafe: Unsafe): string =>
   `${unsafe.gtid}, of ${unsafe.committedAt}, ${kindOf(unsafe)?.did(unsafe.table ?? 'a table') ?? 'is unsafe to replay'}`;
 
-/** A function that writes is logged as SELECT. */
+/**
+ * The first keywords of logged statements that write rows. SELECT is among them, because MySQL logs the call
+ * of a stored function that writes as a SELECT.
+ */
 const WRITES = ['INSERT', 'REPLACE', 'UPDATE', 'DELETE', 'WITH', 'SELECT'];
 
-/** `event`: one of TELLS, or its beginning. Undefined: it is safe. */
+/**
+ * Returns why an event is unsafe to replay, or undefined if it is safe. `event` has a type in
+ * STATEMENT_EVENTS, and may be truncated.
+ */
 export function unsafeIn(event: Buffer, { source, number, committedAt }: Transaction): Unsafe | undefined {
   const finding = findingIn(event);
   return finding && { ...finding, gtid: `${source}:${number}`, committedAt: microTimestamp(committedAt) };
@@ -50,41 +64,53 @@ function findingIn(event: Buffer): Finding | undefined {
   if (typeOf(event) === TELLS.incident) return { kind: 'incident' };
   if (typeOf(event) === TELLS.loadData) return { kind: 'statement' };
   const query = queryIn(event);
-  // nearly all of them
+  // Nearly all query events are a BEGIN, so skip tokenizing for those.
   if (query.text === 'BEGIN') return undefined;
   const rest = tokensOf(query.text, query.backslashEscapes);
   const verb = rest.next().value?.toUpperCase() ?? '';
   if (WRITES.includes(verb)) return { kind: 'statement' };
   if (rest.next().value?.toUpperCase() !== 'TABLE') return undefined;
-  // in row format, CREATE TABLE … SELECT is logged as the definition and its rows
+  // In row format, CREATE TABLE … SELECT is logged as a plain definition followed by rows. A SELECT here
+  // therefore means statement format.
   if (verb === 'CREATE')
     return [...rest].some((token) => /^SELECT$/i.test(token)) ? { kind: 'statement' } : undefined;
   return verb === 'ALTER' ? unsafeAlter([...rest], query) : undefined;
 }
 
-/** `tokens`: from the name of the table on. */
+/**
+ * Returns why an ALTER TABLE is unsafe to replay, or undefined if it is safe. `tokens` starts at the table
+ * name.
+ */
 function unsafeAlter(tokens: readonly string[], query: Query): Finding | undefined {
   const name = tokens.slice(0, tokens[1] === '.' ? 3 : 1).map(unquoted);
   const table = name.length > 1 ? name.join('') : `${query.database}.${name[0]}`;
   const words = tokens.slice(name.length).map(toWord).join(' ');
   if (IMPORTS.test(words)) return { kind: 'tablespace', table };
-  // the text does not tell a conversion from the usual rebuild by ENGINE = InnoDB
+  // A conversion to InnoDB has the same text as an ordinary rebuild with ENGINE = InnoDB. Only the rebuild is
+  // atomic DDL.
   if (!query.isAtomic && (query.isCut || NEW_ENGINE.test(words))) return { kind: 'engine', table };
   return numbersRows(words) ? { kind: 'numbering', table } : undefined;
 }
 
-/** Of what is quoted, only the name of the engine whose rows no restore has can matter. */
+/**
+ * Normalizes a token for keyword matching. Quoted tokens become `?`, except for the engine names MEMORY and
+ * HEAP: a conversion to them is safe, because no restore has the rows of such tables anyway.
+ */
 const toWord = (token: string): string =>
   /^['"`](?!(MEMORY|HEAP).$)/i.test(token) ? '?' : unquoted(token).toUpperCase();
 
 const IMPORTS = /(^|, )IMPORT (PARTITION .* )?TABLESPACE\b/;
-/** ENGINE and SERIAL may also be names, as they are after these. */
+/** A lookbehind that excludes the positions where ENGINE or SERIAL would be an identifier, not a keyword. */
 const NO_NAME = String.raw`(?<!(?:\b(?:ADD|COLUMN|MODIFY|CHANGE|DROP|AFTER|TO|INDEX|KEY|UNIQUE)|\() )`;
 const NEW_ENGINE = new RegExp(String.raw`${NO_NAME}\bENGINE (?:= )?(?!MEMORY\b|HEAP\b)[\w?]`);
-/** Not the table option, which a number follows. */
+/** Matches an AUTO_INCREMENT or SERIAL column definition, but not the table option `AUTO_INCREMENT = n`. */
 const COUNTS = new RegExp(String.raw`\bAUTO_INCREMENT\b(?! (= )?\d)|${NO_NAME}(?<!, )\bSERIAL\b`);
 
-/** Rows are numbered in the order of the primary key. A table that had none has them in the order of their insertion, which is not that of their commit. */
+/**
+ * True if an ALTER TABLE may assign AUTO_INCREMENT values to existing rows in an order that a replay cannot
+ * reproduce. MySQL numbers rows in primary key order. A table without a primary key holds its rows in
+ * insertion order, which differs from commit order.
+ */
 function numbersRows(words: string): boolean {
   if (/\bDROP PRIMARY KEY\b/.test(words)) return false;
   const clauses = words.split(/(?:^|, )(?=(?:ADD|MODIFY|CHANGE) )/).filter((clause) => COUNTS.test(clause));

@@ -1,6 +1,7 @@
 /**
- * Compares the accounts and grants of a group's members, by a digest for each account. A logged statement carries
- * the hash of its password, so equal accounts have equal salts. It is not for a follower and its source.
+ * Compares the accounts and grants of a group's members, using one digest for each account. Replicated
+ * statements carry the password hash, so equal accounts also have equal salts. A follower and its source are
+ * compared by src/mysql/source/accounts.ts instead.
  */
 
 import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
@@ -11,15 +12,18 @@ import { quoteName, quoteText } from '../sql/quote.ts';
 import { all, catchUp, type Servers, WAIT } from './compare-range.ts';
 
 export interface AccountOutcome {
-  /** As `user@host`. */
+  /** The account name, as `user@host`. */
   readonly account: string;
-  /** The copy on which it is not as on the original. */
+  /** The name of the server on which the account differs from the original server. */
   readonly server: string;
-  /** `unknown`: it kept changing. */
+  /** `unknown` means that the account kept changing during the comparison. */
   readonly result: 'different' | 'unknown';
 }
 
-/** Each member sets these by itself: in scripts/lib/accounts.sh, or when its server is upgraded. */
+/**
+ * The accounts that are not compared, because each member sets them locally: in scripts/lib/accounts.sh, or
+ * during a MySQL upgrade.
+ */
 const OWN_ACCOUNTS = [
   ...[OPERATOR_USER, REPLICATION_USER, 'root'].map((user) => `${user}@%`),
   ...['root', 'mysql.sys', 'mysql.session', 'mysql.infoschema'].map((user) => `${user}@localhost`),
@@ -30,7 +34,7 @@ const OWN_ACCOUNTS = [
 const accountIn = (table: string): string =>
   `CAST(CONCAT(${table === 'role_edges' ? "TO_USER, '@', TO_HOST" : "User, '@', Host"}) AS BINARY)`;
 
-/** By grant table: the rows that count. */
+/** The grant tables to compare, each with the SQL condition that selects the rows to include. */
 const TABLES: Readonly<Record<string, string>> = {
   user: 'TRUE',
   db: 'TRUE',
@@ -39,18 +43,23 @@ const TABLES: Readonly<Record<string, string>> = {
   proxies_priv: 'TRUE',
   role_edges: 'TRUE',
   default_roles: 'TRUE',
-  // automatic_sp_privileges go to the creator on the primary, and to the definer on the others
+  // Skip the grants of automatic_sp_privileges. They go to a routine's creator on the primary, but to its
+  // definer on the secondaries.
   procs_priv: `Proc_priv <> 'Execute,Alter Routine' AND ${accountIn('procs_priv')} NOT IN (SELECT CAST(DEFINER AS BINARY) FROM information_schema.ROUTINES)`,
-  // GRANT ALL means the dynamic privileges that each server knows at the time
+  // Skip accounts with SUPER, because GRANT ALL expands to the dynamic privileges that each server knows at
+  // the time.
   global_grants: "(User, Host) NOT IN (SELECT User, Host FROM mysql.user WHERE Super_priv = 'Y')",
 };
 
-/** Without those that tell when and by whom. */
+/** Lists the columns of the grant tables to compare, leaving out timestamps and the grantor. */
 const COLUMNS = `SELECT CONCAT(TABLE_NAME, '.', COLUMN_NAME) FROM information_schema.COLUMNS
   WHERE TABLE_SCHEMA = 'mysql' AND TABLE_NAME IN (${Object.keys(TABLES).map(quoteText)})
   AND DATA_TYPE <> 'timestamp' AND COLUMN_NAME <> 'Grantor'`;
 
-/** Partial revokes are stored in no fixed order. */
+/**
+ * An SQL expression for comparing `User_attributes`. Partial revokes are stored in no fixed order, so only
+ * their length is compared.
+ */
 const ATTRIBUTES = "CONCAT(JSON_REMOVE(User_attributes, '$.Restrictions'), LENGTH(User_attributes))";
 
 async function digestQuery(sessions: readonly Queryable[]): Promise<string> {
@@ -58,7 +67,8 @@ async function digestQuery(sessions: readonly Queryable[]): Promise<string> {
     all(sessions.map(async (db) => (await db.query(sql, QUERY_TIMEOUT)).map(String)));
   const [own = [], ...theirs] = await ask(COLUMNS);
   const common = own.filter((column) => theirs.every((their) => their.includes(column)));
-  // an upgrade grants new dynamic privileges, without the binary log
+  // Dynamic privileges are not compared between different MySQL versions, because an upgrade grants new ones
+  // without writing to the binary log.
   const isMixed = new Set((await ask('SELECT @@version')).flat()).size > 1;
   const selects = Object.entries(TABLES).flatMap(([table, condition]) => {
     const values = common
@@ -72,14 +82,22 @@ async function digestQuery(sessions: readonly Queryable[]): Promise<string> {
     FROM (${selects.join(' UNION ALL ')}) AS grants WHERE who NOT IN (${OWN_ACCOUNTS.map(quoteText)}) GROUP BY who`;
 }
 
-/** A tenant that this group has not set yet. On a follower, each member may lock it at another time. */
+/**
+ * An SQL condition for a tenant account that was copied from another group, and that this group has not set
+ * up yet. Such accounts are not compared, because each member of a follower may lock them at a different
+ * time.
+ */
 const IS_COPIED_TENANT =
   "@@global.read_only AND NOT account->>'$.group' <=> @@global.group_replication_group_name";
 
 const ROUNDS = 3;
 const ROUND_PAUSE_MS = 500;
 
-/** For prepared sessions. An account differs if it does so alike in each round, with the copies caught up. */
+/**
+ * Returns the accounts on which a copy does not match the original server. An account is `different` only if
+ * the same mismatch shows in every attempt, each made after the copies have caught up. The sessions must have
+ * been set up by `prepareSession`.
+ */
 export async function compareAccounts(
   servers: Servers,
   sleep: (milliseconds: number) => Promise<unknown>,

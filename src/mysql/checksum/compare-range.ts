@@ -1,6 +1,9 @@
 /**
- * Compares one range on servers that take writes. It is first read without a lock. Where the results differ a write may be on its way, so that
- * part is narrowed down, and at last read while the original holds back writes to it and the copies have all its transactions.
+ * Compares one key range of a table between servers while writes continue.
+ *
+ * The range is first read without a lock. A mismatch may only be a write that has not replicated yet, so the
+ * range is split to narrow the mismatch down. The remaining part is then read again, while the original
+ * server blocks writes to it and the copies have caught up.
  */
 import { parseGtidSet, subtract, union } from '../gtid.ts';
 import type { Table } from '../sql/catalog.ts';
@@ -17,33 +20,36 @@ export interface Server {
 
 export interface Servers {
   readonly original: Server;
-  /** They replicate from the original, and need its GTIDs. */
+  /** The servers to compare with the original. They must replicate from it and keep its GTIDs. */
   readonly copies: readonly Server[];
 }
 
-/** Says why a table has no result for now. */
+/** Thrown if a table cannot be compared at the moment. The message gives the reason. */
 export class Undecided extends Error {
   override readonly name = 'Undecided';
 }
 
-/** Seconds for the copies to catch up, and the same while writers wait for it. */
+/** How many seconds to wait for the copies to catch up. `locked` applies while a lock blocks writers. */
 export const WAIT = { unlocked: 60, locked: 1 };
-/** Rows that are locked at once, and the parts into which a larger range is cut. */
+/** The maximum number of rows to lock at once, and the number of parts into which a larger range is split. */
 const [MOST_LOCKED, PARTS] = [100, 16];
-/** Rows that are locked at once where the key allows no smaller range. */
+/** The maximum number of rows to lock at once in a range that cannot be split by its key. */
 const MOST_UNCUT = 100_000;
 
 const agree = (sums: readonly Sum[]): boolean => sums.every((sum) => sameSum(sum, sums[0] ?? sum));
 export const addEach = (a: readonly Sum[], b: readonly Sum[]): Sum[] =>
   b.map((sum, at) => addSums(a[at] ?? NO_ROWS, sum));
 
-/** Waits for all, also after a failure, so that no session is still busy afterwards. */
+/** Like Promise.all, but waits for every promise before it rejects, so that no session is left busy. */
 export async function all<Value>(work: readonly Promise<Value>[]): Promise<Value[]> {
   await Promise.allSettled(work);
   return Promise.all(work);
 }
 
-/** Resolves to the transactions of the original once all copies have them. */
+/**
+ * Waits until all copies have applied the original's executed GTID set, and returns that set. Throws
+ * Undecided if a copy takes longer than `seconds`.
+ */
 export async function catchUp({ original, copies }: Servers, seconds: number): Promise<string> {
   const executed = await executedOf(original.db);
   await all(
@@ -59,8 +65,12 @@ export async function catchUp({ original, copies }: Servers, seconds: number): P
 }
 
 /**
- * A sum for each server, the original first. Adds to `differing` the copies that differ at the same transactions, and the others get the sum of
- * the original. One proof is enough for a copy, so that a table that differs throughout is not locked throughout: its later sums prove nothing.
+ * Compares a range, and returns its checksum on each server, the original first. A copy whose rows differ
+ * although it has the same transactions is added to `differing`. The other copies get the original's
+ * checksum.
+ *
+ * A copy that is already in `differing` is not checked under a lock again, so that a table that differs
+ * everywhere is not locked everywhere. The checksums of such a copy are therefore not proof.
  */
 export async function compareRange(
   servers: Servers,
@@ -90,7 +100,7 @@ export async function compareRange(
   let total: Sum[] = [];
   const size = Math.max(MOST_LOCKED, Math.ceil(rows / PARTS));
   for await (const part of ranges(original.db, table, size, range)) {
-    // rows with one value in the usable columns of the key cannot be cut
+    // The range cannot be split if all its rows have the same value in the usable key columns.
     if (part.condition === range.condition) return prove();
     total = addEach(total, await compareRange(servers, table, part, differing));
   }
@@ -101,8 +111,9 @@ export const sumsOf = ({ original, copies }: Servers, table: Table, range: Range
   all([original, ...copies].map(({ db }) => sumOf(db, table, range)));
 
 /**
- * After a failover a copy may be ahead of the original, and then its rows prove nothing. A secondary also commits a little before its primary at
- * times. Transactions from sources that the original does not know, such as the marks of a follower, do not count.
+ * Throws Undecided if a copy has transactions that the original lacks, because a mismatch then proves
+ * nothing. That happens after a failover, or when a secondary commits slightly before its primary. GTIDs with
+ * a UUID that the original does not know, such as a follower's timeline marks, are ignored.
  */
 async function demandLead({ original, copies }: Servers): Promise<void> {
   const theirs = union(...(await all(copies.map(({ db }) => executedOf(db)))).map(parseGtidSet));
@@ -111,11 +122,14 @@ async function demandLead({ original, copies }: Servers): Promise<void> {
     throw new Undecided(`another server is ahead of ${original.name}`);
 }
 
-/** Rows are visible, and their locks gone, a moment before their GTID counts as executed. */
+/**
+ * Waits up to a second for the commits in progress to appear in gtid_executed. A commit makes its rows
+ * visible and releases its locks shortly before that.
+ */
 async function awaitCommits({ db }: Server): Promise<void> {
   const [[owned] = []] = await db.query('SELECT @@GLOBAL.gtid_owned', QUERY_TIMEOUT);
   const gtids = owned?.replace(/#\d+/g, '');
-  // an applier also owns a GTID while it waits for our lock, so a timeout is no fault
+  // Ignore a timeout, because an applier that waits for the comparison's lock also owns a GTID.
   if (gtids) await db.query(`SELECT WAIT_FOR_EXECUTED_GTID_SET(${quoteText(gtids)}, 1)`, QUERY_TIMEOUT);
 }
 
@@ -132,7 +146,7 @@ async function compareStill(servers: Servers, table: Table, range: Range): Promi
 async function compareLocked(servers: Servers, table: Table, range: Range): Promise<Sum[]> {
   const { db } = servers.original;
   const run = (sql: string) => db.query(sql, QUERY_TIMEOUT);
-  // wait_timeout frees the writers if this program is suspended or cut off
+  // A short wait_timeout releases the locks if this program is suspended or loses its connection.
   await run('SET wait_timeout = 10');
   await run('START TRANSACTION');
   try {
@@ -148,7 +162,7 @@ async function compareLocked(servers: Servers, table: Table, range: Range): Prom
     if (!agree(again)) await demandLead(servers);
     return again;
   } finally {
-    // fails if the locks were lost too early
+    // ROLLBACK fails if the session has ended and so lost its locks early, which discards the result.
     await run('ROLLBACK');
     await run('SET wait_timeout = 86400');
   }

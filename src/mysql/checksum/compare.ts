@@ -1,4 +1,7 @@
-/** Compares the rows of a server with those of servers that replicate from it, while writes go on. It writes nothing. */
+/**
+ * Compares the tables of one server (the original) with those of servers that replicate from it (the copies),
+ * while writes continue. The comparison itself writes nothing.
+ */
 
 import {
   describeTable,
@@ -34,9 +37,16 @@ export type Outcome =
   | {
       readonly result: 'different';
       readonly in: 'existence' | 'columns' | 'rows';
-      /** For each server, the original first. Undefined: it lacks the table, or its rows were not all read. Only `servers` is proof. */
+      /**
+       * The table's checksum on each server, the original first. An entry is undefined if the server lacks
+       * the table, or if not all rows were read. Unequal checksums alone prove nothing: use `servers` for
+       * that.
+       */
       readonly sums: readonly (Sum | undefined)[];
-      /** The copies that are proven to differ from the original. The others are equal, unless the table is also unknown. */
+      /**
+       * The names of the copies that are proven to differ from the original. The other copies are equal,
+       * unless the table also has an `unknown` outcome.
+       */
       readonly servers: readonly string[];
     }
   | { readonly result: 'unknown'; readonly reason: string };
@@ -44,39 +54,49 @@ export type Outcome =
 export type TableOutcome = Outcome & { readonly table: TableName };
 
 export interface Progress {
-  /** Tables that are done, of so many. */
+  /** The number of tables compared so far, out of `tables`. */
   readonly done: number;
   readonly tables: number;
-  /** Of the original, in all tables so far. */
+  /** The number of rows read on the original server so far, over all tables. */
   readonly rows: number;
 }
 
 export interface CompareRequest extends Servers, Selection {
-  /** Instead of all that any server has. */
+  /** The tables to compare. By default, all selected tables that exist on any of the servers are compared. */
   readonly only?: readonly TableName[] | undefined;
-  /** The share of the time in which it reads, with one session on each server. Default: a half. */
+  /**
+   * The fraction of the time that the comparison spends reading, with one session on each server. It pauses
+   * for the rest. The default is 0.5.
+   */
   readonly load?: number;
-  /** Reads a table on after its first difference, for the sums of all its rows. */
+  /** If true, a table is read to its end after the first difference, so that its checksums cover all rows. */
   readonly completesSums?: boolean;
-  /** Compares only the definitions of MEMORY tables. */
+  /** If true, only the definitions of MEMORY tables are compared, and not their rows. */
   readonly skipsMemoryRows?: boolean;
-  /** In milliseconds. A `sleep` that rejects ends the comparison. */
+  /** The clock for pacing, in milliseconds. A caller can cancel the comparison by making `sleep` reject. */
   readonly clock: { now(): number; sleep(milliseconds: number): Promise<unknown> };
   readonly onProgress?: (progress: Progress) => void;
 }
 
 export interface Comparison {
   readonly equal: number;
-  /** The tables that are different or unknown. One is both if some copies differ and the others could not be compared. */
+  /**
+   * The outcomes of the tables that are different or unknown. A table has both outcomes if some copies differ
+   * and the others could not be compared.
+   */
   readonly others: readonly TableOutcome[];
 }
 
 const ATTEMPTS = 3;
 const RETRY_PAUSE = 1_000;
-/** Lock wait timeout and deadlock. */
+/** The MySQL error numbers for a lock wait timeout and a deadlock. */
 const LOCKED: readonly (number | undefined)[] = [1205, 1213];
 
-/** Prepares the sessions, which must be its own. Rejects when one of them ends, and with Undecided when a copy stays behind from the start. */
+/**
+ * Compares the tables of the original with those of the copies. It changes session variables, so the sessions
+ * must not be shared. Rejects if a session ends, and rejects with Undecided if a copy does not catch up at
+ * the start.
+ */
 export async function compareServers(request: CompareRequest): Promise<Comparison> {
   const sessions = [request.original, ...request.copies].map(({ db }) => db);
   await all(sessions.map(prepareSession));
@@ -104,7 +124,10 @@ export async function compareServers(request: CompareRequest): Promise<Compariso
   return { equal, others };
 }
 
-/** Milliseconds. Shorter pauses are put together, and waiting for a copy is no load that earns a longer one. */
+/**
+ * The bounds of a pause between reads, in milliseconds. Shorter pauses accumulate until they reach the
+ * minimum. The maximum keeps a long wait for a copy, which causes no load, from leading to a long pause.
+ */
 const PAUSE = { least: 50, most: 10_000 };
 
 function pacer({ clock, load = 0.5 }: CompareRequest): () => Promise<void> {
@@ -119,7 +142,7 @@ function pacer({ clock, load = 0.5 }: CompareRequest): () => Promise<void> {
 
 type Advance = (rows: number) => Promise<void>;
 
-/** None: it is equal on all. */
+/** Compares one table, with retries. Returns an empty list if the table is equal on all servers. */
 async function compareTable(
   request: CompareRequest,
   name: TableName,
@@ -127,7 +150,7 @@ async function compareTable(
   known: Definitions | undefined,
 ): Promise<Outcome[]> {
   try {
-    // DDL fails a statement, and then the table is begun again
+    // Concurrent DDL can make a query fail. The comparison of the table then starts again.
     return await retried(
       request,
       (error) => !isPassing(error),
@@ -144,7 +167,10 @@ const isPassing = (error: unknown): boolean =>
 const isOfTable = (error: unknown): error is Error =>
   error instanceof Undecided || error instanceof Unreadable || serverError(error) !== undefined;
 
-/** The text of a server's error may quote a key. */
+/**
+ * Returns why a table could not be compared. A server error is given only by its number, because its text may
+ * quote a key value.
+ */
 function reasonOf(error: Error): string {
   const number = serverError(error);
   if (LOCKED.includes(number)) return 'a long transaction holds a lock on it';
@@ -185,7 +211,8 @@ async function compareOnce(
     : { total: [] };
   if (differing.size === 0) return [];
   if (differing.size > unlike.length) {
-    // DDL changes rows without their locks, and at another time on each server
+    // Check that the definition has not changed meanwhile. DDL changes rows without taking row locks, and
+    // runs at a different time on each server.
     const afterwards = await retried(request, isPassing, () => definitionsOf(alike, name));
     if (!areAlike([table, ...afterwards])) throw new Undecided('it is being altered');
   }
@@ -207,9 +234,12 @@ async function compareOnce(
 }
 
 interface RowsRead {
-  /** For each server of `alike`, the original first. */
+  /**
+   * The checksum of the rows read on each server that has the original's table definition, the original
+   * first.
+   */
   readonly total: readonly Sum[];
-  /** Why the copies that are not known to differ get no result. */
+  /** The reason why the copies that are not known to differ could not be compared. */
   readonly doubt?: string | undefined;
 }
 
@@ -223,7 +253,10 @@ async function unlessAllDiscarded(
   return { total: [] };
 }
 
-/** Reads a table range by range on the servers that define it `alike`, and adds those with other rows to `differing`. */
+/**
+ * Compares a table range by range on the servers in `alike`, which have the same table definition. Adds the
+ * copies whose rows differ to `differing`.
+ */
 async function compareRows(
   request: CompareRequest,
   alike: Servers,
@@ -262,7 +295,10 @@ const layouts = (tables: Definitions): (string | undefined)[] =>
   tables.map((table) => table && layoutOf(table));
 const areAlike = (tables: Definitions): boolean => new Set(layouts(tables)).size === 1;
 
-/** Definitions that differ did so twice, each time with the copies caught up, and with the original's the same before and after. */
+/**
+ * Returns the table's definition on each server. Definitions that differ are read twice more, each time after
+ * the copies have caught up. Throws Undecided if they change between reads and still differ.
+ */
 async function definitionsOf(servers: Servers, name: TableName): Promise<Definitions> {
   const read = () => all([servers.original, ...servers.copies].map(({ db }) => describeTable(db, name)));
   let tables = await read();

@@ -1,4 +1,4 @@
-/** After DISCARD TABLESPACE a table has no rows, and reading it fails. */
+/** Detects tables whose tablespace was discarded. Such a table has no rows, and reading it fails. */
 import { quoteTable, type TableName } from '../sql/catalog.ts';
 import { serverError } from '../sql/failure.ts';
 import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
@@ -6,7 +6,10 @@ import { quoteName, quoteText } from '../sql/quote.ts';
 
 export const TABLESPACE_DISCARDED = 1814;
 
-/** Whether all of it is: one discarded partition fails a read of the table, and the others have rows. */
+/**
+ * True if the tablespaces of all the table's partitions are discarded. A failed read of the table does not
+ * prove that, because one discarded partition makes it fail while the others still have rows.
+ */
 export async function isDiscarded(db: Queryable, table: TableName): Promise<boolean> {
   const parts = await db.query(
     `SELECT COALESCE(SUBPARTITION_NAME, PARTITION_NAME, '') FROM information_schema.PARTITIONS

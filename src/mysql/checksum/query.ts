@@ -1,9 +1,12 @@
-/** What a session that reads whole tables needs beyond the preamble. */
+/** Sets up a session for computing table checksums, on top of the common settings in ../sql/preamble.ts. */
 import { serverError } from '../sql/failure.ts';
 import { lockTimeoutFor } from '../sql/lock-timeouts.ts';
 import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
 
-/** Sets what a checksum depends on. The mysql client begins with another collation than the driver. */
+/**
+ * Sets the session variables on which a checksum depends. They include the collation, because the mysql
+ * client and the driver start with different ones.
+ */
 export async function prepareSession(db: Queryable): Promise<void> {
   await db.query(
     `SET collation_connection = utf8mb4_general_ci, sql_mode = 'ALLOW_INVALID_DATES',
@@ -14,8 +17,9 @@ export async function prepareSession(db: Queryable): Promise<void> {
 }
 
 /**
- * For a session on a member. The statements for each table would take rows of the statement digests, and full ones may miss a `SET sql_log_bin`.
- * A secondary allows this too, and a refusal does no harm.
+ * Turns off performance_schema instrumentation for this session on a member. Otherwise the queries for each
+ * table would fill the statement digest table, which could then miss a `SET sql_log_bin`. The statement also
+ * works on a read-only secondary, and its failure is harmless.
  */
 export const OUT_OF_DIGESTS =
   "UPDATE performance_schema.threads SET INSTRUMENTED = 'NO' WHERE PROCESSLIST_ID = CONNECTION_ID()";

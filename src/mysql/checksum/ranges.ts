@@ -1,17 +1,21 @@
-/** Cuts a table into ranges of its key. Together they cover every possible row, whatever is written meanwhile. */
+/**
+ * Splits a table into key ranges. Together the ranges cover every possible row, despite concurrent writes.
+ */
 
 import { type Column, exactFloat, isFloat, quoteTable, type Table } from '../sql/catalog.ts';
 import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
 import { quoteName } from '../sql/quote.ts';
 
-/** A literal for each column of the key. */
+/** One end of a key range, as an SQL literal for each key column. */
 type Bound = readonly string[];
 
 export interface Range {
-  /** Exclusive and inclusive. Undefined: open. */
+  /**
+   * `after` is the exclusive lower bound, and `upTo` the inclusive upper bound. Undefined means unbounded.
+   */
   readonly after?: Bound | undefined;
   readonly upTo?: Bound | undefined;
-  /** For a WHERE clause. */
+  /** The SQL condition that selects the rows of the range. */
   readonly condition: string;
 }
 
@@ -19,7 +23,7 @@ export const WHOLE: Range = { condition: 'TRUE' };
 
 const MOST_ROWS = 20_000;
 const MOST_BYTES = 8 * 2 ** 20;
-/** While the server has no estimate, as just after a load. */
+/** The number of rows per range for a table without size statistics, such as one that was just loaded. */
 const CAUTIOUS_ROWS = 1_000;
 
 const rowsPerRange = ({ rows, bytes }: Table): number =>
@@ -27,7 +31,7 @@ const rowsPerRange = ({ rows, bytes }: Table): number =>
     ? Math.max(10, Math.min(MOST_ROWS, Math.floor((MOST_BYTES * rows) / bytes)))
     : CAUTIOUS_ROWS;
 
-/** Ranges of about `rows` rows within another one. There is always at least one. */
+/** Splits the range `within` into ranges of about `rows` rows. Always yields at least one range. */
 export async function* ranges(
   db: Queryable,
   table: Table,
@@ -50,7 +54,8 @@ export async function* ranges(
       continue;
     }
     const upTo = columns.map((column, at) => literalOf(column, bound[at] ?? ''));
-    // a bound that the server does not find again would be a loop without an end
+    // Stop splitting if the bound has not advanced. A literal that does not match its own row would otherwise
+    // cause an endless loop.
     if (`${upTo}` === `${after}`) return yield rest;
     yield rangeOf(names, after, upTo);
     [after, size] = [upTo, rows];
@@ -61,7 +66,10 @@ const isNumber = (column: Column): boolean =>
   isFloat(column.type) || /^(\w*int|decimal|year|bit)$/.test(column.type);
 const isTime = ({ type }: Column): boolean => /^(date|time)/.test(type);
 
-/** Old servers took surrogates in UTF-8. No literal may hold one now, so such a key is no bound. */
+/**
+ * True if a UTF-8 key value contains a surrogate code point. Old servers accepted those, but current ones
+ * reject them in literals, so such a value cannot be a range bound.
+ */
 const holdsSurrogate = ({ charset = '' }: Column, hex: string): boolean =>
   charset.startsWith('utf8') && /^(..)*ED[AB]/.test(hex);
 
@@ -72,7 +80,10 @@ function asBound(column: Column): string {
   return isNumber(column) || isTime(column) ? `CONCAT(${name})` : `HEX(${name})`;
 }
 
-/** The value is another server's, and goes into a statement. */
+/**
+ * Returns the SQL literal for a key value. The value is validated first, because it comes from one server and
+ * goes into statements on others.
+ */
 function literalOf(column: Column, value: string): string {
   const form = isNumber(column) ? /^-?[\d.]+(e-?\d+)?$/ : isTime(column) ? /^[\d :.-]+$/ : /^[\dA-F]*$/;
   if (!form.test(value)) throw new Error(`the key ${column.name} has a value that does not fit its type`);
@@ -89,7 +100,10 @@ function rangeOf(names: readonly string[], after: Bound | undefined, upTo: Bound
   return { after, upTo, condition: terms.filter(Boolean).join(' AND ') || WHOLE.condition };
 }
 
-/** Spelled out, as MySQL uses no index for an inequality of row constructors. */
+/**
+ * Returns an SQL condition that compares a composite key with a bound. It is expanded column by column,
+ * because MySQL uses no index for an inequality of row constructors.
+ */
 function beyond(names: readonly string[], bound: Bound, operator: string, last: string): string {
   const cases = names.map((name, at) =>
     [

@@ -1,4 +1,7 @@
-/** Reads the definitions of several tables at once. One by one, they take three quarters of the time for a small table. */
+/**
+ * Prefetches table definitions in batches. Read one at a time, the definition takes three quarters of the
+ * time needed to compare a small table.
+ */
 import { describeTables, layoutOf, type Table, type TableName } from '../sql/catalog.ts';
 import { serverError } from '../sql/failure.ts';
 import type { Queryable } from '../sql/queryable.ts';
@@ -7,7 +10,10 @@ import { all } from './compare-range.ts';
 const BATCH_TABLES = 25;
 const VALID_MS = 5_000;
 
-/** The returned function takes rising indexes of `tables`. It gives a definition only if all servers have it alike. */
+/**
+ * Returns a function that gives each server's definition of `tables[index]`, or undefined unless all servers
+ * have the same one. Call that function with ascending indexes.
+ */
 export function readingAhead(
   sessions: readonly Queryable[],
   tables: readonly TableName[],

@@ -1,6 +1,7 @@
 /**
- * One snapshot in several sessions, with its GTID set. MySQL tells that set only under a lock, and managed services refuse the global one. So
- * another session locks all tables for a moment.
+ * Starts the same consistent snapshot in several sessions, and determines its GTID set. That set can only be
+ * read reliably under a lock, and managed services refuse the global read lock. A separate session therefore
+ * locks all tables briefly.
  */
 
 import { describeHolder, LONG_HELD_SECONDS } from '../activity/lock-holders.ts';
@@ -13,7 +14,10 @@ import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
 import { executedOf } from './query.ts';
 
 export interface SnapshotRequest extends Selection {
-  /** Sessions of one server, after `prepareSession`. */
+  /**
+   * The session that locks the tables. It and all `readers` must be connected to the same server, and set up
+   * by `prepareSession`.
+   */
   readonly locker: Queryable;
   readonly readers: readonly Queryable[];
   readonly sleep: (milliseconds: number) => Promise<unknown>;
@@ -21,7 +25,7 @@ export interface SnapshotRequest extends Selection {
 }
 
 export interface Snapshot {
-  /** The snapshot has what these transactions wrote to the tables, and nothing else. */
+  /** The GTID set of the snapshot. The tables contain the writes of exactly these transactions. */
   readonly executed: string;
   readonly tables: readonly TableName[];
 }
@@ -30,15 +34,21 @@ export class NoSnapshot extends Error {
   override readonly name = 'NoSnapshot';
 }
 
-/** Under steady writes a read lock may never get its turn. A write lock does, but it holds up readers too, and a read-only server refuses it. */
+/**
+ * The lock type for each attempt. The types alternate because steady writes can starve a read lock. A write
+ * lock is not starved, but it also blocks readers, and a read-only server refuses it.
+ */
 const LOCKS = ['READ', 'WRITE', 'READ', 'WRITE', 'READ', 'WRITE'] as const;
-/** Seconds. wait_timeout frees the writers should this program vanish. */
+/** The wait_timeout of the locking session, in seconds. It releases the locks if this program vanishes. */
 const LOCK_IDLE = 20;
-/** The time between two attempts, in which the transactions that were in the way can end. */
+/** The pause between two attempts to lock the tables, during which blocking transactions can end. */
 const PAUSE_MS = 3_000;
 const ER_QUERY_INTERRUPTED = 1317;
 
-/** The readers stay in their transactions. A snapshot does not cover later DDL, and only InnoDB has one. */
+/**
+ * Starts the snapshot, and leaves each reader in an open transaction. The snapshot covers only InnoDB tables,
+ * and does not hide later DDL. Throws NoSnapshot if all attempts fail.
+ */
 export async function startSnapshot(request: SnapshotRequest): Promise<Snapshot> {
   let why = '';
   for (const [attempt, lock] of LOCKS.entries()) {
@@ -63,12 +73,13 @@ const reasonOf = (error: unknown): string =>
     ? 'open transactions have not ended in time'
     : (error as Error).message;
 
-/** Resolves with the snapshot, or with the reason why this attempt has none. */
+/** Makes one attempt with the given lock type. Returns the snapshot, or the reason why the attempt failed. */
 async function snapshotUnder(lock: string, request: SnapshotRequest): Promise<Snapshot | string> {
   const { locker, readers } = request;
   const run = (sql: string) => locker.query(sql, QUERY_TIMEOUT);
   const tables = await listTables(locker, request);
-  // LOCK TABLES keeps the tables that it has while it waits for the next, so a hopeless attempt is left out.
+  // Skip the attempt if another session has held a conflicting lock for long. LOCK TABLES would keep the
+  // other tables locked while it waits for that one.
   const conflicts = lock === 'READ' ? "held.LOCK_TYPE NOT IN ('SHARED_READ', 'SHARED_READ_ONLY')" : 'TRUE';
   const locks = await readLastingLocks(locker, `held.OBJECT_TYPE = 'TABLE' AND ${conflicts}`);
   const held = locks.find(
@@ -92,11 +103,11 @@ async function snapshotUnder(lock: string, request: SnapshotRequest): Promise<Sn
       ),
     );
   } finally {
-    // fails if the locks were lost too early
+    // UNLOCK TABLES fails if the session has ended and so lost its locks early, which discards the snapshot.
     await run('UNLOCK TABLES');
     await run(`SET ${lockTimeoutFor('readTables')}, wait_timeout = 86400`);
   }
-  // table locks do not hold up CREATE TABLE
+  // List the tables again, because table locks do not block CREATE TABLE.
   const isComplete = JSON.stringify(await listTables(locker, request)) === JSON.stringify(tables);
   return isComplete ? { executed, tables } : 'tables are being created';
 }

@@ -1,6 +1,7 @@
 /**
- * The checksum of rows: the sum of 60 bits of each row's SHA-256, so it depends neither on their order nor on how a table is cut. The server
- * computes it. CHECKSUM TABLE depends on the row format, and 9.7 has neither MD5 nor SHA-1.
+ * Computes the checksum of a set of rows on the server. The checksum is the sum of 60 bits of each row's
+ * SHA-256, so it depends neither on the row order nor on how the table is split into ranges. The alternatives
+ * do not work: CHECKSUM TABLE depends on the row format, and MySQL 9.7 has neither MD5 nor SHA-1.
  */
 
 import { type Column, exactFloat, quoteTable, type Table } from '../sql/catalog.ts';
@@ -10,7 +11,7 @@ import { type Range, ranges, WHOLE } from './ranges.ts';
 
 export interface Sum {
   readonly rows: number;
-  /** 16 hexadecimal digits. */
+  /** The sum of the row hashes modulo 2^64, as 16 hexadecimal digits. */
   readonly checksum: string;
 }
 
@@ -24,29 +25,38 @@ export const addSums = (a: Sum, b: Sum): Sum =>
   toSum(a.rows + b.rows, BigInt(`0x${a.checksum}`) + BigInt(`0x${b.checksum}`));
 export const sameSum = (a: Sum, b: Sum): boolean => a.rows === b.rows && a.checksum === b.checksum;
 
-/** Milliseconds for a range, and for a table that cannot be cut. */
+/** The timeouts of a checksum query in milliseconds: for one range, and for a table that cannot be split. */
 const TIMEOUT = { range: 600_000, table: 86_400_000 };
 
 const LARGE = /text$|blob$|^geom|point$|linestring$|polygon$|^vector$/;
 
-/** Bytes that tell a value from every other one of its column. NULL for NULL. */
+/**
+ * Returns an SQL expression whose bytes differ for any two distinct values of the column. The expression is
+ * NULL if the value is NULL.
+ */
 function bytesOf({ name, type }: Column): string {
   const column = quoteName(name);
-  // as text, a FLOAT has only six digits. An addition would lose the sign of zero
+  // A FLOAT prints with only six digits, so it must be widened. Widening it by an addition would lose the
+  // sign of zero.
   if (type === 'float') return exactFloat(column);
-  // the text of a product has at most 22 characters, too few for -1.2345678901234567e-10
+  // A DOUBLE is printed through JSON. The multiplication used for FLOAT prints at most 22 characters, which
+  // is too few for -1.2345678901234567e-10.
   if (type === 'double') return `CAST(${column} AS JSON)`;
-  // the empty text may be a member, or stand for an invalid value
+  // Use the numeric value, because an empty string can be either a declared ENUM value or an invalid one.
   if (type === 'enum' || type === 'set' || type === 'bit') return `CAST(${column} AS UNSIGNED)`;
-  // a date or a binary string in a document prints as a string does, so the paths of the strings that look like one count too
+  // In a JSON document, a date or a binary value prints like a string. To distinguish them, also hash the
+  // paths of the real strings that look like such values.
   if (type === 'json')
     return `CONCAT(SHA2(${column}, 256), ${['%:%:%', '____-__-__'].map((like) => `IFNULL(SHA2(JSON_SEARCH(${column}, 'all', '${like}'), 256), '-')`)})`;
-  // CONCAT and CAST give NULL beyond max_allowed_packet
+  // Hash large values first, because CONCAT and CAST return NULL for results longer than max_allowed_packet.
   if (LARGE.test(type)) return `SHA2(${column}, 256)`;
   return column;
 }
 
-/** CONCAT_WS leaves out a NULL. A short string may hold the separator, so its length comes first. */
+/**
+ * Returns the CONCAT_WS arguments for one column. NULL becomes 'N', because CONCAT_WS would skip it. An
+ * unhashed string is preceded by its length, because it may contain the separator.
+ */
 function fieldsOf(column: Column): string {
   const bytes = bytesOf(column);
   return /char$|binary$/.test(column.type)
@@ -54,7 +64,10 @@ function fieldsOf(column: Column): string {
     : `IFNULL(${bytes}, 'N')`;
 }
 
-/** It makes the whole binary, so that no value is converted. A CAST of each value would cost half as much again. */
+/**
+ * The separator between a row's values. A binary separator makes the whole concatenation binary, so that no
+ * value changes its character set. Casting each value instead would take 50% longer.
+ */
 const SEPARATOR = "CAST(',' AS BINARY)";
 
 function rowHash({ columns }: Table): string {
@@ -62,7 +75,10 @@ function rowHash({ columns }: Table): string {
   return `CAST(CONV(LEFT(SHA2(CONCAT_WS(${SEPARATOR}, '', ${values.join(', ') || "''"}), 256), 15), 16, 10) AS UNSIGNED)`;
 }
 
-/** Counts a row's JSON values whose text exceeds max_allowed_packet, which the server takes for empty. Text is at most six times as long. */
+/**
+ * Returns an SQL expression that counts a row's JSON values whose text exceeds max_allowed_packet. The server
+ * treats such text as empty. The text is at most six times the storage size, so smaller values are skipped.
+ */
 const tooLong = ({ columns }: Table): string =>
   columns
     .filter(({ type }) => type === 'json')
@@ -71,21 +87,25 @@ const tooLong = ({ columns }: Table): string =>
     .join(' + ') || '0';
 
 /**
- * An aggregate keeps a copy of its first row, in which a CHAR has its declared length at most, and each byte of a surrogate counts as a character.
- * So the rows of such a table are hashed before they reach it, which takes 8 % more time.
+ * True if an aggregate query may truncate the column's value. An aggregate copies its first row and limits a
+ * CHAR to its declared length, counting each byte of a surrogate as a character. A table with such a column
+ * is therefore hashed in a derived table first, which takes 8% longer.
  */
 const mayBeCut = ({ type, charset = '' }: Column): boolean => type === 'char' && charset.startsWith('utf8');
-/** Keeps the server from merging a derived table into its query. */
+/** A LIMIT clause that only keeps the optimizer from merging a derived table into the outer query. */
 const UNMERGED = 'LIMIT 18446744073709551615';
 
-/** The table has values of which the server makes no checksum. */
+/** Thrown if a table has values for which the server cannot compute a checksum. */
 export class Unreadable extends Error {
   override readonly name = 'Unreadable';
 }
 
-/** With `lock`, nobody changes or adds a row of the range until the transaction ends. */
+/**
+ * Returns the row count and checksum of a range. With `lock`, other sessions cannot change or insert rows in
+ * the range until the caller's transaction ends.
+ */
 export async function sumOf(db: Queryable, table: Table, range: Range = WHOLE, lock = false): Promise<Sum> {
-  // a scan of another index would lock all rows
+  // Force the range's index for a locking read, because a scan of another index would lock all rows.
   const index = lock && table.key ? `FORCE INDEX (${quoteName(table.key.index)})` : '';
   const from = `FROM ${quoteTable(table)} ${index} WHERE ${range.condition}`;
   const locking = lock ? ' LOCK IN SHARE MODE' : '';
@@ -101,7 +121,10 @@ export async function sumOf(db: Queryable, table: Table, range: Range = WHOLE, l
   return toSum(Number(rows), BigInt(sum ?? 0));
 }
 
-/** For a session with a snapshot, or a server at rest. `onProgress` gets the rows so far, and may pause or throw. */
+/**
+ * Returns the row count and checksum of a whole table. The session must have a snapshot, or the server must
+ * take no writes. `onProgress` receives the number of rows read so far, and may pause or throw.
+ */
 export async function sumOfTable(
   db: Queryable,
   table: Table,
