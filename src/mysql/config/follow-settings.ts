@@ -1,26 +1,42 @@
-/** spec.follow as one line, for the members' ConfigMap and for the seed Job. */
+/**
+ * Encodes spec.follow as one line of text for the members' ConfigMap and the seed Job, and parses that line.
+ */
+
 const MODES = ['seed', 'follow', 'promote', 'force'] as const;
 
-/** The key of the ConfigMap with the number of a follower's pods. While all are in the group, none can join. */
+/**
+ * The ConfigMap key that holds the number of a follower's pods. If the group has that many members, the agent
+ * knows that no other member can join.
+ */
 export const REPLICAS_KEY = 'follow-replicas';
 
 export interface FollowSettings {
-  /** `force` promotes without the source: the user has accepted the loss. */
+  /**
+   * What the follower should do. `force` promotes without the source, because the user has accepted the loss.
+   */
   readonly mode: (typeof MODES)[number];
   readonly host: string;
   readonly port: number;
-  /** Whether the source's certificate must come from the mounted CA. The connection is always encrypted. */
+  /**
+   * True if the source's certificate must be signed by the mounted CA. The connection is always encrypted.
+   */
   readonly verifies: boolean;
-  /** With `promote`, unless the user wants nothing compared. */
+  /**
+   * Requests a comparison with the source before the promotion. It is set in `promote` mode, unless the user
+   * has turned the comparison off.
+   */
   readonly proof?: ProofRequest;
-  /** spec.follow.writersStoppedSeconds */
+  /** The value of spec.follow.writersStoppedSeconds. */
   readonly writersStoppedSeconds?: number;
 }
 
 export const formatFollowSettings = ({ mode, host, port, verifies }: FollowSettings): string =>
   `${mode} ${host} ${port} ${verifies ? 'verify' : 'encrypt'}`;
 
-/** Undefined for an empty line. Throws SyntaxError for one that the operator would not write. */
+/**
+ * Parses the output of `formatFollowSettings`. Returns undefined for an empty line, and throws SyntaxError
+ * for a malformed one.
+ */
 export function parseFollowSettings(line: string): FollowSettings | undefined {
   if (line === '') return undefined;
   const [, word, host, port, tls] = /^(\S+) (\S+) (\d+) (verify|encrypt)\b/.exec(line) ?? [];
@@ -30,19 +46,24 @@ export function parseFollowSettings(line: string): FollowSettings | undefined {
 }
 
 export interface ProofRequest {
-  /** The id of the differences that the user has accepted, or empty. */
+  /** The id of the set of differences that the user has accepted, or an empty string. */
   readonly accepted: string;
-  /** The names in spec.users. */
+  /** The names of the users that spec.users declares. */
   readonly declaredUsers: readonly string[];
 }
 
 /**
- * The key `promotion` of the ConfigMap, as JSON. A promotion that waits for proof is asked for only here, so that an agent of an earlier release,
- * which cannot compare, goes on following.
+ * The JSON value of the ConfigMap key `promotion`.
+ *
+ * Legacy (pods of 3b61ee4): Agents of that release cannot compare a follower with its source, so a promotion
+ * that needs a comparison is requested only in the ConfigMap key `promotion`, which they ignore.
  */
 export type PromotionRequest = Pick<FollowSettings, 'proof' | 'writersStoppedSeconds'>;
 
-/** What the agent is to do, by the keys `follow` and `promotion`. */
+/**
+ * Combines the ConfigMap keys `follow` and `promotion` into the agent's settings. Returns undefined if
+ * `follow` is empty.
+ */
 export function parseFollowKeys(follow: string, promotion: string): FollowSettings | undefined {
   const settings = parseFollowSettings(follow);
   if (!settings || !promotion) return settings;

@@ -1,22 +1,29 @@
-/** The entries of spec.config as options of mysqld. Which ones exist, and of what type, only the server knows (src/agent/adapters/config/dry-run.ts). */
+/**
+ * Validates the entries of spec.config, and converts them to lines of a mysqld option file. Only the server
+ * knows which options exist and what their types are, so the agent checks that
+ * (src/agent/adapters/config/dry-run.ts).
+ */
 import { RESERVED, type Reserved } from './reserved.ts';
 import { isUnsafe } from './unsafe.ts';
 
-/** The CRD cannot limit the values to scalars. */
+/** The value of spec.config. Its values are `unknown`, because the CRD cannot restrict them to scalars. */
 export type Config = Readonly<Record<string, unknown>> | undefined;
 
-/** A dot stands in the variables of a component, for example validate_password.policy. */
+/** Matches a valid variable name. The variables of a component have a dot, as in validate_password.policy. */
 const NAME = /^[a-z][a-z0-9_]*(\.[a-z][a-z0-9_]*)?$/;
 const LONGEST_VALUE = 4_096;
 
 const normal = (name: string): string => name.toLowerCase().replaceAll('-', '_');
 const unloosed = (name: string): string => normal(name).replace(/^(loose_)+/, '');
 
-/** The name without the prefixes that mysqld accepts before any name (MySQL manual, Program Option Modifiers). */
+/**
+ * Returns an option's variable name, without prefixes such as `loose_` or `skip_` (MySQL manual, Program
+ * Option Modifiers).
+ */
 const variable = (name: string): string =>
   normal(name).replace(/^(loose_|skip_|disable_|enable_|maximum_)+/, '');
 
-/** An option without a value is on. */
+/** Parses an option value as a boolean, or returns undefined if it is none. A missing value means true. */
 function asSwitch(value: unknown): boolean | undefined {
   const text = String(value ?? '');
   if (/^(|1|on|true|yes)$/i.test(text)) return true;
@@ -24,7 +31,10 @@ function asSwitch(value: unknown): boolean | undefined {
 }
 const onOff = (isOn: boolean): string => (isOn ? 'ON' : 'OFF');
 
-/** Some variables have `skip_` in their own name. */
+/**
+ * Returns the reserved variable that an option refers to, if any. In some variables, such as skip_networking,
+ * `skip_` is part of the name and not a modifier.
+ */
 const reservedAs = (name: string): Reserved | undefined =>
   RESERVED.get(variable(name)) ??
   (normal(name).includes('skip_') ? RESERVED.get(`skip_${variable(name)}`) : undefined);
@@ -53,7 +63,9 @@ function faultOf(name: string, value: unknown): string | undefined {
   return `is set by the operator itself${own ? `, to ${own}` : ''}, as ${reserved.purpose} depends on it: remove it`;
 }
 
-/** One sentence for each entry of spec.config that we cannot accept, with the field and the way out. Empty when all are fine. */
+/**
+ * Validates spec.config. Returns one message for each invalid entry, which names the field and the remedy.
+ */
 export const refusedConfig = (config: Config): readonly string[] =>
   Object.entries(config ?? {}).flatMap(([name, value]) => {
     if (!NAME.test(normal(name)))
@@ -63,17 +75,20 @@ export const refusedConfig = (config: Config): readonly string[] =>
   });
 
 export interface Entry {
-  /** As the user has spelled it. */
+  /** The key in spec.config, as the user has spelled it. */
   readonly key: string;
-  /** Without modifiers. */
+  /** The variable name, without modifiers such as `loose_` or `skip_`. */
   readonly name: string;
-  /** As mysqld gets it. */
+  /** The value that the variable gets in mysqld, after any modifier is applied. */
   readonly value: string;
-  /** In my.cnf. */
+  /** The entry as a line of my.cnf. */
   readonly line: string;
 }
 
-/** Entries that can lose writes (unsafe.ts). The reserved ones are left to refusedConfig. */
+/**
+ * Returns the entries of spec.config that can lose writes. Reserved variables are left out, because
+ * `refusedConfig` checks them.
+ */
 export const unsafeEntries = (config: Config): readonly Entry[] =>
   Object.entries(config ?? {})
     .filter(([key]) => !reservedAs(key))
@@ -85,13 +100,17 @@ export const unsafeEntries = (config: Config): readonly Entry[] =>
     }))
     .filter(({ name, value }) => isUnsafe(name, value));
 
-/** Whether spec.config turns this switch on. */
+/** True if spec.config turns on the boolean variable `name`. */
 export const turnsOn = (config: Config, name: string): boolean =>
   Object.entries(config ?? {}).some(
     ([key, value]) => variable(key) === name && asSwitch(effectiveValue(key, value)) === true,
   );
 
-/** A modifier gives any option the value 0 or 1, not only a switch: skip-binlog-error-action means IGNORE_ERROR. The last modifier counts. */
+/**
+ * Returns the value that mysqld derives from an option. The modifiers skip, disable and enable set any option
+ * to 0 or 1, even one that is not boolean: skip-binlog-error-action means IGNORE_ERROR. The last modifier
+ * wins.
+ */
 function effectiveValue(key: string, value: unknown): string {
   const modifiers = normal(key).slice(0, -variable(key).length);
   const modifier = modifiers.match(/skip|disable|enable/g)?.at(-1);
@@ -99,13 +118,15 @@ function effectiveValue(key: string, value: unknown): string {
   return typeof value === 'boolean' ? onOff(value) : String(value ?? '');
 }
 
-/** Entries that give one variable different values, in several spellings. */
+/** Returns the groups of keys in spec.config that are spellings of one variable but have different values. */
 export const contradictions = (config: Config): readonly (readonly string[])[] =>
   [...Map.groupBy(Object.keys(config ?? {}), unloosed).values()].filter(
     (names) => new Set(names.map((name) => asSwitch(config?.[name]) ?? String(config?.[name]))).size > 1,
   );
 
-/** Undefined: `config` does not set this switch. */
+/**
+ * Returns the value that `config` gives to a boolean variable, or undefined if it does not set the variable.
+ */
 export function switchIn(config: Config, wanted: string): boolean | undefined {
   const [name, value] = Object.entries(config ?? {}).find(([key]) => variable(key) === wanted) ?? [];
   return name === undefined
@@ -113,7 +134,10 @@ export function switchIn(config: Config, wanted: string): boolean | undefined {
     : (asSwitch(value) ?? false) !== /^(skip|disable)_/.test(unloosed(name));
 }
 
-/** Lines of an option file, sorted, so that equal settings give equal files. `config` must have passed refusedConfig. */
+/**
+ * Returns spec.config as lines of an option file, sorted so that equal settings give equal files. `only`
+ * restricts the variables. `config` must have passed `refusedConfig`.
+ */
 export const optionLines = (config: Config, only?: readonly string[]): readonly string[] =>
   Object.entries(config ?? {})
     .map(([name, value]) => [normal(name), value] as const)
@@ -121,12 +145,15 @@ export const optionLines = (config: Config, only?: readonly string[]): readonly 
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, value]) => lineOf(name, value));
 
-/** Those of init.cnf, which mysqld reads without the help of scripts/member/options.sh. */
+/**
+ * The boolean variables of init.cnf. Their values are normalized to ON or OFF here, because
+ * scripts/member/options.sh does that only for my.cnf.
+ */
 const SWITCHES: readonly string[] = ['innodb_ft_enable_stopword', 'mysql_native_password', 'partial_revokes'];
 
 function lineOf(name: string, value: unknown): string {
   const isOn = asSwitch(value);
-  // after such a prefix, mysqld takes every value but 0 for true, even OFF
+  // After skip_, disable_ or enable_, mysqld treats every value except 0 as true, even OFF.
   if (isOn !== undefined && /^(skip|disable|enable)_/.test(unloosed(name)))
     return isOn ? name : `${name} = 0`;
   if (isOn !== undefined && (typeof value === 'boolean' || SWITCHES.includes(unloosed(name))))
@@ -134,6 +161,9 @@ function lineOf(name: string, value: unknown): string {
   return value === null ? name : `${name} = ${quoted(String(value))}`;
 }
 
-/** Quotes protect `#` and spaces. A backslash is an escape character in option files (MySQL manual, Using Option Files). */
+/**
+ * Quotes a value for an option file if it has special characters, such as `#` or a space. Backslashes are
+ * escaped too (MySQL manual, Using Option Files).
+ */
 const quoted = (value: string): string =>
   /^[A-Za-z0-9_.:/,+-]*$/.test(value) ? value : `"${value.replaceAll('\\', '\\\\').replaceAll('"', '\\"')}"`;

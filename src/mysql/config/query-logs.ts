@@ -1,13 +1,18 @@
-/** The slow and the general log, as the agent bounds them and the plugin reads them. */
+/**
+ * Defines the names and size limits of the slow query log and the general query log. The agent enforces the
+ * limits, and the plugin reads the logs.
+ */
 
-/** By the variable that turns each on: its table in the schema `mysql`. */
+/** Maps the variable that enables each query log to the log's table in the `mysql` schema. */
 export const LOG_TABLES = { slow_query_log: 'slow_log', general_log: 'general_log' } as const;
 export type QueryLog = keyof typeof LOG_TABLES;
 
-/** A server that cannot open their files at its start turns them off. */
+/**
+ * The variables that enable the query logs. mysqld turns one off if it cannot open the log file at startup.
+ */
 export const QUERY_LOGS = Object.keys(LOG_TABLES) as readonly QueryLog[];
 
-/** Shares of the volume, for each log. */
+/** The percentage of the volume that each query log may use, as a file and as a table. */
 export const [LOG_FILE_PERCENT, LOG_TABLE_PERCENT] = [1, 5];
 
 export const rotatedName = (file: string): string => `${file}.1`;

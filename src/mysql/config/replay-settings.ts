@@ -1,6 +1,7 @@
 /**
- * The settings on which it depends what a statement does, although the binary log does not carry them with it. Whoever applies the log must have the
- * same ones. scripts/job/job.sh has the names too; a test compares the two.
+ * Reads a server's replay settings: those that affect the result of a statement, but that the binary log does
+ * not record. A server that replays the log needs the same values. scripts/job/job.sh lists the same
+ * variables, and a test compares the two lists.
  */
 import { hash } from 'node:crypto';
 import { canClone } from '../dialect.ts';
@@ -8,9 +9,12 @@ import type { MemberSession } from '../sql/member.ts';
 import { readZone, sampleZone, type Zone } from './system-zone.ts';
 
 interface Variable {
-  /** It must be set when the server starts. */
+  /** True if the variable must be set at server startup. */
   readonly isStatic?: true;
-  /** It names a table, which SET GLOBAL wants to exist. The log may have yet to create it. */
+  /**
+   * True if the value is a table name. SET GLOBAL requires that the table exists, but the replayed log may
+   * create it only later.
+   */
   readonly isTable?: true;
 }
 
@@ -31,9 +35,9 @@ export const REPLAY_VARIABLES: ReadonlyMap<string, Variable> = new Map<string, V
 ]);
 
 export interface ReplaySettings {
-  /** As `settingsDigest` gives it. */
+  /** The digest of these settings, as `settingsDigest` computes it. */
   readonly digest: string;
-  /** Global values. NULL is empty. */
+  /** The global value of each variable, with an empty string for NULL. */
   readonly variables: Readonly<Record<string, string>>;
   readonly systemZone: Zone;
 }
@@ -47,7 +51,9 @@ async function variablesOf({ server }: MemberSession): Promise<ReplaySettings['v
 const digestOf = (variables: ReplaySettings['variables'], sample: Zone): string =>
   hash('sha256', JSON.stringify([variables, sample]), 'hex').slice(0, 16);
 
-/** Equal for servers with the same settings. Undefined: it is too old for backups. */
+/**
+ * Returns a digest of the server's replay settings, or undefined if its MySQL version is too old for backups.
+ */
 export async function settingsDigest(session: MemberSession): Promise<string | undefined> {
   if (!canClone(session.version)) return undefined;
   return digestOf(...(await Promise.all([variablesOf(session), sampleZone(session)])));

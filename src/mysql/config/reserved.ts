@@ -1,4 +1,8 @@
-/** The variables that spec.config cannot change, by the promise that rests on them. Each has the values that say what the operator sets anyway. */
+/**
+ * Lists the variables that spec.config cannot change, grouped by the guarantee that depends on them. Each
+ * variable lists the values that are still accepted, because they equal what the operator sets.
+ */
+
 type Variables = Readonly<Record<string, readonly string[]>>;
 
 const ON = ['ON'];
@@ -62,7 +66,8 @@ const BY_PURPOSE: Readonly<Record<string, Variables>> = {
     group_replication_ip_allowlist: [],
     group_replication_ip_whitelist: [],
     group_replication_local_address: [],
-    // a member with another value than its group cannot join, so no rollout could change these three
+    // No rolling update could change the next three variables, because a member whose value differs from its
+    // group's cannot join.
     group_replication_gtid_assignment_block_size: ['1000000'],
     group_replication_paxos_single_leader: [],
     group_replication_view_change_uuid: ['AUTOMATIC'],
@@ -89,7 +94,7 @@ const BY_PURPOSE: Readonly<Record<string, Variables>> = {
     group_replication_single_primary_mode: ON,
     group_replication_start_on_boot: OFF,
     group_replication_unreachable_majority_timeout: ['20'],
-    // on at each start, but whoever writes ON expects a primary that stays read-only
+    // Even ON is rejected. Members do start read-only, but a user who sets ON expects the primary to stay so.
     read_only: [],
     super_read_only: [],
   },

@@ -1,4 +1,7 @@
-/** Reads the settings of a running server on which promises rest (unsafe.ts), wherever they come from: an option file, SET GLOBAL or SET PERSIST. */
+/**
+ * Reads the settings of a running server that can lose writes or reduce durability (unsafe-settings.ts),
+ * whether they come from an option file, SET GLOBAL or SET PERSIST.
+ */
 
 import { withTimeout } from '../../util/with-timeout.ts';
 import { compareVersions, logStatusOf } from '../dialect.ts';
@@ -10,10 +13,15 @@ import { quoteBytes } from '../sql/quote.ts';
 import { QUERY_LOGS } from './query-logs.ts';
 import { DURABLE, oldName, UNSAFE_NAMES } from './unsafe.ts';
 
-/** No variable shows these. `log_bin` stays ON when binlog_error_action has closed the log. */
+/**
+ * The options that must be read from the binary log status, because no variable shows their state. The
+ * variable `log_bin` stays ON after binlog_error_action has closed the log.
+ */
 export const BINLOG_OPTIONS: readonly string[] = ['binlog_do_db', 'binlog_ignore_db', 'log_bin'];
 
-/** The member agent notifies the operator when one of the dynamic ones changes. */
+/**
+ * The global variables that `readSettings` reads. The agent notifies the reconciler when one of them changes.
+ */
 export const VARIABLES: readonly string[] = [
   'binlog_error_action',
   'binlog_format',
@@ -31,7 +39,7 @@ export const VARIABLES: readonly string[] = [
   ...QUERY_LOGS,
 ];
 
-/** Characters of a value. */
+/** The maximum number of characters to read of one setting's value. */
 const MOST_VALUE_CHARS = 16_000;
 const text = (expression: string): string =>
   `LEFT(CONVERT(${expression} USING utf8mb4), ${MOST_VALUE_CHARS})`;
@@ -40,7 +48,10 @@ const PERSISTED =
   `SELECT VARIABLE_NAME AS name, ${text('VARIABLE_VALUE')} AS value FROM performance_schema.persisted_variables` +
   ` WHERE VARIABLE_NAME IN ('${[...new Set([...UNSAFE_NAMES, ...UNSAFE_NAMES.map(oldName)])].join("', '")}')`;
 
-/** A follower has one filter of the operator's (src/agent/adapters/follow/channel.ts). Channels that a user has made are not ours to judge. */
+/**
+ * Lists the global replication filters and those of the `follow` channel, except for the filter that the
+ * operator sets itself (src/agent/adapters/follow/channel.ts). Channels that a user has created are ignored.
+ */
 const FILTERS =
   `SELECT LOWER(FILTER_NAME) AS name, ${text('FILTER_RULE')} AS value FROM (` +
   'SELECT FILTER_NAME, FILTER_RULE FROM performance_schema.replication_applier_global_filters UNION' +
@@ -50,7 +61,10 @@ const FILTERS =
 const variablesOf = (version: string): readonly string[] =>
   compareVersions(version, '8.0.26') >= 0 ? VARIABLES : VARIABLES.map(oldName);
 
-/** One row of checksums, which change with what `readSettings` reads of variables and filters. */
+/**
+ * Returns a query for one row of checksums, which change when a variable or a replication filter that
+ * `readSettings` reads changes.
+ */
 export function settingsDigestQuery(version: string): string {
   const running = variablesOf(version).map((name) => `@@global.${name}`);
   const query = `SELECT CRC32(CONCAT_WS(',', ${running.join(', ')})) AS running`;
@@ -62,12 +76,15 @@ export function settingsDigestQuery(version: string): string {
   );
 }
 
-/** Milliseconds. */
+/** How long to wait for the binary log status, in milliseconds. */
 const LOG_STATUS_TIMEOUT = 250;
 
 /**
- * Must be the last use of the session: the status of the binary log waits for a lock that a commit holds for as long as the volume is full or hangs.
- * Undefined when the server refuses a query, as a member must not count as silent for that.
+ * Reads the server's settings. Returns undefined if the server rejects a query, so that the member is not
+ * considered unreachable for that.
+ *
+ * This must be the last use of the session, which may be left blocked: reading the binary log status needs a
+ * lock that a commit holds for as long as the volume is full or hangs.
  */
 export async function readSettings(session: MemberSession): Promise<ServerSettings | undefined> {
   const { server, version } = session;
@@ -87,7 +104,8 @@ export async function readSettings(session: MemberSession): Promise<ServerSettin
     return {
       running: { ...valuesOf(Object.entries(variables)), ...valuesOf(filters.map(pairOf)) },
       persisted: valuesOf(persisted.map(pairOf)),
-      // the server keeps a waiting statement after we have left, and more of them would use up its connections
+      // Skip the binary log status if an earlier query for it is still blocked. Such a query outlives its
+      // client, so more of them would use up the server's connections.
       binlog:
         Number(waiting) > 0
           ? undefined

@@ -1,24 +1,29 @@
 /**
- * The time zone that a server calls SYSTEM. It tells only an abbreviation, and the zone may come from TZ, a mount or the image. So its offsets are asked
- * for, over the years that a TIMESTAMP can hold.
+ * Determines the UTC offsets of a server's SYSTEM time zone. The server reports only an abbreviation, and the
+ * zone may come from TZ, a mount or the image. So the offsets are sampled over the range of a TIMESTAMP.
  */
 
 import type { MemberSession } from '../sql/member.ts';
 import { jsonIn } from '../sql/queryable.ts';
 
-/** Seconds east of UTC, by the second since 1970 from which they hold. */
+/** A time zone: maps a time in seconds since the epoch to the offset from then on, in seconds east of UTC. */
 export type Zone = Readonly<Record<string, number>>;
 
 const DAY = 86_400;
-/** TO_SECONDS('1970-01-01'). */
+/** The value of TO_SECONDS('1970-01-01') in MySQL. */
 const EPOCH = 719_528 * DAY;
-/** CONVERT_TZ leaves alone what lies outside the range of a TIMESTAMP. */
+/**
+ * The first and last time to sample, because CONVERT_TZ does not convert values outside the TIMESTAMP range.
+ */
 const [FIRST, LAST] = [DAY, 2 ** 31 - DAY];
 
 const every = (days: number): number[] =>
   Array.from({ length: Math.ceil((LAST - FIRST) / (days * DAY)) }, (_, index) => FIRST + index * days * DAY);
 
-/** Without any table: a new primary holds up other queries until it has applied its backlog. */
+/**
+ * Returns the UTC offset of the server's system time zone at each of the times. The query uses no table,
+ * because a new primary blocks other queries until it has applied its backlog.
+ */
 async function offsetsAt({ server }: MemberSession, times: readonly number[]): Promise<Zone> {
   const clocks = times.map((time) => {
     const utc = new Date(time * 1_000).toISOString().slice(0, 19);
@@ -31,10 +36,16 @@ async function offsetsAt({ server }: MemberSession, times: readonly number[]): P
   );
 }
 
-/** Enough to tell zones apart, and cheap. The samples drift through the seasons. */
+/**
+ * Samples the system time zone every 193 days, so that the samples drift through the seasons. That is cheap,
+ * and enough to distinguish zones.
+ */
 export const sampleZone = (session: MemberSession): Promise<Zone> => offsetsAt(session, every(193));
 
-/** Each change to the second, if its offset holds for three days. */
+/**
+ * Returns every offset change of the system time zone, found to the second by bisection. An offset that lasts
+ * less than three days may be missed.
+ */
 export async function readZone(session: MemberSession): Promise<Zone> {
   let known: Zone = {};
   for (let unknown = every(3); unknown.length > 0; ) {
@@ -49,7 +60,10 @@ export async function readZone(session: MemberSession): Promise<Zone> {
   };
 }
 
-/** Neighbours with different offsets. Integer keys come in ascending order. */
+/**
+ * Returns the pairs of adjacent sample times whose offsets differ. It relies on JavaScript listing integer
+ * keys in ascending order.
+ */
 const changesIn = (zone: Zone): (readonly [before: number, at: number])[] =>
   Object.keys(zone)
     .map(Number)

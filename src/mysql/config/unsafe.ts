@@ -1,31 +1,33 @@
 /**
- * Settings that can lose acknowledged writes, and those that only trade durability for speed. test/mysqld/config/options-review.test.ts holds both lists
- * against the options of real servers.
+ * Lists the settings that can lose acknowledged writes, and those that only trade durability for speed.
+ * test/mysqld/config/options-review.test.ts checks both lists against the options of real servers.
  */
 
 /**
+ * The way in which an unsafe setting can lose writes.
  * - `unlogged`: writes bypass the binary log, so other members and restores lack them.
- * - `unreplayable`: the members stay alike, but a restore may not reproduce the writes.
- * - `skipped`: a member may drop or change what it replicates.
- * - `volatile`: the server's own data are at risk.
+ * - `unreplayable`: the members stay identical, but a restore may not reproduce the writes.
+ * - `skipped`: a member may drop or change the writes that it replicates.
+ * - `volatile`: the server's own data is at risk.
  */
 export type Harm = 'unlogged' | 'unreplayable' | 'skipped' | 'volatile';
 
 export interface Unsafe {
   readonly harm: Harm;
-  /** What it does, after its name. */
+  /** The setting's effect, worded to follow its name in a message. */
   readonly effect: string;
-  /** SET GLOBAL can undo it. */
+  /** True if SET GLOBAL can restore a safe value without a restart. */
   readonly isDynamic?: true;
   /**
-   * The harmless values; without it, there are none. Harmful ones cannot be listed: mysqld also takes the number of a value, and its first letters.
+   * Matches the safe values. If it is absent, every value is unsafe. The unsafe values cannot be listed
+   * instead, because mysqld also accepts a value's index or a prefix of its name.
    */
   readonly unless?: RegExp;
 }
 
 const OFF = /^(off|false|no|0)$/i;
 const NO_LOG_SWITCH = /^(?!.*sql_log_bin)/is;
-/** Relative to the data directory, or below the volume's mount. */
+/** Matches a path on the data volume: one that has no `..`, and is relative or under /var/lib/mysql. */
 const ON_VOLUME = /^(?!.*\.\.)(?!\/(?!var\/lib\/mysql(\/|$)))/;
 
 const UNLOGGED = { harm: 'unlogged', effect: 'keeps writes out of the binary log' } as const;
@@ -41,7 +43,7 @@ const UNSAFE: Readonly<Record<string, Unsafe>> = {
   binlog_ignore_db: UNLOGGED,
   init_connect: { ...UNLOGGED, isDynamic: true, unless: NO_LOG_SWITCH },
   init_replica: { ...UNLOGGED, isDynamic: true, unless: NO_LOG_SWITCH },
-  // the memcached plugin of 8.0 logs nothing by default
+  // By default, writes through the memcached plugin of MySQL 8.0 bypass the binary log.
   plugin_load_add: { ...UNLOGGED, unless: /^(?!.*memcached)/i },
   binlog_error_action: {
     harm: 'unreplayable',
@@ -82,7 +84,7 @@ const UNSAFE: Readonly<Record<string, Unsafe>> = {
   innodb_log_group_home_dir: OFF_VOLUME,
   innodb_undo_directory: OFF_VOLUME,
 
-  // spec.config cannot change these (reserved.ts), but SQL can
+  // spec.config cannot change the following variables (reserved.ts), but SQL statements can.
   log_bin: { ...UNLOGGED, unless: /^on$/i },
   log_replica_updates: { ...UNLOGGED, harm: 'unreplayable', unless: /^(on|1)$/i },
   gtid_mode: { ...UNLOGGED, effect: 'hides writes from the archive and from new members', unless: /^on$/i },
@@ -106,13 +108,16 @@ const UNSAFE: Readonly<Record<string, Unsafe>> = {
   ),
 };
 
-/** Before 8.0.26, and as an alias since. */
+/**
+ * Returns a variable's name before MySQL 8.0.26, with `slave` for `replica`. Later versions keep it as an
+ * alias.
+ */
 export const oldName = (name: string): string => name.replace(/replica(?!t)/, 'slave');
 export const currentName = (name: string): string => name.replace('slave', 'replica');
 
 export const UNSAFE_NAMES: readonly string[] = Object.keys(UNSAFE);
 
-/** Whatever its value is. */
+/** Returns the entry for a variable that has unsafe values, whatever its current value is. */
 export const unsafeByName = (name: string): Unsafe | undefined =>
   Object.hasOwn(UNSAFE, currentName(name)) ? UNSAFE[currentName(name)] : undefined;
 
@@ -122,8 +127,9 @@ export function isUnsafe(name: string, value: string): boolean {
 }
 
 /**
- * Each with its durable values. They cost nothing until a node loses power, and people choose them on purpose for imports and for test databases.
- * So they are allowed, and named in the status. The values are as a running server shows them.
+ * The variables that can trade durability for speed, each with a pattern for its durable values as a running
+ * server shows them. Other values lose nothing until a node loses power, and users choose them on purpose for
+ * imports and test databases. They are therefore allowed, and reported in the status.
  */
 export const DURABLE: Readonly<Record<string, RegExp>> = {
   sync_binlog: /^1$/,

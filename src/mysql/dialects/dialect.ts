@@ -1,73 +1,120 @@
+/** Defines the SQL statements and capabilities that differ between MySQL versions. */
+
 /**
- * What the operator says differently to each server version: SQL as pure text, one file per version, so that the differences lie side by
- * side. scripts/lib/versions.sh is the same for the scripts in a member's pod.
+ * The SQL text and the capabilities of one range of MySQL versions. Each range has its own file in this
+ * folder. scripts/lib/versions.sh is the counterpart for the scripts in a member's pod.
  */
 export interface Dialect {
-  /** The versions that speak it, in words for a person. */
+  /** A human-readable name of the MySQL versions that use this dialect. */
   readonly versions: string;
-  /** Sets the account with which a member recovers from another one. Both arguments are SQL string literals. */
+  /**
+   * Returns the statement that sets the account for distributed recovery. Both arguments are SQL string
+   * literals.
+   */
   readonly recoveryAccount: (user: string, password: string) => string;
-  /** Rows (id, host, state, role): the group as this member sees it. */
+  /** A query for the group as this member sees it, with one row (id, host, state, role) for each member. */
   readonly peers: string;
-  /** PRIMARY, SECONDARY or NULL: an expression for a query that aggregates replication_group_members. */
+  /**
+   * An SQL expression for this member's role: PRIMARY, SECONDARY or NULL. It belongs in an aggregate query on
+   * replication_group_members.
+   */
   readonly ownRole: string;
-  /** One value: 1 when the group has agreed on nothing for three periods. Undefined where the server does not tell. */
+  /**
+   * A query that returns 1 if the group has reached no consensus for three flow control periods. Undefined if
+   * the version does not report that.
+   */
   readonly halted: string | undefined;
-  /** Whether a read can be made to pass through the majority (group_replication_consistency). */
+  /** True if group_replication_consistency can make a read wait for the group's majority. */
   readonly hasConsistentReads: boolean;
-  /** Whether performance_schema counts the errors of each session. */
+  /** True if performance_schema counts the errors of each session. */
   readonly countsErrors: boolean;
-  /** One row (view): the member's VIEW_ID. */
+  /** A query for the id of the member's current group view, in the column `view`. */
   readonly view: string;
   /**
-   * One row about the last clone into this member. Undefined where the server cannot clone.
-   * - state: of the whole clone
-   * - pid: the connection that works on it; 0 when none does
-   * - dropping: state of the stage that drops the member's own data
-   * - bare: 1 when the server has no GTIDs
-   * - ended, now: seconds since the epoch
-   * - message: why it failed
+   * A query for one row about the last clone into this member. Undefined if the version cannot clone.
+   * - state: the state of the whole clone
+   * - pid: the id of the connection that runs the clone, or 0 if there is none
+   * - dropping: the state of the stage that drops the member's own data
+   * - bare: 1 if the server has no GTIDs
+   * - ended, now: the end time of the clone and the current time, in seconds since the epoch
+   * - message: the error of a failed clone
    */
   readonly clone: string | undefined;
-  /** Forgets all GTIDs. Only a clone needs that: undefined where the server cannot clone. */
+  /**
+   * The statement that clears the server's GTIDs and binary logs. It is needed only for a clone, so it is
+   * undefined if the version cannot clone.
+   */
   readonly forgetTransactions: string | undefined;
   /**
-   * One row about starts of replication that failed; none when none did.
-   * - message: the error that ended the last one
-   * - times: how many failed since the member was last ONLINE; before 8.0.22, since its server's start
-   * - ago: seconds since the last start, failed or not
+   * A query for one row about failed starts of Group Replication. It returns no row if none has failed.
+   * - message: the error of the last failed start
+   * - times: the number of failures since the member was last ONLINE, or before 8.0.22 since mysqld started
+   * - ago: the seconds since the last start, whether it failed or not
    */
   readonly refusal: string;
-  /** One row (message): why a start failed that this session began at that time, in seconds since the epoch. Undefined where the error log is no table. */
+  /**
+   * Returns a query for the first replication error that was logged at or after `since` (seconds since the
+   * epoch), which explains a failed start. Undefined if the version lacks performance_schema.error_log.
+   */
   readonly startError: ((since: number) => string) | undefined;
-  /** Rows (name): the variables of SET PERSIST. Undefined where the server has none. */
+  /**
+   * A query for the names of the variables set by SET PERSIST. Undefined if the version lacks SET PERSIST.
+   */
   readonly persisted: string | undefined;
-  /** An expression: the server has lately logged that its disk is full. Undefined where the error log is no table. */
+  /**
+   * An SQL condition that is true if the server has recently logged that its disk is full. Undefined if the
+   * version lacks performance_schema.error_log.
+   */
   readonly waitsForRoom: string | undefined;
-  /** An expression: the user has said how long binary logs are kept. */
+  /** An SQL condition that is true if the user has configured the retention of binary logs. */
   readonly hasOwnRetention: string;
-  /** Whether the definitions of all tables are read in one snapshot, so that members can compare them. */
+  /**
+   * True if all table definitions can be read in one snapshot, so that they can be compared between members.
+   */
   readonly hasDataDictionary: boolean;
-  /** Makes a session see generated invisible primary keys. Undefined where there are none. */
+  /**
+   * The statement that shows generated invisible primary keys to a session. Undefined if the version has
+   * none.
+   */
   readonly showGeneratedKeys: string | undefined;
-  /** Whether performance_schema counts a refused login for the user that it has named. */
+  /** True if performance_schema counts a failed login as a connection of the user that the client named. */
   readonly countsRefusedLogins: boolean;
-  /** Makes a member the primary, by its server_uuid (a literal). Undefined where the server has no such order. */
+  /**
+   * Returns the statement that makes a member the primary. `uuid` is its server_uuid as an SQL literal.
+   * Undefined if the version has no such statement.
+   */
   readonly setPrimary: ((uuid: string) => string) | undefined;
-  /** One row (users, tenants): what the last `setUsers` left, as JSON, and whether there were MysqlDatabases. Undefined where accounts have no attributes: there, users cannot be declared. */
+  /**
+   * A query for one row: `users` is the JSON record that `setUsers` last stored, and `tenants` is 1 if the
+   * server has ever had tenants. Undefined if the version has no account attributes, which spec.users needs.
+   */
   readonly users: string | undefined;
-  /** Whether mysqld has --validate-config. */
+  /** True if mysqld has the option --validate-config. */
   readonly validatesOptions: boolean;
-  /** Whether a primary can be kept read-only across elections (fence.ts). */
+  /**
+   * True if the version has member actions, which can keep a primary read-only across elections
+   * (../group/fence.ts).
+   */
   readonly hasMemberActions: boolean;
-  /** Whether a follower's channel may have several workers. Before the fix of MySQL bug 35206392, they can deadlock with a member that joins. */
+  /**
+   * True if a follower's replication channel may use parallel workers. Before the fix of MySQL bug 35206392,
+   * those workers can deadlock with a joining member.
+   */
   readonly followsInParallel: boolean;
-  /** Whether LOCK INSTANCE FOR BACKUP keeps out the DDL of other sessions. */
+  /** True if the version has LOCK INSTANCE FOR BACKUP, which blocks DDL in other sessions. */
   readonly hasBackupLock: boolean;
-  /** Whether the event scheduler, which stops on a read-only server, starts again by itself. Otherwise only SET starts it. */
+  /**
+   * True if the event scheduler, which stops on a read-only server, restarts by itself once the server is
+   * writable. Otherwise it must be started with SET.
+   */
   readonly resumesScheduler: boolean;
-  /** Makes the running server show the certificate in that folder. Undefined where it can show only one that it has made itself. */
+  /**
+   * Returns the statements that make a running server load the TLS certificate in `folder`. Undefined if the
+   * version cannot reload TLS, and so uses its self-generated certificate.
+   */
   readonly showPair: ((folder: string) => string) | undefined;
-  /** The port on which members talk to each other: that of SQL with the communication stack MYSQL, otherwise XCom's own. */
+  /**
+   * The port for group communication: the SQL port with the MYSQL communication stack, otherwise XCom's own.
+   */
   readonly groupPort: number;
 }

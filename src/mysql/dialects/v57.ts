@@ -1,14 +1,19 @@
+/** Defines the SQL dialect of MySQL 5.7. */
+
 import { GROUP_PORT_57 } from '../../api/names.ts';
 import type { Dialect } from './dialect.ts';
 
-/** 5.7 cannot clone, takes no order about its primary, and names the primary in a status variable instead of a column. */
+/**
+ * The dialect of MySQL 5.7, which cannot clone and has no statement to choose the primary. It reports the
+ * primary in a status variable instead of a column.
+ */
 export const v57: Dialect = {
   versions: '5.7',
   recoveryAccount: (user, password) =>
     `CHANGE MASTER TO MASTER_USER = ${user}, MASTER_PASSWORD = ${password} FOR CHANNEL 'group_replication_recovery'`,
   peers:
     'SELECT m.MEMBER_ID AS id, m.MEMBER_HOST AS host, m.MEMBER_STATE AS state,' +
-    // in ERROR, a member calls the primary UNDEFINED
+    // A member in the ERROR state reports the primary as UNDEFINED.
     " IF(s.VARIABLE_VALUE IN ('', 'UNDEFINED'), NULL, IF(m.MEMBER_ID = s.VARIABLE_VALUE, 'PRIMARY', 'SECONDARY')) AS role" +
     ' FROM performance_schema.replication_group_members m' +
     " LEFT JOIN performance_schema.global_status s ON s.VARIABLE_NAME = 'group_replication_primary_member'",
@@ -21,7 +26,8 @@ export const v57: Dialect = {
   view: 'SELECT VIEW_ID AS view FROM performance_schema.replication_group_member_stats WHERE MEMBER_ID = @@server_uuid',
   clone: undefined,
   forgetTransactions: undefined,
-  // The error log is no table yet, but statements are counted, since the server's start. Only the container's log has the reason
+  // MySQL 5.7 has no error log table, so count the failed starts since mysqld started in the statement
+  // digests. The reason is only in the container's log.
   refusal:
     "SELECT 'could not start replication: the log of its container tells why' AS message, SUM_ERRORS AS times," +
     ' UNIX_TIMESTAMP() - UNIX_TIMESTAMP(LAST_SEEN) AS ago FROM performance_schema.events_statements_summary_by_digest' +

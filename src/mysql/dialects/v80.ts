@@ -1,11 +1,14 @@
+/** Defines the SQL dialects of the MySQL 8.0 patch releases. */
+
 import { GROUP_PORT_57 } from '../../api/names.ts';
 import type { Dialect } from './dialect.ts';
 import { v57 } from './v57.ts';
 import { v84 } from './v84.ts';
 
 /**
- * 8.0 became 8.4 by patch releases: the order for a switchover came with .13, clone with .17, attributes of accounts with .21, the error log as a table with .22, SOURCE
- * instead of MASTER with .23, member actions with .26, the communication stack MYSQL with .27.
+ * Returns the dialect of a MySQL 8.0 patch release, which is that of 8.4 without the features that came
+ * later. Switchover came in 8.0.13, clone in .17, account attributes in .21, the error log table in .22,
+ * SOURCE instead of MASTER in .23, member actions in .26, and the MYSQL communication stack in .27.
  */
 export const v80 = (patch: number): Dialect => ({
   ...v84,
@@ -23,6 +26,7 @@ export const v80 = (patch: number): Dialect => ({
   ...(patch < 16 ? { showPair: undefined } : {}),
   ...(patch < 27 ? { groupPort: GROUP_PORT_57 } : {}),
   ...(patch < 30 ? { showGeneratedKeys: undefined } : {}),
-  // without the timeout of .29: while it runs, 8.0.33 does not let us end a session that holds up the election
+  // Omit the timeout argument that 8.0.29 added. While that timeout runs, 8.0.33 does not let the operator
+  // kill a session that blocks the election.
   setPrimary: patch < 13 ? undefined : (uuid) => `SELECT group_replication_set_as_primary(${uuid})`,
 });

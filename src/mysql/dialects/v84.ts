@@ -1,16 +1,24 @@
+/** Defines the SQL dialect of MySQL 8.1 to 8.4, from which those of 8.0 and 9.x are derived. */
+
 import { OPERATOR_USER, OWNERS_SCHEMA, OWNERS_TABLE } from '../../api/accounts.ts';
 import { SHORT } from '../activity/grace-period.ts';
 import type { Dialect } from './dialect.ts';
 
 const LOG = 'performance_schema.error_log';
-/** "Group Replication requires replica-preserve-commit-order". The server logs only this warning: it counts as a start and as its error. */
+/**
+ * The error log code of "Group Replication requires replica-preserve-commit-order". A start that fails for
+ * this reason logs only this warning, so the entry counts both as a start and as its error.
+ */
 const UNFIT = "'MY-011682'";
 const ERROR = `(PRIO = 'Error' AND SUBSYSTEM = 'Repl' OR ERROR_CODE = ${UNFIT})`;
-/** "Plugin 'group_replication' is starting" */
+/** Matches the error log entries that mark a start, chiefly "Plugin 'group_replication' is starting". */
 const START = `ERROR_CODE IN ('MY-013587', ${UNFIT})`;
-/** "This server was declared online within the replication group" */
+/** Matches the error log entry "This server was declared online within the replication group". */
 const ONLINE = "ERROR_CODE = 'MY-011490'";
-/** A start that is still under way has no error yet, so only starts up to the last error count. */
+/**
+ * The query for failed starts of Group Replication. It counts only the starts up to the last error, because a
+ * later one may still be in progress.
+ */
 const REFUSAL =
   'SELECT e.DATA AS message, starts.times, UNIX_TIMESTAMP() - UNIX_TIMESTAMP(starts.latest) AS ago' +
   ` FROM ${LOG} e JOIN (SELECT MAX(LOGGED) AS latest, MAX(IF(LOGGED <= failed, LOGGED, NULL)) AS refused,` +
@@ -18,7 +26,7 @@ const REFUSAL =
   ` JOIN (SELECT MAX(IF(${ERROR}, LOGGED, NULL)) AS failed, MAX(IF(${ONLINE}, LOGGED, NULL)) AS online FROM ${LOG}) ends` +
   ` WHERE ${START}) starts WHERE ${ERROR} AND e.LOGGED >= starts.refused ORDER BY e.LOGGED LIMIT 1`;
 
-/** The current long-term release. 9.x removed things from it, but none that are used here. */
+/** The dialect of the long-term release 8.4. It uses nothing that MySQL 9.x has removed. */
 export const v84: Dialect = {
   versions: '8.1 to 8.4',
   recoveryAccount: (user, password) =>
@@ -27,7 +35,8 @@ export const v84: Dialect = {
     'SELECT MEMBER_ID AS id, MEMBER_HOST AS host, MEMBER_STATE AS state, MEMBER_ROLE AS role' +
     ' FROM performance_schema.replication_group_members',
   ownRole: "MAX(IF(MEMBER_ID = @@server_uuid, NULLIF(MEMBER_ROLE, ''), NULL))",
-  // in each period, of one second by default, an idle member also sends something that the group must agree on
+  // Even an idle member sends a message that needs consensus in each flow control period, which is one second
+  // by default.
   halted:
     "SELECT COUNT(*) FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Gr_last_consensus_end_timestamp'" +
     ' AND TIMESTAMPDIFF(SECOND, VARIABLE_VALUE, UTC_TIMESTAMP()) > 3 * @@group_replication_flow_control_period',
@@ -43,7 +52,8 @@ export const v84: Dialect = {
   startError: (since) =>
     `SELECT DATA AS message FROM ${LOG} WHERE ${ERROR} AND UNIX_TIMESTAMP(LOGGED) >= ${since} ORDER BY LOGGED LIMIT 1`,
   persisted: 'SELECT VARIABLE_NAME AS name FROM performance_schema.persisted_variables ORDER BY 1',
-  // After SET GLOBAL … = DEFAULT, as for a removed entry of spec.config, the source stays DYNAMIC: only the value tells
+  // Compare the values with the defaults too. VARIABLE_SOURCE stays DYNAMIC after SET GLOBAL … = DEFAULT,
+  // which runs when an entry is removed from spec.config.
   hasOwnRetention:
     'EXISTS (SELECT 1 FROM performance_schema.variables_info JOIN performance_schema.global_variables USING (VARIABLE_NAME)' +
     " WHERE VARIABLE_SOURCE <> 'COMPILED' AND VARIABLE_NAME IN ('binlog_expire_logs_seconds', 'binlog_expire_logs_auto_purge', 'expire_logs_days')" +
@@ -53,7 +63,7 @@ export const v84: Dialect = {
   showGeneratedKeys: 'SET show_gipk_in_create_table_and_information_schema = ON',
   countsRefusedLogins: false,
   setPrimary: (uuid) => `SELECT group_replication_set_as_primary(${uuid}, ${SHORT})`,
-  // it repeats the message every ten minutes
+  // Search the last 11 minutes, because the server repeats its disk-full message every ten minutes.
   waitsForRoom:
     "EXISTS (SELECT 1 FROM performance_schema.error_log WHERE ERROR_CODE = 'MY-000035' AND LOGGED > NOW() - INTERVAL 11 MINUTE)",
   users:

@@ -1,4 +1,7 @@
-/** The tables with full-text indexes on a server that only a script can reach: what it asks, and how its output is read. */
+/**
+ * Lists the tables with full-text indexes on a private server that only a shell script can reach. This file
+ * builds the SQL that the script runs, and parses its output.
+ */
 import { fromHex } from '../protocol/hex.ts';
 import type { TableName } from '../sql/catalog.ts';
 import { unescapedField } from '../sql/client-text.ts';
@@ -11,11 +14,17 @@ export const FULL_TEXT_INDEXES = "information_schema.STATISTICS WHERE INDEX_TYPE
 const quoted = (column: string): string => `'\`', REPLACE(${column}, '\`', '\`\`'), '\`'`;
 
 const TABLE = `${quoted('TABLE_SCHEMA')}, '.', ${quoted('TABLE_NAME')}`;
-/** An expression for statements that run the one with these parts. */
+/**
+ * Returns CONCAT arguments that generate SQL text. That text prepares and executes the statement that results
+ * from concatenating `parts`.
+ */
 const running = (parts: string): string =>
   `'SET @query = _utf8mb4 x''', HEX(CONCAT(${parts})), '''; PREPARE one FROM @query; EXECUTE one; '`;
 
-/** Its rows are statements. They print the id of the newest tablespace, and then for each table its name, whether it can be read, its definition and its stopwords. */
+/**
+ * A query that returns SQL statements as its rows. When run, those statements print the id of the newest
+ * tablespace, and then for each table its name, whether it is readable, its definition and its stopwords.
+ */
 export const LISTING_QUERY = `SELECT ${quoteText(`${LAST_SPACE};`)};
 SELECT CONCAT('SELECT ''', HEX(TABLE_SCHEMA), '.', HEX(TABLE_NAME), '''; SET @rows = NULL; ',
   ${running(`'SELECT COUNT(*) INTO @rows FROM (SELECT 1 FROM ', ${TABLE}, ' LIMIT 1) AS one'`)},
@@ -25,7 +34,9 @@ SELECT CONCAT('SELECT ''', HEX(TABLE_SCHEMA), '.', HEX(TABLE_NAME), '''; SET @ro
 FROM (SELECT DISTINCT CAST(TABLE_SCHEMA AS BINARY) AS TABLE_SCHEMA, CAST(TABLE_NAME AS BINARY) AS TABLE_NAME FROM ${FULL_TEXT_INDEXES}) AS indexed`;
 
 export interface ListedTable extends TableName {
-  /** Empty for a table that cannot be read, as without its tablespace. */
+  /**
+   * The output of SHOW CREATE TABLE. Empty if the table is unreadable, for example without its tablespace.
+   */
   readonly definition: string;
   readonly stopwords: Stopwords | undefined;
 }

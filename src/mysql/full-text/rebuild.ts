@@ -1,23 +1,33 @@
 /**
- * How the full-text indexes of a table are built anew. Adding one beside the old one does not do: it would share the list of deleted rows, and hide
- * the new rows that get their ids.
+ * Builds the statements that rebuild a table's full-text indexes. Adding a new index before dropping the old
+ * one does not work: the new index would share the old list of deleted document ids, and hide new rows that
+ * reuse those ids.
  */
 import { quoteTable, type TableName } from '../sql/catalog.ts';
 import { engineOf, fullTextKeysOf } from '../sql/create-table.ts';
 import { quoteBytes } from '../sql/quote.ts';
 import type { Stopwords } from './stopwords.ts';
 
-/** The table may be one that a strict session would refuse. */
+/**
+ * Relaxes the checks of a session that rebuilds indexes, because strict settings may reject an existing
+ * table.
+ */
 export const REBUILD_SESSION = "SET sql_mode = '', innodb_strict_mode = OFF, foreign_key_checks = OFF";
 
-/** `definition`: of SHOW CREATE TABLE. The indexes of other engines have no such faults. */
+/**
+ * True if `definition`, the output of SHOW CREATE TABLE, is that of an InnoDB table. Only InnoDB's full-text
+ * indexes have the faults that a rebuild repairs.
+ */
 export const needsRebuild = (definition: string): boolean => engineOf(definition) === 'InnoDB';
 
-/** A new index gets the stopwords of the session. */
+/** Returns the statement that sets the session's stopwords, which a new full-text index will use. */
 export const takingStopwords = ({ isOn, list }: Stopwords): string =>
   `SET innodb_ft_enable_stopword = ${Number(isOn)}, innodb_ft_user_stopword_table = ${list ? `_utf8mb4 ${quoteBytes(list)}` : 'NULL'}`;
 
-/** For a server with clients: searches go on, and a failure changes nothing. Stored columns are computed again. */
+/**
+ * Returns the statement that rebuilds a whole table, for a server with clients. Searches keep working, and a
+ * failure changes nothing. Stored generated columns are recomputed.
+ */
 export const rebuildingTable = (table: TableName): string => `ALTER TABLE ${quoteTable(table)} FORCE`;
 
 const inPlace = (table: TableName, change: string): string =>
@@ -35,11 +45,14 @@ export const trialBuilds = (table: TableName, definition: string): { add: string
     drop: inPlace(table, `DROP INDEX ${TRIAL_INDEX}`),
   }));
 
-/** For a server without clients: no row is touched, but the indexes are missing until the last statement. */
+/**
+ * Returns the statements that drop and re-add a table's full-text indexes, for a server without clients. They
+ * rewrite no rows, but indexes are missing until the last statement ends.
+ */
 export function rebuildingIndexes(table: TableName, definition: string): string[] {
   const keys = fullTextKeysOf(definition);
   const changes = [
-    // one by one: MySQL leaves entries of dropped tablespaces behind otherwise
+    // Drop one index per statement. Otherwise MySQL leaves entries of the dropped tablespaces behind.
     ...keys.map(({ name }) => `DROP INDEX ${name}`),
     ...keys.map((key) => `ADD ${key.definition}`),
   ];

@@ -1,19 +1,29 @@
 /**
- * Crash recovery, which also ends each clone, indexes only the rows above the last document id on disk, and misses one that was committed late. A
- * file in the data directory records which full-text indexes have been through it: each has tablespaces of its own, and their ids only grow.
+ * Defines the file in the data directory that records which full-text indexes have been through crash
+ * recovery, which also ends every clone.
+ *
+ * Such an index may lack rows: recovery indexes only the rows above the last document id on disk, and so
+ * misses a row that committed late. One tablespace id identifies the affected indexes, because each index has
+ * tablespaces of its own, and their ids only grow.
  */
 import { json } from '../protocol/codec.ts';
 
 export const RECOVERY_FILE = 'full-text-recovery';
 
-/** The server's own tablespaces have the highest ids, and no slash. */
+/**
+ * A query for the id of the newest tablespace of a table or index. It skips names without a slash, because
+ * those are the server's internal tablespaces, which have the highest ids.
+ */
 export const LAST_SPACE =
   "SELECT MAX(SPACE + 0) FROM information_schema.INNODB_TABLESPACES_BRIEF WHERE NAME LIKE '%/%'";
 
 export interface Recovery {
-  /** Seconds since the epoch. */
+  /** The time of the crash recovery, in seconds since the epoch. */
   readonly at: number;
-  /** The id of the newest tablespace at that time; 0 once no full-text index is that old. */
+  /**
+   * The id of the newest tablespace at the time of the recovery. It is set to 0 once no full-text index from
+   * before the recovery remains.
+   */
   readonly lastSpace: number;
 }
 

@@ -4,14 +4,17 @@ import { fromHex, toHex } from '../protocol/hex.ts';
 import type { TableName } from '../sql/catalog.ts';
 import { redacted } from '../sql/redact.ts';
 
-/** It is in the data directory. For each table it has `KEY:ERROR`, with the error in hex. */
+/**
+ * The name of the file in the data directory that lists the skipped tables. Each entry is `KEY:ERROR`, with
+ * the key from `tableKey` and the error message in hex.
+ */
 export const SKIPPED_FILE = 'full-text-skipped';
 
 const LONGEST_REASON = 160;
 
 export const tableKey = ({ schema, name }: TableName): string => `${toHex(schema)}.${toHex(name)}`;
 
-/** MySQL's errors in that file, by the key of their table. */
+/** Parses the content of SKIPPED_FILE. Returns each table's redacted MySQL error, by its `tableKey`. */
 export const skipReasonsIn = (text: string): ReadonlyMap<string, string> =>
   new Map(
     Array.from(text.matchAll(/(\w+\.\w+):(\w+)/g), ([, key = '', error = '']) => [

@@ -1,35 +1,48 @@
-/** The stopwords of a table's full-text indexes. InnoDB keeps those of the session that made the first one. */
+/**
+ * Reads the stopword settings of a table's full-text indexes. InnoDB keeps the settings of the session that
+ * created the table's first such index.
+ */
 import { fromHex } from '../protocol/hex.ts';
 
 export interface Stopwords {
   readonly isOn: boolean;
-  /** The table that has them, as `database/table`; empty for the default list. */
+  /** The table that holds the stopwords, as `database/table`, or an empty string for the default list. */
   readonly list: string;
 }
 
-/** Names that InnoDB spells as they are. It encodes other characters, and the names of DOS devices. */
+/**
+ * An SQL condition that is true if InnoDB stores the name in `@table` unchanged. InnoDB encodes special
+ * characters and DOS device names.
+ */
 const PLAIN =
   "@table REGEXP '^[0-9A-Za-z_]+/[0-9A-Za-z_]+$' AND LOWER(@table) NOT REGEXP '(^|/)(con|prn|aux|nul|com[1-9]|lpt[1-9])(/|$)'";
-/** Only InnoDB's own spelling will do: it takes another one too, and then crashes at the rebuild. */
+/**
+ * An SQL expression for InnoDB's internal spelling of the name in `@table`. innodb_ft_aux_table also accepts
+ * the unencoded name, but the server then crashes during the rebuild.
+ */
 const INNODB_NAME = `IFNULL((SELECT REPLACE(SUBSTRING_INDEX(PATH, '/', -2), '.ibd', '')
   FROM information_schema.INNODB_TABLESPACES_BRIEF WHERE NAME = @table LIMIT 1), IF(${PLAIN}, @table, NULL))`;
 const setting = (key: string): string =>
   `(SELECT VALUE FROM information_schema.INNODB_FT_CONFIG WHERE \`KEY\` = '${key}')`;
 
 /**
- * For the table in `@table`, which is `database/table` in utf8mb3. One of them has a row, for `stopwordsIn`. Read a row of the table first: the server
- * crashes at one whose tablespace is discarded.
+ * The statements that read the stopword settings of the table in `@table` (`database/table` in utf8mb3). One
+ * of them returns a row, which `stopwordsIn` parses. Check first that the table is readable, because these
+ * statements crash the server if its tablespace is discarded.
  */
 export const READ_STOPWORDS: readonly string[] = [
   `SET GLOBAL innodb_ft_aux_table = ${INNODB_NAME}`,
   `SET innodb_ft_user_stopword_table = NULL, @list = NULLIF(${setting('stopword_table_name')}, '')`,
-  // fails for a list that is gone, in whose place InnoDB takes the default one
+  // This statement fails if the stopword table no longer exists. InnoDB then uses the default list.
   'SET innodb_ft_user_stopword_table = @list',
   `SELECT CONCAT_WS(' ', 'stopwords', ${setting('use_stopword')}, HEX(IFNULL(@@innodb_ft_user_stopword_table, '')))`,
   'SET GLOBAL innodb_ft_aux_table = NULL',
 ];
 
-/** In the same form, those that a new session and so each applier would give an index. */
+/**
+ * A query for the global stopword settings, which a new session or an applier would use for a new index.
+ * `stopwordsIn` parses its result.
+ */
 export const SERVER_STOPWORDS = `SELECT CONCAT_WS(' ', 'stopwords', @@global.innodb_ft_enable_stopword,
   HEX(COALESCE(@@global.innodb_ft_user_stopword_table, @@global.innodb_ft_server_stopword_table, '')))`;
 

@@ -1,6 +1,6 @@
 /**
- * Announces that a primary is about to go. That closes its gate: each pooler holds new statements, lets open
- * transactions end, and then closes its own session.
+ * Announces a planned change of the primary to the poolers, by taking a lock that the gate procedure checks.
+ * Each pooler then holds back new statements, lets open transactions end, and closes its own session.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { POOLER_USER } from '../../api/accounts.ts';
@@ -8,21 +8,28 @@ import { NEVER_WAIT_FOR_GROUP } from '../sql/preamble.ts';
 import type { Sql } from '../sql/queryable.ts';
 import { CHANGE_LOCK } from './gate.ts';
 
-/** All clients of a pooler wait meanwhile, also those whose transactions have ended. */
+/**
+ * How long to wait for the poolers to disconnect. It is short because all of a pooler's clients are blocked
+ * meanwhile, even those without an open transaction.
+ */
 const POOLERS_WAIT_MS = 5_000;
 const POLL_MS = 20;
 const STATEMENT_TIMEOUT_MS = 2_000;
 
-/** No row on a server that has never had a pooler. After a 0, somebody else announces a change. */
+/**
+ * Takes the lock that announces the change. It returns no row on a server that has never had a pooler, and 0
+ * if another session is already announcing a change.
+ */
 const TAKE_LOCK = `SELECT GET_LOCK(${CHANGE_LOCK}, 0) FROM mysql.user WHERE Host = '%' AND User = '${POOLER_USER}'`;
 const POOLERS = `SELECT PROCESSLIST_ID AS id FROM performance_schema.threads WHERE PROCESSLIST_USER = '${POOLER_USER}'`;
 
-/** The session that holds the lock. The announcement ends with it. */
+/** The session that holds the announcement lock. Closing the session ends the announcement. */
 export type Announcement = Sql & Disposable;
 
 /**
- * Resolves once the poolers have let go, or have had their time. Undefined: the server has no pooler, or cannot be
- * told. It opens a session of its own and never rejects, so that nothing here keeps the change from being made.
+ * Announces a change of the primary on a new session, and waits until the poolers have disconnected or the
+ * timeout has passed. Returns undefined if the server has no pooler or the announcement fails. It never
+ * rejects, so that it cannot prevent the change.
  */
 export async function announceChange(open: () => Promise<Announcement>): Promise<Announcement | undefined> {
   const session = await open().catch(() => undefined);
@@ -34,7 +41,10 @@ export async function announceChange(open: () => Promise<Announcement>): Promise
   return session;
 }
 
-/** Later sessions do not count: they find the gate closed. */
+/**
+ * Waits until the poolers' current sessions have ended, for at most POOLERS_WAIT_MS. Sessions opened later
+ * are ignored, because they already see the announcement.
+ */
 async function untilPoolersLeave(sql: Sql): Promise<void> {
   const read = async () => new Set((await sql.rows(POOLERS, STATEMENT_TIMEOUT_MS)).map(({ id }) => id));
   const until = performance.now() + POOLERS_WAIT_MS;

@@ -1,4 +1,7 @@
-/** The procedure that tells a pooler whether to send statements to this server (docs/adr/0044). */
+/**
+ * Defines the gate: the stored procedure that a pooler calls to learn whether it may send statements to this
+ * server (docs/adr/0044).
+ */
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { IS_TAKING_OVER } from '../group/election.ts';
 import { IS_GROUP_PRIMARY } from '../group/fence.ts';
@@ -7,19 +10,25 @@ import { IS_LEAVING } from '../group/start-stop.ts';
 import { secretLockName } from '../sql/named-lock.ts';
 import { GATE } from './routines.ts';
 
-/** An expression: the name of the lock that announces a planned change of the primary. */
+/** An SQL expression for the name of the lock that announces a planned change of the primary. */
 export const CHANGE_LOCK: string = secretLockName("'mysql_operator.planned_change'");
 
-/** Also true without a group. A primary that is cut off stays writable for a while, and its commits hang. */
+/**
+ * An SQL condition that is true if this member reaches a majority of its group, or has no group. It is needed
+ * because a partitioned primary stays writable for a while, but its commits hang.
+ */
 const HAS_MAJORITY =
   "(SELECT IFNULL(2 * SUM(MEMBER_STATE = 'UNREACHABLE') < COUNT(*), TRUE) FROM performance_schema.replication_group_members)";
 
 /**
- * The caller sends NEVER_WAIT_FOR_GROUP first, as the server would hold back the CALL itself. Only a primary that
- * has taken over is without read_only. The view cannot be read while the member leaves, which is read-only.
- * Under autocommit = OFF, reading the lock's name begins a transaction.
+ * Creates the gate procedure, which reports whether this server is a primary that can serve statements.
+ * - The caller must send NEVER_WAIT_FOR_GROUP first, or the server could block the CALL itself.
+ * - read_only is off only on a primary that has finished taking over.
+ * - The group view cannot be read while the member leaves the group, and a leaving member is read-only.
+ * - The COMMIT ends the transaction that reading the lock's name starts under autocommit = OFF.
  *
- * It names no variable of Group Replication: a seed, a restore and an outside replica create it without the plugin.
+ * The procedure names no Group Replication variable, because a seed, a restore and an external replica create
+ * it without that plugin.
  */
 export const CREATE_GATE = `CREATE DEFINER = '${OPERATOR_USER}'@'%' PROCEDURE ${GATE}() SQL SECURITY DEFINER
 BEGIN

@@ -1,4 +1,6 @@
-/** Lets accounts call the probe. MySQL has no grant to everybody. */
+/**
+ * Grants EXECUTE on the pooler's probe procedure to individual accounts, because MySQL has no public grants.
+ */
 
 import type { AccountName } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
@@ -12,7 +14,11 @@ export async function grantProbe(server: Sql, accounts: readonly AccountName[]):
   await server.results(`GRANT EXECUTE ON PROCEDURE ${PROBE} TO ${names.join(', ')}`);
 }
 
-/** For declared users, so that their first sessions are shared. A refusal is left to `setUpPooler`, which reports it. */
+/**
+ * Grants the probe to declared users if it has passed its self-test on this MySQL version, so that even their
+ * first sessions can share connections. Server errors are ignored, because `setUpPooler` retries and reports
+ * them.
+ */
 export async function grantProbeIfProven(server: Sql, users: readonly string[]): Promise<void> {
   if (users.length === 0) return;
   const due = `SELECT User AS user FROM mysql.user u WHERE Host = '%' AND User IN (${users.map(quoteText)}) AND account_locked = 'N'

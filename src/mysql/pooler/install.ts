@@ -1,4 +1,7 @@
-/** Gives a primary what a pooler needs, through the binary log. Each step can be cut short and repeated. */
+/**
+ * Installs the pooler's procedures, account and grants on a primary, from which they replicate. Each step can
+ * safely be interrupted and repeated.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { OPERATOR_USER, OWNERS_SCHEMA, POOLER_USER } from '../../api/accounts.ts';
 import { shorten } from '../../util/shorten.ts';
@@ -15,11 +18,13 @@ import { CREATE_PROBE } from './probe.ts';
 import { POOLER_GRANTS, PROBE } from './routines.ts';
 import { ACCOUNT_FINGERPRINT, type PoolerRecord, readSetup } from './setup.ts';
 
-/** ER_SP_ALREADY_EXISTS: another reconcile was faster. */
+/**
+ * MySQL's ER_SP_ALREADY_EXISTS. Here it means that a concurrent reconcile has created the procedure first.
+ */
 const ALREADY_EXISTS = 1304;
 const MOST_REFUSAL_CHARS = 300;
 
-/** Resolves with why it was not done. */
+/** The result of an installation step: the reason why it failed, or undefined on success. */
 type Step = Promise<string | undefined>;
 
 export async function setUpPooler(session: MemberSession, { id, account, grantTo }: PoolerRequest) {
@@ -47,7 +52,10 @@ async function create(session: MemberSession, routine: string): Step {
   }));
 }
 
-/** Anew, so that it has no other privilege. The rules are those of `account_rules` in scripts/lib/versions.sh. */
+/**
+ * Drops and recreates the pooler's account, so that it keeps no other privilege. The password options match
+ * `account_rules` in scripts/lib/versions.sh.
+ */
 async function createAccount(
   session: MemberSession,
   { password, digest }: NonNullable<PoolerRequest['account']>,
@@ -63,7 +71,10 @@ async function createAccount(
   return void (await record(session, { account: { digest, fingerprint } }));
 }
 
-/** A probe that fails is dropped: root and others with a global EXECUTE could call it without a grant. */
+/**
+ * Creates the probe procedure if it is missing, and tests it. A probe that fails the test is dropped, because
+ * accounts with a global EXECUTE, such as root, could call it without a grant.
+ */
 async function installProbe(session: MemberSession, probe: 'missing' | 'unproven'): Step {
   if (probe === 'missing') {
     await record(session, { proven: null });
@@ -75,7 +86,10 @@ async function installProbe(session: MemberSession, probe: 'missing' | 'unproven
   return fault;
 }
 
-/** The probe finds temporary tables by an error that no manual promises for every version. */
+/**
+ * Tests the probe with and without a temporary table, and returns the problem, if any. The probe detects
+ * temporary tables through an error that MySQL does not guarantee for every version.
+ */
 async function faultOfProbe({ server }: MemberSession): Step {
   const table = `${OWNERS_SCHEMA}.probed`;
   const without = await server.value(`CALL ${PROBE}()`);
@@ -87,13 +101,17 @@ async function faultOfProbe({ server }: MemberSession): Step {
   return withTable === 'temporary-table' ? undefined : 'the probe misses temporary tables on this version';
 }
 
-/** One statement fails as a whole, for example for an account that was just dropped. */
+/**
+ * Grants the probe to the accounts, and returns the first failure. If the combined GRANT fails, for example
+ * because one account was just dropped, each account gets a GRANT of its own.
+ */
 async function grantToEach({ server }: MemberSession, accounts: readonly AccountName[]): Step {
   const grant = (to: readonly AccountName[]): Step => grantProbe(server, to).then(() => undefined, asRefusal);
   if (accounts.length === 0) return undefined;
   const refusals: (string | undefined)[] = [];
   if (await grant(accounts)) for (const account of accounts) refusals.push(await grant([account]));
-  // a row that was written into mysql.user by hand may be spelled as no GRANT spells it
+  // Check that the grants took effect. An account that was inserted into mysql.user by hand may have a
+  // spelling that no GRANT matches.
   const { ungranted } = await readSetup(server);
   const left = ungranted.find((one) => accounts.some((account) => isDeepStrictEqual(account, one)));
   return refusals.find(Boolean) ?? (left && `a GRANT to ${left.user}@${left.host} has no effect`);

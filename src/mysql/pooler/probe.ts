@@ -1,16 +1,25 @@
-/** The procedure that finds the session state of which MySQL's session trackers say nothing (docs/adr/0044). */
+/**
+ * Defines the probe: the stored procedure with which the pooler detects session state that MySQL's session
+ * trackers do not report (docs/adr/0044).
+ */
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { PROBE } from './routines.ts';
 
-/** ER_TEMP_TABLE_PREVENTS_SWITCH_OUT_OF_RBR */
+/**
+ * MySQL's ER_TEMP_TABLE_PREVENTS_SWITCH_OUT_OF_RBR, raised if a session with a temporary table sets
+ * binlog_format.
+ */
 const HAS_TEMPORARY_TABLE = 3745;
 
 /**
- * No table lists a session's temporary tables, and any FLUSH STATUS resets the counter of CREATE TABLE. But the
- * server refuses to set binlog_format while there is one, even to its present value.
+ * Creates the probe procedure, which returns why the calling session must stay pinned, or an empty string.
  *
- * The probe's own lock on metadata_locks shows that the instrument is on for this thread. Without autocommit,
- * its first call in a session also leaves a lock on the procedure itself.
+ * It detects temporary tables by setting binlog_format to its current value, which the server refuses while
+ * one exists. No table lists a session's temporary tables, and any FLUSH STATUS resets the CREATE TABLE
+ * counter.
+ *
+ * The probe's own lock on metadata_locks proves that locks are instrumented for this thread. Without
+ * autocommit, the first call in a session also leaves a lock on the procedure itself, which is ignored.
  */
 export const CREATE_PROBE = `CREATE DEFINER = '${OPERATOR_USER}'@'%' PROCEDURE ${PROBE}() SQL SECURITY DEFINER
 BEGIN

@@ -1,23 +1,32 @@
 /**
- * The routines that a pooler calls. A routine is never replaced in place, because
- * pods of two releases overlap: a changed one gets the next number.
+ * Names the stored procedures that a pooler calls. A changed procedure gets the next number in its name
+ * instead of replacing the old one, because pods of two releases run side by side during an upgrade.
  */
 import { OWNERS_SCHEMA } from '../../api/accounts.ts';
 
-/** Any account may call it. One row (pin): a PinReason, or '' if it finds no state in the caller's session. */
+/**
+ * The name of the probe procedure, which every client account may call. It returns one row with the column
+ * `pin`: a PinReason, or '' if the caller's session has no state.
+ */
 export const PROBE = `${OWNERS_SCHEMA}.pooler_probe_1`;
 
-/** One row (is_open, server_uuid). is_open is 1 on a primary that serves, unless a planned change is announced. */
+/**
+ * The name of the gate procedure, which returns one row (is_open, server_uuid). is_open is 1 on a serving
+ * primary, unless a planned change of the primary is announced.
+ */
 export const GATE = `${OWNERS_SCHEMA}.pooler_gate_1`;
 
-/** All that the pooler's account may do. By the first it finds the session of another pod's client, for a KILL. */
+/**
+ * All privileges of the pooler's account. The pooler reads session_connect_attrs to find the target of a KILL
+ * when that client is connected through another pod.
+ */
 export const POOLER_GRANTS: readonly string[] = [
   'SELECT ON performance_schema.session_connect_attrs',
   `EXECUTE ON PROCEDURE ${GATE}`,
 ];
 
 /**
- * The connection attribute that names the client of a pooler's server session, as `ID:N` for its Nth one. Any
- * pod finds the session for a KILL by it.
+ * The connection attribute that identifies the client behind a pooler's server session, as `ID:N` for that
+ * client's Nth session. Any pooler pod can use it to find the target of a KILL.
  */
 export const CLIENT_ATTRIBUTE = '_pooler_client';

@@ -1,17 +1,20 @@
-/** How far a member's applier is behind, and what its agent does about that. */
+/**
+ * Defines the values about replica lag that the reconciler and the agent exchange: the settings, the measured
+ * lag, and the sessions that the agent has ended because they blocked the applier.
+ */
 import { isRecord } from '../../util/is-record.ts';
 import { type Codec, json } from './codec.ts';
 
-/** spec.replication. */
+/** The settings of spec.replication. */
 export interface ReplicationSettings {
-  /** 0: no bound. */
+  /** The replica lag above which a secondary counts as lagging. 0 means no limit. */
   readonly maxLagSeconds: number;
   readonly applierGracePeriodSeconds: number;
 }
 
 export const DEFAULT_REPLICATION: ReplicationSettings = { maxLagSeconds: 60, applierGracePeriodSeconds: 30 };
 
-/** In the ConfigMap, where the spec has the field. */
+/** The ConfigMap key for spec.replication. The key exists only if the spec has that field. */
 export const REPLICATION_KEY = 'replication';
 export const replicationSettings: Codec<Partial<ReplicationSettings>> = json(() => true);
 
@@ -21,11 +24,11 @@ export const replicationSettingsIn = (text: string): ReplicationSettings => ({
 });
 
 export interface Lag {
-  /** Rounded down to a few steps, as each change wakes the function. */
+  /** The replica lag, rounded down to one of a few steps, because each change wakes the reconciler. */
   readonly seconds: number;
-  /** It has passed maxLagSeconds, and has not recovered yet. */
+  /** True if the lag has exceeded maxLagSeconds, and the member has not recovered yet. */
   readonly isLagging?: true;
-  /** For a person: the sessions that the applier waits for. */
+  /** A human-readable description of the sessions that block the applier. */
   readonly blockedBy?: string;
 }
 
@@ -35,7 +38,10 @@ export const lag: Codec<Lag> = json(
 );
 
 export interface EndedBlockers {
-  /** The last few times, the oldest first. `at` is milliseconds since the epoch. */
+  /**
+   * The last few times that the agent ended blocking sessions, oldest first. `at` is in milliseconds since
+   * the epoch.
+   */
   readonly ended: readonly { readonly at: number; readonly sessions: string }[];
 }
 

@@ -1,2 +1,4 @@
-/** Milliseconds that a write has waited for the archive when the primary's agent publishes `late`. */
+/** Defines when binlog archiving counts as late. */
+
+/** The primary's agent publishes `late` once a write has been unarchived for this many milliseconds. */
 export const ARCHIVE_LATE = 180_000;

@@ -1,4 +1,9 @@
-/** Why a write would not commit on a server that runs. Its agent knows best, as it sees the volume and what lasts. */
+/** Defines the conditions that block writes on a running server. */
+
+/**
+ * The reasons why a write would not commit on a running server. The agent is the best source for them,
+ * because it sees the volume and how long a condition lasts.
+ */
 
 export const BLOCKERS = [
   'DiskFull',
@@ -13,6 +18,8 @@ export type Blocker = (typeof BLOCKERS)[number];
 
 export const parseBlocker = (word: unknown): Blocker | undefined => BLOCKERS.find((one) => one === word);
 
-/** These matter on every member, the others only on the primary. */
+/**
+ * True for a disk problem. Disk problems matter on every member, and the other blockers only on the primary.
+ */
 export const isOfDisk = (blocker: Blocker | 'none' | undefined): boolean =>
   blocker === 'DiskFull' || blocker === 'DiskError';

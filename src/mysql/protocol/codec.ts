@@ -1,9 +1,11 @@
+/** Defines the Codec interface and the basic codecs for values that the agent and the reconciler exchange. */
+
 import { isRecord } from '../../util/is-record.ts';
 
-/** How one value that the agent publishes is written as text, and read back. */
+/** Converts a value that the agent publishes to text and back. */
 export interface Codec<Value> {
   write(value: Value): string;
-  /** Undefined: the text does not parse. It is never empty. */
+  /** Parses a text, which is never empty. Returns undefined if the text is malformed. */
   read(text: string): Value | undefined;
 }
 

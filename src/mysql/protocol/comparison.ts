@@ -1,4 +1,10 @@
-/** How the comparison before a promotion goes, as JSON. An agent that publishes `follow` without it is of an earlier release, and compares nothing. */
+/**
+ * Defines the JSON value in which the agent publishes its comparison of a follower with the source before a
+ * promotion.
+ *
+ * Legacy (pods of 3b61ee4): Agents of that release publish `follow` without `comparison`, which shows that
+ * they cannot compare a follower with its source.
+ */
 
 import type { Codec } from './codec.ts';
 import type { Difference } from './difference.ts';
@@ -6,7 +12,10 @@ import type { Difference } from './difference.ts';
 const STATES = ['idle', 'comparing', 'equal', 'different', 'accepted'] as const;
 const KINDS: readonly Difference['kind'][] = ['table', 'account', 'setting', 'event'];
 
-/** Of each list, and characters of each text. All of it must fit into the 16,000 that are read (src/mysql/report/agent.ts). */
+/**
+ * The maximum number of differences in each published list. Together with the length limits below, it keeps
+ * the value within the 16,000 characters that the reconciler reads (src/mysql/report/agent.ts).
+ */
 export const MOST_LISTED = 10;
 const [LONGEST_NAME, LONGEST_DETAIL] = [140, 400];
 
@@ -16,19 +25,30 @@ export interface Listed {
 }
 
 export interface Comparison {
-  /** `idle`: none is asked for. `different` holds the promotion, also if something merely could not be compared. */
+  /**
+   * The state of the comparison. `idle` means that none is requested. `different` blocks the promotion, and
+   * also applies if something could not be compared.
+   */
   readonly state: (typeof STATES)[number];
-  /** Of the rows, rounded down to tens. */
+  /** The percentage of rows compared so far, rounded down to a multiple of ten. */
   readonly percent: number;
-  /** When the rows will be compared anew. Undefined until they have been compared. */
+  /**
+   * The time at which the result expires and the rows are compared again. Undefined until there is a result.
+   */
   readonly validUntil: Date | undefined;
-  /** Names the set of all that differs or is unknown. Empty while there is none, or it is not complete. */
+  /**
+   * An id for the set of all differences and unknown results, with which the user can accept them. It is
+   * empty if the set is empty or still incomplete.
+   */
   readonly id: string;
   readonly differences: Listed;
   readonly unknown: Listed;
 }
 
-/** The texts are the source's, and go into messages. */
+/**
+ * Truncates a text and replaces its control characters, because it comes from the source server and ends up
+ * in messages.
+ */
 const shown = (text: string, length: number): string => text.slice(0, length).replace(/\p{C}/gu, '?');
 
 export const listed = (all: readonly Difference[], count = all.length): Listed => ({

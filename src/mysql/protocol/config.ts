@@ -1,12 +1,20 @@
-/** What has become of a spec.config on a member: `DIGEST OUTCOME DETAIL`. */
+/**
+ * Defines the value in which the agent publishes the result of applying spec.config: `DIGEST OUTCOME DETAIL`.
+ */
 import { type Codec, oneOf } from './codec.ts';
 
 export interface ConfigReport {
-  /** Of that spec.config. */
+  /** The digest of the spec.config that this report is about. */
   readonly digest: string;
-  /** `restart`: only a new pod gets all of it. */
+  /**
+   * The result of applying the configuration. `restart` means that some settings take effect only in a new
+   * pod.
+   */
   readonly outcome: 'applied' | 'restart' | 'refused';
-  /** mysqld's warnings, what needs the restart, or why it is refused. */
+  /**
+   * Depending on the outcome: mysqld's warnings, the settings that need a restart, or the reason for the
+   * refusal.
+   */
   readonly detail: string;
 }
 

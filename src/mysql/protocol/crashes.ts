@@ -1,11 +1,14 @@
-/** The last crashes of mysqld in a pod, oldest first: `STARTED:ENDED:REASON …`. */
+/**
+ * Defines the value in which the agent publishes the recent crashes of mysqld in its pod, oldest first:
+ * `STARTED:ENDED:REASON …`.
+ */
 import { type Codec, oneOf } from './codec.ts';
 
-/** Times are seconds since the epoch. */
+/** One crash of mysqld, which happened between two times. Both are in seconds since the epoch. */
 export interface Crash {
-  /** The server was running then. */
+  /** A time before the crash at which mysqld was known to be running. */
   readonly runningAt: number;
-  /** It had ended by then. */
+  /** A time by which mysqld had exited. */
   readonly endedBy: number;
   readonly reason: 'OOMKilled' | 'Crashed';
 }

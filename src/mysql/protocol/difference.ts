@@ -1,12 +1,23 @@
-/** Something in which a follower is not like its source. */
+/** Defines how a difference between a follower and its source is described. */
+
+/** A table, account, setting or scheduled event that differs between a follower and its source. */
 export interface Difference {
   readonly kind: 'table' | 'account' | 'setting' | 'event';
-  /** `schema.table`, `user@host`, a server variable, or `schema.event`. It is the source's text. */
+  /**
+   * The name of what differs: `schema.table`, `user@host`, a server variable or `schema.event`. The text
+   * comes from the source server.
+   */
   readonly name: string;
-  /** What differs and what cures it, without a full stop. Never a value of a row, or a password hash. */
+  /**
+   * Describes the difference and its remedy, without a final full stop. It never holds row data or a password
+   * hash.
+   */
   readonly detail: string;
-  /** Of an account: an entry in spec.users settles it at the promotion. */
+  /** For an account: true if declaring it in spec.users resolves the difference at the promotion. */
   readonly isDeclarable?: boolean;
-  /** Of an account: changes with its rights and limits on the source, so that an acceptance covers no later change. It is not published. */
+  /**
+   * For an account: a hash of its privileges and limits on the source, so that accepting this difference does
+   * not accept a later change. The hash is not published.
+   */
   readonly version?: string;
 }

@@ -1,4 +1,7 @@
-/** How the replication channel of a follower is, as the agent of its primary sees it. */
+/**
+ * Defines the value in which the agent of a follower's primary publishes the state of the replication
+ * channel.
+ */
 import type { Codec } from './codec.ts';
 import { fromHex, toHex } from './hex.ts';
 
@@ -21,22 +24,31 @@ export const MAX_DIFFERING_ACCOUNTS = 5;
 
 export interface Channel {
   readonly state: (typeof STATES)[number];
-  /** MySQL's error number, and the transaction that fails, also while the source is away. Empty where the state has none. */
+  /**
+   * `error` is the MySQL error number, and `gtid` the transaction that fails to apply. Both are also reported
+   * while the source is unreachable, and are empty if they do not apply to the state.
+   */
   readonly error: string;
   readonly gtid: string;
-  /** Rounded down to a few steps. */
+  /** The replica lag behind the source, rounded down to one of a few steps. */
   readonly lagSeconds: number;
-  /** When it last had all that the source had. Only while it does not run. */
+  /**
+   * The time at which the follower was last caught up with its source. Set only while the channel is not
+   * running.
+   */
   readonly caughtUpAt: Date | undefined;
-  /** What the promotion waits for. Undefined: the agent knows of none. */
+  /** What the promotion is waiting for. Undefined if the agent knows of no requested promotion. */
   readonly awaited: (typeof AWAITED)[number] | undefined;
-  /** Up to five that are new, gone or have another password on the source. */
+  /** Up to five accounts that were created, dropped or given another password on the source. */
   readonly differingAccounts: readonly string[];
 }
 
 const LINE = /^([a-z]+)(?::(\d+):([\w:-]*))? (\d+) (\d{1,10}|-) (\S+) (\S+)$/;
 
-/** The names are the source's, and go into messages. */
+/**
+ * Decodes an account name and replaces its control characters, because it comes from the source server and
+ * ends up in messages.
+ */
 const shownFromHex = (hex: string): string => fromHex(hex).replace(/\p{C}/gu, '?');
 
 export const follow: Codec<Channel> = {

@@ -1,6 +1,9 @@
 /**
- * The tables whose full-text indexes may lack rows on a member: `COUNT DATABASE.TABLE[:REASON],…`. Operators of
- * earlier releases ignore the reason.
+ * Defines the value in which the agent publishes the tables whose full-text indexes may lack rows: `COUNT
+ * DATABASE.TABLE[:REASON],…`.
+ *
+ * Legacy (pods of 7254da1): Reconcilers of that release know no reason for a skipped full-text rebuild, so
+ * the agent publishes it as a suffix that they ignore.
  */
 import type { Codec } from './codec.ts';
 import { fromHex, toHex } from './hex.ts';
@@ -8,13 +11,13 @@ import { fromHex, toHex } from './hex.ts';
 interface RecoveredTable {
   readonly schema: string;
   readonly name: string;
-  /** Why a restore has skipped its rebuild. */
+  /** The reason why a restore skipped rebuilding the table's full-text indexes. */
   readonly reason?: string | undefined;
 }
 
 export interface RecoveredTables {
   readonly count: number;
-  /** The first few. */
+  /** The first few of the `count` affected tables. */
   readonly tables: readonly RecoveredTable[];
 }
 

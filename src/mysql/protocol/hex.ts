@@ -1,4 +1,8 @@
-/** Names of users, databases and tables travel in hex, as MySQL's HEX() writes it, so that they mean nothing to SQL or a separator. */
+/**
+ * Encodes the names of users, databases and tables in hex, so that they need no escaping in SQL or in lists.
+ */
+
+/** Returns the UTF-8 bytes of a name in upper-case hex, like MySQL's HEX(). */
 export const toHex = (name: string): string => Buffer.from(name).toString('hex').toUpperCase();
 
 export const fromHex = (hex: string): string => Buffer.from(hex, 'hex').toString();

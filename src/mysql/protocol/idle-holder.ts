@@ -1,4 +1,7 @@
-/** The idle session or prepared XA transaction behind which statements queue on a primary. */
+/**
+ * Defines the value in which the agent publishes the idle session or prepared XA transaction whose lock
+ * blocks statements on a primary.
+ */
 import { isRecord } from '../../util/is-record.ts';
 import type { IdleHolder } from '../activity/lock-holders.ts';
 import { type Codec, json } from './codec.ts';

@@ -1,4 +1,4 @@
-/** What the operator and the agent tell each other for spec.sleep. */
+/** Defines the values that the reconciler and the agent exchange to detect an idle Mysql for spec.sleep. */
 import type { Codec } from './codec.ts';
 import { fromHex, toHex } from './hex.ts';
 
@@ -7,7 +7,7 @@ export interface IdleSettings {
   readonly ignoredUsers: readonly string[];
 }
 
-/** The key `sleep` of the ConfigMap. */
+/** The format of the ConfigMap key `sleep`: the idle time in seconds, and then the ignored users in hex. */
 export const idleSettingsLine: Codec<IdleSettings> = {
   write: ({ seconds, ignoredUsers }) => [seconds, ...ignoredUsers.map(toHex)].join(' '),
   read(text) {
@@ -19,9 +19,9 @@ export const idleSettingsLine: Codec<IdleSettings> = {
 const NAMELESS = ['local', 'lost', 'unknown'] as const;
 
 /**
- * What keeps a member from being idle.
- * - local: a session inside the pod, or a running event
- * - lost: a user for whom performance_schema had no room
+ * A reason why a member is not idle. It is either a user who has connected, or one of these:
+ * - local: a session from inside the pod, or a running scheduled event
+ * - lost: a user that performance_schema had no room to track
  * - unknown: performance_schema is off
  */
 export type Use = { readonly user: string } | (typeof NAMELESS)[number];

@@ -1,4 +1,6 @@
-/** How far spec.initSql is on the primary: `STEP FILE DETAIL`. */
+/**
+ * Defines the value in which the primary's agent publishes the progress of spec.initSql: `STEP FILE DETAIL`.
+ */
 import { type Codec, oneOf } from './codec.ts';
 
 const STEPS = [
@@ -15,9 +17,14 @@ const STEPS = [
 
 export interface InitSqlProgress {
   readonly step: (typeof STEPS)[number];
-  /** Empty for a step of the whole. */
+  /**
+   * The SQL file that the step refers to, or an empty string if the step refers to spec.initSql as a whole.
+   */
   readonly file: string;
-  /** The line of an unlogged file, or the error of a failed one. Empty when the file was interrupted. */
+  /**
+   * For the step `unlogged`, the line of the file that bypasses the binary log. For `failed`, the error, or
+   * an empty string if the file was interrupted.
+   */
   readonly detail: string;
 }
 

@@ -1,4 +1,6 @@
-/** Whether root@% gets in with the password of the Secret. */
+/**
+ * Defines the value in which the agent publishes whether root@% can log in with the password in the Secret.
+ */
 import { type Codec, oneOf } from './codec.ts';
 
 export type RootLogin = 'ok' | 'denied' | 'missing';

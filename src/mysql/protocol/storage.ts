@@ -1,22 +1,25 @@
-/** What the operator and the agent tell each other about a member's volume. */
+/** Defines the values that the reconciler and the agent exchange about a member's volume. */
 import { type Codec, oneOf } from './codec.ts';
 
 const purgePolicy = oneOf('always', 'default', 'never');
 
 export interface StorageSettings {
-  /** The size of the volume's claim. */
+  /** The size of the member's PersistentVolumeClaim. */
   readonly claimBytes: number;
-  /** The share of the binary logs. */
+  /** The percentage of the volume that binary logs may use. */
   readonly binlogPercent: number;
-  /** `default`: unless the server has a retention of the user's. */
+  /**
+   * Whether the agent purges binary logs beyond `binlogPercent`. With `default` it does, unless the user has
+   * configured a retention on the server.
+   */
   readonly purge: 'always' | 'default' | 'never';
-  /** Whether the agent sets max_binlog_size. */
+  /** True if the agent manages max_binlog_size. */
   readonly sizesBinlogs: boolean;
-  /** Whether the agent sets innodb_max_undo_log_size. */
+  /** True if the agent manages innodb_max_undo_log_size. */
   readonly sizesUndo: boolean;
 }
 
-/** The key `storage` of the ConfigMap. */
+/** The format of the ConfigMap key `storage`. */
 export const storageSettingsLine: Codec<StorageSettings> = {
   write: ({ claimBytes, binlogPercent, purge, sizesBinlogs, sizesUndo }) =>
     [claimBytes, binlogPercent, purge, sizesBinlogs ? 'auto' : 'own', sizesUndo ? 'auto' : 'own'].join(' '),
@@ -36,7 +39,7 @@ export const storageSettingsLine: Codec<StorageSettings> = {
 };
 
 export interface VolumeUsage {
-  /** The size that the percentages refer to. */
+  /** The size of the volume, to which the percentages refer. */
   readonly bytes: number;
   readonly usedPercent: number;
   readonly binlogPercent: number;
@@ -51,7 +54,7 @@ export const volumeUsage: Codec<VolumeUsage> = {
   },
 };
 
-/** Why binary logs stay that are due. */
+/** The reason why the agent keeps binary logs that are due to be purged. */
 export type Held = 'retention' | 'archive' | 'recovery' | 'version' | 'refused';
 
 export const held: Codec<Held> = oneOf('retention', 'archive', 'recovery', 'version', 'refused');

@@ -1,15 +1,18 @@
-/** What the agent publishes about the tables of its server. */
+/**
+ * Defines the values that the agent publishes about tables: digests of their definitions, tables that Group
+ * Replication does not support, and rejected writes.
+ */
 import { type Codec, wholeNumber } from './codec.ts';
 import { fromHex, toHex } from './hex.ts';
 
 export interface Tables {
   readonly count: number;
-  /** Of their definitions. */
+  /** A digest of the tables' definitions. */
   readonly digest: string;
 }
 
 export interface Definitions extends Tables {
-  /** Undefined when there are too many to list. */
+  /** The table count and digest of each database. Undefined if there are too many databases to list. */
   readonly databases: readonly (Tables & { readonly name: string })[] | undefined;
 }
 
@@ -34,18 +37,24 @@ export const definitions: Codec<Definitions> = {
   },
 };
 
-/** The GTID sets are text without white space. */
+/**
+ * Digests of table definitions, with two GTID sets that bound the DDL that the digests reflect. The sets are
+ * text without white space.
+ */
 export interface DatedDefinitions extends Definitions {
-  /** The digest reflects all DDL among these transactions. The set grows for as long as no DDL runs. */
+  /** A GTID set whose DDL is all reflected in the digest. The set grows for as long as no DDL runs. */
   readonly covers: string;
-  /** It reflects no logged DDL outside these. */
+  /** A GTID set that contains all logged DDL that the digest reflects. */
   readonly within: string;
 }
 
 const GTIDS = '((?:[0-9a-f-]{36}:[\\w:,-]+)?)';
 const DATED = new RegExp(`^${GTIDS} ${GTIDS} (.+)\\.$`);
 
-/** The full stop shows that nothing was cut off. */
+/**
+ * The published format of DatedDefinitions. It ends with a full stop, so that a truncated text does not
+ * parse.
+ */
 export const datedDefinitions: Codec<DatedDefinitions> = {
   write: (value) => `${value.covers} ${value.within} ${definitions.write(value)}.`,
   read(text) {
@@ -55,10 +64,12 @@ export const datedDefinitions: Codec<DatedDefinitions> = {
   },
 };
 
-/** A table that takes no writes in a group: it has no primary key, or is not InnoDB. */
+/** A table to which Group Replication rejects writes, because it has no primary key or is not InnoDB. */
 export interface FaultyTable {
   readonly fault: 'key' | 'engine';
-  /** The error log does not name it. */
+  /**
+   * The table's database. It is absent for a table found in the error log, which does not name the database.
+   */
   readonly database?: string;
   readonly name: string;
 }
@@ -66,7 +77,10 @@ export interface FaultyTable {
 const writeTable = ({ fault, database, name }: FaultyTable): string =>
   `${fault}:${database === undefined ? '' : `${toHex(database)}.`}${toHex(name)}`;
 
-/** Whatever separates them. */
+/**
+ * Parses all `FAULT:[DATABASE.]TABLE` entries in a text, with any separator between them. The names are in
+ * hex.
+ */
 export const faultyTablesIn = (list: string): FaultyTable[] =>
   Array.from(
     list.matchAll(/(key|engine):(?:([0-9A-F]+)\.)?([0-9A-F]+)/gi),
@@ -79,7 +93,7 @@ export const faultyTablesIn = (list: string): FaultyTable[] =>
 
 export interface Incompatible {
   readonly count: number;
-  /** The first few. */
+  /** The first few of the `count` incompatible tables. */
   readonly tables: readonly FaultyTable[];
 }
 
@@ -93,9 +107,12 @@ export const incompatible: Codec<Incompatible> = {
 
 /** Why Group Replication has rejected writes. */
 export interface Rejected {
-  /** Error 3098. */
+  /** The tables on which writes have failed with error 3098, for lack of a primary key or of InnoDB. */
   readonly tables: readonly FaultyTable[];
-  /** Error 3100: the largest transaction, rounded up, and the limit in bytes. */
+  /**
+   * Set if transactions have failed as too large (error 3100). It holds the size of the largest one, rounded
+   * up, and the limit in bytes.
+   */
   readonly size: { readonly megabytes: number; readonly limit: number } | undefined;
 }
 

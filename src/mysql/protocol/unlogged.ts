@@ -1,51 +1,66 @@
-/** Signs of writes that have bypassed the binary log, and the comparison of the members that follows one. */
+/**
+ * Defines the values for evidence of writes that bypassed the binary log, and for the comparison of the
+ * members that such evidence triggers.
+ */
 import { type Codec, json } from './codec.ts';
 
 /**
+ * The indicators of unlogged writes that can be observed on one server.
  * - set: a statement has set sql_log_bin
- * - setSession: one in the spelling of earlier releases of the operator
+ * - setSession: the same, but spelled as the operator's scripts used to spell it
  * - import: a tablespace was imported
  * - session: a client was seen with sql_log_bin off
  * - uncounted: the statement digests have stopped counting, or were truncated
- * - converted: rows have left a MEMORY table, perhaps for InnoDB
+ * - converted: rows have left a MEMORY table, perhaps through a conversion to InnoDB
+ *
+ * Legacy (pods of 3b61ee4): Scripts of that release turn off sql_log_bin with a statement that users also
+ * send, so that statement is the separate indicator `setSession`.
  */
 export const SERVER_SIGNS = ['set', 'setSession', 'import', 'session', 'uncounted', 'converted'] as const;
 export type ServerSign = (typeof SERVER_SIGNS)[number];
 
-/** A mark changes whenever its sign appears again, and means nothing else. */
+/** An opaque token for each observed indicator. The token changes whenever the indicator occurs again. */
 export type Marks = { readonly [Sign in ServerSign]?: string };
 
 export interface Signs {
   readonly marks: Marks;
-  /** Who has sql_log_bin off now. `local`: only sessions of the pod's own account, which the operator's scripts use too. */
+  /**
+   * Set while a session has sql_log_bin off. `local` means that all such sessions use the pod's local
+   * account, which the operator's scripts also use.
+   */
   readonly open?: 'client' | 'local';
-  /** The digests are full or off, so a statement may be missed. */
+  /** True if the statement digest table is full or disabled, so that a statement may go unnoticed. */
   readonly isIncomplete?: true;
 }
 
 export interface AgentSigns extends Signs {
-  /** The server was started by scripts that never send the spelling of `setSession`. */
+  /**
+   * True if the pod's scripts never send the statement behind the indicator `setSession`, so that it must
+   * come from a user.
+   */
   readonly hasOwnSpelling?: true;
-  /** The first MEMORY table that has rows, in a group. */
+  /** The name of the first MEMORY table that has rows. It is reported only for a member of a group. */
   readonly memoryTable?: string;
 }
 
 export interface ComparisonRequest {
   readonly id: string;
-  /** The pod whose agent compares. */
+  /** The name of the pod whose agent runs the comparison. */
   readonly by: string;
-  /** By server_uuid, the primary first. */
+  /** The server_uuid of each member to compare, the primary first. */
   readonly members: readonly string[];
 }
 
 export interface DifferingMember {
   readonly uuid: string;
   readonly count: number;
-  /** The first few, as `shop.orders` or `the account app@%`. */
+  /** The first few tables or accounts that differ, such as `shop.orders` or `the account app@%`. */
   readonly tables: readonly string[];
 }
 
-/** The members agree if none is different and nothing is unknown. */
+/**
+ * The result of comparing the members. They are identical if `different` is empty and `unknown` is absent.
+ */
 export interface ComparisonVerdict {
   readonly different: readonly DifferingMember[];
   /** Why some or all tables were not compared. */
@@ -59,9 +74,9 @@ export interface TablesProgress {
 
 export interface ComparisonReport {
   readonly id: string;
-  /** Undefined: the first comparison for this request still runs. */
+  /** The result. Undefined while the first comparison for this request is still running. */
   readonly verdict?: ComparisonVerdict;
-  /** Of that first comparison. */
+  /** The progress of the first comparison for this request. */
   readonly progress?: TablesProgress;
 }
 
@@ -87,7 +102,7 @@ export const comparisonReport = json<ComparisonReport>(
       (isObject(verdict) && isListOf(verdict.different, isDiffering) && isText(verdict.unknown ?? ''))),
 );
 
-/** The key `member-comparison` of the ConfigMap. */
+/** The format of the ConfigMap key `member-comparison`, with which the reconciler requests a comparison. */
 export const comparisonRequest: Codec<ComparisonRequest> = {
   write: ({ id, by, members }) => [id, by, ...members].join(' '),
   read(text) {

@@ -1,6 +1,7 @@
 /**
- * What the member agent knows and SQL does not tell. Agents of earlier releases go on writing these texts and earlier operators read them, so a
- * format never changes: a new one needs a new name.
+ * Lists the values that the agent publishes, which hold what the reconciler cannot query from MySQL itself.
+ * Agents and reconcilers of different releases run together, so a format must never change: give a new format
+ * a new name.
  */
 
 import { endedBlockers, lag } from './applier.ts';
@@ -22,18 +23,21 @@ import { agentSigns, comparisonReport } from './unlogged.ts';
 const CODECS = {
   config: configReport,
   init_sql: initSqlProgress,
-  /** Checksums of the settings that the operator judges. Only a change means something. */
+  /** Checksums of the server settings that the reconciler checks. They only serve to detect a change. */
   settings: plainText,
   follow,
   comparison,
-  /** The follower's channel has several workers, or is about to. They could deadlock with a member that joins. */
+  /**
+   * Set while members must not join, because the follower's channel has parallel workers or is about to.
+   * Those workers could deadlock with a joining member.
+   */
   holds_joins: oneOf('yes'),
-  /** `ok`, or why the member cannot move the role labels. */
+  /** `ok`, or the reason why the agent cannot update the pods' role labels. */
   routing: plainText,
-  /** Only of an ONLINE secondary. */
+  /** The replica lag. Only an ONLINE secondary publishes it. */
   lag,
   ended_blockers: endedBlockers,
-  /** The key `sleep` of the ConfigMap, by which `idle` is judged. */
+  /** The value of the ConfigMap key `sleep` that the agent has used to compute `idle`. */
   sleep: plainText,
   idle: oneOf('yes'),
   used_by: uses,
@@ -42,27 +46,32 @@ const CODECS = {
   binlog_held: held,
   blocker: oneOf('none', ...BLOCKERS),
   idle_holder: idleHolder,
-  /** The user's limit, while the agent may raise the variable beyond it. */
+  /** The user's own value of max_connections, published while the agent may raise the variable above it. */
   max_connections: wholeNumber,
-  /** Somebody has lifted spec.readOnly by hand. */
+  /** Set if the server was made writable by hand despite spec.readOnly. */
   unfenced: oneOf('yes'),
   table_digest: datedDefinitions,
   incompatible_tables: incompatible,
-  /** The sum of the DDL counters for which `incompatible_tables` of a standalone member holds. */
+  /**
+   * The sum of the server's DDL counters when a standalone member computed `incompatible_tables`. That list
+   * is current for as long as the sum is unchanged.
+   */
   ddl_count: ddlCount,
   rejected,
-  /** The limit in bytes at which a transaction has failed with error 3231. */
+  /** The size limit in bytes that a transaction's write set has exceeded (error 3231). */
   rejected_write_set: wholeNumber,
   crashes,
   recovered_full_text: recoveredTables,
   awaits_restart: wordList,
-  /** See group/probe.ts. */
+  /** The results of the agent's attempts to reach other members' administrative ports (../group/probe.ts). */
   probes: wordList,
   root: rootLogin,
-  /** An agent that publishes this can also compare the members. */
+  /** The evidence of unlogged writes. An agent that publishes this value can also compare the members. */
   unlogged: agentSigns,
   member_comparison: comparisonReport,
-  /** For a person: the sessions that it has ended for its handover. */
+  /**
+   * A human-readable list of the sessions that the agent has ended in order to hand over the primary role.
+   */
   ended_sessions: plainText,
 } as const;
 
@@ -70,16 +79,16 @@ export type ValueName = keyof typeof CODECS;
 export type Values = {
   readonly [Name in ValueName]: (typeof CODECS)[Name] extends Codec<infer Value> ? Value : never;
 };
-/** By name, as the server shows them. */
+/** The agent's published values by name, as the unparsed texts that were read from the server. */
 export type Texts = Readonly<Record<string, string>>;
 
 const codecs: { readonly [Name in ValueName]: Codec<Values[Name]> } = CODECS;
 
-/** The empty text withdraws a value. */
+/** Encodes a value for publishing. Undefined becomes the empty string, which withdraws the value. */
 export const writeValue = <Name extends ValueName>(name: Name, value: Values[Name] | undefined): string =>
   value === undefined ? '' : codecs[name].write(value);
 
-/** Undefined: it is not published, withdrawn or unreadable. */
+/** Parses one published value. Returns undefined if it is missing, withdrawn or malformed. */
 export function readValue<Name extends ValueName>(
   texts: Texts | undefined,
   name: Name,
@@ -88,7 +97,10 @@ export function readValue<Name extends ValueName>(
   return text ? codecs[name].read(text) : undefined;
 }
 
-/** Names that this release does not know are those of a later one, and are no fault. */
+/**
+ * Returns the names of the published values that are malformed. Unknown names are ignored, because they come
+ * from the agent of a later release.
+ */
 export const unreadableIn = (texts: Texts | undefined): ValueName[] =>
   (Object.keys(CODECS) as ValueName[]).filter(
     (name) => texts?.[name] && readValue(texts, name) === undefined,

@@ -1,6 +1,6 @@
 /**
- * Reads the accounts of a server from the grant tables, with SELECT alone. The server sends one short row for each account, however many grants it
- * has, and no password hash.
+ * Reads the accounts of a server from the grant tables, with SELECT alone. The server sends one short row for
+ * each account, however many grants it has, and no password hash.
  */
 import { fromHex } from '../protocol/hex.ts';
 import { PASSWORD_PLUGINS, USER_ACCOUNTS, USER_ROUTINES } from './providers.ts';
@@ -9,7 +9,7 @@ const SCHEMA_PRIVILEGES =
   'Select Insert Update Delete Create Drop Grant References Index Alter Create_tmp_table Lock_tables Create_view Show_view Create_routine Alter_routine Execute Event Trigger';
 const SERVER_PRIVILEGES =
   'Reload Shutdown Process File Show_db Super Repl_slave Repl_client Create_user Create_tablespace Create_role Drop_role';
-/** A letter for each. */
+/** Returns the grant table columns for a space-separated list of privileges. Each column holds Y or N. */
 const lettersOf = (privileges: string): string =>
   privileges
     .split(' ')
@@ -18,11 +18,14 @@ const lettersOf = (privileges: string): string =>
 
 const attribute = (path: string): string => `User_attributes->>'$.${path}'`;
 
-/** The server goes on expiring a password by its age, while `password_expired` says no. */
+/**
+ * An SQL expression for a password's lifetime in days, or NULL for no limit. It is needed because
+ * `password_expired` stays N when a password expires by age.
+ */
 const LIFETIME = 'NULLIF(IFNULL(password_lifetime, @@global.default_password_lifetime), 0)';
 const IS_EXPIRED = `IFNULL(password_expired = 'Y' OR password_last_changed + INTERVAL ${LIFETIME} DAY < NOW(), 0)`;
 
-/** What decides a login, as expressions on mysql.user. */
+/** The account properties that affect a login, each as a list of SQL expressions on mysql.user. */
 const LOGIN = {
   password: ['plugin', "IFNULL(authentication_string, '')", attribute('multi_factor_authentication')],
   secondPassword: [attribute('additional_password')],
@@ -47,11 +50,17 @@ const joined = (values: readonly string[]): string =>
 const RIGHTS = ['grants', 'revokes', 'roles', 'defaultRoles'] as const;
 type Rights = (typeof RIGHTS)[number];
 
-/** With CRC32 alone, changes in two rows could cancel out in their sum. */
+/**
+ * Returns a SELECT that gives the account and a checksum for each row of a grant table. Rows are hashed with
+ * SHA-256 first, because with CRC32 alone, changes in two rows could cancel out in the sum.
+ */
 const rowsOf = (rights: Rights, values: readonly string[], from: string, account = 'user, host'): string =>
   `SELECT ${account}, '${rights}' AS rights, CRC32(SHA2(${joined(values)}, 256)) AS checksum FROM ${from}`;
 
-/** A role that is not copied cannot be granted here. */
+/**
+ * Returns an SQL condition that is true if the role is among the copied accounts. Other roles cannot be
+ * granted on the follower.
+ */
 const isCopied = (role: string): string => `(${role}) IN (SELECT user, host FROM accounts)`;
 
 const RIGHTS_ROWS = [
@@ -69,7 +78,7 @@ const RIGHTS_ROWS = [
     `mysql.procs_priv WHERE ${USER_ROUTINES}`,
   ),
   rowsOf('grants', ['Proxied_user', 'Proxied_host', 'With_grant'], 'mysql.proxies_priv'),
-  // the server stores these in no order
+  // Expand partial revokes to one row each, because the server stores them in no fixed order.
   rowsOf(
     'revokes',
     ['revoked.db', 'revoked.privilege'],
@@ -104,8 +113,11 @@ const FLAGS = [
 ];
 
 /**
- * One column `line`, and a UNION that may be continued. An account is `flags|checksums|privileges|host|user`, with the numbers of its dynamic
- * privileges, negative with the grant option. One line has the names for these numbers, as a JSON array.
+ * The query whose rows `parseAccounts` parses. It has one column, `line`, and a caller may append a UNION.
+ *
+ * An account's line is `flags|checksums|privileges|host|user`. `privileges` lists its dynamic privileges by
+ * number, negated if held with the grant option. One more line is a JSON array that maps the numbers to
+ * names.
  */
 export const ACCOUNTS_QUERY =
   `WITH accounts AS (SELECT user, host, CONCAT(${FLAGS.map((flag) => `IF(${flag}, 1, 0)`).join(', ')}) AS flags,` +
@@ -123,22 +135,27 @@ export interface Account {
   readonly user: string;
   readonly host: string;
   readonly isLocked: boolean;
-  /** Its plugin is loaded, and is one that lets somebody in. */
+  /** True if the account's authentication plugin is loaded, and is not mysql_no_login. */
   readonly hasPlugin: boolean;
-  /** A copy by SQL can carry its password. */
+  /** True if a logical (SQL) copy can recreate the account with its password hash. */
   readonly isPortable: boolean;
-  /** In the order of ASPECTS, with commas between them. */
+  /** One checksum for each of ASPECTS, in that order and separated by commas. */
   readonly checksums: string;
-  /** Keys of `Accounts.privileges`, negative with the grant option. */
+  /**
+   * The account's dynamic privileges as keys of `Accounts.privileges`, negated if held with the grant option.
+   */
   readonly privileges: readonly number[];
 }
 
 export interface Accounts {
-  /** By `user@host`. */
+  /** The accounts, keyed by `user@host`. */
   readonly all: ReadonlyMap<string, Account>;
-  /** The dynamic privileges that any account of the server has. root has all that it knows. */
+  /**
+   * The names of the dynamic privileges that any account holds, by number. These are all that the server
+   * knows, because root holds every one.
+   */
   readonly privileges: ReadonlyMap<number, string>;
-  /** The keys of those that belong to MysqlDatabases. */
+  /** The `user@host` keys of the accounts that belong to tenants. */
   readonly tenants?: ReadonlySet<string>;
 }
 
@@ -166,7 +183,7 @@ function parsePrivileges(line: string | undefined): Accounts['privileges'] {
   return new Map(pairs.map(([number, name]) => [Number(number), String(name)]));
 }
 
-/** Throws SyntaxError. */
+/** Parses the rows of ACCOUNTS_QUERY. Throws SyntaxError if one is malformed. */
 export function parseAccounts(lines: readonly string[]): Accounts {
   const all = new Map<string, Account>();
   for (const line of lines) {

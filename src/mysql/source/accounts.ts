@@ -1,10 +1,15 @@
-/** How the accounts of a follower differ from those of its source, by who can log in and what they may do. */
+/**
+ * Compares the accounts of a follower with those of its source, by who can log in and with which privileges.
+ */
 
 import { hash } from 'node:crypto';
 import type { Difference } from '../protocol/difference.ts';
 import { type Account, type Accounts, ASPECTS, type Aspect, LOGIN_ASPECTS } from './accounts-query.ts';
 
-/** Members have skip_name_resolve, so only an address or a pattern of addresses matches a client. */
+/**
+ * True if an account's host is a name, and not an IP address or address pattern. A name matches no client of
+ * a member, because members run with skip_name_resolve.
+ */
 export const isHostName = (host: string): boolean => !/^[\d.%_/]*$/.test(host) && !host.includes(':');
 
 const WORDS: Readonly<Record<Aspect | 'lock', string>> = {
@@ -20,7 +25,10 @@ const WORDS: Readonly<Record<Aspect | 'lock', string>> = {
   defaultRoles: 'default roles',
 };
 
-/** An entry of spec.users sets these (../users.ts). It also adds its grants, but leaves those that the source has revoked. */
+/**
+ * The account properties that an entry in spec.users overwrites (../accounts/users.ts). Grants are not among
+ * them: an entry adds its own, but does not remove those that the source has revoked.
+ */
 const PASSWORDS: ReadonlySet<Aspect | 'lock'> = new Set(['password', 'secondPassword']);
 
 const DROPPED = {
@@ -40,11 +48,14 @@ const WITHOUT_PLUGIN = {
     'its way to log in does not work here: give it a password and unlock it after the promotion, or lock it on the source',
 };
 
-/** MySQL 8.2 has split it. The other half, ALLOW_NONEXISTENT_DEFINER, is one that the older server does not know. */
+/**
+ * Maps SET_USER_ID to SET_ANY_DEFINER. MySQL 8.2 split the former into the latter and
+ * ALLOW_NONEXISTENT_DEFINER, which is not compared because older servers do not know it.
+ */
 const currentName = (privilege: string): string =>
   privilege === 'SET_USER_ID' ? 'SET_ANY_DEFINER' : privilege;
 
-/** Debian's and Ubuntu's packages make it for their own scripts. */
+/** The account that the MySQL packages of Debian and Ubuntu create for their maintenance scripts. */
 const PACKAGE_ACCOUNT = 'debian-sys-maint';
 
 const canLogIn = ({ isLocked, hasPlugin }: Account): boolean => !isLocked && hasPlugin;
@@ -53,7 +64,10 @@ class Comparison {
   readonly #theirs: Accounts;
   readonly #ours: Accounts;
   readonly #resolvesNames: boolean;
-  /** A privilege that only one of the two knows cannot be copied, or has come with an upgrade. */
+  /**
+   * The dynamic privileges that both servers know. The others are not compared, because they either cannot be
+   * copied or were added by an upgrade.
+   */
   readonly #shared: ReadonlySet<string>;
 
   constructor(theirs: Accounts, ours: Accounts, resolvesNames: boolean) {
@@ -64,13 +78,14 @@ class Comparison {
     this.#shared = known(theirs).intersection(known(ours));
   }
 
-  /** Undefined: it is the same. */
+  /** Returns how an account differs between the source and the follower, or undefined if it does not. */
   differenceOf(name: string): Pick<Difference, 'detail' | 'isDeclarable'> | undefined {
     const [there, here] = [this.#theirs.all.get(name), this.#ours.all.get(name)];
     if (!there) return here && !isHostName(here.host) ? DROPPED : undefined;
     if (!here) return MISSING;
     if (this.#isShutOut(there)) return AT_HOST_NAME;
-    // at a host name, nobody logs in to it here, and nobody has to
+    // Ignore the login properties of any remaining account with a host name. No client can log in to it on
+    // the follower, and none needs to.
     const isReachable = !isHostName(there.host);
     const isLockedByCopy = !there.isPortable && here.isLocked;
     if (isReachable && canLogIn(there) && (!here.hasPlugin || isLockedByCopy)) return WITHOUT_PLUGIN;
@@ -82,7 +97,10 @@ class Comparison {
     };
   }
 
-  /** Without the passwords: the id of a comparison derives from it, and whoever reads the status could try guesses against that. */
+  /**
+   * Returns a hash of the account's state on the source. It excludes the passwords, because the comparison id
+   * in the status derives from the hash, and a reader could test password guesses against that id.
+   */
   versionOf(name: string): string {
     const there = this.#theirs.all.get(name);
     if (!there) return '';
@@ -95,7 +113,8 @@ class Comparison {
     const { user, host } = there;
     if (!isHostName(host) || !canLogIn(there)) return false;
     if (host !== 'localhost') return this.#resolvesNames;
-    // its twin at % is the usual way to let one application in from everywhere
+    // A localhost account is not needed if the same user also exists at %. Such a pair is the usual way to
+    // let one application connect from everywhere.
     return this.#resolvesNames && user !== PACKAGE_ACCOUNT && !this.#theirs.all.has(`${user}@%`);
   }
 
@@ -119,11 +138,16 @@ class Comparison {
   }
 }
 
-/** By name. `resolvesNames`: the source has no skip_name_resolve, so its accounts at host names are in use. */
+/**
+ * Returns the accounts that differ between the source (`theirs`) and the follower (`ours`), sorted by name.
+ * `resolvesNames` is true if the source runs without skip_name_resolve, so that its accounts with host names
+ * are in use.
+ */
 export function differingAccounts(theirs: Accounts, ours: Accounts, resolvesNames: boolean): Difference[] {
   const comparison = new Comparison(theirs, ours, resolvesNames);
   return [...new Set(theirs.all.keys()).union(ours.all)].sort().flatMap((name): Difference[] => {
-    // the reconciler sets a tenant's account after the promotion, or leaves it locked if the source has none
+    // Skip the accounts of tenants. The reconciler sets such an account after the promotion, or leaves it
+    // locked if the source no longer has it.
     if ((theirs.all.has(name) ? theirs : ours).tenants?.has(name)) return [];
     const difference = comparison.differenceOf(name);
     return difference ? [{ kind: 'account', name, ...difference, version: comparison.versionOf(name) }] : [];

@@ -1,10 +1,10 @@
-/** The number that the mysql client would give to a failed connection to a source. */
+/** Maps a failed connection to a follower's source to the error number that the mysql client would report. */
 import { serverError } from '../sql/failure.ts';
 
-/** MySQL manual, Client Error Message Reference. */
+/** The error numbers of the mysql client (MySQL manual, Client Error Message Reference). */
 export const CLIENT_ERROR = { connection: 2003, unknownHost: 2005, tls: 2026, malformed: 2027, plugin: 2059 };
 
-/** For an error of the driver, or one that has it as its cause. */
+/** Returns the MySQL error number for an error of the driver, or for an error whose `cause` is one. */
 export function errorNumberOf(error: unknown): number {
   if (error instanceof SyntaxError) return CLIENT_ERROR.malformed;
   const driver = (error instanceof Error && error.cause) || error;

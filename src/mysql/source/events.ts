@@ -1,15 +1,21 @@
-/** Which scheduled events of a source start at the promotion of its follower: those that are known to run there. The others are named. */
+/**
+ * Decides which scheduled events to enable when a follower is promoted. Events that are known to run on the
+ * source are enabled, and doubtful ones are reported as differences.
+ */
 
 import type { Difference } from '../protocol/difference.ts';
 import { fromHex } from '../protocol/hex.ts';
 import type { GlobalVariables } from './settings.ts';
 
-/** The schema and the name in hexadecimal, with a dot between them. */
+/** Identifies a scheduled event as `SCHEMA.NAME`, with both parts in hex. */
 export type EventId = string;
 
 export interface SourceEvents {
   readonly enabled: readonly EventId[];
-  /** They have come by replication, which does not tell whether they are enabled where they come from. */
+  /**
+   * The events that the source has itself received by replication. Their status does not show whether they
+   * are enabled on the server of origin.
+   */
   readonly replicated: readonly EventId[];
 }
 
@@ -29,10 +35,17 @@ const stayOff = (events: readonly EventId[], why: string): EventPlan => ({
   })),
 });
 
-/** super_read_only stops the scheduler's thread, and leaves the variable. So a fenced server still says what it means to do. */
+/**
+ * True if event_scheduler is ON. That also holds on a fenced source, because super_read_only stops the
+ * scheduler's thread without changing the variable.
+ */
 export const schedules = (settings: GlobalVariables): boolean => settings.get('event_scheduler') === 'ON';
 
-/** Nobody can tell a scheduler that was stopped for the cutover from one that never ran. */
+/**
+ * Returns the events to enable at the promotion, and reports those that stay disabled. If only the source's
+ * scheduler is off, events stay disabled, because a scheduler stopped for the cutover cannot be distinguished
+ * from one that never ran.
+ */
 export function planEvents(
   { enabled, replicated }: SourceEvents,
   {
@@ -44,6 +57,7 @@ export function planEvents(
   if (isReplica) return stayOff([...enabled, ...replicated], `the source is a replica: ${WAY_OUT}`);
   if (!schedules(theirs) && schedules(ours))
     return stayOff(enabled, `the source's event_scheduler is off: turn that on, or ${WAY_OUT}`);
-  // with both schedulers off, they are as enabled and as idle here as they are there
+  // This also covers the case that both schedulers are off: the events are then enabled but idle, as on the
+  // source.
   return { toEnable: enabled, differences: [] };
 }

@@ -1,6 +1,7 @@
 /**
- * What belongs to the provider of a managed service, and not to its customer. A name counts as a provider's only on a server that is recognised as
- * that provider's: elsewhere, `repluser` is somebody's own account.
+ * Identifies the accounts and schemas that belong to the provider of a managed MySQL service, and not to its
+ * customer. A name counts as the provider's only on a server that is detected as that provider's. Elsewhere,
+ * a name such as `repluser` is an ordinary account.
  */
 import {
   METRICS_USER,
@@ -13,14 +14,20 @@ import { SERVER_SCHEMAS } from '../sql/catalog.ts';
 
 export interface Provider {
   readonly id: 'rds' | 'cloudsql' | 'azure' | 'aiven';
-  /** For a sentence. */
+  /** The provider's name as it appears in messages. */
   readonly name: string;
-  /** An SQL condition that holds on its servers. It must not hold on a copy, which lacks the provider's accounts. */
+  /**
+   * An SQL condition that is true on this provider's servers. It must be false on a copy of such a server,
+   * which lacks the provider's accounts.
+   */
   readonly sign: string;
-  /** A regular expression for the user names with which it runs the service. The customer's administrator and its roles are not among them. */
+  /**
+   * A regular expression for the user names of the provider's internal accounts. It does not match the
+   * customer's administrator or that account's roles.
+   */
   readonly users: string;
   readonly schemas: readonly string[];
-  /** Whether the customer can turn on read_only. */
+  /** True if the provider lets its customer turn on read_only. */
   readonly hasReadOnly: boolean;
 }
 
@@ -53,7 +60,7 @@ export const PROVIDERS: readonly Provider[] = [
     hasReadOnly: true,
   },
   {
-    // Aiven runs the services of the other two
+    // The services of DigitalOcean and Akamai are run by Aiven.
     id: 'aiven',
     name: 'DigitalOcean, Aiven or Akamai',
     sign: `(${hasAccount('metrics_user_telegraf')} AND ${hasAccount('repluser')})`,
@@ -63,14 +70,17 @@ export const PROVIDERS: readonly Provider[] = [
   },
 ];
 
-/** An SQL expression for `providerOf`. It needs SELECT on mysql.user. */
+/** An SQL expression for the id of the server's provider, or NULL. It needs SELECT on mysql.user. */
 export const PROVIDER_ID = `CASE ${PROVIDERS.map(({ id, sign }) => `WHEN ${sign} THEN '${id}'`).join(' ')} END`;
 
-/** Undefined for a plain server. */
+/**
+ * Returns the provider for a result of PROVIDER_ID, or undefined if the server is not a known managed
+ * service.
+ */
 export const providerOf = (id: string | null | undefined): Provider | undefined =>
   PROVIDERS.find((provider) => provider.id === id);
 
-/** The schemas that are neither copied nor compared. */
+/** Returns the schemas of a source that are neither copied nor compared: MySQL's own and the provider's. */
 export const excludedSchemasOf = (provider: Provider | undefined): readonly string[] => [
   ...SERVER_SCHEMAS,
   ...(provider?.schemas ?? []),
@@ -79,16 +89,22 @@ export const excludedSchemasOf = (provider: Provider | undefined): readonly stri
 const userMatches = (pattern: string): string =>
   `REGEXP_LIKE(CONVERT(user USING utf8mb4), '${pattern}', 'c')`;
 
-/** An SQL condition on a column `user`: the provider of this server runs its service with that account. */
+/** An SQL condition on a column `user` that matches the internal accounts of this server's provider. */
 export const PROVIDER_ACCOUNTS = `(${PROVIDERS.map(({ users, sign }) => `${userMatches(users)} AND ${sign}`).join(' OR ')})`;
 
-/** An SQL condition on a column `user`, for the accounts that are copied and compared: not MySQL's, not ours, and not the provider's. */
+/**
+ * An SQL condition on a column `user` that matches the accounts to copy and compare. It excludes the accounts
+ * of MySQL itself, of the operator and of the provider.
+ */
 export const USER_ACCOUNTS =
   `user NOT IN ('', 'root', 'mysql', '${OPERATOR_USER}', '${REPLICATION_USER}', '${METRICS_USER}', '${POOLER_USER}')` +
   ` AND NOT ${userMatches('^mysql[.]')} AND NOT ${PROVIDER_ACCOUNTS}`;
 
-/** An SQL condition on mysql.procs_priv. The routines in `mysql` are a provider's, and each Mysql grants a pooler's by itself. */
+/**
+ * An SQL condition on mysql.procs_priv that matches grants on the user's routines. Routines in `mysql` belong
+ * to a provider, and each Mysql manages the grants on the pooler's routines itself.
+ */
 export const USER_ROUTINES = `Db NOT IN ('mysql', '${OWNERS_SCHEMA}')`;
 
-/** An SQL list of the plugins whose password hashes work on a member. */
+/** The authentication plugins whose password hashes work on a member, as a list of SQL literals. */
 export const PASSWORD_PLUGINS = "'caching_sha2_password', 'sha256_password', 'mysql_native_password'";

@@ -1,9 +1,15 @@
-/** The global variables under which the same statement of a client gives another result, compared by what they mean. */
+/**
+ * Compares a follower and its source on the global variables that can change the result of a client's
+ * statement. Values are normalized first, so that equivalent spellings are equal.
+ */
 
 import { RESERVED } from '../config/reserved.ts';
 import type { Difference } from '../protocol/difference.ts';
 
-/** By name, as SHOW GLOBAL VARIABLES prints them. One that a server lacks is not compared. `SETTINGS` adds the clock of the time zone. */
+/**
+ * A server's global variables by name, as SHOW GLOBAL VARIABLES prints them. A variable that either server
+ * lacks is not compared. `SETTINGS` adds the entry `clock`, a summary of the time zone's UTC offsets.
+ */
 export type GlobalVariables = ReadonlyMap<string, string>;
 
 const asItIs = (value: string): string => value;
@@ -17,13 +23,13 @@ const roleList = (value: string): string =>
       .map((role) => role.replace(/@%$/, '')),
   );
 
-/** Each with the function that gives equal texts for equal meanings. */
+/** The variables to compare, each with a function that normalizes its value. */
 const MEANINGS: Readonly<Record<string, (value: string) => string>> = {
   sql_mode: (value) => sorted(value.split(',')),
   event_scheduler: (value) => String(value === 'ON'),
   activate_all_roles_on_login: asItIs,
   mandatory_roles: roleList,
-  // it decides the character set too. Before 8.0.30, utf8mb3 was printed as utf8
+  // The collation also determines the character set. Before 8.0.30, MySQL printed utf8mb3 as utf8.
   collation_server: (value) => value.replace(/^utf8_/, 'utf8mb3_'),
   transaction_isolation: asItIs,
   autocommit: asItIs,
@@ -42,26 +48,40 @@ const MEANINGS: Readonly<Record<string, (value: string) => string>> = {
   partial_revokes: asItIs,
 };
 
-/** Also read, for the rules below and for those of accounts. */
+/**
+ * Variables that are read but not compared directly. The special cases below and the comparison of accounts
+ * need them.
+ */
 const OTHERS = ['time_zone', 'character_set_server', 'activate_mandatory_roles', 'skip_name_resolve'];
 
 const DAY_SECONDS = 86_400;
-/** Seconds since 1970, over the years of a TIMESTAMP. They drift through the seasons. */
+/**
+ * The times at which the time zone's offset is sampled, in seconds since the epoch. They span the TIMESTAMP
+ * range, and drift through the seasons.
+ */
 const SAMPLES = Array.from({ length: 400 }, (_, index) => (1 + 62 * index) * DAY_SECONDS);
 
 const UTC = "TIMESTAMP '1970-01-01 00:00:00' + INTERVAL t SECOND";
-/** The smallest and the largest offset in minutes, and a checksum of all. */
+/**
+ * A query that summarizes the global time zone: its minimum and maximum UTC offset in minutes, and a checksum
+ * of all sampled offsets.
+ */
 const CLOCK =
   "SELECT CONCAT_WS(' ', MIN(minutes), MAX(minutes), SUM(CRC32(CONCAT(t, ' ', minutes)))) FROM" +
   ` (SELECT t, TIMESTAMPDIFF(MINUTE, ${UTC}, CONVERT_TZ(${UTC}, '+00:00', @@global.time_zone)) AS minutes` +
   ` FROM JSON_TABLE('[${SAMPLES}]', '$[*]' COLUMNS (t INT PATH '$')) AS samples) AS offsets`;
 
-/** An SQL expression for `parseSettings`: a JSON object. It needs no privilege. */
+/**
+ * An SQL expression that returns the settings as a JSON object for `parseSettings`. It needs no privilege.
+ */
 export const SETTINGS =
   `JSON_SET((SELECT JSON_OBJECTAGG(VARIABLE_NAME, IFNULL(VARIABLE_VALUE, '')) FROM performance_schema.global_variables` +
   ` WHERE VARIABLE_NAME IN ('${[...Object.keys(MEANINGS), ...OTHERS].join("', '")}')), '$.clock', (${CLOCK}))`;
 
-/** Throws SyntaxError: without the variables, nothing would differ. */
+/**
+ * Parses the result of SETTINGS. Throws SyntaxError if it is incomplete, because missing variables would make
+ * the servers look equal.
+ */
 export function parseSettings(json: string): GlobalVariables {
   const settings = new Map(
     Object.entries(JSON.parse(json) ?? {}).map(([name, value]) => [name, String(value)]),
@@ -71,7 +91,9 @@ export function parseSettings(json: string): GlobalVariables {
   return settings;
 }
 
-/** Characters. A longer value would crowd the others out of a message. */
+/**
+ * The maximum length of a value that a message quotes. A longer value would crowd out the other differences.
+ */
 const LONGEST_SHOWN = 250;
 
 const setting = (name: string, detail: string): Difference[] => [{ kind: 'setting', name, detail }];
@@ -80,7 +102,7 @@ const entry = (name: string, value: string): string => `${name}: ${JSON.stringif
 function cureOf(name: string, value: string, theirs: GlobalVariables): string {
   if (RESERVED.has(name))
     return `it is ${value} on the source, and cannot be changed here: have clients set it in their sessions`;
-  // init_connect is SQL, and may hold anything
+  // Do not quote the value of init_connect, because it is SQL and may contain anything.
   if (name === 'init_connect' || value.length > LONGEST_SHOWN)
     return `set ${name} in spec.config as it is on the source`;
   const charset = name === 'collation_server' && theirs.get('character_set_server');
@@ -92,12 +114,16 @@ function offsetOf(minutes: number): string {
   return `${minutes < 0 ? '-' : '+'}${twoDigits(Math.abs(minutes) / 60)}:${twoDigits(Math.abs(minutes) % 60)}`;
 }
 
-/** SYSTEM may be any zone, and UTC has many names. */
+/**
+ * Returns a difference if the servers' time zones differ. Names alone are not enough, because SYSTEM can be
+ * any zone and UTC has many names, so the offsets are compared too.
+ */
 function differingZone(theirs: GlobalVariables, ours: GlobalVariables): Difference[] {
   const [zone, clock] = [theirs.get('time_zone'), theirs.get('clock')];
   const isSameName = zone === ours.get('time_zone');
   const hasClocks = clock !== undefined && ours.has('clock');
-  // the two may have other editions of one zone's rules, which no setting cures
+  // Treat the same named zone as equal. The servers may have different versions of its rules, but no setting
+  // would fix that.
   if (!zone || (isSameName && (zone !== 'SYSTEM' || !hasClocks))) return [];
   if (hasClocks && clock === ours.get('clock')) return [];
   const [least, most] = clock?.split(' ', 2).map((minutes) => offsetOf(Number(minutes))) ?? [];
@@ -110,7 +136,10 @@ function differingZone(theirs: GlobalVariables, ours: GlobalVariables): Differen
   );
 }
 
-/** MySQL 9.5 has brought the variable, and turned it on. */
+/**
+ * Returns a difference if activate_mandatory_roles differs and has an effect. MySQL 9.5 added the variable
+ * with the default ON, and older servers behave as if it were OFF.
+ */
 function differingMandatoryRoles(theirs: GlobalVariables, ours: GlobalVariables): Difference[] {
   const name = 'activate_mandatory_roles';
   const [there = 'OFF', here = 'OFF'] = [theirs.get(name), ours.get(name)];
@@ -118,7 +147,10 @@ function differingMandatoryRoles(theirs: GlobalVariables, ours: GlobalVariables)
   return matters && there !== here ? setting(name, cureOf(name, there, theirs)) : [];
 }
 
-/** Each names the entry of spec.config that cures it. */
+/**
+ * Returns the settings that differ between the source (`theirs`) and the follower (`ours`). Each names its
+ * remedy, which is usually an entry in spec.config.
+ */
 export const differingSettings = (theirs: GlobalVariables, ours: GlobalVariables): Difference[] => [
   ...differingZone(theirs, ours),
   ...Object.entries(MEANINGS).flatMap(([name, meaningOf]) => {

@@ -1,6 +1,7 @@
 /**
- * The accounts of MysqlDatabases on a copy. No later lock, revoke or rotation of the source reaches them, so
- * they are locked until the copy is writable. The reconciler then sets them from their records.
+ * Finds and locks the accounts of tenants on a copy of another Mysql. Later locks, revokes and password
+ * rotations on the source do not reach the copy, so the accounts stay locked until it is writable. The
+ * reconciler then sets them from the tenants' records.
  */
 import { OWNERS_SCHEMA, OWNERS_TABLE } from '../../api/accounts.ts';
 import { MARK } from '../accounts/owners.ts';
@@ -11,17 +12,27 @@ const TIMEOUT_MS = 30_000;
 
 const FIND_OWNERS = `SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = '${OWNERS_SCHEMA}' AND TABLE_NAME = '${OWNERS_TABLE}'`;
 
-/** The same accounts as in accounts/owners.ts and scripts/job/adopt.sh. */
+/**
+ * A query for the user names of tenants. It must select the same accounts as accounts/owners.ts and
+ * scripts/job/adopt.sh.
+ */
 const TENANTS =
   `SELECT User FROM mysql.user JOIN ${OWNERS_SCHEMA}.${OWNERS_TABLE} ON kind = 'user' AND User = name AND Host = '%'` +
   " WHERE (account IS NOT NULL OR User_attributes->'$.metadata.mysqlDatabase' IS NOT NULL)";
 
-/** The user names of tenants' accounts, all at `%`. `condition` may use the columns of both tables. */
+/**
+ * Returns the user names of the tenants' accounts, which all have the host `%`. `condition` may use the
+ * columns of mysql.user and of the owners table.
+ */
 export async function readTenants(db: Queryable, condition = 'TRUE'): Promise<string[]> {
   if ((await db.query(FIND_OWNERS, TIMEOUT_MS)).length === 0) return [];
   return (await db.query(`${TENANTS} AND ${condition}`, TIMEOUT_MS)).map(String);
 }
 
-/** Renews the mark too: a user can remove its own, and the record goes when the source drops the account. */
+/**
+ * Returns the statement that locks the tenants' accounts. It also restores the attribute that marks each as a
+ * tenant's, because a user can remove that attribute, and the account's record is deleted when the source
+ * drops the account.
+ */
 export const lockTenants = (users: readonly string[]): string =>
   `ALTER USER IF EXISTS ${users.map((user) => `${quoteText(user)}@'%'`)} ACCOUNT LOCK ${MARK}`;
