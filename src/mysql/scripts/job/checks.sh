@@ -1,9 +1,14 @@
 # shellcheck shell=bash
-# What a copy must pass to be restored. Each backup runs it too, so it commits no transaction. The private server (job.sh) runs on the copy.
-AT_ONCE=${AT_ONCE:-10000} # tables
+# Checks that a copy can be restored, using the private server (job.sh) that runs on it. Every backup runs
+# these checks too, so they must not add a GTID.
 
-check_copy() { # sets `discarded`: how many tables have no tablespace, as on the source
-  # again, as mysqld only logs what it does not accept at its start
+# The number of tables that read_tables reads before it restarts the server.
+AT_ONCE=${AT_ONCE:-10000}
+
+# Checks that the accounts can be set and that all InnoDB tables are readable. Sets `discarded` to the number
+# of tables whose tablespace was already discarded on the source.
+check_copy() {
+  # Run the account statements again, because mysqld only logs errors in its init_file.
   own "$(bash "$SCRIPTS/accounts.sh" start)"
   read_tables
 }
@@ -11,18 +16,21 @@ check_copy() { # sets `discarded`: how many tables have no tablespace, as on the
 TABLES="FROM information_schema.TABLES WHERE TABLE_SCHEMA <> 'performance_schema'"
 OTHER_TABLES="$TABLES AND TABLE_SCHEMA <> 'mysql' AND ENGINE <> 'InnoDB'"
 
-# as `own`, and the client keeps the backslashes and line breaks of names
+# Like `own`, but preserves backslashes and line breaks in names.
 verbatim() { own "SET sql_mode = NO_BACKSLASH_ESCAPES; $1" --binary-mode "${@:2}"; }
 try_changes() { verbatim "SET GLOBAL super_read_only = OFF; $1 SET GLOBAL super_read_only = ON" --force; }
 
-empty_tables() { # empty_tables CONDITION: those with such an engine. Sets `emptied`, a list in SQL
-  # a replication filter does not tell `a.b`.`c` from `a`.`b.c`
+# empty_tables CONDITION: Truncates the tables whose ENGINE meets the condition. Sets `emptied` to their
+# quoted names, separated by commas.
+empty_tables() {
+  # Group by the unquoted name, because a replication filter cannot distinguish `a.b`.`c` from `a`.`b.c`.
   local found="FROM (SELECT MIN($FULL_NAME) AS name $TABLES GROUP BY CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) HAVING MIN(ENGINE $1)) t"
   own "SET group_concat_max_len = 1 << 30; SELECT IFNULL(GROUP_CONCAT(name), '') $found"; emptied=$answer
   own "SELECT CONCAT('TRUNCATE ', name, ';') $found"
   try_changes "$answer"
 }
-# A clone lacks the file of a MERGE table, so a replay could not alter it. Only the server knows the file's name
+# Creates the .MRG file of each MERGE table. A clone lacks these files, so a replay could not alter the
+# tables. Only the server knows a table's file name, so the table is renamed to a known name and back.
 give_merge_files() {
   local rename
   own "SELECT HEX(CONCAT('RENAME TABLE ', $FULL_NAME, ' TO mysql.m, mysql.m TO ', $FULL_NAME)) $TABLES AND ENGINE = 'MRG_MYISAM'"
@@ -32,10 +40,11 @@ give_merge_files() {
   done
 }
 
-# In hexadecimal, as neither bash nor the client would keep all line breaks and backslashes of a name
+# Generates a query for one row of each InnoDB table. The queries are in hex, because neither bash nor the
+# client would preserve all line breaks and backslashes in a name.
 table_reads="SELECT HEX(CONCAT('SELECT 1 FROM ', $FULL_NAME, ' LIMIT 1 INTO @found')) $TABLES AND ENGINE = 'InnoDB'"
-# One row of each table: a missing or damaged file shows here, and not when somebody needs the table. Each takes a millisecond, and 16 kB of
-# memory that the server gives back only when it ends
+# Reads one row of each InnoDB table, to find a missing or damaged file before the table is needed. Each table
+# takes a millisecond, and 16 kB of memory that the server releases only when it exits.
 read_tables() {
   local reads at line
   own "$table_reads"; mapfile -t reads <<<"$answer"
@@ -46,7 +55,7 @@ read_tables() {
     while IFS= read -r line; do
       case $line in
         'ERROR 1814 ('*) discarded=$((discarded + 1)) ;;
-        'ERROR 1243 ('*) ;; # follows a PREPARE that has failed
+        'ERROR 1243 ('*) ;; # This error only follows from a failed PREPARE.
         'ERROR '*' ('?????') at line '*) refused "$line" ;;
       esac
     done <<<"$answer"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Tells the next container of a restore which data this member can take: its server's version, and the variables that are fixed in the data.
+# Records this image's MySQL version, and the variables that are fixed when a data directory is initialised.
+# The next container of a restore uses them to decide whether a backup is compatible.
 set -euo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 . "$SCRIPTS/job.sh"

@@ -1,22 +1,30 @@
 # shellcheck shell=bash
-# What the scripts of a Job share: the folders on its volume, and a private server, which only they can reach. It uses as little memory as
-# the work allows, changes nothing by itself, and knows of spec.config little more than init.cnf has.
+# Defines what the scripts of a Job share: the folders on its volume, and a private server without network
+# access. That server uses as little memory as possible, and changes no data by itself. Of spec.config, it
+# gets little more than what init.cnf has.
 . "$SCRIPTS/memory.sh"
 . "$SCRIPTS/server.sh"
-JOB=$VOLUME/job   # where the containers of a Job leave each other what they found out
-COPY=$VOLUME/copy # the data, until it is whole
+# The folder in which the containers of a Job pass files to each other.
+JOB=$VOLUME/job
+# The folder that holds the copied data until it is complete and verified.
+COPY=$VOLUME/copy
 LOG=$RUN/mysqld.log
-UNFINISHED='#clone/#status_fix' # in a clone, until its first start
+# A file that exists in a cloned data directory until mysqld has first started on it.
+UNFINISHED='#clone/#status_fix'
 . "$SCRIPTS/replay.sh"
 . "$SCRIPTS/checks.sh"
-# What a statement does depends on these, and the binary log does not carry them (src/mysql/config/replay-settings.ts)
+# The variables that affect the result of a statement, but that the binary log does not record
+# (src/mysql/config/replay-settings.ts).
 REPLAY_VARIABLES=(automatic_sp_privileges block_encryption_mode default_storage_engine default_week_format div_precision_increment
   innodb_default_row_format innodb_ft_enable_stopword innodb_ft_max_token_size innodb_ft_min_token_size innodb_ft_server_stopword_table
   innodb_ft_user_stopword_table ngram_token_size partial_revokes)
 
-empty_scratch() { # empty_scratch EXIT_CODE: as src/backup/job/scratch.ts
+# empty_scratch EXIT_CODE: Deletes the Job's data from a scratch volume if MYSQL_EMPTY_SCRATCH requests that.
+# The `backup` program does the same in src/backup/job.
+empty_scratch() {
   case ${MYSQL_EMPTY_SCRATCH:-}:$1 in always:* | on-failure:[1-9]*) ;; *) return 0 ;; esac
-  [ "$BASHPID" = $$ ] || return 0 # a subshell that is killed as it starts still has the trap
+  # Do nothing in a subshell. One that is killed just as it starts still has the EXIT trap.
+  [ "$BASHPID" = $$ ] || return 0
   [ ! -e "$VOLUME/data" ] || return 0
   [ -z "$mysqld_pid" ] || wait "$mysqld_pid" 2>/dev/null || :
   rm -rf "$COPY" "$JOB" || say 'data may remain on the scratch volume'
@@ -26,29 +34,37 @@ trap 'exit_code=$?; kill -KILL $(jobs -p) 2>/dev/null || :; empty_scratch "$exit
 trap 'exit 143' TERM INT
 mkdir -p "$JOB"
 
-# A pod may be lost after adopt.sh has put the data in place, and before anybody knew. Then the Job runs once more. It knows its own work by
-# this file, which came into place together with the data. No database has a folder with a hyphen; the second name is that of earlier releases
+# True if an earlier run of this Job has already put the data in place. The Job runs again if its pod is lost
+# before the success is recorded. The marker file is moved into place together with the data, and the hyphen
+# in its name cannot occur in the folder of a database.
+#
+# Legacy (data of 78f6dde): That release named the marker of a finished restore `data/restored`, so the
+# scripts of a Job accept that name too.
 restored() { [ -f "$VOLUME/data/restore-done" ] || [ -f "$VOLUME/data/restored" ]; }
 keep_off_data() {
   restored || [ ! -e "$VOLUME/data" ] || [ -z "$(ls -A "$VOLUME/data")" ] ||
     give_up "the volume holds data already, and a restore never touches it: restore into a new Mysql"
 }
 
-time_of() { TZ=UTC0 printf '%(%Y-%m-%dT%H:%M:%SZ)T' "$1"; } # time_of SECONDS, or -1 for now
-fixed_variables() { # NAME=VALUE, for those that are fixed with the data
+# time_of SECONDS: Prints a Unix time in RFC 3339 format. -1 means now.
+time_of() { TZ=UTC0 printf '%(%Y-%m-%dT%H:%M:%SZ)T' "$1"; }
+# Prints NAME=VALUE for each variable that is fixed when a data directory is initialised.
+fixed_variables() {
   local name value
-  # without a folder that exists, mysqld takes the file system for one that does not tell apart A and a
+  # --datadir must exist, or mysqld assumes that the file system is case-insensitive.
   # shellcheck disable=SC2086
   "$MYSQLD" --defaults-file="$CONFIG/init.cnf" --datadir="$JOB" --verbose --help ${MYSQLD_INIT_OPTIONS:-} | while read -r name value; do
     case $name in innodb-data-file-path | innodb-page-size | lower-case-table-names) echo "${name//-/_}=$value" ;; esac
   done
 }
-write_facts() { # write_facts FIXED_VARIABLES [NAME=VALUE…]
+# write_facts FIXED_VARIABLES [NAME=VALUE…]: Writes job/facts for the next container.
+write_facts() {
   local prefix=$'\nVAR_'
   lines "VERSION=$MYSQLD_VERSION" "${@:2}" "VAR_${1//$'\n'/$prefix}" >"$JOB/facts"
 }
 
-own_settings() { # the lines of spec.config that set one of REPLAY_VARIABLES
+# Prints the lines of spec.config that set one of REPLAY_VARIABLES.
+own_settings() {
   local line name
   while read -r line; do
     for name in "${REPLAY_VARIABLES[@]}"; do [[ ${line%% *} != *"$name" ]] || echo "$line"; done
@@ -57,26 +73,29 @@ own_settings() { # the lines of spec.config that set one of REPLAY_VARIABLES
 
 private_config() {
   local line
-  # the variables without which the data would be others. The settings after them win
+  # init.cnf has the variables on which the data depends. The lines after it take precedence.
   echo "!include $CONFIG/init.cnf"
   server_options
-  # only where they matter: an entry that the members refuse must not stop backups
+  # Include these entries of spec.config only when needed, so that an invalid one cannot stop backups.
   if [ -n "${FOLLOW_SOURCE:-}" ] || { has_log && [ ! -d "$RECORDED" ]; }; then own_settings; fi
   lines 'server_id = 1' 'skip_networking = ON' 'skip_log_bin = ON' 'super_read_only = ON' 'gtid_mode = ON' \
     'enforce_gtid_consistency = ON' 'performance_schema = OFF' 'loose_mysqlx = OFF'
-  # after a crash, the Job makes its data anew
+  # Commits need not be durable, because the Job starts over after a crash.
   echo 'innodb_flush_log_at_trx_commit = 0'
   if has_log; then replay_options; fi
-  # the data may bring events, and channels that would fetch transactions from elsewhere
+  # The copy may contain scheduled events and replication channels, which must not run.
   lines 'event_scheduler = OFF' 'loose_skip_slave_start = ON' 'loose_skip_replica_start = ON'
   if can_clone; then echo 'plugin_load_add = mysql_clone.so'; fi
-  # the data may bring the component, whose defaults would refuse passwords that the members take
+  # The copy may have the validate_password component, whose defaults could reject passwords that the members
+  # accept.
   while read -r line; do [[ ${line%%=*} != *validate_password* ]] || echo "loose_${line#loose_}"; done <"$CONFIG/my.cnf"
-  [ ! -e "$DATA/$UNFINISHED" ] || echo 'log_error_verbosity = 3' # for finish_clone
+  # finish_clone searches for a message that mysqld logs only at this verbosity.
+  [ ! -e "$DATA/$UNFINISHED" ] || echo 'log_error_verbosity = 3'
   private_memory_options
   lines "${EXTRA_CONFIG:-}"
 }
-start_private() { # start_private FOLDER: returns when the server on this data directory answers
+# start_private FOLDER: Starts the private server on a data directory, and waits until it accepts queries.
+start_private() {
   DATA=$1
   private_config >"$RUN/my.cnf"
   : >"$LOG"
@@ -87,20 +106,26 @@ start_private() { # start_private FOLDER: returns when the server on this data d
   done
   rm -f "$RUN/accounts.sql"
 }
-# At a clone's first start, mysqld makes the folders of the databases, and then the files of CSV and MyISAM tables
-# by TRUNCATE. It does not escape their names, and ends at one with a backtick
+# Recovers from a failed first start on a clone, or gives up. At that start, mysqld creates the folders of the
+# databases, and then the files of CSV and MyISAM tables by TRUNCATE. It does not escape the table names, and
+# exits if one contains a backtick.
 finish_clone() {
   if [[ $(<"$LOG") != *'Clone: Failed to TRUNCATE'* ]] || ! rm "$DATA/$UNFINISHED"; then broken; fi
   start_private "$DATA"
   empty_tables "<> 'InnoDB'"
 }
-own() { # own STATEMENTS [OPTION…]: the private server carries them out. Sets `answer`
+# own STATEMENTS [OPTION…]: Runs statements on the private server, and sets `answer` to the output. Gives up
+# if the client fails.
+own() {
   answer=$(sql --raw "${@:2}" 2>&1 < <(lines "$1")) && return
   refused "$answer"
 }
-refused() { # refused OUTPUT: gives up with the client's last error, but not with the statement that it prints before
+# refused OUTPUT: Gives up with the client's last error. The statement that the client prints before the error
+# is left out.
+refused() {
   local said=$'\n'$1
-  [[ $said != *'ERROR 2013 '* ]] || broken # the server has ended, as InnoDB does at damaged data
+  # Error 2013 (lost connection) means that the server has exited, as InnoDB does on corrupt data.
+  [[ $said != *'ERROR 2013 '* ]] || broken
   if [[ $said = *$'\nERROR '* ]]; then said="ERROR ${said##*$'\nERROR '}"; else said=${said##*$'\n'}; fi
   give_up "the server on ${DATA##*/} says: $said"
 }
@@ -108,7 +133,8 @@ stop_private() {
   kill -TERM "$mysqld_pid"
   wait "$mysqld_pid" || broken
 }
-# broken [WHAT HAS FAILED [ABOUT]]: gives up with the first error of the server (about that), or with the last words of what did not get so far
+# broken [MESSAGE [TEXT]]: Gives up with MESSAGE and the first error in the server's log that contains TEXT.
+# If there is none, it uses the last line that is not a log entry, such as the output of a failed script.
 broken() {
   local line error='' words=''
   while IFS= read -r line; do
@@ -119,7 +145,8 @@ broken() {
       *) words=$line ;;
     esac
   done <"$LOG"
-  # Whoever may read the status need not know the data: no statement, which may hold the hash of a password, and no value of a row
+  # Remove statements, which may hold a password hash, and row values. The message goes into the status, whose
+  # readers may have no access to the data.
   error=${error%%' on query. Default database: '*}
   [[ $error != *"Duplicate entry '"*"' for key "* ]] || error="${error%%"Duplicate entry '"*}Duplicate entry for key ${error##*"' for key "}"
   [ "$(memory_kills)" = 0 ] || error='it needed more memory than the limit, spec.resources.limits.memory'

@@ -1,72 +1,93 @@
 # shellcheck shell=bash
-# Carries out the log that `backup fetch` has laid on the volume: the private server (job.sh) reads it as if a replication source had sent it.
-LOOK=${LOOK:-5} # seconds between two lines about the progress
-RECORDED=$JOB/settings # of the members that wrote the log (src/backup/restore/lay-settings.ts). Without it, those of this Mysql apply
+# Replays the binary log that `backup fetch` has written to the volume. The private server (job.sh) applies
+# the files as relay logs, as if a replication source had sent them.
+
+# The interval between progress messages, in seconds.
+LOOK=${LOOK:-5}
+# The folder in which `backup fetch` puts the replay settings of the members that wrote the log. If it is
+# missing, the settings of this Mysql apply.
+RECORDED=$JOB/settings
 
 has_log() { [ -e "$JOB/log/relay-restore.000001" ]; }
-# Without the second line, all that a member with our own server_id has committed would be skipped, without a word. Without the third one, a table
-# that a client could only make with innodb_strict_mode=OFF would end the replay
+# Prints the my.cnf lines for a replay. Without replicate_same_server_id, the server would silently skip all
+# transactions of the member that has the same server_id. With innodb_strict_mode, the replay would fail on a
+# table that a client created with that mode off.
 replay_options() {
   local line
   lines "relay_log = $JOB/log/relay" 'replicate_same_server_id = ON' 'innodb_strict_mode = OFF'
-  echo 'max_heap_table_size = 16G' # a session may have raised it
-  echo 'max_allowed_packet = 1G'   # it limits the results of functions in DDL
-  # where a member made an InnoDB table in place of a disabled engine, the log still names that engine
+  echo 'max_heap_table_size = 16G' # A client may have raised this limit in its session.
+  echo 'max_allowed_packet = 1G' # This limit also applies to the results of functions in DDL.
+  # Disable the same engines as the members. If a member substituted InnoDB for a disabled engine, the log
+  # still names the disabled one.
   while read -r line; do [[ $line != disabled_storage_engines* ]] || echo "$line"; done <"$CONFIG/my.cnf"
   [ ! -d "$RECORDED" ] || lines "$(<"$RECORDED/static.cnf")"
-  # spec.restore.allowMissingRows: the log may change those rows. Each would get a warning
+  # With spec.restore.allowMissingRows, tolerate changes to missing rows, and suppress the warning for each.
   [ ! -e "$JOB/missing-rows" ] || lines loose_{slave,replica}_exec_mode=IDEMPOTENT log_error_verbosity=1
 }
 
-load_zones() { # the log names the time zone of each session, and the backup may be older than the zones
+# Loads the time zone tables if they are empty. The log refers to time zones by name, and the backup may have
+# been taken before they were loaded.
+load_zones() {
   local statements
   own "SELECT $HAS_ZONES"
   [ "$answer" = 0 ] && statements=$(zone_statements) || return 0
   own "SET GLOBAL super_read_only = OFF; $statements SET GLOBAL super_read_only = ON;"
 }
-# A backup has only InnoDB's rows, and a restart empties MEMORY tables, so the log may not fit the other tables.
-# The server's error does not spell every name. So they are all left out, those of MEMORY first, and an error that
-# stays is another table's
-leave_out() { # sets `ignored`. Fails when that cannot help
+
+# After a replay error, chooses the tables whose changes to skip, and sets `ignored` to them. Fails if
+# skipping cannot help.
+#
+# The log may not match non-InnoDB tables, because a backup has only InnoDB's rows and a restart empties
+# MEMORY tables. The server's error does not reliably name the table. So all MEMORY tables are skipped first,
+# and then all non-InnoDB tables. An error that persists has another cause.
+leave_out() {
   own "SELECT 1, @@gtid_executed $OTHER_TABLES LIMIT 1"
   [ "$answer" = "$stuck_at" ] || tries=0
   stuck_at=$answer tries=$((tries + 1))
   [ -n "$answer" ] && ((tries < 5)) || return
   ((tries < 3)) || { engines="<> 'InnoDB'"; cp "$JOB"/{emptied,outcome}; }
-  empty_tables "$engines" # or rows would stay that the log deletes
+  # Empty the skipped tables, which would otherwise keep rows that the log deletes.
+  empty_tables "$engines"
   ignored=$emptied
 }
-open_channel() { # on the files that are there. Sets `files`
+# Creates the replay channel on the remaining relay logs, and sets `files` to their paths.
+open_channel() {
   files=("$JOB"/log/relay-restore.[0-9]*)
   lines "${files[@]}" >"$JOB/log/relay-restore.index"
   own "$(replay_channel "${files[0]##*/}")"
 }
-# When one of a file's last transactions fails, the server may note the start of the next file as its position, and cannot resume from there.
-# So the channel begins anew with the oldest file that is left, and skips by GTID what it has
+# Recreates the replay channel from the oldest remaining file. The server skips applied transactions by GTID.
+# This is needed if one of a file's last transactions fails: the server may then record the start of the next
+# file as its position, and cannot resume from there.
 rewind() {
-  # the reset deletes the files that it finds
+  # Move the relay logs aside, because the reset would delete them.
   rm -rf "$JOB/log.kept"; mv "$JOB/log" "$JOB/log.kept"; mkdir "$JOB/log"
   own "$(forget_sources) FOR CHANNEL 'restore'"
   rm -r "$JOB/log"; mv "$JOB/log.kept" "$JOB/log"
   open_channel
 }
-# The server can tolerate errors only in all tables at once. So the rows of these tables are left out, and only up to the next statement, which may
-# give their names to InnoDB tables
-resume() { # with `ignored`. Sets `statements`: the GTIDs before which the server stops by itself
+
+# Starts the applier, skipping the tables in `ignored`. A filter is used because the server cannot tolerate
+# errors for single tables. The filter holds only until the next logged statement, which may give one of the
+# names to an InnoDB table. Sets `statements` to the GTIDs before which the applier therefore stops.
+resume() {
   statements=''
   if [ -n "$ignored" ]; then
     own "SELECT GTID_SUBTRACT($(quoted "$(<"$JOB/statements")"), @@gtid_executed)"; statements=${answer//$'\n'}
   fi
   : >"$LOG"
-  # shellcheck disable=SC2016 # the quotes are SQL
+  # shellcheck disable=SC2016 # The single quotes belong to the SQL.
   verbatim "$(resume_replay "$ignored")${statements:+ UNTIL SQL_BEFORE_GTIDS = '$statements'} FOR CHANNEL 'restore'"
 }
 
-# How many threads have something to do. The others say what they wait for
+# A query that counts the busy applier threads. An idle thread has one of these two states.
 busy_threads="SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'system user'
 AND STATE NOT LIKE 'Waiting for an event from Coordinator' AND STATE NOT LIKE '%has read all relay log%'"
 
-look() { # sets `running`, `error_number`, `source_position`, and how many bytes of the log it has `reached`. The server deletes its files one by one, so `sizes` has their lengths
+# Reads the channel's status into `running`, `error_number` and `source_position`, and sets `reached` to the
+# number of bytes replayed. File sizes come from `sizes`, because the server deletes each file that it has
+# applied.
+look() {
   local name value file=1 position=0 size
   own "$(replay_status)" --vertical --column-names
   while IFS=: read -r name value; do
@@ -81,12 +102,14 @@ look() { # sets `running`, `error_number`, `source_position`, and how many bytes
   reached=$position
   for size in "${sizes[@]:0:file-1}"; do reached=$((reached + size)); done
 }
-replay() { # replay GTID_SET (a literal): returns when the server has these transactions, or when the log has no more
+# replay GTID_SET: Replays the log until the server has these transactions or the log ends. GTID_SET is an SQL
+# literal.
+replay() {
   local running reached files sizes=() total=0 size was_busy=yes error_number source_position ignored='' statements='' wait=$LOOK told=$SECONDS
   local stuck_at='' tries=0 engines="= 'MEMORY'"
   has_log || return 0
   open_channel
-  # a month has more files than one command takes
+  # Read the sizes in batches, because a month of logs has more files than fit on one command line.
   while [ "${#sizes[@]}" -lt "${#files[@]}" ]; do mapfile -t -O "${#sizes[@]}" sizes < <(stat -c %s "${files[@]:${#sizes[@]}:1000}"); done
   for size in "${sizes[@]}"; do total=$((total + size)); done
   load_zones
@@ -99,8 +122,8 @@ replay() { # replay GTID_SET (a literal): returns when the server has these tran
       if [ "$error_number" = 0 ] && [ -n "$statements" ]; then ignored=''
       elif [ -e "$JOB/statements" ] && leave_out; then
         say "trying again without the rows of tables with ENGINE $engines"
-        wait=0.05 # more stops will follow
-        [ "$source_position" != 4 ] || rewind # 4: at the start of a file
+        wait=0.05 # Poll faster, because the applier will now stop often.
+        [ "$source_position" != 4 ] || rewind # Position 4 is the start of a file.
       else broken 'the log cannot be replayed' "channel 'restore'"; fi
       resume
       was_busy=yes

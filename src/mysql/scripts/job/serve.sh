@@ -1,28 +1,36 @@
 #!/usr/bin/env bash
-# Starts private servers and scripts for the program in the container beside this one (src/private-server), and decides nothing. Each side holds
-# one end of a pipe, and so notices the other's death. A Job may run an older program with this script: a request must keep its meaning.
+# Starts private servers and scripts at the request of the program in the neighbouring container
+# (src/private-server), which makes all decisions. Each container holds one end of a pipe, and so notices when
+# the other exits. A Job may run an older program with this script, so a request must never change its
+# meaning.
 set -euo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 DESK=$RUN/serve
-MOST_WAIT=600 # seconds until the program must have started: its image may have to be pulled
+# How many seconds to wait for the program to start. Its image may have to be pulled first.
+MOST_WAIT=600
 mkdir -m 700 "$DESK"
 mkfifo "$DESK/pipe.new"
 exec 5<>"$DESK/pipe.new"
-TERMINATION_LOG=$DESK/failure # the program reports for both
+# Write failures to a file for the program, which writes the termination message for both containers.
+TERMINATION_LOG=$DESK/failure
 : >"$TERMINATION_LOG"
 mv "$DESK/pipe.new" "$DESK/pipe"
 . "$SCRIPTS/job.sh"
 keep_off_data
 
 read -r -t "$MOST_WAIT" -u 5 _ || give_up "the program of this Job has not started within $MOST_WAIT s"
-exec 6<"$DESK/pipe" 5<&- # from now on the program is the only writer
+# Close this script's write end, so that the pipe reaches EOF when the program exits.
+exec 6<"$DESK/pipe" 5<&-
 
-listen() { # waits a moment for a request, and exits when the program has ended: its exit code is the Job's
+# Waits briefly for a request. If the program has ended, exits with 0, so that the program's exit code decides
+# the Job's result.
+listen() {
   local status=0
   read -r -t 0.2 -u 6 _ || status=$?
   [ "$status" != 1 ] || exit 0
 }
-run_script() { # run_script SCRIPT [VARIABLE=VALUE…]: prints its exit code and its termination message
+# run_script SCRIPT [VARIABLE=VALUE…]: Runs a script, and prints its exit code and its termination message.
+run_script() {
   local script status=0
   : >"$DESK/message"
   # shellcheck disable=SC2163
@@ -31,7 +39,8 @@ run_script() { # run_script SCRIPT [VARIABLE=VALUE…]: prints its exit code and
   wait "$script" || status=$?
   echo "$status $(<"$DESK/message")"
 }
-serve() { # serve REQUEST [ARGUMENT…]
+# serve REQUEST [ARGUMENT…]: Executes one request, and prints the response.
+serve() {
   case $1 in
     version) echo "$MYSQLD_VERSION" ;;
     restored) if restored; then echo yes; fi ;;
@@ -47,10 +56,11 @@ serve() { # serve REQUEST [ARGUMENT…]
 
 while :; do
   listen
-  if [ -e "$DESK/request" ]; then # not by the line, which a read can lose at its timeout
+  # Check for the request file, because a `read` that times out can lose the line that announces it.
+  if [ -e "$DESK/request" ]; then
     words=()
     while IFS= read -r -d '' word; do words+=("$word"); done <"$DESK/request"
-    rm "$DESK/request" # it may hold a password
+    rm "$DESK/request" # The request may hold a password.
     serve "${words[@]}" >"$DESK/answer.new"
     mv "$DESK/answer.new" "$DESK/answer"
   fi

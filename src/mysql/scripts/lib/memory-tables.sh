@@ -1,9 +1,12 @@
 # shellcheck shell=bash
-# SQL for the quoted name of a row of information_schema.TABLES
+# Keeps MEMORY tables from causing errant transactions after a restart.
+
+# An SQL expression for the quoted `schema`.`table` name of a row of information_schema.TABLES.
 FULL_NAME="CONCAT('\`', REPLACE(TABLE_SCHEMA, '\`', '\`\`'), '\`.\`', REPLACE(TABLE_NAME, '\`', '\`\`'), '\`')"
 
-# When a MEMORY table is first opened after a start, mysqld logs a TRUNCATE, even with super_read_only or without sql_log_bin. Outside the group that
-# is an errant transaction. A table that the init_file has truncated logs nothing.
+# Prints init_file statements that truncate all MEMORY tables. Otherwise mysqld logs a TRUNCATE when such a
+# table is first opened after a start, even with super_read_only or without sql_log_bin. Outside the group,
+# that would be an errant transaction.
 memory_table_statements() {
   local body
   read -r -d '' body <<SQL || :

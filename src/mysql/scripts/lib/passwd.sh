@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The init container of a pod whose uid the image may not know. It writes the /etc/passwd of the other containers: auth_socket admits only a uid
-# with a name.
+# The init container for a pod whose uid may be unknown to the image. It writes /etc/passwd for the other
+# containers, because auth_socket accepts only a uid that has a user name.
 set -euo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 advice='set fsGroup in spec.podTemplate.securityContext'

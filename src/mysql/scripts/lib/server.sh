@@ -1,30 +1,39 @@
 # shellcheck shell=bash
-# How every script here makes data and starts mysqld on it: run.sh for a member, job.sh for a server that only one script can reach.
+# Initialises data directories and starts mysqld, both for a member (run.sh) and for a Job's private server
+# (job.sh).
 . "$SCRIPTS/versions.sh"
 . "$SCRIPTS/time-zones.sh"
 . "$SCRIPTS/memory-tables.sh"
 mysqld_pid=''
 
 is_running() { kill -0 "${mysqld_pid:-none}" 2>/dev/null; }
-make_data() { # make_data FOLDER [OPTION…]: a data directory with the settings that are fixed from then on, and no transactions
+# make_data FOLDER [OPTION…]: Initialises a data directory with the settings of init.cnf and no GTIDs.
+make_data() {
   # shellcheck disable=SC2086
   "$MYSQLD" --defaults-file="$CONFIG/init.cnf" --initialize-insecure --datadir="$1" --tmpdir="${TMPDIR:-/tmp}" ${MYSQLD_INIT_OPTIONS:-} "${@:2}"
 }
-server_options() { # the beginning of my.cnf
+# Prints the first lines of my.cnf, which members and private servers share.
+server_options() {
   lines '[mysqld]' "datadir = $DATA" "socket = $SOCKET" "pid_file = $RUN/mysqld.pid" "tmpdir = ${TMPDIR:-/tmp}" \
     'secure_file_priv = NULL' "init_file = $RUN/accounts.sql" 'plugin_load_add = auth_socket.so'
 }
-start_server() { # start_server [OPTION…]: starts mysqld in the background, with $RUN/my.cnf and the accounts of the Secret. Sets mysqld_pid
+# start_server [OPTION…]: Starts mysqld in the background, with $RUN/my.cnf and the accounts of the Secret.
+# Sets mysqld_pid.
+start_server() {
   (umask 077; bash "$SCRIPTS/accounts.sh" start "${start_sql:-}" >"$RUN/accounts.sql") || return 1
-  # A killed server leaves its lock file behind. mysqld does not start when another process has that pid by now, or when the
-  # file is empty
+  # Remove the lock file that a killed server leaves behind. mysqld does not start if the file is empty, or if
+  # another process now has the pid in it.
   rm -f "$SOCKET" "$SOCKET.lock"
-  # this variable tells mysqld that it has a supervisor: after a clone it ends and asks for a restart (MySQL manual, RESTART Statement)
+  # MYSQLD_PARENT_PID declares that mysqld has a supervisor, so that it exits for a restart after a clone
+  # (MySQL manual, RESTART Statement).
   MYSQLD_PARENT_PID=$$ "$MYSQLD" --defaults-file="$RUN/my.cnf" "$@" &
   mysqld_pid=$!
 }
-start_member() { # as start_server, and the init_file also prepares the data
-  local start_sql=$RUN/start.sql # by its time, the agent knows whether this start has taken the mounted Secret
+# Like start_server, but the init_file also truncates MEMORY tables and loads time zones.
+start_member() {
+  # The agent uses this file's modification time to determine whether the start has applied the mounted
+  # Secret.
+  local start_sql=$RUN/start.sql
   { memory_table_statements; zones_at_start; } >"$start_sql"
   [ ! -e "$ZONE_DEFERRED" ] || set -- "$@" --default-time-zone=SYSTEM
   start_server "$@"

@@ -1,15 +1,19 @@
 # shellcheck shell=bash
-# MySQL's administrative interface, which takes connections beyond max_connections (docs/adr/0043).
+# Configures MySQL's administrative interface, which accepts connections beyond max_connections
+# (docs/adr/0043).
 
-admin_options() ( # prints lines for my.cnf, and writes the login of the client and the agent
-  # A client tries the interface after error 1040, which it would not get while a storm overflows the queue of the SQL port
+# Prints the interface's lines for my.cnf, and writes admin.cnf with the login for client.sh and the agent.
+admin_options() (
+  # Clients fall back to the interface after error 1040. They would not get that error if a connection storm
+  # overflowed the listen queue of the SQL port.
   echo 'back_log = 4096'
   has_admin_interface || exit
   ip=${POD_IP:-$HOST} port=$(admin_port_of "$PORT") from=127.0.0.251
-  echo "admin_address = $ip" # it takes no wildcard
+  echo "admin_address = $ip" # admin_address accepts no wildcard.
   echo "admin_port = $port"
-  # auth_socket does not work over TCP, and the Secret's passwords may be ahead of the server's. So the local account has a twin with a
-  # password of this container's, good only from a loopback address (accounts.sh). The password's ending is for validate_password
+  # auth_socket does not work over TCP, and the Secret's passwords may be newer than the server's. So
+  # accounts.sh creates a second local account, which has a random password for this container and works only
+  # from a loopback address. The password's suffix satisfies validate_password.
   [[ $ip != *:* ]] || from=::1
   umask 077
   hex=$(od -An -N16 -tx8 /dev/urandom) || exit

@@ -1,7 +1,10 @@
 #!/usr/bin/env bash
-# Makes the data directory when there is none: in a folder beside it, which is renamed at the end. So this script may be killed at any
-# moment, and the next start begins again. It never touches an existing data directory, and keeps servers from touching data that they cannot
-# open: some leave it so that no server opens it any more (measured: 8.0.15 and 5.7.22 with data of 8.0.31).
+# Initialises the data directory if there is none. It is built in a temporary folder and then renamed, so this
+# script can be killed at any moment, and the next start begins again.
+#
+# An existing data directory is never changed. The script fails if this MySQL version cannot open it, because
+# some versions damage it in the attempt so that no version can (seen with 8.0.15 and 5.7.22 on data of
+# 8.0.31).
 set -euo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 . "$SCRIPTS/server.sh"
@@ -17,7 +20,7 @@ if [ -e "$DATA" ] && [ -n "$(ls -A "$DATA")" ]; then
   give_up "$DATA holds files but no MySQL data: not touching it. Put the data back, or save these files and empty the volume."
 fi
 say "making a new data directory"
-rm -rf "$DATA.new" # left by a start that was killed
+rm -rf "$DATA.new" # An interrupted start may have left this folder.
 if zone_statements >"$RUN/start.sql" && make_data "$DATA.new" --init-file="$RUN/start.sql"; then
   : >"$DATA.new/$ZONES_MARKER"
 else
@@ -25,8 +28,10 @@ else
   rm -rf "$DATA.new"
   make_data "$DATA.new"
 fi
-[ -z "${INIT_SQL_KIND:-}" ] || : >"$DATA.new/init-sql-due" # for the agent (src/agent/adapters/init-sql/port.ts)
-rm -f "$DATA.new/auto.cnf" # each server gives itself a server_uuid at its first start
+# This marker makes the agent run spec.initSql (src/agent/adapters/init-sql/port.ts).
+[ -z "${INIT_SQL_KIND:-}" ] || : >"$DATA.new/init-sql-due"
+# Without auto.cnf, each server generates its own server_uuid at its first start.
+rm -f "$DATA.new/auto.cnf"
 sync
 [ ! -e "$DATA" ] || rmdir "$DATA"
 mv "$DATA.new" "$DATA"

@@ -1,10 +1,16 @@
 # shellcheck shell=bash
-# What mysqld needs of spec.config before any agent runs. The agent applies later changes (src/agent/tasks/config).
-SPEC_HEADING=$'\n# spec.config' # in the shared my.cnf (src/mysql/config/config.ts)
+# Prepares spec.config for the start of mysqld, before any agent runs. The agent applies later changes
+# (src/agent/tasks/config).
 
-# To mysqld, a switch with the value "" or "yes" is off, some switches take no value at all, and an option that lacks its value
-# swallows the next line. Which options are switches, only `mysqld --verbose --help` tells
-respell() { # respell HELP <ENTRIES
+# The line of the shared my.cnf after which the entries of spec.config begin (src/mysql/config/config.ts).
+SPEC_HEADING=$'\n# spec.config'
+
+
+# respell HELP <ENTRIES: Rewrites option lines so that mysqld reads them as intended. mysqld treats a boolean
+# with the value "" or "yes" as off, some booleans accept no value, and an option that lacks its value
+# consumes the next line. HELP is a file with the output of `mysqld --verbose --help`, the only source for
+# which options are boolean.
+respell() {
   local line name usage='^  (-., )?--([a-z0-9_.-]+)(\[?=)?'
   local -A kinds=()
   while IFS= read -r line && [[ $line != -----* ]]; do
@@ -21,14 +27,16 @@ respell() { # respell HELP <ENTRIES
   done
 }
 
-keep_config() { # The ConfigMap changes under all pods at once. Each pod keeps its first settings, and those that its agent has applied
+# Saves the pod's own copy of the shared my.cnf, unless it has one. The ConfigMap changes for all pods at
+# once, but each pod must keep its initial settings, plus those that its agent has applied.
+keep_config() {
   local text base rest own folder=$RUN/options
   [ ! -e "$RUN/shared.cnf" ] || return 0
   text=$(<"$CONFIG/my.cnf") && own=$(<"$RUN/my.cnf") || return
   base=${text%%"$SPEC_HEADING"*} rest=${text:${#base}}
-  if [[ $rest = ?*$'\n'* ]]; then # entries follow the heading
+  if [[ $rest = ?*$'\n'* ]]; then # spec.config has at least one entry.
     mkdir -p "$folder/data" && lines "${own%'!include '*}" "$base" >"$folder/my.cnf" || return
-    # it creates files even so
+    # Use a scratch data directory, because mysqld creates files even with --help.
     timeout 60 "$MYSQLD" --defaults-file="$folder/my.cnf" --datadir="$folder/data" --verbose --help >"$folder/help" 2>/dev/null
     rest=$(respell "$folder/help" <<<"$rest") || return
   fi

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# PID 1 of a member: makes the data directory and runs mysqld. After a clone (exit 16) and after the first few crashes it starts mysqld
-# again in place, because a container in CrashLoopBackOff would wait for minutes. It ends on a signal, or when mysqld keeps crashing.
+# PID 1 of a member's MySQL container: initialises the data directory and supervises mysqld. It restarts
+# mysqld in place after a clone (exit code 16) and after the first few crashes, because a container in
+# CrashLoopBackOff would wait for minutes. It exits on a signal, or if mysqld keeps crashing.
 set -uo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 . "$SCRIPTS/memory.sh"
@@ -8,25 +9,34 @@ set -uo pipefail
 . "$SCRIPTS/options.sh"
 . "$SCRIPTS/admin.sh"
 . "$SCRIPTS/server.sh"
-MOST_CRASHES=5        # within CRASH_WINDOW seconds
+# The maximum number of crashes within CRASH_WINDOW seconds after which mysqld is restarted in place.
+MOST_CRASHES=5
 CRASH_WINDOW=300
-SHUTDOWN_IDLE=${SHUTDOWN_IDLE:-45} # seconds. A member without a majority waits 30 s for its group, and then ends in good order
-START_MIB=32          # a start needs room for temporary tablespaces and redo logs
-# nanoseconds that the timers of mysqld may be late. Without it, two threads of an idle mysqld wake up 100 times a second each
-# (InnoDB's log governor and XCom). Sockets and locks still wake them at once.
+# The seconds without progress after which a shutdown is killed. A member without a majority waits 30 s for
+# its group, and then shuts down cleanly.
+SHUTDOWN_IDLE=${SHUTDOWN_IDLE:-45}
+# The free space that mysqld needs at startup, for temporary tablespaces and redo logs.
+START_MIB=32
+# Let the timers of mysqld fire up to 50 ms late. Otherwise two threads of an idle mysqld (InnoDB's log
+# governor and XCom) each wake 100 times a second. Sockets and locks still wake them at once.
 { echo "${TIMER_SLACK:-50000000}" >/proc/self/timerslack_ns; } 2>/dev/null
 ending='' upgrading=''
 
-group_host() { # The group knows this member by its IP. Names are gone at once when the Mysql is deleted, and no member could leave in good order
+# Prints this member's address for group communication. It is the pod's IP, because DNS names vanish as soon
+# as the Mysql is deleted, and the members could then not leave the group cleanly.
+group_host() {
   case ${POD_IP:-} in '') echo "$HOST" ;; *:*) echo "[$POD_IP]" ;; *) echo "$POD_IP" ;; esac
 }
 replica_options() {
   local group; group=$(follower_group)
   [ -n "$group" ] || { echo "server_id = $((ORDINAL + 1))"; return; }
-  # A replica drops every transaction that carries its own server_id, without an error. And a channel must not start outside the group
+  # A follower's server_id must differ from its source's, because a replica silently drops transactions that
+  # carry its own. Its channel must not start before the member is in the group.
   lines "server_id = $(((1 << 30 | 16#${group:0:6} << 4) + ORDINAL))" 'skip_replica_start = ON'
 }
-write_config() { # the settings of this member and this version. The shared file comes last, so that spec.config wins
+# Prints my.cnf for this member and MySQL version. The shared file comes last, so that spec.config takes
+# precedence.
+write_config() {
   server_options
   replica_options
   lines "report_host = $HOST" "report_port = $PORT" "port = $PORT" "plugin_load_add = group_replication.so"
@@ -42,20 +52,24 @@ start_mysqld() {
   set --
   upgrading=''
   if at_least 8.0.0 && holds_57_data; then
-    # The start that upgrades data of 5.7 refuses the clone plugin, which every report needs, and takes the folder below for a database. So it
-    # ends when the upgrade is done
+    # Shut down as soon as the data of 5.7 is upgraded. The upgrading start cannot load the clone plugin,
+    # which every member report needs, and would mistake the clone folder below for a database.
     upgrading=yes; say 'upgrading the data of MySQL 5.7'
     echo 'SHUTDOWN;' >"$RUN/upgrade.sql"; set -- --init-file="$RUN/upgrade.sql"
   elif can_clone; then
-    # At its first clone, mysqld begins to drop the old data before it makes this folder. If it were killed in between, nothing in
-    # performance_schema.clone_status would tell that data is missing
+    # Create the folder for the clone status in advance. In its first clone, mysqld starts dropping the old
+    # data before it creates this folder. After a kill in between, performance_schema.clone_status would not
+    # show that data is missing.
     mkdir -p "$DATA/#clone"
   fi
   : >"$RUN/error"
   if [ "${code:-}" = 1 ]; then start_member "$@" 2> >(keep_first_error); else start_member "$@"; fi || return 1
-  [ -z "$ending" ] || end # the signal came before there was a process to pass it to
+  # Forward a signal that arrived before mysqld was started.
+  [ -z "$ending" ] || end
 }
-keep_first_error() { # passes on the log of a mysqld that has failed before: `kubectl get mysql` tells why, and not only the log
+# Passes the log of mysqld through, and saves its first startup error, so that `kubectl get mysql` can show
+# it. This is used once mysqld has failed before.
+keep_first_error() {
   local line
   while IFS= read -r line; do
     lines "$line" >&2
@@ -66,7 +80,8 @@ keep_first_error() { # passes on the log of a mysqld that has failed before: `ku
   done
 }
 refuses_setting() { [[ $(<"$RUN/error") =~ [Uu]nknown\ (variable|option|suffix|collation|default)|while\ setting|an\ argument ]]; }
-keep_running() { # keep_running SCRIPT: starts it again, whatever ended it
+# keep_running SCRIPT: Runs a script, and restarts it whenever it exits.
+keep_running() {
   local pid=''
   trap 'kill "$pid" 2>/dev/null; exit 0' TERM
   while :; do
@@ -75,20 +90,23 @@ keep_running() { # keep_running SCRIPT: starts it again, whatever ended it
     pause 1
   done
 }
-end() { # on SIGTERM and SIGINT: a clean shutdown, within the kubelet's grace period
+# Handles SIGTERM and SIGINT by starting a clean shutdown of mysqld, within the kubelet's grace period.
+end() {
   ending=yes
   [ -n "$mysqld_pid" ] || return 0
   kill -TERM "$mysqld_pid" 2>/dev/null
-  kill -CONT "$mysqld_pid" 2>/dev/null # a stopped process would not see the signal
+  kill -CONT "$mysqld_pid" 2>/dev/null # A stopped process would not handle SIGTERM.
 }
-# A shutdown that neither reads, writes nor computes waits for something that may never come, and the kubelet would kill it anyway. One that works,
-# or whose work cannot be seen, has the whole grace period
+# Waits for mysqld to shut down, and kills it after SHUTDOWN_IDLE seconds without I/O or CPU use. Such a
+# shutdown may hang forever, and the kubelet would kill it anyway. A shutdown that is active, or whose
+# activity cannot be read, gets the whole grace period.
 await_shutdown() {
   local io last_io='' stat cpu last_cpu=0 idle=0
   while is_running; do
     io='' stat=()
     { read -r -d '' io <"/proc/$mysqld_pid/io"; read -r -a stat <"/proc/$mysqld_pid/stat"; } 2>/dev/null
-    cpu=$((${stat[13]:-0} + ${stat[14]:-0})) # in hundredths of a second. Up to 4 % of a core is idling
+    # The CPU time is in hundredths of a second. Up to 4% of a core counts as idle.
+    cpu=$((${stat[13]:-0} + ${stat[14]:-0}))
     if [ -z "$io" ] || [ "$io" != "$last_io" ] || [ $((cpu - last_cpu)) -gt $((SHUTDOWN_IDLE * 4)) ]; then
       last_io=$io last_cpu=$cpu idle=$SECONDS
     elif [ $((SECONDS - idle)) -ge "$SHUTDOWN_IDLE" ]; then
@@ -110,7 +128,7 @@ bash "$SCRIPTS/init.sh" & wait $!; made=$?
 [ "$made" = 0 ] || exit 1
 write_config >"$RUN/my.cnf"
 keep_config || exit 1
-rm -rf "$RUN/requests" "$RUN/stopping" # of the container before this one
+rm -rf "$RUN/requests" "$RUN/stopping" # The previous container may have left these files.
 keep_running tools.sh & tools_pid=$!
 tune_allocator
 crashes=()
@@ -118,7 +136,8 @@ while :; do
   kills=$(memory_kills) why=''
   start_mysqld || { say "mysqld cannot be given its accounts"; exit 1; }
   say "mysqld $MYSQLD_VERSION started as $HOST"
-  while :; do # a trapped signal ends `wait` early: wait again until mysqld is gone
+  # A trapped signal interrupts `wait`, so repeat it until mysqld has exited.
+  while :; do
     [ -z "$ending" ] || await_shutdown
     wait "$mysqld_pid"; code=$?
     is_running || break
@@ -128,8 +147,9 @@ while :; do
   if [ "$code" = 0 ] && [ -n "$upgrading" ]; then say 'the data is upgraded'; continue; fi
   crashes+=("$SECONDS")
   while ((SECONDS - crashes[0] > CRASH_WINDOW)); do crashes=("${crashes[@]:1}"); done
-  [ "$code" != 137 ] || [ "$(memory_kills)" = "$kills" ] || why=OOMKilled # the kubelet's word for it
-  [ -z "$why" ] || echo >"$RUN/oom-killed" # for the agent
+  # Report an out-of-memory kill with the same reason as the kubelet.
+  [ "$code" != 137 ] || [ "$(memory_kills)" = "$kills" ] || why=OOMKilled
+  [ -z "$why" ] || echo >"$RUN/oom-killed" # The agent reads this marker.
   say "mysqld ended with $code (${#crashes[@]} times within $CRASH_WINDOW s)${why:+: $why, it needed more than the memory limit}"
   [ "${#crashes[@]}" -le "$MOST_CRASHES" ] || break
   ! refuses_setting || break
@@ -140,7 +160,8 @@ if [ -z "$ending" ]; then
   [ -z "$why" ] || give_up "$why"
   why=$(<"$RUN/error")
   zone=$(refused_zone)
-  [[ $why != *'default time zone'* ]] || why=${zone:-$why} # ours names the way out
+  # Prefer this script's message about the time zone to mysqld's, because it names the remedy.
+  [[ $why != *'default time zone'* ]] || why=${zone:-$why}
   ! refuses_setting || give_up "mysqld does not take its settings: $why"
   [ -z "$zone" ] || give_up "mysqld does not take its settings: $zone"
   ! lacks_room || give_up 'its volume is full: raise spec.storage.size'

@@ -1,14 +1,17 @@
 # shellcheck shell=bash
-# Lines for my.cnf that follow the container's CPUs and volume (docs/reference/memory.md). Needs memory.sh.
+# Derives my.cnf settings from the container's CPUs and volume (docs/reference/memory.md). Needs memory.sh.
 
-cpu_count() { # the CPU limit, rounded up. Without one, the node's cores
+# Prints the container's CPU limit, rounded up, or the node's number of cores if there is no limit.
+cpu_count() {
   local quota=max period=''
   { read -r quota period <"$CGROUP/cpu.max" ||
     { read -r quota <"$CGROUP/cpu/cpu.cfs_quota_us" && read -r period <"$CGROUP/cpu/cpu.cfs_period_us"; }; } 2>/dev/null
   case $quota in max | -1) nproc 2>/dev/null || echo 1 ;; *) echo $(((quota + period - 1) / period)) ;; esac
 }
 
-redo_mib() { # redo_mib MEMORY_MIB. The server allocates all of it at once, so it must fit beside the data
+# redo_mib MEMORY_MIB: Prints the redo log capacity in MiB. The server allocates all of it at once, so it must
+# fit on the volume beside the data.
+redo_mib() {
   local claim=0 free taken mib=$(($1 / 4))
   { read -r claim _ <"$CONFIG/storage"; } 2>/dev/null
   free=$(stat -f -c '%a * %S >> 20' "$VOLUME" 2>/dev/null)
@@ -20,13 +23,14 @@ redo_mib() { # redo_mib MEMORY_MIB. The server allocates all of it at once, so i
 
 throughput_options() {
   local limit mib
-  # With few cores, handing each commit to other threads costs more than it saves
+  # With few cores, handing each commit to the log writer threads costs more than it saves.
   ! can_skip_log_writers || [ "$(cpu_count)" -ge 32 ] || echo 'innodb_log_writer_threads = OFF'
   limit=$(memory_limit); [ -n "$limit" ] || return 0
   mib=$((limit / 1048576))
-  # the capacity would override these settings of spec.config
+  # Omit innodb_redo_log_capacity if it would override one of these settings in spec.config.
   [[ $(<"$CONFIG/my.cnf") =~ innodb_(log_file_size|log_files_in_group|dedicated_server) ]] ||
     echo "loose_innodb_redo_log_capacity = $(redo_mib "$mib")M"
-  # appliers mostly wait for the disk, and those that commit together share one sync
+  # Use more applier workers than cores. They mostly wait for the disk, and simultaneous commits share one
+  # sync.
   ! can_apply_in_parallel || echo "replica_parallel_workers = $(between 4 "$(between 4 32 $((mib / 256)))" $((4 * $(cpu_count))))"
 }

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Runs programs of this image for the member agent, which has a container of its own (src/agent/adapters/tools.ts). A request is a folder, and a
-# line in the pipe says that there is a new one. Later agents use this script too: it must never change what a request means.
+# Runs programs of the MySQL image for the agent, which is in another container (src/agent/adapters/tools.ts).
+# Each request is a folder, and a line in the pipe announces a new one. Agents of later releases also use this
+# script, so a request must never change its meaning.
 set -uo pipefail
 shopt -s nullglob
 . "${BASH_SOURCE%/*}/env.sh"
@@ -9,7 +10,8 @@ shopt -s nullglob
 . "$SCRIPTS/options.sh"
 . "$SCRIPTS/time-zones.sh"
 
-run_tool() { # run_tool TOOL SECONDS [ARGUMENT…]
+# run_tool TOOL SECONDS [ARGUMENT…]: Runs one tool. SECONDS is the timeout for mysqld and mysql.
+run_tool() {
   case $1 in
     mysqld) timeout "$2" "$MYSQLD" "${@:3}" ;;
     mysql) timeout "$2" bash "$SCRIPTS/client.sh" "${CLIENT_COMMAND[@]}" "${@:3}" ;;
@@ -21,10 +23,12 @@ run_tool() { # run_tool TOOL SECONDS [ARGUMENT…]
     *) return 127 ;;
   esac
 }
-serve() { # serve FOLDER
+# serve FOLDER: Executes the request in the folder, and writes the output and the exit code there.
+serve() {
   local word words=()
   while IFS= read -r -d '' word; do words+=("$word"); done <"$1/command"
-  # the input may be large, or the text of a Secret: it goes with the tool, also when no agent is there to remove it
+  # Unlink the input once it is open, so that it vanishes even if no agent is left to remove it. It may be
+  # large, or hold the text of a Secret.
   # shellcheck disable=SC2094
   { rm -f "$1/input"; run_tool "${words[@]}"; } <"$1/input" >"$1/output" 2>"$1/errors"
   echo "$?" >"$1/exit-code"
