@@ -112,12 +112,12 @@ interface NumberVariable {
 
 /** The reconciler's numeric environment variables, each with its default, its bounds and its help text. */
 const FUNCTION_NUMBERS = {
-  PORT: { value: 8_080, least: 0, most: 65_535, meaning: 'TCP port to listen on; 0: any free one' },
+  PORT: { value: 8_080, least: 0, most: 65_535, meaning: 'TCP port to listen on; 0 chooses a free port' },
   REPLY_BUDGET_MS: {
     value: 2_000,
     least: 1,
     most: 60_000,
-    meaning: 'after this time an event is answered 204 while the reconcile continues',
+    meaning: 'how long a sender waits for its reconcile before it gets a 204 response anyway',
   },
   PASS_DEADLINE_MS: {
     value: 20_000,
@@ -136,7 +136,7 @@ const FUNCTION_NUMBERS = {
     value: 4,
     least: 0,
     most: 1_000,
-    meaning: 'workers beyond CONCURRENCY, for namespaces that have none',
+    meaning: 'workers beyond CONCURRENCY, for namespaces that have no busy worker',
   },
   LOOK_AGAIN_MS: {
     value: 500,
@@ -162,7 +162,7 @@ const ARCHIVE_NUMBERS = {
     value: 50_000,
     least: 1,
     most: 60_000,
-    meaning: 'after this time an event is answered 202 while archiving continues',
+    meaning: 'how long a sender waits before it gets a 202 response while archiving continues',
   },
   PASS_DEADLINE_MS: { ...FUNCTION_NUMBERS.PASS_DEADLINE_MS, value: 600_000 },
   DRAIN_DEADLINE_MS: { ...FUNCTION_NUMBERS.DRAIN_DEADLINE_MS, value: 50_000 },
@@ -325,7 +325,7 @@ export function readResyncConfig(env: Environment): ResyncConfig {
     logLevel: logLevel(env),
     sink: httpUrl('K_SINK', env.K_SINK ?? '', ['http:', 'https:'], "the function's address"),
     archiveSink: env.ARCHIVE_SINK
-      ? httpUrl('ARCHIVE_SINK', env.ARCHIVE_SINK, ['http:', 'https:'], "the archive function's address")
+      ? httpUrl('ARCHIVE_SINK', env.ARCHIVE_SINK, ['http:', 'https:'], "the archiver's address")
       : undefined,
     extensions: overrides(env.K_CE_OVERRIDES || '{}'),
     period: number('RESYNC_PERIOD_MINUTES'),
@@ -396,27 +396,30 @@ const numberLines = (table: Readonly<Record<string, NumberVariable>>) =>
   Object.entries(table).map(([name, { value, meaning }]): Variable => [name, `${meaning} (${value})`]);
 const COMMON = [
   ['LOG_LEVEL', `minimum log level: ${LEVELS.join(', ')} (info)`],
-  ['KUBECONFIG', 'outside a pod: how to reach the API server (~/.kube/config)'],
+  ['KUBECONFIG', 'the kubeconfig file to use outside a pod (~/.kube/config)'],
   [
     'SERVICE_ACCOUNT_FOLDER',
-    'in a pod: where its account is mounted (/var/run/secrets/kubernetes.io/serviceaccount)',
+    'where the service account is mounted in a pod (/var/run/secrets/kubernetes.io/serviceaccount)',
   ],
 ] as const;
 
 export const functionVariables = (): readonly Variable[] => [
   ...numberLines(FUNCTION_NUMBERS),
-  ['MEMBER_ROUTING', 'true, as in the manifests: an elected primary moves the role labels itself (false)'],
+  [
+    'MEMBER_ROUTING',
+    'if true, as in the manifests, an elected primary updates the role labels itself (false)',
+  ],
   [
     'OPERATOR_IMAGE',
-    "the operator's own image, for member agents, Jobs, doorbells and poolers (that of this pod)",
+    "the operator's own image, for member agents, Jobs, doorbells and poolers (this pod's image)",
   ],
   [
     'POD_IMAGE_PULL_SECRETS',
-    "Secrets in each Mysql's namespace with which its pods pull that image, comma-separated (none)",
+    "Secrets in each Mysql's namespace with which its pods pull the operator's image, comma-separated (none)",
   ],
   [
     'PLATFORM_IDS',
-    'true: pods without podTemplate.securityContext leave uid and gid to the platform, as on OpenShift (false)',
+    'if true, pods without podTemplate.securityContext leave uid and gid to the platform, as on OpenShift (false)',
   ],
   ['EXPORTER_IMAGE', 'the default of spec.metrics.image (docker.io/prom/mysqld-exporter:v0.18.0)'],
   ['POOLER_IMAGE', "unused: poolers run in the operator's image"],
@@ -435,24 +438,30 @@ export const functionVariables = (): readonly Variable[] => [
 export const archiveVariables = (): readonly Variable[] => [
   ...numberLines(ARCHIVE_NUMBERS),
   ['HTTPS_PROXY', 'with HTTP_PROXY and NO_PROXY: the proxy to stores and STS (none)'],
-  ['NUDGE_URL', 'the reconcile function (http://mysql-operator.<namespace>.svc/)'],
+  ['NUDGE_URL', 'the URL of the reconciler (http://mysql-operator.<namespace>.svc/)'],
   [
     'AWS_ROLE_ARN',
     'with AWS_WEB_IDENTITY_TOKEN_FILE: an IAM role for stores whose Mysqls name no credentials',
   ],
   [
     'IDENTITY_ENDPOINTS',
-    "endpoints besides Amazon S3 that get the archiver's own identity, comma-separated (none)",
+    'endpoints besides Amazon S3 at which the archiver may use its own cloud identity, comma-separated (none)',
   ],
-  ['IDENTITY_BUCKETS', 'the only buckets for that identity, each as bucket or bucket/prefix (any)'],
-  ['ALLOWED_ENDPOINTS', `the only endpoints for any Mysql; ${AMAZON} stands for Amazon S3 (any)`],
+  [
+    'IDENTITY_BUCKETS',
+    'the buckets for which the archiver may use its own cloud identity, each as bucket or bucket/prefix (any)',
+  ],
+  [
+    'ALLOWED_ENDPOINTS',
+    `the store endpoints that the archiver may access; ${AMAZON} stands for Amazon S3 (any)`,
+  ],
   ...COMMON,
 ];
 
 export const resyncVariables = (): readonly Variable[] => [
-  ['K_SINK', 'where to post the events: the address of the function (required)'],
-  ['ARCHIVE_SINK', 'the address of the archive function (there is none)'],
-  ['K_CE_OVERRIDES', 'further CloudEvents extensions, as Knative sets it ({})'],
+  ['K_SINK', 'the URL of the reconciler, which receives the events (required)'],
+  ['ARCHIVE_SINK', 'the URL of the archiver (none)'],
+  ['K_CE_OVERRIDES', 'additional CloudEvents extensions, as the JSON that a Knative SinkBinding sets ({})'],
   ...numberLines(RESYNC_NUMBERS),
   ...COMMON,
 ];

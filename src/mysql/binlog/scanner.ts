@@ -50,7 +50,8 @@ export class Scanner {
       if (this.#passes) this.#bytes += step;
       if (data.length < at + HEADER) break;
       const length = data.readUInt32LE(at + LENGTH_AT);
-      if (length < HEADER) throw new Error('this is no binary log, or it is damaged');
+      if (length < HEADER)
+        throw new Error('an event has an invalid length: this is not a binary log, or it is damaged');
       if (BEGINNINGS.has(data[at + TYPE_AT])) {
         if (length > MOST_EVENT_BYTES)
           throw new Error(`a control event of the binary log exceeds ${MOST_EVENT_BYTES / 1024} KiB`);

@@ -88,7 +88,7 @@ export function concernOf(event: ReceivedEvent, ownNamespace?: string): Concern 
   if (event.type === NOTIFICATION || event.type === RESYNC) return fromSubject(event);
   return ADAPTER.test(event.type)
     ? fromAdapter(event, ownNamespace)
-    : { is: 'nobody', why: `events of type ${event.type} are not ours` };
+    : { is: 'nobody', why: `the operator does not handle events of type ${event.type}` };
 }
 
 /**

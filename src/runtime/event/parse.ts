@@ -24,11 +24,11 @@ export function parseEvent(headers: IncomingHttpHeaders, body: string): Received
   // mode.
   const mediaType = (headers['content-type'] ?? '').split(';')[0]?.trim().toLowerCase() ?? '';
   if (mediaType.startsWith('application/cloudevents-batch')) {
-    throw new Malformed('batches are not taken: post one event a request');
+    throw new Malformed('batches are not supported: post one event a request');
   }
   const structured = mediaType.startsWith('application/cloudevents');
   if (structured && mediaType !== STRUCTURED) {
-    throw new Malformed(`${mediaType} is not taken: use ${STRUCTURED}, or binary mode`);
+    throw new Malformed(`${mediaType} is not supported: use ${STRUCTURED}, or binary mode`);
   }
   const event = structured ? structuredEvent(body.trim()) : binaryEvent(headers);
   const text = (name: string): string | undefined => {
@@ -57,7 +57,7 @@ function structuredEvent(body: string): CloudEvent<unknown> {
   try {
     parsed = JSON.parse(body);
   } catch (cause) {
-    throw new Malformed('the body of a structured event is no JSON', { cause });
+    throw new Malformed('the body of a structured event is not valid JSON', { cause });
   }
   if (!isRecord(parsed)) {
     throw new Malformed('the body of a structured event must be one JSON object');
@@ -76,7 +76,8 @@ function requireAttributes(sent: (name: string) => unknown): void {
     const value = sent(name);
     if (typeof value !== 'string' || value === '') throw new Malformed(`the CloudEvent has no ${name}`);
   }
-  if (sent('specversion') !== '1.0') throw new Malformed('this version of CloudEvents is not taken: use 1.0');
+  if (sent('specversion') !== '1.0')
+    throw new Malformed('this version of CloudEvents is not supported: use 1.0');
 }
 
 function toEvent(headers: IncomingHttpHeaders, body: string | undefined): CloudEvent<unknown> {
@@ -84,10 +85,10 @@ function toEvent(headers: IncomingHttpHeaders, body: string | undefined): CloudE
   try {
     event = HTTP.toEvent({ headers, body });
   } catch (cause) {
-    throw new Malformed(`no CloudEvent: ${messageOf(cause)}`, {
+    throw new Malformed(`invalid CloudEvent: ${messageOf(cause)}`, {
       cause,
     });
   }
   if (event instanceof CloudEvent) return event;
-  throw new Malformed('no CloudEvent');
+  throw new Malformed('the request is not a CloudEvent');
 }

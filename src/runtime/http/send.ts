@@ -82,7 +82,7 @@ async function bodyOf(response: http.IncomingMessage, { pool, maxBodyBytes }: Ht
   let body = Buffer.alloc(0);
   for await (const chunk of response) {
     body = Buffer.concat([body, chunk]);
-    if (body.length > maxBodyBytes) throw new Error(`the answer has more than ${maxBodyBytes} bytes`);
+    if (body.length > maxBodyBytes) throw new Error(`the response has more than ${maxBodyBytes} bytes`);
   }
   return body.toString();
 }

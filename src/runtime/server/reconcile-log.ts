@@ -26,7 +26,7 @@ export function logged(run: RunJob, log: Logger, deadline: number) {
           ...(result.failure ? { failure: result.failure.message } : {}),
           ...(error ? { err: error } : {}),
         },
-        result.message ?? 'pass failed',
+        result.message ?? 'reconcile failed',
       );
     try {
       const result = await run(job, AbortSignal.timeout(deadline));
