@@ -33,7 +33,7 @@ export class Refused extends Error {
 
 /**
  * Yields the bytes of the binlog events without their packet headers, until the server sends EOF. Modifies
- * the input chunks in place. Throws DumpError for an error packet, and Error if the stream ends before EOF.
+ * the input chunks in place. Throws Refused for an error packet, and Error if the stream ends before EOF.
  */
 export async function* eventsIn(answers: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let held: Buffer = Buffer.alloc(0);

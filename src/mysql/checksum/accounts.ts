@@ -1,7 +1,7 @@
 /**
  * Compares the accounts and grants of a group's members, using one digest for each account. Replicated
  * statements carry the password hash, so equal accounts also have equal salts. A follower and its source are
- * compared by src/mysql/source/accounts.ts instead.
+ * compared by src/mysql/source/compare-accounts.ts instead.
  */
 
 import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';

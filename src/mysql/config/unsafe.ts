@@ -84,7 +84,7 @@ const UNSAFE: Readonly<Record<string, Unsafe>> = {
   innodb_log_group_home_dir: OFF_VOLUME,
   innodb_undo_directory: OFF_VOLUME,
 
-  // spec.config cannot change the following variables (reserved.ts), but SQL statements can.
+  // spec.config cannot change the following variables (reserved-variables.ts), but SQL statements can.
   log_bin: { ...UNLOGGED, unless: /^on$/i },
   log_replica_updates: { ...UNLOGGED, harm: 'unreplayable', unless: /^(on|1)$/i },
   gtid_mode: { ...UNLOGGED, effect: 'hides writes from the archive and from new members', unless: /^on$/i },

@@ -82,7 +82,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   });
   server.on('request', createApp({ ...options, queue }));
   // Respond with 400 to a request that is not valid HTTP or has too many headers. Node would send 408 or 431,
-  // but the server uses only the status codes in outcome.ts.
+  // but the server uses only the status codes in response-status.ts.
   server.on('clientError', (_error, socket) => {
     if (socket.writable)
       socket.end('HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Length: 0\r\n\r\n');

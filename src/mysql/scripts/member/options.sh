@@ -2,7 +2,7 @@
 # Prepares spec.config for the start of mysqld, before any agent runs. The agent applies later changes
 # (src/agent/tasks/config).
 
-# The line of the shared my.cnf after which the entries of spec.config begin (src/mysql/config/config.ts).
+# The line of the shared my.cnf after which the entries of spec.config begin (src/mysql/config/my-cnf.ts).
 SPEC_HEADING=$'\n# spec.config'
 
 
