@@ -1,4 +1,4 @@
-/** The tasks of a member's agent, each with its adapter, in the order in which they run. */
+/** Connects each task of the agent to its adapter, and lists the tasks in the order in which they run. */
 
 import { rootPort } from './adapters/accounts/root.ts';
 import { rotationPort } from './adapters/accounts/rotation.ts';
@@ -85,7 +85,7 @@ import { checkingWritable } from './tasks/writable.ts';
 export interface Member {
   readonly tasks: Readonly<Record<string, Task>>;
   readonly untilNextTick: (last: Tick) => Promise<void>;
-  /** After SIGTERM. */
+  /** Called after SIGTERM. Resolves when the agent may exit. */
   readonly finish: () => Promise<void>;
 }
 
@@ -137,7 +137,8 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     tls: reloadingTls(context, tlsPort(pod)),
     probes: probing(context, probesPort(pod)),
 
-    // the operator reads what is published when it is notified
+    // Publishing must come before notifying, because the reconciler reads the published values when it is
+    // notified.
     publish: publisher.flushing(pod.server),
     notify: notifying(context, notifyPort(pod), publisher),
   };

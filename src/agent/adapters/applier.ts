@@ -1,4 +1,6 @@
-/** How the agent measures its applier's backlog, and finds what blocks it. */
+/**
+ * Measures the backlog of this member's replication applier, and finds the sessions that block the applier.
+ */
 
 import { count, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import { REPLICATION_KEY, replicationSettingsIn } from '../../mysql/protocol/applier.ts';
@@ -11,7 +13,10 @@ import type { Pod } from './pod.ts';
 const GTIDS =
   'SELECT RECEIVED_TRANSACTION_SET AS received, @@global.gtid_executed AS executed' +
   " FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = 'group_replication_applier'";
-/** Transactions stay in this queue, without a GTID, while the relay log cannot be written. */
+/**
+ * Counts the transactions that wait for certification. They have no GTID yet, and they stay in this queue
+ * while the relay log cannot be written.
+ */
 const UNCERTIFIED =
   'SELECT COUNT_TRANSACTIONS_IN_QUEUE FROM performance_schema.replication_group_member_stats WHERE MEMBER_ID = @@server_uuid';
 

@@ -1,4 +1,4 @@
-/** The time of this process. */
+/** Implements the tasks' `Clock` with real time and timers. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Clock } from '../tasks/task.ts';
 

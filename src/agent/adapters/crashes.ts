@@ -1,6 +1,7 @@
 /**
- * mysqld removes its pid file in a shutdown, and overwrites the one that a crash has left. A hard link tells
- * the two apart, with the scripts of any release, and also when the agent was away.
+ * Distinguishes a crash of mysqld from a shutdown, using a hard link to the pid file. A shutdown removes the
+ * pid file, whereas a start after a crash overwrites it in place, so the link count differs. This needs no
+ * help from the pod's scripts, and works even if the agent was not running at the time.
  */
 import { linkSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +10,9 @@ import type { Pod } from './pod.ts';
 
 const [PID, LINK] = ['mysqld.pid', 'agent/watched.pid'];
 
-/** The end of the running server will not count as a crash. */
+/**
+ * Removes the hard link to the pid file, so that the exit of the running server will not count as a crash.
+ */
 export const unwatchServer = ({ folders }: Pod): void => rmSync(join(folders.run, LINK), { force: true });
 
 export function crashesPort(pod: Pod): CrashesPort {

@@ -1,5 +1,10 @@
+/** Hashes the files of a mounted Secret. */
+
 import { hash } from 'node:crypto';
 
-/** Tells whether the files of a Secret have changed, without keeping them. Undefined stands for a file that is absent. */
+/**
+ * Returns a digest of file contents, so that a change of a Secret can be detected without storing it. Pass
+ * undefined for a missing file.
+ */
 export const digestOf = (texts: readonly (string | undefined)[]): string =>
   hash('sha256', JSON.stringify(texts));

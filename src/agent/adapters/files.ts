@@ -1,16 +1,16 @@
 /**
- * Small files of the mounts and the run folder. They are on the node, so reading them does not block. The data volume may hang: use
- * node:fs/promises there, in the background.
+ * Reads and writes small files in the mounts and the run folder. These are local to the node, so synchronous
+ * calls do not block. The data volume may hang: use node:fs/promises there, in the background.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Context } from '../tasks/task.ts';
 
-/** Undefined: there is no such file. */
+/** Returns the content of a file, or undefined if it does not exist. */
 export function readText(folder: string, name: string): string | undefined {
   const path = `${folder}/${name}`;
   try {
-    // many are absent for good, and an exception in each tick costs more than this check
+    // Many files never exist, and an exception in each tick would cost more than this check.
     return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
@@ -18,17 +18,23 @@ export function readText(folder: string, name: string): string | undefined {
   }
 }
 
-/** Without line breaks at the end, as the scripts read a password. Empty when there is no such file. */
+/**
+ * Returns a file's content without trailing line breaks, which is how the shell scripts read a password.
+ * Returns an empty string if the file does not exist.
+ */
 export const readLine = (folder: string, name: string): string =>
   readText(folder, name)?.replace(/\n+$/, '') ?? '';
 
-/** A reader never finds half of it. */
+/** Replaces a file atomically, so that a reader never sees partial content. */
 export function replaceFile(path: string, content: string | Buffer): void {
   writeFileSync(`${path}.new`, content, { mode: 0o600 });
   renameSync(`${path}.new`, path);
 }
 
-/** The run folder outlives a crash of the node, which may leave zeros in a file. That must not end every later agent. */
+/**
+ * Parses a state file as JSON, and returns undefined if it is missing or corrupt. A node crash may leave
+ * zeros in a file of the run folder, and that must not crash every later agent.
+ */
 function parsed<Value>(text: string | undefined): Value | undefined {
   try {
     return text ? JSON.parse(text) : undefined;
@@ -56,7 +62,8 @@ export function rememberedIn(run: string): Context['remembered'] {
           else replaceFile(path, next);
           isStored = true;
         } catch (error) {
-          // on a node whose disk is full, the task must go on, and a new agent must not find the value before
+          // The node's disk may be full. Remove the file so that a new agent does not read the stale value,
+          // and throw only once for each value so that the task can continue.
           rmSync(path, { force: true });
           if (isNew) throw error;
         }

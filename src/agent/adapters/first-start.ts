@@ -1,4 +1,4 @@
-/** What the run folder shows of a pod's start. */
+/** Checks the run folder for an earlier agent's state file and for the server's socket. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { FirstStartPort } from '../tasks/first-start.ts';

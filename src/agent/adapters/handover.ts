@@ -1,4 +1,7 @@
-/** The statements of a handover, and the file by which stop.sh asks for it. */
+/**
+ * Runs the SQL of a switchover before the pod terminates, and handles the file through which the preStop hook
+ * (stop.sh) requests it.
+ */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { endingLatecomers } from '../../mysql/activity/ending.ts';
@@ -16,9 +19,15 @@ import { readLine } from './files.ts';
 import { peerLogin } from './peer.ts';
 import type { Pod } from './pod.ts';
 
-/** Milliseconds. Waiting for a server that hangs must leave time for its shutdown. */
+/**
+ * The timeouts of the switchover's statements, of stopping the event scheduler, and of session queries. They
+ * are short so that a hung server still has time to shut down.
+ */
 const [TIMEOUT, SCHEDULER_TIMEOUT, SESSIONS_TIMEOUT] = [15_000, 2_000, 2_000];
-/** The server shuts down within this time after the hook, or something else has gone wrong. */
+/**
+ * How long a shutdown stays announced to the poolers. The server normally shuts down within this time after
+ * the preStop hook.
+ */
 const SHUTDOWN_SECONDS = 20;
 
 const MEMBERS =
@@ -68,7 +77,7 @@ export function handoverPort({ server, folders, pod }: Pod): HandoverPort {
     },
     async announceStop() {
       const announcement = await announceChange(() => server.open());
-      // the shutdown interrupts the statement
+      // The SLEEP keeps the announcing session open until the server's shutdown interrupts it.
       const asleep = announcement?.results(`DO SLEEP(${SHUTDOWN_SECONDS})`, SHUTDOWN_SECONDS * 1_000);
       return { ended: asleep?.catch(() => undefined).finally(() => announcement?.[Symbol.dispose]()) };
     },

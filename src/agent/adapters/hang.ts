@@ -1,4 +1,4 @@
-/** How the agent finds a running START or STOP GROUP_REPLICATION. */
+/** Finds a running START or STOP GROUP_REPLICATION statement, and kills a server that hangs in one. */
 
 import { JOIN_OR_LEAVE } from '../../mysql/group/start-stop.ts';
 import { KILLED } from '../../mysql/sessions/filters.ts';

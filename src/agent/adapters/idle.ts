@@ -1,4 +1,4 @@
-/** How the agent counts the clients of its server. */
+/** Counts the logins and open sessions of clients, to detect that the server is idle. */
 
 import { ROOT_CHECK_ADDRESS } from '../../api/accounts.ts';
 import type { Dialect } from '../../mysql/dialects/dialect.ts';
@@ -8,17 +8,26 @@ import type { IdlePort } from '../tasks/idle.ts';
 import { readLine } from './files.ts';
 import type { Pod } from './pod.ts';
 
-/** Of the user `u`: ER_ACCESS_DENIED_ERROR. A few statements raise it too, so a short session with one such error passes for a refused login. */
+/**
+ * A subquery that counts the refused logins (ER_ACCESS_DENIED_ERROR) of the user `u`. A few statements raise
+ * that error too, so a short session with one such error is mistaken for a refused login.
+ */
 const REFUSED =
   '(SELECT IFNULL(SUM(SUM_ERROR_RAISED), 0) FROM performance_schema.events_errors_summary_by_account_by_error e' +
   ` WHERE e.USER = u.USER AND e.HOST NOT IN ('localhost', '${ROOT_CHECK_ADDRESS}') AND e.ERROR_NUMBER = 1045)`;
-/** TCP probes have no user. The agent's own logins and scheduled events come from localhost. */
+/**
+ * Returns a query that counts each user's logins from outside the pod. It excludes TCP probes, which have no
+ * user, and the agent's logins and scheduled events, which come from localhost.
+ */
 const logins = ({ countsRefusedLogins }: Dialect): string =>
   "SELECT 'logins' AS kind, HEX(u.USER) AS user, u.TOTAL_CONNECTIONS - IFNULL(a.TOTAL_CONNECTIONS, 0) - IFNULL(r.TOTAL_CONNECTIONS, 0)" +
   ` - ${countsRefusedLogins ? REFUSED : 0} AS value` +
   ` FROM performance_schema.users u LEFT JOIN performance_schema.accounts r ON r.USER = u.USER AND r.HOST = '${ROOT_CHECK_ADDRESS}'` +
   " LEFT JOIN performance_schema.accounts a ON a.USER = u.USER AND a.HOST = 'localhost' WHERE u.USER NOT IN ('', 'mysql')";
-/** No row without performance_schema. */
+/**
+ * Counts the logins that performance_schema had no room to track by user. The query returns no row if
+ * performance_schema is off.
+ */
 const LOST =
   "SELECT 'lost', '', VARIABLE_VALUE + 0 FROM performance_schema.global_status" +
   " WHERE VARIABLE_NAME = 'Performance_schema_users_lost' AND @@performance_schema";

@@ -1,4 +1,7 @@
-/** The server is in another container, so that container kills it. run.sh then starts it again. */
+/**
+ * Kills mysqld through a request to its container, whose processes the agent cannot signal. run.sh then
+ * restarts the server.
+ */
 import { unwatchServer } from './crashes.ts';
 import { readLine } from './files.ts';
 import type { Pod } from './pod.ts';

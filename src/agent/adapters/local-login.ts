@@ -1,4 +1,7 @@
-/** How the agent reaches its own server: over the socket, or else as scripts/member/admin.sh has written down. */
+/**
+ * Builds the agent's login to its own server. It uses the socket, and falls back to the administrative
+ * interface with the credentials that scripts/member/admin.sh has written.
+ */
 import { dirname } from 'node:path';
 import type { AdminLogin } from '../../mysql/sql/crowded.ts';
 import { readText } from './files.ts';
@@ -10,6 +13,12 @@ export const localLogin = (socket: string): Login => ({
   admin: () => adminLoginIn(dirname(socket)),
 });
 
+/**
+ * Returns the login for the administrative interface, or undefined if the server has no such interface.
+ *
+ * Legacy (pods of ab5f151): The scripts of that release write no admin.cnf, so the agent can log in only over
+ * the socket.
+ */
 function adminLoginIn(run: string): AdminLogin | undefined {
   const text = readText(run, 'admin.cnf');
   if (!text) return undefined;
@@ -19,7 +28,8 @@ function adminLoginIn(run: string): AdminLogin | undefined {
     port: Number(option('port')),
     localAddress: option('bind-address'),
     password: option('password'),
-    // the connection stays in the pod. Without a list of CAs, Node would load the public ones into memory
+    // The connection stays in the pod, so the certificate is not verified. The empty list keeps Node from
+    // loading the public CAs into memory.
     ssl: { ca: [], rejectUnauthorized: false },
   };
 }

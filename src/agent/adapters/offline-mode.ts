@@ -1,4 +1,6 @@
-/** Ends what a server's init_file has left undone. */
+/**
+ * Takes a server out of offline mode, in case its init_file failed before doing so, and removes that file.
+ */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { OfflineModePort } from '../tasks/offline-mode.ts';

@@ -1,4 +1,7 @@
-/** The two cheapest signs that something happens on the server. */
+/**
+ * Provides the tick interval and the two cheap queries that detect new transactions and a change of role
+ * between ticks.
+ */
 import type { PacingPort } from '../tasks/pacing.ts';
 import type { Pod } from './pod.ts';
 

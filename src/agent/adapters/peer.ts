@@ -1,4 +1,4 @@
-/** How the agent reaches the server of another member. */
+/** Lists the other members of the group, and builds the logins to their servers. */
 
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { adminPortOf } from '../../api/names.ts';
@@ -11,20 +11,27 @@ import type { Folders } from './settings.ts';
 
 export type Login = Omit<SessionOptions, 'timeout' | 'signal'>;
 
-/** The driver sends the password only to a server whose certificate is from the mounted CA. A member's address is not in its certificate. */
+/**
+ * Returns the operator's login to another member. The driver sends the password only if the server's
+ * certificate is signed by the mounted CA. The host name is not verified, because a member's address is not
+ * in its certificate.
+ */
 export function peerLogin(
   { tls, credentials }: Pick<Folders, 'tls' | 'credentials'>,
   { host, port }: Pick<Peer, 'host' | 'port'>,
 ): Login {
   const ca = readText(tls, PAIR_KEY.authority);
-  // Node would trust the public CAs instead
+  // Without a CA certificate, Node would trust the public CAs.
   if (!ca) throw new Error(`${tls} has no ${PAIR_KEY.authority}, so ${host} cannot be verified`);
   const password = readLine(credentials, SECRET_KEY.operator);
   const admin = () => ({ host, port: adminPortOf(port) });
   return { host, port, admin, user: OPERATOR_USER, password, ssl: { ca, rejectUnauthorized: true } };
 }
 
-/** The other members in this one's view, without those of 5.7, which have no certificate from that CA. Needs 8.0. */
+/**
+ * Returns the other members in this member's group view. Members on MySQL 5.7 are omitted, because they have
+ * no certificate from the mounted CA. The query needs MySQL 8.0.
+ */
 export async function readPeers(sql: Sql): Promise<Peer[]> {
   const rows = await sql.rows(
     'SELECT MEMBER_HOST AS host, MEMBER_PORT AS port, MEMBER_ROLE AS role FROM performance_schema.replication_group_members' +

@@ -1,4 +1,7 @@
-/** What the adapters of the tasks are made from. */
+/**
+ * Defines the dependencies that all adapters share: the agent's settings, its server, and the tools of the
+ * server's container.
+ */
 import type { Server } from './server.ts';
 import type { AgentSettings } from './settings.ts';
 import type { Tools } from './tools.ts';

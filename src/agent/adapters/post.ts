@@ -7,7 +7,10 @@ import { type NotifyPort, Unreachable } from '../tasks/notify.ts';
 import { readLine } from './files.ts';
 import type { AgentSettings } from './settings.ts';
 
-/** To the address under this key of the ConfigMap. Resolves with the HTTP status if that is 2xx. */
+/**
+ * Posts a CloudEvent to the URL that the ConfigMap has under `key`. Returns the HTTP status if it is 2xx, and
+ * throws otherwise.
+ */
 export async function post(
   { folders, namespace, cluster, pod }: AgentSettings,
   key: 'nudge-url' | 'archive-url',

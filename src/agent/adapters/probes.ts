@@ -1,4 +1,7 @@
-/** A probe is a whole login: the proxy of a mesh accepts connections that it will not pass on. */
+/**
+ * Reads the reconciler's requests to test the connection to another member, and runs those tests. Each test
+ * is a full login, because a service mesh proxy accepts connections that it will not forward.
+ */
 import { PROBE_REQUESTS } from '../../mysql/group/probe.ts';
 import { inSession } from '../../mysql/sql/session.ts';
 import type { ProbesPort } from '../tasks/probes.ts';

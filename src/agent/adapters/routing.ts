@@ -1,4 +1,7 @@
-/** The requests and statements with which an elected primary moves the role labels. */
+/**
+ * Sends the Kubernetes API requests and the SQL with which a newly elected primary moves the pods' role
+ * labels.
+ */
 import { Agent, type RequestOptions } from 'node:https';
 import { isIPv6 } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -13,10 +16,16 @@ import type { RoutingPort } from '../tasks/routing.ts';
 import { readLine, readText } from './files.ts';
 import type { Pod } from './pod.ts';
 
-/** Milliseconds. The first is short, as one of several API servers may have been on the lost node. */
+/**
+ * The timeouts of connecting to the API server, of an API request, and of confirming the group view. The
+ * connect timeout is short because one of several API servers may have been on the lost node.
+ */
 const [CONNECT_TIMEOUT, REQUEST_TIMEOUT, PROOF_TIMEOUT] = [2_000, 5_000, 8_000];
 
-/** A read at BEFORE returns only after a round through the majority, so the view that follows is not older than what was read before it. */
+/**
+ * A read with BEFORE consistency, which returns only after a round trip through the group's majority. A view
+ * that is read afterwards is therefore at least as recent as anything read before it.
+ */
 const PROOF =
   "SET SESSION group_replication_consistency = 'BEFORE'; SELECT COUNT(*) INTO @rows FROM mysql.component;";
 const ONLINE_MEMBERS =
@@ -25,7 +34,10 @@ const ONLINE_MEMBERS =
 
 export function routingPort(pod: Pod): RoutingPort {
   const { server, folders } = pod;
-  /** A view's id begins with the time of the bootstrap. */
+  /**
+   * Returns the first part of the view id, which is the time of the bootstrap and so identifies this
+   * incarnation of the group.
+   */
   const groupOf = async (sql: Sql): Promise<string | undefined> =>
     (await sql.value(server.dialect.view))?.split(':')[0] || undefined;
 
@@ -48,7 +60,7 @@ export function routingPort(pod: Pod): RoutingPort {
     group: () => groupOf(server),
     provenView: (signal) => server.inSession(signal, provenView, PROOF_TIMEOUT).catch(() => undefined),
     async withApi(signal, work) {
-      // connections do not outlast the work: the next one may come in months
+      // HTTP connections are kept only for this call, because the next call may be months away.
       const agent = new QuickAgent({ keepAlive: true, maxSockets: 1 });
       try {
         return await work(apiOf(pod, agent, signal));

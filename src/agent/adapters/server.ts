@@ -1,4 +1,4 @@
-/** The member's own server. */
+/** Manages the agent's sessions with its own MySQL server, and reads the server's status. */
 
 import { existsSync } from 'node:fs';
 import { dialectFor } from '../../mysql/dialect.ts';
@@ -18,9 +18,12 @@ import type { PublishPort } from '../tasks/publisher.ts';
 import { Disconnected, type Status } from '../tasks/task.ts';
 import { localLogin } from './local-login.ts';
 
-/** Milliseconds for a statement of a tick, and by default for one in the background. */
+/** The timeout of a statement within a tick, and the default timeout of one in the background. */
 const [TICK_TIMEOUT, BACKGROUND_TIMEOUT] = [2_000, 10_000];
-/** Seconds. The server then ends the session of an agent that hangs, so that what it has published does not count any more. */
+/**
+ * The wait_timeout of the agent's persistent session. If the agent hangs, the server closes the session after
+ * this time, which removes the stale published values.
+ */
 const IDLE_TIMEOUT = 60;
 
 const statusQuery = ({ ownRole }: Dialect): string =>
@@ -29,16 +32,23 @@ const statusQuery = ({ ownRole }: Dialect): string =>
   ` SUM(MEMBER_STATE = 'UNREACHABLE') AS unreachable, @@global.super_read_only AS readonly, ${IS_STANDALONE} AS marked FROM performance_schema.replication_group_members`;
 
 /**
- * As `Sql`, it is the one session that the agent keeps, for quick statements within a tick. After a timeout, all of them fail at once until the next
- * status connects again, so a server that hangs costs a tick one timeout.
+ * The member's own MySQL server. The `Sql` methods use the agent's one persistent session, and are for quick
+ * statements within a tick. After a timeout they fail at once until the next `status` call reconnects, so a
+ * hung server delays a tick by only one timeout.
  */
 export class Server implements Sql, StatusPort, PublishPort {
-  /** `SELECT @@version`, as of the last connection. */
+  /** The server's @@version, read when the agent last connected. */
   version = '';
   dialect: Dialect = dialectFor('');
-  /** The SET statements that have opened a session or published, which are no sign of a client. */
+  /**
+   * The number of SET statements that the agent has sent to open sessions or publish values. They are
+   * subtracted from the server's count, so that they are not mistaken for client activity.
+   */
   ownSets = 0;
-  /** As of the last status. */
+  /**
+   * True if the last status query found that the reconciler is requesting a test of the connection to another
+   * member.
+   */
   isProbeAnnounced = false;
   readonly #socket: string;
   readonly #log: (message: string) => void;
@@ -79,14 +89,17 @@ export class Server implements Sql, StatusPort, PublishPort {
     };
   }
 
-  /** As user variables of this session: that works on a read-only server and a full volume (src/mysql/report/agent.ts reads them). */
+  /**
+   * Stores the published values in user variables of the persistent session, which works even on a read-only
+   * server or a full volume. src/mysql/report/agent.ts reads them.
+   */
   async setPublished(texts: Texts): Promise<void> {
     const assignments = Object.entries(texts).map(([name, text]) => `, @agent_${name} = ${quoteText(text)}`);
     await this.results(`SET @agent = 1${assignments.join('')}`);
     this.ownSets += 1;
   }
 
-  /** A session of its own, for work in the background. */
+  /** Runs `work` in a new session and closes that afterwards. Use it for background work. */
   inSession<Value>(
     signal: AbortSignal | undefined,
     work: (sql: Sql & Queryable) => Promise<Value>,
@@ -98,7 +111,7 @@ export class Server implements Sql, StatusPort, PublishPort {
     });
   }
 
-  /** For one that outlasts a piece of work. The caller closes it. */
+  /** Opens a separate session, which the caller must close. */
   async open(): Promise<Session> {
     const session = await Session.open({ ...localLogin(this.#socket), timeout: TICK_TIMEOUT });
     this.ownSets += 1;

@@ -6,7 +6,10 @@ import type { SessionsPort } from '../tasks/sessions.ts';
 import { readText } from './files.ts';
 import type { Pod } from './pod.ts';
 
-/** ER_OPTION_PREVENTS_STATEMENT, the answer of a read-only server. */
+/**
+ * An SQL condition on the error summary tables for ER_OPTION_PREVENTS_STATEMENT, with which a read-only
+ * server refuses a write.
+ */
 const REFUSED = 'ERROR_NUMBER = 1290 AND SUM_ERROR_RAISED > 0';
 const APPLICATIONS = `SELECT PROCESSLIST_ID AS id ${FROM_APPLICATIONS} AND @@global.super_read_only`;
 const SESSIONS = {

@@ -1,4 +1,7 @@
-/** What the operator tells the agent of a member. The paths are those of the server's container, and the scripts take the same variables. */
+/**
+ * Reads the agent's settings from its environment. The paths are the same as in the server's container, whose
+ * scripts read the same variables.
+ */
 import { join } from 'node:path';
 import { SQL_PORT } from '../../api/names.ts';
 
@@ -10,28 +13,37 @@ export interface AgentSettings {
   readonly sqlPort: number;
   readonly folders: Folders;
   readonly socket: string;
-  /** For variables that one task alone reads. */
+  /** The raw environment, for variables that only one task reads. */
   readonly env: NodeJS.ProcessEnv;
-  /** A duration that tests shorten: seconds in the variable and the fallback, milliseconds in the result. */
+  /**
+   * Returns a duration in milliseconds that tests can shorten through an environment variable. The variable
+   * and `fallback` are in seconds.
+   */
   duration(variable: string, fallback: number): number;
 }
 
 export interface Folders {
-  /** The ConfigMap. */
+  /** The mount of the Mysql's ConfigMap. */
   readonly config: string;
   readonly credentials: string;
-  /** tls.crt, tls.key and ca.crt: what this member shows to its clients. */
+  /** The mount with the certificate that this member presents to clients: tls.crt, tls.key and ca.crt. */
   readonly tls: string;
-  /** role: this pod's role label, by the downward API. */
+  /** The downward API mount, whose file `role` holds this pod's role label. */
   readonly podInfo: string;
-  /** token and ca.crt, for the role labels alone. */
+  /**
+   * The mount with the Kubernetes API credentials (token and ca.crt), which are used only for the role
+   * labels.
+   */
   readonly token: string;
   readonly initSql: string;
-  /** username, password and ca.crt, for the source of spec.follow. */
+  /** The mount with the credentials for the source of spec.follow: username, password and ca.crt. */
   readonly follow: string;
   readonly volume: string;
   readonly data: string;
-  /** Shared with the server's container. It outlives both containers, but not the pod. */
+  /**
+   * The run folder, which is shared with the server's container. It survives container restarts, but not the
+   * pod.
+   */
   readonly run: string;
 }
 

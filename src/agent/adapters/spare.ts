@@ -1,4 +1,7 @@
-/** How full the server is, and its max_connections. All on the kept session, as there may be no other. */
+/**
+ * Counts the server's sessions, and reads and changes max_connections. All statements use the agent's
+ * persistent session, because a full server may refuse a new one.
+ */
 import { OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
 import { DONATES_ON_ADMIN_PORT } from '../../mysql/group/admin-port.ts';
 import type { SparePort } from '../tasks/spare.ts';
@@ -7,7 +10,10 @@ import type { Pod } from './pod.ts';
 
 const newestOf = (condition: string): string => `MAX(IF(${condition}, PROCESSLIST_ID, 0))`;
 const LIMIT = `SELECT @@global.max_connections AS most, ${DONATES_ON_ADMIN_PORT} AS admin`;
-/** A client that is still logging in is about to be refused. */
+/**
+ * Counts the sessions and finds the newest ones. Clients that are still logging in are excluded, because a
+ * full server is about to refuse them.
+ */
 const SESSIONS = `SELECT COUNT(*) AS count, MAX(PROCESSLIST_ID) AS id,
   ${newestOf(`PROCESSLIST_USER IN ('mysql', '${OPERATOR_USER}', '${REPLICATION_USER}')`)} AS own,
   ${newestOf(`PROCESSLIST_USER = '${REPLICATION_USER}' OR PROCESSLIST_ID = CONNECTION_ID()`)} AS lasting

@@ -1,4 +1,7 @@
-/** Whether a member is behind the read Service, and which of its sessions can end without losing work. */
+/**
+ * Checks whether the read Service routes to this member, and finds the sessions that can be closed without
+ * losing work.
+ */
 import { OWNERS_SCHEMA } from '../../api/accounts.ts';
 import { LABEL } from '../../api/names.ts';
 import { CLIENT_ATTRIBUTE } from '../../mysql/pooler/routines.ts';
@@ -15,13 +18,16 @@ const SESSIONS = `SELECT PROCESSLIST_ID AS id, CASE WHEN PROCESSLIST_COMMAND <> 
     OR THREAD_ID IN (SELECT IFNULL(OWNER_THREAD_ID, 0) FROM performance_schema.metadata_locks) THEN 'holding'
   ELSE 'idle' END AS state ${FROM_APPLICATIONS}`;
 
-/** A pooler serves only the primary, so its clients have not come through the read Service. */
+/**
+ * Selects the application sessions that do not come from a pooler. A pooler connects only to the primary, so
+ * its clients have not come through the read Service.
+ */
 const DIRECT_SESSIONS = `SELECT PROCESSLIST_ID, PROCESSLIST_USER ${FROM_APPLICATIONS} AND PROCESSLIST_ID NOT IN
   (SELECT PROCESSLIST_ID FROM performance_schema.session_connect_attrs WHERE ATTR_NAME = '${CLIENT_ATTRIBUTE}')`;
 
 /**
- * The accounts, as 'user'@'host', that may do more than read. An account with a role or with a grant on a
- * routine counts as one, unless that routine is the pooler's probe.
+ * Selects the accounts, as 'user'@'host', that may do more than read. An account with a role or with a grant
+ * on a routine counts as a writer, unless that routine is the pooler's probe.
  */
 const WRITERS = [
   ...['USER', 'SCHEMA', 'TABLE', 'COLUMN'].map(

@@ -1,4 +1,4 @@
-/** How the agent finds that its group is halted, and ends the server. */
+/** Checks whether the group has stopped reaching consensus, and kills the server on request. */
 import type { StallPort } from '../tasks/stall.ts';
 import { killServer } from './kill.ts';
 import type { Pod } from './pod.ts';

@@ -1,4 +1,7 @@
-/** What a start leaves of its attempt to load the time zones. time-zones.sh reads and writes the same two files. */
+/**
+ * Checks whether the server's start has loaded the time zone tables. time-zones.sh reads and writes the same
+ * two marker files.
+ */
 import { existsSync } from 'node:fs';
 import { access, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

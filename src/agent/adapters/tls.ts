@@ -1,4 +1,4 @@
-/** The mounted certificate, and the statements that load it. */
+/** Reads the mounted TLS certificate and makes the server load it. */
 import { PAIR_KEY } from '../../api/secrets.ts';
 import { serverError } from '../../mysql/sql/failure.ts';
 import { messageOf } from '../../util/message-of.ts';
@@ -7,7 +7,7 @@ import { digestOf } from './digest.ts';
 import { readText } from './files.ts';
 import type { Pod } from './pod.ts';
 
-/** ER_DA_SSL_LIBRARY_ERROR */
+/** ER_DA_SSL_LIBRARY_ERROR, with which the server refuses a certificate or its key. */
 const PAIR_REFUSED = 3888;
 
 export const tlsPort = ({ server, folders }: Pod): TlsPort => ({

@@ -1,6 +1,7 @@
 /**
- * Programs of the MySQL image, which tools.sh runs in the server's container. A request is a folder in the run folder. A pod keeps its scripts
- * when its agent is replaced, so every later agent must do with the tools that the pod has.
+ * Runs programs of the MySQL image in the server's container. The agent writes each request as a folder under
+ * the run folder, and tools.sh executes it. A pod keeps its scripts when its agent is replaced, so every
+ * later agent must work with the tools that the pod already has.
  */
 import {
   closeSync,
@@ -23,10 +24,13 @@ import { readText } from './files.ts';
 
 export interface Request {
   readonly tool: 'mysqld' | 'mysql' | 'accounts' | 'zones' | 'respell' | 'memory-limit' | 'kill';
-  /** Paths of the mounts are the same in both containers. */
+  /**
+   * The command line arguments. Mount paths can be passed unchanged, because they are the same in both
+   * containers.
+   */
   readonly args?: readonly string[];
   readonly input?: string | Buffer;
-  /** Seconds until mysqld or mysql is ended. Default: never. */
+  /** The number of seconds after which mysqld or mysql is terminated. By default there is no timeout. */
   readonly timeout?: number;
   readonly discardsOutput?: boolean;
 }
@@ -37,7 +41,9 @@ export interface Outcome {
   readonly errors: string;
 }
 
-/** Milliseconds between two checks for the outcome, doubled each time. */
+/**
+ * The first and the longest interval between polls for a tool's result. The interval doubles after each poll.
+ */
 const [FIRST_POLL, LONGEST_POLL] = [10, 250];
 
 export class Tools {
@@ -47,26 +53,35 @@ export class Tools {
     this.#run = run;
   }
 
-  /** `name` is that of the request: one that has the name already, perhaps of an earlier agent, ends first. */
+  /**
+   * Runs a tool and returns its result. If a request called `name` already exists, perhaps from an earlier
+   * agent, this waits for it to finish first.
+   */
   async run(name: string, request: Request, signal?: AbortSignal): Promise<Outcome> {
     if (this.has(name)) await this.outcome(name, signal);
     this.start(name, request);
     try {
       return await this.outcome(name, signal);
     } finally {
-      // what has not started must not start later
+      // Remove the request unless it is running, so that an abandoned request cannot start later.
       if (!this.#isUnderWay(name)) this.remove(name);
     }
   }
 
-  /** The tool runs on when the agent ends. A restart of the server's container removes all requests. */
+  /**
+   * Submits a request without waiting for it. The tool keeps running if the agent exits. A restart of the
+   * server's container removes all requests.
+   */
   start(name: string, request: Request): void {
     const draft = this.#draft(name, request);
     writeFileSync(join(draft, 'input'), request.input ?? '');
     renameSync(draft, this.#folder(name));
   }
 
-  /** All of the input is in the run folder before the tool starts. Through a pipe, it would be cut short when the agent ends. */
+  /**
+   * Like `start`, but takes the input as a stream. The whole input is written to the run folder before the
+   * tool starts, because a pipe would truncate it if the agent exited.
+   */
   async startStreamed(
     name: string,
     request: Omit<Request, 'input'>,
@@ -81,7 +96,10 @@ export class Tools {
     return existsSync(this.#folder(name));
   }
 
-  /** Waits for it. Rejects with Disconnected when the server's container does not run, or has restarted. */
+  /**
+   * Waits for a request to finish and returns its result. Rejects with Disconnected if the server's container
+   * is not running or has restarted.
+   */
   async outcome(name: string, signal?: AbortSignal): Promise<Outcome> {
     const folder = this.#folder(name);
     for (let poll = FIRST_POLL; ; poll = Math.min(2 * poll, LONGEST_POLL)) {
@@ -98,12 +116,15 @@ export class Tools {
     }
   }
 
-  /** Also what a killed agent has left of its draft. */
+  /** Removes a request, and any unfinished draft of it that a killed agent has left. */
   remove(name: string): void {
     for (const folder of [name, `.${name}`]) rmSync(this.#folder(folder), { recursive: true, force: true });
   }
 
-  /** tools.sh does not see it until it is renamed. */
+  /**
+   * Writes a request into a hidden folder and returns the path. tools.sh does not see the request until the
+   * folder is renamed.
+   */
   #draft(name: string, { tool, args = [], timeout = 0, discardsOutput }: Request): string {
     const draft = this.#folder(`.${name}`);
     this.remove(name);

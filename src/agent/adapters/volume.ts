@@ -1,4 +1,7 @@
-/** The files of the data volume. It may hang, so each function has one call under way at a time, in Node's thread pool. */
+/**
+ * Accesses the files of the data volume. The volume may hang, so each function makes one asynchronous call at
+ * a time, and blocks at most one thread of Node's pool.
+ */
 import { randomBytes } from 'node:crypto';
 import { access } from 'node:fs';
 import { lstat, readdir, readFile, stat, statfs, writeFile } from 'node:fs/promises';
@@ -7,20 +10,28 @@ import { type BinaryLog, type FileSystem, MIB } from '../tasks/storage/volume.ts
 
 export const logName = (number: number): string => `binlog.${String(number).padStart(6, '0')}`;
 
-/** Files come and go while the server runs, and lost+found is root's. */
+/**
+ * Ignores a file system error. Errors are expected, because files come and go while the server runs, and only
+ * root can read lost+found.
+ */
 const absent = (): undefined => undefined;
 
-/** It is asked in each tick, and this form makes no promise reject. */
+/**
+ * Returns whether a path exists. This runs in each tick, so it uses the callback API to avoid the cost of a
+ * rejected promise.
+ */
 export const exists = (path: string): Promise<boolean> =>
   new Promise((done) => access(path, (error) => done(!error)));
 
 export async function fileSystemOf(folder: string): Promise<FileSystem> {
-  // early releases of Node 24 have only bsize, which is the same on most file systems
+  // Early releases of Node 24 report only bsize, which equals frsize on most file systems.
   const { bsize, frsize = bsize, blocks, bfree, bavail } = await statfs(folder);
   return { size: (blocks - bfree + bavail) * frsize, free: bavail * frsize };
 }
 
-/** Not by SHOW BINARY LOGS: it hangs on a full volume. */
+/**
+ * Lists the binary logs and their sizes from the index file, because SHOW BINARY LOGS hangs on a full volume.
+ */
 export async function logsIn(data: string): Promise<BinaryLog[]> {
   const index = await readFile(join(data, 'binlog.index'), 'utf8').catch(absent);
   const logs: BinaryLog[] = [];
@@ -31,7 +42,7 @@ export async function logsIn(data: string): Promise<BinaryLog[]> {
   return logs;
 }
 
-/** The bytes that they take on the disk, as `du` counts them. */
+/** Returns the disk usage in bytes of all files under `path`, as `du` counts it. */
 export async function sizeOfFilesIn(path: string): Promise<number> {
   const file = await lstat(path).catch(absent);
   let size = 512 * (file?.blocks ?? 0);
@@ -41,7 +52,10 @@ export async function sizeOfFilesIn(path: string): Promise<number> {
   return size;
 }
 
-/** Random, so that no file system compresses it. */
+/**
+ * Creates a 1 MiB file that reserves space for a purge on a full volume. Its content is random, so that no
+ * file system can compress it.
+ */
 export async function ensureReserve(path: string): Promise<void> {
   const file = await stat(path).catch(absent);
   if (file?.size !== MIB) await writeFile(path, randomBytes(MIB)).catch(absent);

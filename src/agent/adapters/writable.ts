@@ -1,4 +1,4 @@
-/** How the agent finds what keeps writes from committing. */
+/** Checks the server and the volume for conditions that keep writes from committing. */
 import { writeFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { join } from 'node:path';
@@ -22,9 +22,9 @@ function primaryCheck({ hasMemberActions }: Dialect): string {
     IF(${committing(2)}, CRC32(@@global.gtid_executed), NULL) AS committed FROM performance_schema.threads`;
 }
 
-// by number, as Node has no code for some of them
+// File system errors are compared by number, because Node has no string code for some of them.
 const { ENOSPC, EDQUOT, EIO, EROFS, ESTALE, ENOTCONN } = constants.errno;
-/** Linux: "Structure needs cleaning". */
+/** The Linux errno for a corrupt file system: "Structure needs cleaning". */
 const EUCLEAN = 117;
 const FULL: readonly number[] = [ENOSPC, EDQUOT];
 const FAILING: readonly number[] = [EIO, EROFS, ESTALE, ENOTCONN, EUCLEAN];
@@ -50,7 +50,7 @@ export const writablePort = ({ server, folders }: Pod): WritablePort => ({
       if (FAILING.includes(errno)) return 'DiskError';
     }
     const { size, free } = await fileSystemOf(folders.volume);
-    // some file systems tell no size
+    // Some file systems report no size, and are treated as having unlimited space.
     return size > 0 ? free : Number.POSITIVE_INFINITY;
   },
 });

@@ -1,4 +1,7 @@
-/** Work that a task starts in one tick, and whose result it takes in a later one. One at a time. */
+/**
+ * Runs work in the background, one piece at a time. A task starts the work in one tick and collects the
+ * result in a later one.
+ */
 export type Result<Value> =
   | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly error: unknown };
@@ -11,7 +14,7 @@ export class Background<Value = void> {
     return this.#running !== undefined;
   }
 
-  /** Cancels the work before it. */
+  /** Starts `work`, and cancels any work that is still running. */
   start(work: (signal: AbortSignal) => Promise<Value>): void {
     this.cancel();
     const running = new AbortController();
@@ -27,14 +30,14 @@ export class Background<Value = void> {
     );
   }
 
-  /** The result of the last work, once. */
+  /** Returns the result of the finished work and clears it. Returns undefined if there is no new result. */
   take(): Result<Value> | undefined {
     const result = this.#result;
     this.#result = undefined;
     return result;
   }
 
-  /** Its result is dropped. */
+  /** Aborts the running work and discards any result. */
   cancel(): void {
     this.#running?.abort();
     this.#running = undefined;

@@ -1,14 +1,20 @@
-/** Publishes the crashes of mysqld. The kubelet knows nothing of a server that restarts in place. */
+/**
+ * Publishes the crashes of mysqld. The server restarts inside its container, so the kubelet does not see
+ * them.
+ */
 import type { Crash } from '../../mysql/protocol/crashes.ts';
 import type { Context, Task } from './task.ts';
 
-/** Times are milliseconds since the epoch. */
+/** Observes the starts and crashes of mysqld. Times are milliseconds since the epoch. */
 export interface CrashesPort {
-  /** Of the last server. Undefined after a shutdown. */
+  /** Returns when mysqld last started, or undefined after a clean shutdown. */
   startedAt(): number | undefined;
-  /** Begins to watch how the running server ends. */
+  /** Starts watching the running server, so that `hasCrashed` can later report how it exited. */
   watch(): void;
-  /** Whether the watched server ended without a shutdown, and not by the agent. Asked after the next start. */
+  /**
+   * Returns true if the watched server exited without a shutdown and was not killed by the agent. Call it
+   * after the next start.
+   */
   hasCrashed(): boolean;
   lastOomKillAt(): number | undefined;
 }
@@ -18,7 +24,10 @@ interface History {
   readonly crashes: readonly Crash[];
 }
 
-/** The operator counts them, and may be away for some. */
+/**
+ * The number of recent crashes to publish. The reconciler counts them, and several may happen between two
+ * reconciles.
+ */
 const MOST_CRASHES = 20;
 
 const seconds = (milliseconds: number): number => Math.floor(milliseconds / 1_000);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { afterFirstStart } from './first-start.ts';
 
-/** Milliseconds until the agent goes on. */
+/** Returns how many milliseconds the agent waits before it loads its tasks. */
 async function waitOf({ hasPredecessor = false, socketAt = Infinity, signalAt = Infinity }) {
   let now = 0;
   const ending = new AbortController();

@@ -1,15 +1,24 @@
-/** The first agent of a pod lets its server start before it loads the rest of itself: where cores are few, a waking client would wait for both. */
+/**
+ * Delays loading the agent's tasks in a new pod until mysqld has started. On a node with few cores the two
+ * would compete for CPU, and a client that wakes the Mysql would wait longer.
+ */
 import type { Clock } from './task.ts';
 
 export interface FirstStartPort {
-  /** Whether an agent has run in this pod. */
+  /** Returns true if another agent has already run in this pod. */
   hasPredecessor(): boolean;
   hasSocket(): boolean;
 }
 
-/** Milliseconds. A server that takes longer may be in trouble, which the agent is to report. */
+/**
+ * The maximum wait for the server to start. A server that takes longer may have a problem, which the agent
+ * must report.
+ */
 const TIMEOUT = 5_000;
-/** Milliseconds. The server makes its socket before it runs the init_file. */
+/**
+ * The interval between checks for the socket, and the extra wait for the init_file, which the server runs
+ * after it has created the socket.
+ */
 const [POLL_EVERY, INIT_FILE] = [100, 400];
 
 export async function afterFirstStart(

@@ -7,20 +7,22 @@ import { type Handover, handingOver } from './handover.ts';
 import type { Status } from './task.ts';
 
 interface Ending {
-  /** Milliseconds from SIGTERM until the hook asks. Undefined: only the agent is replaced. */
+  /**
+   * The milliseconds from SIGTERM until the preStop hook's request. Undefined if only the agent is replaced.
+   */
   readonly hookAfter?: number | undefined;
   readonly demotedFor?: number;
   readonly view?: { isPrimary: boolean; secondaries: readonly string[] };
-  /** What a session does from the SIGTERM on, by member. This one is `a`. */
+  /** The activity of one session on each member from the SIGTERM on. The terminating member is `a`. */
   readonly work?: Readonly<Record<string, Work>>;
-  /** Milliseconds for which that has been going on before. */
+  /** For how many milliseconds each member's session was already active at the SIGTERM. */
   readonly earlier?: Readonly<Record<string, number>>;
   readonly gracePeriod?: number;
   readonly fails?: boolean;
   readonly hasPooler?: boolean;
 }
 
-/** What the agent does between SIGTERM and its end. */
+/** Returns the steps that the agent takes between SIGTERM and its exit. */
 async function afterSigterm(status: Status, ending: Ending = { hookAfter: 100 }): Promise<string> {
   const { hookAfter, demotedFor, view = { isPrimary: true, secondaries: ['b'] }, fails } = ending;
   const { work = {}, gracePeriod = 30 } = ending;

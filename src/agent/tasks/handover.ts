@@ -1,6 +1,7 @@
 /**
- * Before its pod ends, a primary hands over to another ONLINE member, so that clients see a switchover instead of a failover. The server's preStop
- * hook asks for this and waits. It takes a bounded time, and no failure keeps the pod from ending.
+ * Hands the primary role to another ONLINE member before the pod terminates, so that clients see a switchover
+ * instead of a failover. The server's preStop hook requests this and waits. The handover takes a bounded
+ * time, and no failure keeps the pod from terminating.
  */
 import { describeEnded, endOverdue, type ServerSessions } from '../../mysql/activity/ending.ts';
 import { inTheWayOf, LONGEST_BEFORE_STOP } from '../../mysql/activity/grace-period.ts';
@@ -12,49 +13,58 @@ import { type Context, lacksMajority, type Status, type Task } from './task.ts';
 
 export interface Secondary {
   readonly uuid: string;
-  /** Of its pod. */
+  /** The name of the member's pod. */
   readonly name: string;
   readonly sessions: ServerSessions;
 }
 
 export interface HandoverPort {
   isStopRequested(): boolean;
-  /** The hook ends, and the server shuts down. */
+  /** Lets the preStop hook return, after which the server shuts down. */
   confirmStop(): void;
   stopEventScheduler(): Promise<void>;
   leaveGroup(): Promise<void>;
-  /** `secondaries`: the ONLINE ones. */
+  /** Returns whether this member is the primary, and the secondaries that are ONLINE. */
   view(): Promise<{ readonly isPrimary: boolean; readonly secondaries: readonly Secondary[] }>;
-  /** Seconds. */
+  /** Returns the seconds that sessions get to finish before they are killed for the switchover. */
   gracePeriod(): number;
   readonly self: Omit<Secondary, 'uuid'>;
-  /** Has the poolers hold their clients. That lasts until `ended`, when the server shuts down. */
+  /**
+   * Signals the poolers to hold their clients until the server shuts down, at which point `ended` resolves.
+   */
   announceStop(): Promise<{ readonly ended?: Promise<unknown> | undefined }>;
-  /** Resolves with the server's answer. */
+  /** Makes the member with this server_uuid the primary, and returns the server's message. */
   handOver(successor: string): Promise<string>;
 }
 
 export interface Handover {
   readonly task: Task;
-  /** After SIGTERM: resolves when the agent may end. The ticks must go on until then. */
+  /** Called after SIGTERM. Resolves when the agent may exit, and the ticks must continue until then. */
   finish(): Promise<void>;
 }
 
-/** Milliseconds within which the other members leave, when they end too. */
+/** The delay before a handover, in which other members that are also terminating can leave the group. */
 const OTHERS_LEAVE = 2_000;
-/** Milliseconds. A rollout deletes the old primary right after its switchover. */
+/**
+ * For this long after its demotion, a terminating member still drains its sessions. A rollout deletes the old
+ * primary right after the switchover.
+ */
 const JUST_DEMOTED = 10_000;
-/** Seconds after the longest wait in which killed sessions may roll back. */
+/** The extra time after the maximum wait in which killed sessions may roll back. */
 const ROLLBACK = 4;
-/** Milliseconds. */
+/** The interval between checks for sessions that block the switchover. */
 const SESSIONS_POLL = 500;
-/** Members are asked one after the other, and the choice must not change with each poll. */
+/**
+ * Lags within this tolerance count as equal. Members are queried one after another, and the choice of
+ * successor must not change with each poll.
+ */
 const SAME_LAG_SECONDS = 2;
 const LEAVE_TIMEOUT = 15_000;
 const [DRAINS, DRAIN_EVERY] = [6, 500];
 /**
- * Milliseconds. The kubelet sends the same SIGTERM when it replaces the agent alone. When the pod ends, it starts the hook in the same moment, but
- * that takes longer on a busy node.
+ * How long the agent waits for the preStop hook's request after SIGTERM, and how often it polls. The kubelet
+ * sends the same SIGTERM when it replaces only the agent. When the pod terminates, the hook starts at the
+ * same moment, but may be slow on a busy node.
  */
 const [HOOK_TIMEOUT, HOOK_POLL] = [5_000, 25];
 
@@ -70,8 +80,9 @@ export function handingOver(
   let announcement: Promise<unknown> | undefined;
 
   /**
-   * A server that shuts down accepts connections and never answers, so it stays until the route has moved. The kubelet no longer tells this pod of
-   * its labels. So it closes sessions again and again, the idle ones of pools too.
+   * Delays the shutdown while the Services switch to the new primary, because a server that is shutting down
+   * accepts connections and never responds. A terminating pod gets no label updates, so this closes all
+   * application sessions repeatedly for a fixed time, including idle pooled ones.
    */
   async function drain(): Promise<void> {
     let closed: Promise<void> | undefined;
@@ -82,7 +93,10 @@ export function handingOver(
     await withTimeout(closed, DRAIN_EVERY, undefined, clock);
   }
 
-  /** Never rejects. The first one that could take writes at once, or else the least behind. One that cannot be asked is not waited for. */
+  /**
+   * Chooses the next primary: the first secondary that could take writes at once, or else the one with the
+   * least lag. A secondary that cannot be queried counts as ready, so this never rejects.
+   */
   async function choose(
     secondaries: readonly Secondary[],
   ): Promise<{ uuid: string; busy?: Secondary } | undefined> {
@@ -98,7 +112,10 @@ export function handingOver(
     return busy && { uuid: busy.uuid, busy };
   }
 
-  /** Clients go on writing until the sessions in its way have ended. False: no other member is left to take them. */
+  /**
+   * Waits for the sessions that block a switchover, while clients continue to write, and then switches over.
+   * Returns false if no other member is left to take over.
+   */
   async function handOver(began: number): Promise<boolean> {
     const ended: string[] = [];
     for (; ; await clock.sleep(SESSIONS_POLL)) {
@@ -120,7 +137,7 @@ export function handingOver(
         ended.push(note);
         publish('ended_sessions', ended.join(' '), true);
       }
-      // a successor that has stopped answering is left out in the next round
+      // If a busy successor has stopped responding, do not switch over yet. The next iteration chooses again.
       const isClear = ending?.isClear ?? !successor.busy;
       if (!isClear && waited < LONGEST_BEFORE_STOP + ROLLBACK) continue;
       log(`handing over to ${successor.uuid}: ${await port.handOver(successor.uuid).catch(messageOf)}`);
@@ -128,14 +145,21 @@ export function handingOver(
     }
   }
 
-  /** A shutdown would wait for the lost group unseen. A STOP that hangs gets the server restarted, which can then shut down cleanly. */
+  /**
+   * Leaves a group that has lost its majority. A shutdown would wait for that group where the agent cannot
+   * see it. A hung STOP GROUP_REPLICATION is detected and gets the server restarted, which can then shut down
+   * cleanly.
+   */
   async function leaveLostGroup(): Promise<void> {
     const until = clock.now() + LEAVE_TIMEOUT;
     await port.leaveGroup().catch(() => undefined);
     while (status?.state !== 'OFFLINE' && clock.now() < until) await clock.sleep(HOOK_POLL);
   }
 
-  /** No member takes over, so the clients of a pooler wait until this one is back. */
+  /**
+   * Announces the shutdown when no member takes over, so that the pooler's clients wait until this member is
+   * back.
+   */
   async function announceStop(): Promise<void> {
     announcement = (await port.announceStop()).ended;
   }
@@ -148,16 +172,19 @@ export function handingOver(
       return (sessions.demotedFor() ?? Number.POSITIVE_INFINITY) <= JUST_DEMOTED ? drain() : undefined;
     if (!canHandOver(version)) {
       if (total <= 1) return;
-      // the others elect a primary within a second after this one has left, but up to 11 s after a SIGTERM (measured on 5.7)
+      // The other members elect a primary within a second after this one leaves, but take up to 11 s after a
+      // plain SIGTERM (measured on MySQL 5.7).
       log('leaving the group, so that another member becomes the primary');
       return port.leaveGroup();
     }
     const began = clock.now();
-    // the commit of a scheduled event would hold up the shutdown for a minute
+    // Stop the event scheduler first, because the commit of a scheduled event would delay the shutdown by a
+    // minute.
     await port.stopEventScheduler().catch(() => undefined);
     if (total <= 1) return announceStop();
-    // A Mysql that is deleted or hibernates ends all its members at the same moment. A handover to a member that is leaving stalls the group, and
-    // each member then waits 30 s for it. Clients are served meanwhile
+    // Deletion or hibernation stops all members at once. A handover to a member that is leaving stalls the
+    // group, and each member then waits 30 s. So let those members leave first, while this one still serves
+    // clients.
     await clock.sleep(OTHERS_LEAVE);
     await ((await handOver(began)) ? drain() : announceStop());
   }
@@ -176,14 +203,15 @@ export function handingOver(
 
   return {
     task(tick) {
-      // a server that has started again needs a handover of its own
+      // If the server has restarted, the earlier handover no longer counts, and the next stop needs a new
+      // one.
       if (!isStopping && tick.connection !== status?.connection) stop = undefined;
       status = tick;
       begin();
     },
     async finish() {
       const until = clock.now() + HOOK_TIMEOUT;
-      // the hook does not wait for an agent whose server is down
+      // Stop waiting if the server is down, because the preStop hook does not wait for a handover then.
       for (begin(); !stop && status?.state !== 'DOWN' && clock.now() < until; begin())
         await clock.sleep(HOOK_POLL);
       await stop;

@@ -1,19 +1,24 @@
-/** Restarts a server that waits for a group which is gone, in leaving or in joining it: that takes seconds, and the wait a minute (docs/adr/0038). */
+/**
+ * Restarts a server that hangs while joining or leaving a group that no longer exists. The restart takes
+ * seconds, whereas the server would wait for a minute (docs/adr/0038).
+ */
 import { isOfDisk } from '../../mysql/protocol/blocker.ts';
 import { Background } from './background.ts';
 import { type Context, lacksMajority, type Task } from './task.ts';
 
 export interface JoinOrLeave {
   readonly isLeaving: boolean;
-  /** By the reconciler, which has found no group that could be admitting this member. */
+  /**
+   * True if the reconciler has killed the statement, because it found no group that could admit this member.
+   */
   readonly isCancelled: boolean;
 }
 
 export interface HangPort {
   joinOrLeave(): Promise<JoinOrLeave | undefined>;
-  /** Of the running server. */
+  /** Returns the process id of the running mysqld. */
   pid(): string;
-  /** Does nothing when another server runs by now. */
+  /** Kills mysqld, unless it has restarted with another pid meanwhile. */
   kill(pid: string): Promise<void>;
 }
 
@@ -27,10 +32,11 @@ export function restartingIfHung(
   return async (tick) => {
     const result = kill.take();
     if (result?.ok === false) throw result.error;
-    // a group that works may need this member for its majority
+    // Never restart a member of a working group, which may need it for the majority.
     const isOutside = tick.state === 'OFFLINE' || tick.state === 'ERROR' || lacksMajority(tick);
     if (!isOutside || kill.isRunning) return;
-    // what it has received may not be in its relay log, and it might not start again
+    // Do not restart on a full or failing disk. Received transactions may be missing from the relay log, and
+    // the server might not start again.
     if (isOfDisk(published('blocker'))) return;
     const pid = port.pid();
     const { isLeaving, isCancelled } = (await port.joinOrLeave()) ?? {};

@@ -1,32 +1,40 @@
 /**
- * Publishes whether this member has had a client within spec.sleep.afterIdle, and which users. A new agent cannot know what happened before it,
- * so it waits for the whole time again.
+ * Publishes whether this member has had a client within spec.sleep.afterIdle, and which users connected. A
+ * new agent does not know about earlier activity, so it waits for the whole period again.
  */
 import { type IdleSettings, idleSettingsLine, type Use } from '../../mysql/protocol/idle.ts';
 import type { Context, Task } from './task.ts';
 
 export interface Connections {
-  /** By user, since the server's start, without those from inside the pod. These totals catch a connection between two checks. */
+  /**
+   * The number of logins from outside the pod since the server started, by user. These totals reveal a
+   * connection that opened and closed between two checks.
+   */
   readonly logins: ReadonlyMap<string, number>;
-  /** Logins of users that the server had no room to count. */
+  /** The number of logins that performance_schema had no room to attribute to a user. */
   readonly lostLogins: number;
   /** Users who are connected from outside the pod. */
   readonly connected: readonly string[];
-  /** Sessions inside the pod but for the one that asks, and running events. */
+  /**
+   * The sessions from inside the pod, except the one that runs this query, and the running scheduled events.
+   */
   readonly local: readonly { readonly user: string; readonly id: string }[];
 }
 
 export interface IdlePort {
-  /** The key `sleep` of the ConfigMap; empty without spec.sleep. */
+  /** Returns the ConfigMap's key `sleep`, which is empty without spec.sleep. */
   settings(): string;
-  /** Undefined: the server does not count them. */
+  /** Returns the logins and sessions, or undefined if the server does not count them. */
   connections(): Promise<Connections | undefined>;
 }
 
-/** Milliseconds after which a local session counts. The agent's own are shorter. */
+/**
+ * How long a session from inside the pod must last to count as activity. The agent's own sessions are
+ * shorter.
+ */
 const LASTING_SESSION = 3_000;
 
-/** The uses of one server, from the first check on. */
+/** Tracks the recent client activity on one server, starting at the first check. */
 class UseHistory {
   readonly #since: number;
   readonly #after: number;
@@ -85,7 +93,8 @@ export function watchingIdle({ publish, published }: Context, port: IdlePort): T
       publish('idle', undefined);
     }
     if (state !== 'ONLINE' || !settings) return;
-    // once it is idle, the operator may stop it on this word
+    // Once the member is published as idle, check in every tick, because the reconciler may stop the server
+    // based on that value.
     if (!isFull && history && !published('idle')) return;
 
     const connections = await port.connections().catch((error: unknown) => {

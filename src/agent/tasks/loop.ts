@@ -1,18 +1,18 @@
-/** One tick of the agent: read the server's status, then run each task in turn. */
+/** Runs one tick of the agent, which reads the server's status and then runs each task in turn. */
 
 import { messageOf } from '../../util/message-of.ts';
 import { type Context, Disconnected, type Status, type Task, type Tick } from './task.ts';
 
 export interface StatusPort {
-  /** Never rejects. */
+  /** Returns the server's status. It never rejects: an unreachable server is reported as DOWN. */
   status(): Promise<Status>;
 }
 
 const TICKS_PER_FULL = 5;
-/** Milliseconds. A task that loses the session after so long has run into a timeout. */
+/** A task that loses the session after running for at least this long is assumed to have timed out. */
 const SLOW = 1_000;
 
-/** The tasks run in the order of their names. */
+/** Returns a function that runs one tick. The tasks run in the order in which `tasks` lists them. */
 export function ticking(
   { clock, log }: Context,
   port: StatusPort,
@@ -20,7 +20,10 @@ export function ticking(
 ): () => Promise<Tick> {
   const entries = Object.entries(tasks);
   const lastErrors = new Map<string, string>();
-  /** A timeout ends the session for the rest of the tick. So these tasks are left out until all others have had their turn. */
+  /**
+   * The tasks that have timed out. A timeout closes the session for the rest of the tick, so these are
+   * skipped until all other tasks have had their turn.
+   */
   const timedOut = new Set<string>();
   let count = 0;
 

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { OFFLINE, PRIMARY, SECONDARY, TaskRun } from '../../../test/support/agent.ts';
 import { notifying, Unreachable } from './notify.ts';
 
-/** `sent`: the seconds at which the operator was notified. */
+/** Creates a member. `sent` collects the times, in seconds, at which it notified the reconciler. */
 function aMember() {
   const world = { listens: true, takesValues: true, isCutOff: false };
   const sent: number[] = [];

@@ -1,18 +1,24 @@
-/** Notifies the operator when something about this member is news, and again and again while it is in trouble. */
+/**
+ * Notifies the reconciler when this member's state changes, and repeats the notification with backoff while
+ * the member is unhealthy.
+ */
 import { Background } from './background.ts';
 import { type Context, doubled, type Task } from './task.ts';
 
 export interface NotifyPort {
-  /** Rejects unless the operator has taken the event within the timeout. Perhaps nobody listens. */
+  /**
+   * Posts an event to the reconciler, which may not be running. Rejects unless the event is accepted within
+   * `timeout` milliseconds.
+   */
   notifyOperator(timeout: number, signal: AbortSignal): Promise<void>;
 }
 
-/** No connection was made, so the attempt has cost the operator nothing. */
+/** The error for a request that could not connect, and therefore caused no load on the reconciler. */
 export class Unreachable extends Error {
   override readonly name = 'Unreachable';
 }
 
-/** Milliseconds. */
+/** The timeout of one notification. */
 const TIMEOUT = 5_000;
 
 export function notifying(
@@ -29,10 +35,12 @@ export function notifying(
     const news = `${state} ${role} ${isInTrouble} ${publisher.writtenNews}`;
     const result = request.take();
     if (result) hasFailed = !result.ok;
-    // nothing else may tell the operator that a partition has ended
+    // Do not back off while the reconciler is unreachable, because this notification may be its only signal
+    // that a network partition has ended.
     if (isInTrouble && result?.ok === false && result.error instanceof Unreachable) backoff = context.repeat;
     if (news !== notified) {
-      // the new primary moves the labels first: a reconcile in this moment would only get in its way
+      // Wait one tick, so that a new primary can move the role labels without a concurrent reconcile getting
+      // in its way.
       if (!isInTrouble && context.published('routing') === 'ok' && deferred === '') {
         deferred = news;
         return;

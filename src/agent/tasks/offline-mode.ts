@@ -1,11 +1,14 @@
-/** A server whose init_file has ended at an error is in offline mode and writable (accounts.sh). It is made read-only, then opened. */
+/**
+ * Recovers a server whose init_file (accounts.sh) stopped at an error, which leaves it writable and in
+ * offline mode. The task makes it read-only, and then turns offline mode off.
+ */
 import type { Task } from './task.ts';
 
 export interface OfflineModePort {
   /** Whether the init_file of the last start is still there. */
   hasInitFile(): boolean;
   leaveOfflineMode(mustBeReadOnly: boolean): Promise<void>;
-  /** It holds passwords. */
+  /** Deletes the init_file, because it contains passwords. */
   removeInitFile(): void;
 }
 

@@ -1,29 +1,36 @@
 /**
- * The wait between two ticks. While clients write to a group, or an election is near, a new role must not wait for a whole tick: then the cheapest
- * sign of it is polled in between. At rest that would double the member's CPU time.
+ * Decides how long to wait between ticks. While clients write to a group or an election is likely, it polls
+ * super_read_only to notice a change of role at once. An idle member does not poll, because that would double
+ * its CPU time.
  */
 import type { Sessions } from './sessions.ts';
 import type { Context, Tick } from './task.ts';
 
 export interface PacingPort {
-  /** Milliseconds between two ticks at rest. */
+  /** The milliseconds between two ticks on an idle member. */
   readonly interval: number;
-  /** Milliseconds after the last write until it is at rest. */
+  /** For how many milliseconds after the last write the agent keeps polling between ticks. */
   readonly alertFor: number;
-  /** Another after each transaction. */
+  /** Returns a checksum of gtid_executed, which changes with each transaction. */
   executedDigest(): Promise<string>;
   isSuperReadOnly(): Promise<boolean>;
 }
 
 const [POLLS, POLL_EVERY] = [13, 50];
-/** At the start of a takeover. Not more, as other tasks count ticks for their timeouts. */
+/**
+ * The number of shortened ticks after this member is elected. It is limited because other tasks measure their
+ * timeouts in ticks.
+ */
 const QUICK_TICKS = 20;
-/** Milliseconds. A slow server must not age what the probe reads. */
+/**
+ * The maximum time spent polling between two ticks, so that a slow server does not make the readiness probe's
+ * state file stale.
+ */
 const LONGEST_POLLING = 1_500;
-/** Milliseconds after a demotion in which refused writers are closed between ticks too. */
+/** For this long after a demotion, sessions whose writes were refused are also closed between ticks. */
 const JUST_DEMOTED = 5_000;
 
-/** The returned function resolves when the next tick is due, and never rejects. */
+/** Returns a function that waits until the next tick is due, and never rejects. */
 export function pacing(
   { clock }: Context,
   port: PacingPort,
@@ -35,7 +42,8 @@ export function pacing(
   let takeoverTicks = 0;
 
   return async ({ state, total, unreachable, isFull, isTakingOver }) => {
-    // nobody can write until the next blocker of the applier is found, and the labels have moved
+    // Tick faster on a newly elected primary, because no client can write until its applier is unblocked and
+    // the role labels have moved.
     takeoverTicks = isTakingOver ? takeoverTicks + 1 : 0;
     if (isTakingOver && takeoverTicks <= QUICK_TICKS) return clock.sleep(2 * POLL_EVERY);
     if (state !== 'ONLINE' || total <= 1) return clock.sleep(port.interval);

@@ -1,16 +1,22 @@
-/** Tells the operator whether this pod reaches another member's administrative port. */
+/**
+ * Tests, at the reconciler's request, whether this pod can reach another member's administrative port, and
+ * publishes the result.
+ */
 import { type Address, probeResult } from '../../mysql/group/probe.ts';
 import { withTimeout } from '../../util/with-timeout.ts';
 import type { Context, Task } from './task.ts';
 
 export interface ProbesPort {
-  /** By the id of the session that asks. */
+  /** Returns the addresses to test, by the id of the reconciler's session that requests each test. */
   requests(): Promise<ReadonlyMap<string, Address>>;
-  /** Never rejects. */
+  /** Returns true if a login at the address succeeds. It never rejects. */
   reaches(address: Address): Promise<boolean>;
 }
 
-/** A bootstrap is waiting, so a quick result is published in the same tick. */
+/**
+ * How long a tick waits for new connection tests. A bootstrap depends on them, so a quick result is published
+ * in the same tick.
+ */
 const WAIT_MS = 250;
 
 export function probing({ clock, publish }: Context, port: ProbesPort): Task {

@@ -1,20 +1,23 @@
-/** The values that the tasks publish, and the task that writes them to the server. */
+/** Collects the values that the tasks publish for the reconciler, and writes them to the server. */
 import { type Texts, type ValueName, type Values, writeValue } from '../../mysql/protocol/values.ts';
 import type { Context, Task } from './task.ts';
 
 export interface PublishPort {
-  /** They last as long as the agent's session. */
+  /** Writes the values to the server, where they last as long as the agent's session. */
   setPublished(texts: Texts): Promise<void>;
 }
 
 export class Publisher implements Pick<Context, 'publish' | 'published' | 'notify'> {
-  /** Goes up with all that the operator should hear of. */
+  /** Counts the changes of which the reconciler should be notified. */
   news = 0;
-  /** As much of `news` as the operator can read on the server. */
+  /**
+   * The value of `changeCount` at the last successful write, which is how many of the changes the reconciler
+   * can already read.
+   */
   writtenNews = 0;
   readonly #values = new Map<ValueName, unknown>();
   readonly #texts: Record<string, string> = {};
-  /** The session that has all of the texts. */
+  /** The `Status.connection` of the session that holds all current values. Undefined if a write is needed. */
   #writtenTo: number | undefined;
 
   readonly publish: Context['publish'] = (name, value, isNews = false) => {
@@ -36,7 +39,7 @@ export class Publisher implements Pick<Context, 'publish' | 'published' | 'notif
   flushing(port: PublishPort): Task {
     return async ({ state, connection }) => {
       if (state === 'DOWN') return;
-      // first, as work in the background may publish meanwhile
+      // Capture the state before the write, because background work may publish more while it runs.
       const [news, isWritten] = [this.news, this.#writtenTo === connection];
       this.#writtenTo = connection;
       try {

@@ -3,7 +3,10 @@ import { test } from 'node:test';
 import { LABEL } from '../../api/names.ts';
 import { claimLabels, type RoutingApi } from './relabel.ts';
 
-/** The pods behind the read Service after db-0 is elected with these others. db-1 had left it for its lag. */
+/**
+ * Returns the pods in the read Service after db-0 is elected with `others` ONLINE. db-1 had left the Service
+ * because it lagged.
+ */
 async function readersWith(...others: string[]) {
   const readers: string[] = [];
   const labels = { [LABEL.cluster]: 'db', [LABEL.role]: 'secondary' };

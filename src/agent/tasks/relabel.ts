@@ -1,4 +1,7 @@
-/** Points the role labels at this member, in a way that a deposed primary cannot (docs/adr/0027). */
+/**
+ * Updates the pods' role labels so that the Services route to this member as the primary. The protocol keeps
+ * a deposed primary from doing the same (docs/adr/0027).
+ */
 import { ANNOTATION, LABEL, MOST_MEMBERS, podName } from '../../api/names.ts';
 
 export interface PodLabels {
@@ -17,11 +20,11 @@ export interface LabelPatch {
 export interface ProvenView {
   readonly group: string;
   readonly isPrimary: boolean;
-  /** The pods of the other ONLINE members. */
+  /** The pod names of the other ONLINE members. */
   readonly others: readonly string[];
 }
 
-/** Each request rejects with ApiError. */
+/** The Kubernetes API requests that moving the labels needs. A failed request rejects with ApiError. */
 export interface RoutingApi {
   isPaused(): Promise<boolean>;
   getPod(name: string): Promise<PodLabels>;
@@ -30,7 +33,7 @@ export interface RoutingApi {
 
 export class ApiError extends Error {
   override readonly name = 'ApiError';
-  /** Undefined: there was no answer. */
+  /** The HTTP status, or undefined if there was no response. */
   readonly status: number | undefined;
   constructor(message: string, status: number | undefined) {
     super(message);
@@ -41,15 +44,18 @@ export class ApiError extends Error {
 export interface Claimant {
   readonly cluster: string;
   readonly pod: string;
-  /** The group in which it was a secondary. */
+  /** The id of the group in which this member was a secondary before its election. */
   readonly group: string;
-  /** Another for each claim. */
+  /** Returns a unique annotation value for each attempt to move the labels. */
   readonly stamp: () => string;
-  /** A view that has passed through the majority. Undefined: there is none now. */
+  /** Returns a group view that the majority has confirmed, or undefined if none is available. */
   readonly provenView: () => Promise<ProvenView | undefined>;
 }
 
-/** `declined`: the labels are for the reconciler to set. `retry`: a later try may succeed. */
+/**
+ * The result of an attempt to move the labels. `declined` leaves them to the reconciler, and `retry` means
+ * that a later attempt may succeed.
+ */
 export type ClaimResult = 'moved' | 'declined' | 'retry';
 
 const TRIES = 3;
@@ -58,17 +64,19 @@ export async function claimLabels(api: RoutingApi, claimant: Claimant): Promise<
   for (let tried = 0; tried < TRIES; tried += 1) {
     const [isPaused, pods] = [await api.isPaused(), await readPods(api, claimant)];
     if (isPaused) return 'declined';
-    // after the pods: a primary that was frozen or cut off believes for seconds that it still is one
+    // Confirm the role after reading the pods, because a frozen or partitioned member still reports itself as
+    // the primary for some seconds.
     const view = await claimant.provenView();
     if (!view?.isPrimary) return 'retry';
-    // somebody has bootstrapped this group: only the reconciler can tell whether it is the right one
+    // The group has been bootstrapped since this member was a secondary. Only the reconciler can decide
+    // whether it is the right group.
     if (view.group !== claimant.group) return 'declined';
     if (await patchAll(api, patchesFor(claimant, pods, view))) return 'moved';
   }
   return 'retry';
 }
 
-/** Tries the same access, and changes nothing. */
+/** Tests the API permissions that moving the labels needs, with a dry run that changes nothing. */
 export async function checkAccess(api: RoutingApi, pod: string, stamp: string): Promise<void> {
   await api.isPaused();
   await api.patchPod(pod, { annotations: { [ANNOTATION.routedBy]: stamp } }, true);
@@ -77,14 +85,17 @@ export async function checkAccess(api: RoutingApi, pod: string, stamp: string): 
 const hasStatus = (error: unknown, ...statuses: readonly number[]): boolean =>
   error instanceof ApiError && statuses.includes(error.status ?? 0);
 
-/** Its own comes first: kube-proxy may take up the next change only a second later. */
+/**
+ * Reads the members' pods. This member's own comes first so that it is patched first, because kube-proxy may
+ * apply further changes only a second later.
+ */
 async function readPods(api: RoutingApi, { cluster, pod }: Claimant): Promise<PodLabels[]> {
   const pods = [await api.getPod(pod)];
   for (let ordinal = 0; ordinal < MOST_MEMBERS; ordinal += 1) {
     const name = podName(cluster, ordinal);
     if (name === pod) continue;
     const other = await api.getPod(name).catch((error: unknown) => {
-      // the Role names only the members
+      // A 403 also means that there is no such member, because the RBAC Role lists only the members' pods.
       if (!hasStatus(error, 403, 404)) throw error;
     });
     if (other?.labels[LABEL.cluster] === cluster) pods.push(other);
@@ -97,9 +108,10 @@ function patchesFor(
   pods: readonly PodLabels[],
   view: ProvenView,
 ): Map<string, LabelPatch> {
-  // This changes the resourceVersion also where the labels stay, and so fences an earlier primary's patches that are still on their way
+  // The annotation changes the resourceVersion even where the labels stay the same, so any in-flight patches
+  // of an earlier primary fail.
   const annotations = { [ANNOTATION.routedBy]: claimant.stamp() };
-  // whether a pod without a role may serve is for the reconciler to say
+  // Only the reconciler decides whether a pod without a role label may serve clients.
   const secondaries = pods.filter(({ name, labels }) => view.others.includes(name) && labels[LABEL.role]);
   const serving = secondaries.filter(({ labels }) => labels[LABEL.reads] || labels[LABEL.role] === 'primary');
   // A lagging secondary stays out of the read Service only while another secondary serves.
@@ -114,7 +126,10 @@ function patchesFor(
   );
 }
 
-/** False: a pod has changed since it was read. One that is refused does not hold up the others. */
+/**
+ * Patches the pods, and continues if one patch is refused. Returns false if a pod has changed or disappeared
+ * since it was read.
+ */
 async function patchAll(api: RoutingApi, patches: ReadonlyMap<string, LabelPatch>): Promise<boolean> {
   const errors: unknown[] = [];
   for (const [name, patch] of patches)

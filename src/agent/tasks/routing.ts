@@ -1,6 +1,7 @@
 /**
- * A member that its group elects moves the role labels itself, once, so that a failover needs no function (docs/adr/0027). Before that, it tries its
- * access and publishes `routing`.
+ * Moves the role labels once when the group elects this member, so that a failover does not depend on the
+ * reconciler (docs/adr/0027). At other times, the task tests its API access and publishes the result as
+ * `routing`.
  */
 import { dialectFor } from '../../mysql/dialect.ts';
 import { refusedWith } from '../../mysql/protocol/routing.ts';
@@ -20,26 +21,35 @@ export interface RoutingPort {
   readonly cluster: string;
   readonly pod: string;
   isEnabled(): boolean;
-  /** Empty while there is none. */
+  /** Returns the Kubernetes API token, or an empty string while none is mounted. */
   token(): string;
-  /** Each bootstrap begins another group. Undefined: it is in none. */
+  /** Returns an id of this member's group that changes with each bootstrap, or undefined outside a group. */
   group(): Promise<string | undefined>;
   provenView(signal: AbortSignal): Promise<ProvenView | undefined>;
   withApi<Value>(signal: AbortSignal, work: (api: RoutingApi) => Promise<Value>): Promise<Value>;
 }
 
-/** Milliseconds. */
+/** The initial backoff after a failed attempt to move the labels or to test API access. */
 const FIRST_BACKOFF = 1_000;
-/** A token dies unchanged when the cluster's signing key is retired. */
+/**
+ * The interval at which an unchanged token is tested again. A token becomes invalid when the Kubernetes
+ * cluster retires its signing key.
+ */
 const RECHECK_MS = 3_600_000;
 
 export function routing(context: Context, port: RoutingPort): Task {
   const { clock, log, publish } = context;
   const { cluster, pod } = port;
-  /** The group in which this member was a secondary, until it has moved the labels or left. A primary that has one was elected. */
+  /**
+   * The group in which this member was a secondary, kept until it has moved the labels or left. If a primary
+   * has this value, it was elected and did not bootstrap the group.
+   */
   const secondaryIn = context.remembered<string>('secondary-in');
   const request = new Background<ClaimResult | 'checked'>();
-  /** The connection on which it has been a secondary ever since `secondaryIn` was read. */
+  /**
+   * The `Status.connection` during which `secondaryIn` was read. It is cleared when the member stops being a
+   * secondary.
+   */
   let secondaryOn: number | undefined;
   let isClaiming = false;
   let checkedToken = '';
@@ -78,7 +88,7 @@ export function routing(context: Context, port: RoutingPort): Task {
   }
 
   return async (tick) => {
-    // perhaps only slow
+    // Keep the current state, because a server that has not responded may only be slow.
     if (tick.state === 'DOWN') return;
     await noteRole(tick);
     if (request.isRunning) return;
@@ -111,7 +121,10 @@ export function routing(context: Context, port: RoutingPort): Task {
   };
 }
 
-/** These follow the pod's name in status.routing. */
+/**
+ * Returns the reason why this member cannot move the labels, if any. status.routing shows the text after the
+ * pod's name.
+ */
 function obstacleTo(isEnabled: boolean, version: string, token: string): string | undefined {
   if (!isEnabled) return 'has not been told to route yet';
   if (!dialectFor(version).hasConsistentReads) return 'runs a MySQL before 8.0.14';

@@ -1,46 +1,65 @@
 /**
- * A pool keeps its connections, and a Service routes only new ones. So a member that is demoted, or drops out of its group, closes the sessions of
- * applications. It waits for its role label to go first: until then they would come straight back.
+ * Closes application sessions when a member is demoted or drops out of its group, because pools keep their
+ * connections and a Service routes only new ones. It first waits for the role label to change, or the clients
+ * would reconnect to the same member.
  */
 import { Background } from './background.ts';
 import { type Context, isPrimary, type Status, type Task } from './task.ts';
 
 export interface SessionsPort {
-  /** Milliseconds that kube-proxy may need for a label. */
+  /** The time in milliseconds that kube-proxy may need to act on a label change. */
   readonly routeLag: number;
-  /** Of its pod, as the kubelet last told it; empty when it has none. Undefined: the pod is not told. */
+  /**
+   * Returns the pod's role label from the downward API. It is empty if the pod has no such label, and
+   * undefined if the file is not mounted.
+   */
   roleLabel(): string | undefined;
-  /** How many writes the server has refused as read-only. Undefined: it does not count them. */
+  /**
+   * Returns how many writes the server has refused because it is read-only, or undefined if it does not count
+   * errors.
+   */
   refusedWrites(): Promise<number | undefined>;
-  /** Those of applications, and none on a server that takes writes. Resolves with their number. */
+  /**
+   * Closes all application sessions, or those with a refused write, and returns their number. It closes none
+   * on a writable server.
+   */
   closeSessions(which: 'all' | 'refused', signal?: AbortSignal): Promise<number>;
 }
 
 export interface Sessions {
   readonly task: Task;
-  /** Milliseconds since it was last the primary. Undefined: it never was in this pod. */
+  /**
+   * Returns the milliseconds since this member stopped being the primary, or undefined if it has not been
+   * demoted in this pod.
+   */
   demotedFor(): number | undefined;
-  /** A session whose write was refused waits for no label: a route may be slower, and a terminating pod is not told of labels. */
+  /**
+   * Closes the sessions whose writes were refused as read-only, regardless of the role label. Routing may lag
+   * behind the label, and a terminating pod gets no label updates.
+   */
   closeRefusedWriters(): Promise<void>;
   closeAll(signal?: AbortSignal): Promise<void>;
 }
 
-/** What a member can serve, as a rank. */
+/** The levels of service that a member can offer, in ascending order. */
 const [NOTHING, READS, WRITES] = [0, 1, 2];
 const rankOf = (status: Status): number =>
   isPrimary(status) ? WRITES : status.state === 'ONLINE' ? READS : NOTHING;
 const rankOfLabel = (label: string): number =>
   label === 'primary' ? WRITES : label === 'secondary' ? READS : NOTHING;
 
-/** Milliseconds. Outside the group its data get older and older, also when nobody moves the label. */
+/**
+ * How long a member outside its group waits for its role label to be removed before it closes sessions
+ * anyway, because its data grows stale.
+ */
 const LABEL_TIMEOUT = 5_000;
 const LABEL_POLL = 50;
 
 interface Service {
   readonly serves: number;
-  /** The most that its sessions may expect. */
+  /** The highest level of service (nothing, reads or writes) that the member's open sessions may expect. */
   readonly promised: number;
-  /** By `Clock.date`. */
+  /** When the member last stopped being the primary, by `Clock.date`. */
   readonly demotedAt?: number;
 }
 
@@ -80,7 +99,7 @@ export function closingSessions(context: Context, port: SessionsPort): Sessions 
   }
 
   const task: Task = async (tick) => {
-    // perhaps only slow
+    // Keep the current state, because a server that has not responded may only be slow.
     if (tick.state === 'DOWN') return;
     const serves = rankOf(tick);
     if (serves !== service.serves) {

@@ -19,7 +19,7 @@ function aServer() {
       changeMaxConnections: async (_, to) => void Object.assign(server, { maxConnections: to }),
     }),
   );
-  /** max_connections, and what the operator is told. */
+  /** Applies the change, runs the ticks, and returns max_connections and the published limit. */
   async function after(change: Partial<typeof server>, ticks = 6) {
     Object.assign(server, change);
     await run.ticks(ticks, SECONDARY);

@@ -1,36 +1,51 @@
 /**
- * Where replication comes through the SQL port, a full server has only the one connection that it keeps for
- * administrators. When a session of ours stays on that, max_connections goes up by one, so that there is a spare
- * again. It comes down as sessions end.
+ * Keeps one connection free on a full server whose replication uses the SQL port, as it must before MySQL
+ * 8.0.27. MySQL reserves only one connection for administrators. When one of the operator's sessions stays on
+ * it, the task raises max_connections by one, and lowers it again as sessions end.
+ *
+ * Legacy (pods of ab5f151): Members of that release have no administrative interface on any MySQL version, so
+ * the agent keeps a connection free by raising max_connections.
  */
 import type { Context, Task } from './task.ts';
 
 export interface Occupancy {
   readonly maxConnections: number;
-  /** 0 where replication uses the administrative interface, and needs no spare. */
+  /**
+   * The number of open sessions. It is reported as 0 if replication uses the administrative interface, which
+   * needs no reserved connection.
+   */
   readonly sessions: number;
-  /** The newest session, if it is of one of our accounts. `isLasting`: it is replication's, or the agent's kept one. */
+  /**
+   * The newest session, if it belongs to one of the operator's accounts. `isLasting` is true for a
+   * replication session or the agent's persistent one.
+   */
   readonly newest: { readonly id: string; readonly isLasting: boolean } | undefined;
 }
 
 export interface SparePort {
   occupancy(): Promise<Occupancy>;
-  /** What the applied spec.config says of max_connections. */
+  /** Returns the max_connections line of the applied spec.config, or an empty string. */
   configured(): string;
-  /** Does nothing if somebody else has changed it. */
+  /** Sets max_connections to `to`, but only if it is still `from`. */
   changeMaxConnections(from: number, to: number): Promise<void>;
 }
 
-/** A client may get the place of a session of ours that ends, so there must be a bound: 24 MiB of the memory budget. */
+/**
+ * The maximum amount by which max_connections is raised, which takes 24 MiB of the memory budget. A limit is
+ * needed because a client may take each slot that one of the operator's sessions frees.
+ */
 export const MOST_EXTRA = 16;
-/** With fewer free connections, each tick checks. */
+/** With fewer free connections than this, the task checks in every tick instead of every fifth. */
 const FEW = 5;
 
 interface Raised {
-  /** The user's. */
+  /** The user's max_connections, before the task raised it. */
   readonly limit: number;
   readonly configured: string;
-  /** The values of max_connections that are this task's doing: two while it changes. */
+  /**
+   * The value of max_connections that this task has set. During a change, it lists both the old and the new
+   * value.
+   */
   readonly values: readonly number[];
 }
 
@@ -62,7 +77,8 @@ export function keepingSpare({ remembered, publish, published }: Context, port: 
     const wanted = Math.max(limit, Math.min(sessions, stays ? limit + MOST_EXTRA : current));
     newestBefore = newest?.id;
     isWatching = current > limit || sessions + FEW > limit;
-    // the pooler is sized by the user's limit, so the operator learns it a tick before the first change
+    // Publish the user's limit one tick before the first change, because the reconciler sizes the pooler by
+    // it and must not use the raised value.
     const isKnown = published('max_connections') === limit;
     publish('max_connections', isWatching ? limit : undefined);
     if (isKnown && wanted !== current) await change(limit, current, wanted);

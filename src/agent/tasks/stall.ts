@@ -1,18 +1,24 @@
 /**
- * A group of one counts a joining member for the majority before a view shows it. When that member dies or freezes in this moment, the group can
- * agree on nothing any more: writes hang and nobody can join. mysqld does not fence itself, because it sees no lost majority, and it would take over
- * a minute to shut down. So it is killed, and its container starts it again. It has acknowledged nothing since, so nothing is lost.
+ * Kills mysqld when a group of one stalls, so that its container restarts it.
+ *
+ * Such a group counts a joining member towards the majority before any view shows that member. If the joiner
+ * dies or freezes at that moment, the group can no longer reach consensus: writes hang and no member can
+ * join. mysqld sees no lost majority and so does not fence itself, and a shutdown would take over a minute.
+ * The kill loses no data, because no commit has been acknowledged since the stall.
  */
 import { Background } from './background.ts';
 import type { Context, Task } from './task.ts';
 
 export interface StallPort {
-  /** Whether the group has agreed on nothing for some seconds. */
+  /** Returns true if the group has reached no consensus for several seconds. */
   isHalted(): Promise<boolean>;
   killServer(): Promise<void>;
 }
 
-/** Five seconds apart: about as long as a primary without a majority waits before it fences itself. */
+/**
+ * The number of consecutive stalled checks, five seconds apart, before mysqld is killed. This is about as
+ * long as a primary without a majority waits before it fences itself.
+ */
 const HALTED_CHECKS = 4;
 
 export function killingIfStalled({ log }: Context, port: StallPort): Task {

@@ -1,39 +1,55 @@
-/** What every task of the member agent is given. Tasks do no I/O of their own: each acts through a port (docs/design/agent.md). */
+/**
+ * Defines a task of the member agent, and the status and context that it receives. Tasks do no I/O
+ * themselves: each acts through an interface called its port (docs/design/agent.md).
+ */
 import type { MemberRole, MemberState } from '../../mysql/members.ts';
 import type { ValueName, Values } from '../../mysql/protocol/values.ts';
 
-/** How the server describes itself, read once a tick. */
+/** The server's own view of its state and its group, read once in each tick. */
 export interface Status {
-  /** DOWN: it did not answer, which a slow server does too. A standalone member is the ONLINE primary of a group of one. */
+  /**
+   * The member's state, or DOWN if the server did not respond, which may only mean that it is slow. A
+   * standalone member appears as the ONLINE primary of a group of one.
+   */
   readonly state: MemberState | 'DOWN';
   readonly role: MemberRole | undefined;
-  /** Members in its view. */
+  /** The number of members in this server's group view. */
   readonly total: number;
   readonly unreachable: number;
-  /** True if another member in its view is ONLINE. */
+  /** True if another member in this server's group view is ONLINE. */
   readonly hasOnlinePeer?: boolean;
   readonly standalone: boolean;
-  /** It is the elected primary, and has not applied its backlog yet. */
+  /** True if this member has been elected primary, but has not applied its backlog yet. */
   readonly isTakingOver?: boolean;
-  /** `SELECT @@version`; empty while DOWN. */
+  /** The server's @@version, or an empty string while it is DOWN. */
   readonly version: string;
-  /** Goes up with each new session of the agent. The server may have restarted in between. */
+  /**
+   * A counter that increases each time the agent reconnects. A change means that the server may have
+   * restarted.
+   */
   readonly connection: number;
 }
 
 export interface Tick extends Status {
   /** `Clock.now` when the status was read. */
   readonly now: number;
-  /** Every fifth tick, the first one included, also does the rarer checks. */
+  /** True in the first tick and every fifth after it, when tasks also run their less frequent checks. */
   readonly isFull: boolean;
 }
 
-/** Readiness depends on the ticks, so whatever may block runs in a `Background`. A task that throws is logged, and runs again in the next tick. */
+/**
+ * A function that the agent calls in each tick. The pod's readiness depends on the ticks, so anything that
+ * may block must run in a `Background`. If a task throws, the error is logged and the task runs again in the
+ * next tick.
+ */
 export type Task = (tick: Tick) => void | Promise<void>;
 
 export const isPrimary = ({ state, role }: Status): boolean => state === 'ONLINE' && role === 'PRIMARY';
 
-/** For a task that acts on a primary's data, which are out of date until it has taken over. */
+/**
+ * Wraps a task so that it is skipped while a newly elected primary applies its backlog, because the data is
+ * out of date until then.
+ */
 export const afterTakeover =
   (task: Task): Task =>
   (tick) =>
@@ -42,17 +58,20 @@ export const afterTakeover =
 export const lacksMajority = ({ total, unreachable }: Status): boolean =>
   unreachable > 0 && unreachable * 2 >= total;
 
-/** Milliseconds. */
+/** The source of time for the tasks. All values are in milliseconds. */
 export interface Clock {
-  /** Never goes back, and means nothing to another process. */
+  /** Returns a monotonic time, which is meaningful only within this process. */
   now(): number;
-  /** Since the epoch. */
+  /** Returns the wall-clock time in milliseconds since the epoch. */
   date(): number;
-  /** Rejects when the signal ends it. */
+  /** Waits for `duration` milliseconds. Rejects if the signal is aborted. */
   sleep(duration: number, signal?: AbortSignal): Promise<void>;
 }
 
-/** One value that outlives the agent, but not the pod. A later release reads it too. */
+/**
+ * A stored value that survives a restart of the agent, but not the pod. Agents of later releases read it too,
+ * so its format must stay compatible.
+ */
 export interface Remembered<Value> {
   get(): Value | undefined;
   set(value: Value | undefined): void;
@@ -60,22 +79,34 @@ export interface Remembered<Value> {
 
 export interface Context {
   readonly clock: Clock;
-  /** Milliseconds until something is first tried again. */
+  /** The base interval in milliseconds for retries and repeated checks, from which backoffs start. */
   readonly repeat: number;
   log(message: string): void;
-  /** Undefined withdraws the value. With `isNews`, a change notifies the operator. */
+  /**
+   * Publishes a value for the reconciler, or removes it if `value` is undefined. With `shouldNotify`, a
+   * change also notifies the reconciler.
+   */
   publish<Name extends ValueName>(name: Name, value: Values[Name] | undefined, isNews?: boolean): void;
   published<Name extends ValueName>(name: Name): Values[Name] | undefined;
-  /** Notifies the operator at the end of this tick. */
+  /** Notifies the reconciler at the end of this tick. */
   notify(): void;
-  /** The value must be JSON. */
+  /**
+   * Returns the stored value with this name, which survives agent restarts. The value must be serializable as
+   * JSON.
+   */
   remembered<Value>(name: string): Remembered<Value>;
 }
 
-/** Milliseconds. Trouble that waits for a person must not keep the function awake. */
+/**
+ * The maximum delay between retries. It is long so that a problem that needs a human does not keep the
+ * reconciler from scaling to zero.
+ */
 export const LONGEST_BACKOFF = 300_000;
 
 export const doubled = (backoff: number): number => Math.min(2 * backoff, LONGEST_BACKOFF);
 
-/** The server or its container cannot be asked just now. The next status tells that, so it is not logged. */
+/**
+ * The error for a server or container that is temporarily unreachable. It is not logged, because the next
+ * status shows the outage.
+ */
 export { Disconnected } from '../../errors.ts';

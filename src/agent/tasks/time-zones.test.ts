@@ -27,6 +27,6 @@ test('a data directory is marked once, when its server has the zones', async () 
 test('a server is shut down only when its start has failed to set the default zone', async () => {
   assert.deepEqual(await actsAfter({ isDeferred: true }), ['shut down']);
   assert.deepEqual(await actsAfter({ isDeferred: true, isSystemZone: false }), ['mark']);
-  // a user has set the zone since
+  // The zones are loaded, and a user has since set the time zone back to SYSTEM.
   assert.deepEqual(await actsAfter({ isDeferred: true, isMarked: true }), []);
 });

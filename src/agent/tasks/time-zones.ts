@@ -3,10 +3,10 @@ import { Background } from './background.ts';
 import type { Context, Task } from './task.ts';
 
 export interface TimeZonesPort {
-  /** Whether the data directory has the marker that saves a start the attempt. */
+  /** Returns true if the data directory has the marker file that lets a start skip loading the time zones. */
   isMarked(): Promise<boolean>;
   mark(): Promise<void>;
-  /** Whether this start sets default_time_zone only after the load. */
+  /** Returns true if this server start sets default_time_zone only after it has loaded the time zones. */
   isDefaultDeferred(): boolean;
   zones(signal: AbortSignal): Promise<{ readonly areLoaded: boolean; readonly isSystemZone: boolean }>;
   shutDown(signal: AbortSignal): Promise<void>;

@@ -1,11 +1,17 @@
-/** Makes the server present the mounted certificate when that has changed. Also after each start, as the init_file may have ended before it came to that. */
+/**
+ * Makes the server reload the mounted certificate when it changes. The task also reloads after each server
+ * start, because the init_file may have failed before loading the certificate.
+ */
 import { Background } from './background.ts';
 import type { Context, Task } from './task.ts';
 
 export interface TlsPort {
-  /** A digest of the certificate, its key and its CA. Undefined: none is mounted. */
+  /** Returns a digest of the certificate, its key and its CA, or undefined if none is mounted. */
   mountedPair(): string | undefined;
-  /** Resolves with the server's words if it refuses the pair. */
+  /**
+   * Makes the server load the mounted certificate and key. Returns the server's error message if it refuses
+   * them.
+   */
   reload(signal: AbortSignal): Promise<string | undefined>;
 }
 
@@ -20,7 +26,7 @@ export function reloadingTls({ log }: Context, port: TlsPort): Task {
     if (pair === undefined || (pair === offered?.pair && connection === offered.connection)) return;
     offered = { pair, connection };
     reload.start(async (signal) => {
-      // a pair that the server refuses is left until it changes: the one before it is still shown
+      // A refused certificate is not retried until it changes. The server keeps presenting the previous one.
       const refusal = await port.reload(signal);
       if (refusal !== undefined) log(`the mounted certificate is not taken: ${refusal}`);
     });

@@ -24,7 +24,7 @@ async function aWritableMember() {
       },
     }),
   );
-  /** What is published in these ticks, each change once. */
+  /** Runs the ticks and returns the published values, without consecutive repeats. */
   const during = async (ticks: number, status = PRIMARY) => {
     const seen: unknown[] = [];
     for (let left = ticks; left > 0; left -= 1) {

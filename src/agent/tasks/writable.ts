@@ -1,6 +1,6 @@
 /**
- * Publishes why a write would not commit on this member, or `none`. It commits nothing to find out, because a transaction would move the GTIDs
- * and wake the archiver. A check is five ticks from the next.
+ * Publishes why a write would not commit on this member, or `none`. It checks every five ticks. It commits no
+ * test transaction, because that would advance the GTID set and wake the archiver.
  */
 
 import type { IdleHolder } from '../../mysql/activity/lock-holders.ts';
@@ -11,9 +11,15 @@ import { type Context, isPrimary, type Task, type Tick } from './task.ts';
 export type Obstacle = Exclude<Blocker, 'DiskFull' | 'DiskError' | 'CommitsStalled'>;
 
 export interface PrimaryCheck {
-  /** What keeps clients from writing. Unfenced: nothing does, as somebody has lifted spec.readOnly by hand. */
+  /**
+   * The condition that keeps clients from writing. `Unfenced` is the opposite problem: the server is writable
+   * because the fence of spec.readOnly was lifted manually.
+   */
   readonly obstacle: Obstacle | 'Unfenced' | undefined;
-  /** While commits wait: something that changes with each one that ends. */
+  /**
+   * A checksum of gtid_executed, which shows whether waiting commits make progress. Undefined if no commit is
+   * waiting.
+   */
   readonly committed: string | undefined;
   /** True if statements may have been waiting for a lock for some seconds. */
   readonly mayQueue?: boolean;
@@ -23,25 +29,41 @@ export interface WritablePort {
   checkPrimary(): Promise<PrimaryCheck>;
   /** Finds the idle session or XA transaction that blocks waiting statements. Many locks make this slow. */
   findIdleHolder(signal: AbortSignal): Promise<IdleHolder | undefined>;
-  /** Writes a small file. Resolves with the fault, or with the bytes that are free. It may hang. */
+  /**
+   * Writes a small test file, and returns the disk fault or else the number of free bytes. The call may hang.
+   */
   probeVolume(): Promise<'DiskFull' | 'DiskError' | number>;
 }
 
-/** A burst of connections, or the lock at the start of a dump, is over by then. */
+/**
+ * The number of consecutive checks for which writes must be blocked before that is reported. A burst of
+ * connections, or the lock at the start of a dump, is over by then.
+ */
 const LASTING_CHECKS = 3;
-/** 30 s without any commit: ample for the largest transaction that a group takes (150 MB). */
+/**
+ * The number of checks without a finished commit after which commits count as stalled. This is 30 s, ample
+ * for the largest transaction that a group accepts (150 MB).
+ */
 const STALLED_CHECKS = 7;
-/** A minute for one small write. */
+/** The number of checks, one minute in all, after which a hanging test write counts as a disk error. */
 const DEAD_DISK_CHECKS = 12;
-/** Bytes. InnoDB extends a large table by so much at a time. */
+/**
+ * The free space below which the volume counts as full. InnoDB extends a large table by this much at a time.
+ */
 const LEAST_FREE = 4 * 2 ** 20;
 
-/** Undefined: not known yet. */
+/** The cause that blocks writes, `none` if nothing does, or undefined if that is not known yet. */
 type Finding = Blocker | 'none' | undefined;
 
-/** Starts a probe in one check, and takes its result in the next. */
+/**
+ * Returns a function that reports the volume's health. It starts a test write in one check, and collects the
+ * result in the next.
+ */
 function watchingVolume(port: WritablePort, before: Finding): (tick: Tick) => Finding {
-  /** Never cancelled: each call that hangs on the volume keeps one of Node's four threads. */
+  /**
+   * The running test write. It is never cancelled and restarted, because each call that hangs on the volume
+   * occupies one of Node's four I/O threads.
+   */
   const probe = new Background<'DiskFull' | 'DiskError' | number>();
   let finding = isOfDisk(before) ? before : undefined;
   let checks = 0;
@@ -51,7 +73,7 @@ function watchingVolume(port: WritablePort, before: Finding): (tick: Tick) => Fi
     const result = probe.take();
     if (result) {
       const found = result.ok ? result.value : Number.POSITIVE_INFINITY;
-      // no flapping at the limit
+      // Clearing DiskFull takes twice the minimum free space, so that the result does not flap.
       const least = finding === 'DiskFull' ? 2 * LEAST_FREE : LEAST_FREE;
       if (typeof found === 'string') finding = found;
       else finding = found < least ? 'DiskFull' : 'none';
@@ -63,7 +85,10 @@ function watchingVolume(port: WritablePort, before: Finding): (tick: Tick) => Fi
   };
 }
 
-/** What the last checks of a primary have had in common, and how many of them. */
+/**
+ * Counts the consecutive checks of the primary that found the same obstacle, and those that found commits
+ * waiting without progress.
+ */
 interface Streaks {
   readonly obstacle: Obstacle | undefined;
   readonly obstacleChecks: number;
@@ -89,7 +114,10 @@ function extended(streaks: Streaks, { obstacle: found, committed }: PrimaryCheck
   };
 }
 
-/** A new agent takes commits that wait for those that the agent before it has found stalled. */
+/**
+ * Returns the initial counts for a new agent. If the previous agent reported stalled commits, any commits
+ * that are still waiting count as stalled at once.
+ */
 const inherited = (before: Finding, { committed }: PrimaryCheck): Streaks =>
   before === 'CommitsStalled' ? { ...NO_STREAKS, committed, stalledChecks: STALLED_CHECKS } : NO_STREAKS;
 
@@ -97,11 +125,12 @@ function blockerAfter(before: Finding, disk: Finding, streaks: Streaks | undefin
   if (disk !== undefined && disk !== 'none') return disk;
   if (!streaks) return before;
   const { obstacle, obstacleChecks, stalledChecks } = streaks;
-  // mysqld checks for room only once a minute
+  // Keep reporting DiskFull while commits still wait, because mysqld checks for free space only once a
+  // minute.
   if (before === 'DiskFull' && stalledChecks > 0) return before;
   if (obstacle && obstacleChecks >= LASTING_CHECKS) return obstacle;
   if (stalledChecks >= STALLED_CHECKS) return 'CommitsStalled';
-  // no all-clear while one cause gives way to another, nor before the volume is probed
+  // Do not report `none` while a new obstacle is still being confirmed, or before the volume has been tested.
   return obstacle || disk === undefined ? before : 'none';
 }
 
@@ -113,7 +142,10 @@ export function checkingWritable(context: Context, port: WritablePort): Task {
   let toldTo: number | undefined;
   const search = new Background();
 
-  /** The holder is only named. It blocks single tables or rows, so the member still counts as writable. */
+  /**
+   * Publishes the idle session that other statements are waiting for, without killing it. It blocks only some
+   * tables or rows, so the member still counts as writable.
+   */
   function nameIdleHolder(mayQueue = false): void {
     if (!mayQueue) {
       search.cancel();
@@ -136,12 +168,13 @@ export function checkingWritable(context: Context, port: WritablePort): Task {
     blocker = next;
     context.publish('blocker', blocker, isNews);
     const lasting = blocker === 'none' ? undefined : blocker;
-    // the operator may have asked while there was no session to tell it
+    // Notify again after a reconnect, because a reconcile between the agent's two sessions saw no published
+    // values.
     if (state !== 'DOWN' && toldTo !== connection) {
       toldTo = connection;
       if (lasting) context.notify();
     }
-    // last: on a node whose disk is full, this throws
+    // Store the value last, because this throws if the node's disk is full.
     memory.set(lasting);
   }
 

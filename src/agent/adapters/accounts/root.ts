@@ -1,4 +1,4 @@
-/** Logs in as root@% with the password of the Secret. */
+/** Tests whether root@% can log in with the password in the mounted Secret. */
 import { connect } from 'node:net';
 import { ROOT_CHECK_ADDRESS } from '../../../api/accounts.ts';
 import { SECRET_KEY, USER_ROOT_KEY } from '../../../api/secrets.ts';
@@ -13,11 +13,14 @@ const COUNTERS =
   "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_alter_user', 'Com_create_user', 'Com_drop_user', 'Com_rename_user', 'Com_set_password')";
 const ROOT_ACCOUNTS = "SELECT COUNT(*) FROM mysql.user WHERE User = 'root' AND Host = '%'";
 
-/** Milliseconds. */
+/** The timeout of the test login. */
 const TIMEOUT = 10_000;
 const LOOPBACK = '127.0.0.1';
 
-/** By the server's error. It checks the database after the password. */
+/**
+ * Maps the error number of the test login to its outcome. The server checks the database after the password,
+ * so an error about the database means that the password was accepted.
+ */
 const OUTCOMES: Readonly<Record<number, RootLogin>> = {
   1044: 'ok', // ER_DBACCESS_DENIED_ERROR
   1049: 'ok', // ER_BAD_DB_ERROR
@@ -34,14 +37,16 @@ export const rootPort = ({ server, sqlPort, folders: { credentials } }: Pod): Ro
     if ((await server.inSession(signal, (sql) => sql.value(ROOT_ACCOUNTS))) === '0') return 'missing';
     try {
       const session = await Session.login({
-        // over TCP, as the socket leads to root@localhost. The driver ignores its own option for the source address
+        // Connect over TCP, because the socket would log in as root@localhost. The stream is created here
+        // because the driver ignores its own option for the source address.
         host: LOOPBACK,
         stream: () => connect({ host: LOOPBACK, port: sqlPort, localAddress: ROOT_CHECK_ADDRESS }),
-        // it is this pod's own server. Without a list of CAs, Node would load the public ones into memory
+        // The server is in this pod, so its certificate is not verified. The empty list keeps Node from
+        // loading the public CAs into memory.
         ssl: { ca: [], rejectUnauthorized: false },
         user: 'root',
         password: readLine(credentials, USER_ROOT_KEY) || readLine(credentials, SECRET_KEY.root),
-        // it cannot exist, so no session begins
+        // A database name cannot end in a space, so the login always fails and no session begins.
         database: 'none ',
         timeout: TIMEOUT,
         signal,

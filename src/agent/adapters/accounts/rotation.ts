@@ -1,4 +1,7 @@
-/** Sets a member's own accounts with the statements of accounts.sh, which a start needs too. */
+/**
+ * Applies the Secret's passwords to this member's system accounts. The SQL comes from accounts.sh, which also
+ * runs at each server start.
+ */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { SECRET_KEY, USER_ROOT_KEY } from '../../../api/secrets.ts';
@@ -12,18 +15,18 @@ const KEYS = [SECRET_KEY.operator, SECRET_KEY.replication, SECRET_KEY.root, USER
 export const BACKUP_LOCKS =
   "SELECT COUNT(*) FROM performance_schema.metadata_locks WHERE OBJECT_TYPE IN ('GLOBAL', 'BACKUP LOCK') AND LOCK_TYPE = 'SHARED'";
 
-/** The scripts begin each line of their log with the time. */
+/** Matches the timestamp with which the shell scripts begin each log line. */
 const TIME = /^\d{4}-\S+Z /gm;
 
-/** Milliseconds since the epoch; 0 when there is no such file. */
+/** Returns a file's modification time in milliseconds since the epoch, or 0 if the file does not exist. */
 const modified = (path: string): number => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
 export const rotationPort = ({ server, tools, folders: { credentials, run } }: Pod): RotationPort => ({
   secret: () => digestOf(KEYS.map((key) => readText(credentials, key))),
   lastStart() {
-    // each start writes this file just before it reads the Secret (start_member in server.sh)
+    // Each server start writes start.sql just before it reads the Secret (start_member in server.sh).
     const started = modified(join(run, 'start.sql'));
-    // the time of the folder tells of a key that was removed
+    // The folder itself is checked too, because only its modification time shows that a key was removed.
     return {
       id: started,
       hasSecret: ['.', ...KEYS].every((key) => modified(join(credentials, key)) < started),
@@ -33,7 +36,8 @@ export const rotationPort = ({ server, tools, folders: { credentials, run } }: P
     const statements = await tools.run('accounts', { tool: 'accounts' }, signal);
     if (statements.exitCode !== 0) throw new Error(statements.errors.replace(TIME, '').trim());
     if ((await server.inSession(signal, (sql) => sql.value(BACKUP_LOCKS))) !== '0') return 'locked';
-    // the client outlives the agent, and goes on after an error, so it always comes to the statement that sets super_read_only
+    // The mysql client outlives the agent and continues after an error (--force), so it always reaches the
+    // statement that restores super_read_only.
     const { exitCode, errors } = await tools.run(
       'set-accounts',
       { tool: 'mysql', args: ['--force'], input: statements.output },

@@ -1,4 +1,4 @@
-/** The mounted passwords of spec.users, and logins with them over the socket. */
+/** Reads the mounted passwords of spec.users, and logs in with them over the socket. */
 import { readdirSync } from 'node:fs';
 import { passwordKey } from '../../../api/secrets.ts';
 import { Session } from '../../../mysql/sql/session.ts';
@@ -9,7 +9,7 @@ import type { Pod } from '../pod.ts';
 const PREFIX = passwordKey('');
 const STAMP =
   "SHOW GLOBAL STATUS LIKE 'Com_flush'; SELECT COUNT(*), SUM(CRC32(authentication_string)) FROM mysql.user";
-/** Milliseconds. */
+/** The timeout of each login. */
 const TIMEOUT = 10_000;
 
 export const userPasswordsPort = ({ server, socket, folders: { credentials } }: Pod): UserPasswordsPort => ({

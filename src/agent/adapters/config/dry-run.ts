@@ -1,11 +1,14 @@
-/** Reads option files the way mysqld does, by asking it: `--verbose --help` lists every option with the value that a start would give it. */
+/**
+ * Evaluates option files with a dry run of mysqld: `--verbose --help` lists every option with the value that
+ * it would have after a start.
+ */
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { DryRun } from '../../tasks/config/port.ts';
 import type { Pod } from '../pod.ts';
 import type { Outcome } from '../tools.ts';
 
-/** Seconds. */
+/** The timeout of one dry run of mysqld. */
 const TIMEOUT = 60;
 
 export class DryRuns {
@@ -18,7 +21,7 @@ export class DryRuns {
   }
 
   async read(lines: readonly string[]): Promise<DryRun> {
-    // mysqld creates files even in a dry run
+    // Use a scratch data directory, because mysqld creates files even in a dry run.
     const data = join(this.#folder, 'data');
     await rm(this.#folder, { recursive: true, force: true });
     await mkdir(data, { recursive: true });
@@ -28,7 +31,10 @@ export class DryRuns {
     return { lines, ...parseHelp(outcome, data) };
   }
 
-  /** The rule is in scripts/member/options.sh, as the first start of mysqld needs it too. */
+  /**
+   * Rewrites option lines into the spelling that this mysqld accepts. The logic is in
+   * scripts/member/options.sh, because the first start of mysqld needs it too.
+   */
   async respell(entries: readonly string[]): Promise<string[]> {
     const { exitCode, output, errors } = await this.#tools.run('respell', {
       tool: 'respell',
@@ -52,7 +58,10 @@ export class DryRuns {
 
 export const textOf = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join('');
 
-/** Throws when the run tells neither values nor what is wrong. */
+/**
+ * Parses the option values, errors and warnings of a dry run. Throws if the run produced neither values nor
+ * an error message.
+ */
 export function parseHelp({ exitCode, output, errors: log }: Outcome, data: string): Omit<DryRun, 'lines'> {
   const [usage = '', table] = output.toString().split(/^-----.*\n/m);
   const options = new Map<string, string | undefined>();
@@ -69,7 +78,7 @@ export function parseHelp({ exitCode, output, errors: log }: Outcome, data: stri
     (message) => !/^(Aborting$|Parsing options for plugin|Failed to initialize)/.test(message),
   );
   const warnings = logged(log, 'Warning').filter((message) => message.startsWith("option '"));
-  // an unknown character set is told before there is a log
+  // Some errors, such as an unknown character set, are printed before logging starts and have no [ERROR] tag.
   const early = /^(?:.*?mysqld: )?(.*)/.exec(log.trim())?.[1];
   if (exitCode === 1 && errors.length === 0 && early) errors.push(early);
   if (errors.length === 0 && (exitCode !== 0 || table === undefined))
@@ -82,7 +91,10 @@ function logged(log: string, level: 'ERROR' | 'Warning'): string[] {
   return [...new Set([...entries].flatMap(([, its, message = '']) => (its === level ? message : [])))];
 }
 
-/** It stops at the first unknown variable, which may be one of a component. */
+/**
+ * Returns the first error in the output of `mysqld --validate-config`. Validation stops at the first unknown
+ * variable, which is not reported as an error because it may belong to a component.
+ */
 export function firstError(log: string): string | undefined {
   const line = log.split('\n').find((one) => one.includes('] unknown ') || one.includes('[ERROR]'));
   if (line === undefined || line.includes('] unknown ')) return undefined;

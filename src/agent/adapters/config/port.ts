@@ -1,4 +1,4 @@
-/** The option files of a member, and the variables of its server. */
+/** Reads and writes a member's option files, and the system variables of its running server. */
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,12 +15,15 @@ import { STATEMENT_COLUMNS, type StatementCount } from '../unlogged/statement-co
 import { DryRuns, textOf } from './dry-run.ts';
 import { resultOfError, setGlobal } from './set-global.ts';
 
-/** Milliseconds. */
+/** The timeout of each statement that applies spec.config. */
 const STATEMENT_TIMEOUT = 20_000;
-/** In the run folder. scripts/member/options.sh makes it. */
+/**
+ * The name of the pod's own copy of the shared option file, which each start of mysqld reads.
+ * scripts/member/options.sh creates it in the run folder.
+ */
 export const KEPT = 'shared.cnf';
 
-/** `base`: the operator's own lines. */
+/** Splits the shared option file into the operator's own lines (`base`) and the section from spec.config. */
 function split(text: string): SpecConfig & { readonly base: readonly string[] } {
   const lines = text.split('\n');
   const at = lines.findIndex((line) => line.startsWith(SPEC_HEADING));
@@ -34,7 +37,8 @@ export function configPort(pod: Pod): ConfigPort {
   const { server, tools, folders } = pod;
   const dryRuns = new DryRuns(pod);
   const keptBase = () => split(readLine(folders.run, KEPT)).base;
-  // one for each statement: spec.config may end a session that is idle during a dry run
+  // Each statement gets a new session, because a timeout in spec.config may close one that is idle during a
+  // dry run.
   const inSession = <Value>(work: (sql: Sql) => Promise<Value>) =>
     server.inSession(undefined, work, STATEMENT_TIMEOUT);
 
@@ -50,7 +54,8 @@ export function configPort(pod: Pod): ConfigPort {
     },
 
     dryRun(entries) {
-      // the last line of the member's own file includes the kept one
+      // Drop the last line of the member's my.cnf, which includes shared.cnf, so that `entries` can replace
+      // the current ones.
       const own = readLine(folders.run, 'my.cnf').split('\n');
       if (!own.pop()?.startsWith('!include ')) throw new Error("the member's my.cnf is incomplete");
       return dryRuns.read([...own, ...keptBase(), ...entries]);
@@ -64,7 +69,7 @@ export function configPort(pod: Pod): ConfigPort {
 
     async serverStart() {
       await inSession((sql) => sql.results('DO 0'));
-      // in a new container, mysqld may get the same pid
+      // The file's time is part of the id, because mysqld may get the same pid in a new container.
       return `${readLine(folders.run, 'mysqld.pid')} ${statSync(join(folders.run, 'mysqld.pid')).mtimeMs}`;
     },
     async isInstalled(name) {

@@ -1,4 +1,4 @@
-/** SET GLOBAL, and what the server's answer to it means. */
+/** Runs SET GLOBAL and classifies the server's response. */
 import { serverError } from '../../../mysql/sql/failure.ts';
 import type { Sql } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
@@ -7,9 +7,14 @@ import type { Assignments, SetResult } from '../../tasks/config/port.ts';
 
 const WRONG_TYPE = 1232;
 const UNKNOWN_VARIABLE = 1193;
-/** Too many connections, a shutdown, a lock wait timeout, an interrupted query. */
+/**
+ * The temporary errors: too many connections, shutdown in progress, lock wait timeout and interrupted query.
+ */
 const BUSY: readonly number[] = [1040, 1053, 1205, 1317];
-/** Read-only, of sessions only, not while Group Replication runs. */
+/**
+ * The errors for a variable that cannot be set at runtime: it is read-only, has session scope only, or cannot
+ * change while Group Replication runs.
+ */
 const STATIC: readonly number[] = [1238, 1228, 3093];
 
 const NUMBER = /^(TRUE|FALSE|-?\d+(\.\d+)?(e[-+]\d+)?)$/;
@@ -22,7 +27,7 @@ export async function setGlobal(sql: Sql, assignments: Assignments): Promise<Set
     return sql.rows(`SET ${parts.join(', ')}; SHOW WARNINGS`);
   };
   const warnings = await set((value) => (NUMBER.test(value) ? value : quoteText(value))).catch((error) => {
-    // text that looks like a number
+    // Retry with quotes, because the value of a string variable may look like a number.
     if (serverError(error) === WRONG_TYPE) return set(quoteText);
     throw error;
   });

@@ -1,4 +1,4 @@
-/** The scheduled events of this member, and the way to those of its primary. */
+/** Reads this member's scheduled events, and provides access to those of the primary. */
 
 import { EVENT_FINGERPRINT, EVENT_SESSION } from '../../../mysql/events.ts';
 import type { EventsPort } from '../../tasks/events/port.ts';

@@ -1,4 +1,7 @@
-/** The statements that change the record and the scheduled events of a primary. */
+/**
+ * Enables and disables scheduled events on the primary, and maintains the table that records the enabled
+ * ones.
+ */
 import type { Dialect } from '../../../mysql/dialects/dialect.ts';
 import {
   CREATE_EVENT_RECORD,
@@ -18,15 +21,21 @@ import type { Fingerprint, PrimaryEvents, ScheduledEvent } from '../../tasks/eve
 import { onlyIf } from '../conditional.ts';
 import type { Login } from '../peer.ts';
 
-/** Milliseconds for each statement. */
+/** The timeout of each statement. */
 const TIMEOUT = 30_000;
 
 const EVENTS = 'information_schema.EVENTS';
 
-/** LAST_ALTERED has whole seconds. Until its second is over, the event could be disabled and keep its fingerprint. */
+/**
+ * An SQL condition for an event that is enabled and was last altered before the current second. LAST_ALTERED
+ * has whole seconds, so within that second the event could be disabled without a change of its fingerprint.
+ */
 export const IS_ENABLED = "STATUS = 'ENABLED' AND UNIX_TIMESTAMP(LAST_ALTERED) < UNIX_TIMESTAMP()";
 
-/** The third status has two names, by version. */
+/**
+ * An SQL expression for an event's status. ELSE covers the replica-side disabled status, whose name depends
+ * on the MySQL version.
+ */
 const STATUS =
   "CASE STATUS WHEN 'ENABLED' THEN 'enabled' WHEN 'DISABLED' THEN 'disabled' ELSE 'replicated' END";
 
@@ -51,7 +60,10 @@ export function primaryEvents(login: Login, dialect: Dialect, signal: AbortSigna
   };
 }
 
-/** Neither write is a transaction unless it changes a row. */
+/**
+ * Updates the table of enabled events, and returns the events that are recorded but not enabled. The INSERT
+ * and the DELETE consume a GTID only if they change a row.
+ */
 async function updateRecord(sql: Sql, { resumesScheduler }: Dialect): Promise<Fingerprint[]> {
   const statements = [
     `INSERT IGNORE INTO ${EVENT_RECORD} SELECT ${EVENT_FINGERPRINT} FROM ${EVENTS} WHERE ${IS_ENABLED}`,
@@ -79,7 +91,10 @@ async function find(sql: Sql, fingerprint: Fingerprint): Promise<ScheduledEvent 
   );
 }
 
-/** ALTER EVENT stores the character set of its session, and the body is read in that character set from then on. */
+/**
+ * Enables or disables an event, in the character set in which it was defined. ALTER EVENT stores the
+ * session's character set, and the server reads the event's body in that character set from then on.
+ */
 async function alter(
   sql: Sql,
   { fingerprint, status, charset, collation }: ScheduledEvent,
@@ -88,8 +103,9 @@ async function alter(
   const event = fromEvent(fingerprint);
   const hex = await sql.value(spelledAlteration(event, charset));
   if (hex === undefined) return 'unspellable';
-  // The next fingerprint is recorded ahead, for a failover right after this, and is dated back to a second that is over. Not so for an event that
-  // runs here already: it might repeat a run
+  // Record the event's next fingerprint before the ALTER, in case a failover follows at once, and backdate
+  // the change to a second that has ended. Do neither for an event that is already enabled here, because it
+  // might run twice.
   const runsHere = status === 'enabled';
   const recordAhead = `INSERT IGNORE INTO ${EVENT_RECORD} SELECT ${eventFingerprintAt('UNIX_TIMESTAMP()')} ${event}`;
   await sql.results(
@@ -97,7 +113,8 @@ async function alter(
   );
   const statements = [
     `SET timestamp = UNIX_TIMESTAMP() - ${runsHere ? 0 : 1}`,
-    // the lock keeps out the DDL of other sessions, and the UNION fails if one came first
+    // The lock blocks DDL from other sessions. If the event has already changed, the UNION returns two rows
+    // and the SET fails.
     'LOCK INSTANCE FOR BACKUP',
     `SET @unchanged = (SELECT 1 UNION SELECT COUNT(*) ${event} AND ${STATUS} = '${status}')`,
     ...(action === 'ENABLE' && !runsHere ? [recordAhead] : []),

@@ -1,4 +1,4 @@
-/** What performance_schema shows of the channel's workers. */
+/** Reads the state of the applier workers of a follower's replication channel from performance_schema. */
 import { CHANNEL_NAME } from '../../../mysql/group/channel.ts';
 import type { Sql } from '../../../mysql/sql/queryable.ts';
 import type { Applier } from '../../tasks/follow/port.ts';
@@ -19,7 +19,10 @@ export async function readApplier(sql: Sql): Promise<Applier> {
   };
 }
 
-/** Not by channel: once STOP REPLICA waits for them, the channel no longer lists the threads of its workers. */
+/**
+ * Returns an SQL condition that is true if a replica worker is in the state "Waiting for `what`". It does not
+ * filter by channel, because a channel no longer lists its worker threads once STOP REPLICA waits for them.
+ */
 const workerWaitsFor = (what: string): string =>
   `EXISTS (SELECT 1 FROM performance_schema.threads WHERE NAME IN ('thread/sql/replica_worker', 'thread/sql/slave_worker') AND PROCESSLIST_STATE = 'Waiting for ${what}')`;
 

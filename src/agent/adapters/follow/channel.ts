@@ -1,4 +1,4 @@
-/** The statements about a follower's channel. */
+/** Creates, starts, stops and inspects a follower's replication channel. */
 import { join } from 'node:path';
 import { showsJoinDeadlock } from '../../../mysql/dialect.ts';
 import {
@@ -18,14 +18,23 @@ import type { Pod } from '../pod.ts';
 import { readApplier, readStuckAt } from './applier.ts';
 import { IS_PRIMARY } from './queries.ts';
 
-/** Milliseconds. A thread ends only after the transaction that it works on. */
+/**
+ * The timeout of a follower's statements on its own server. It is long because a replication thread stops
+ * only after its current transaction.
+ */
 export const SLOW_TIMEOUT = 120_000;
 
-/** Account statements and the tables of `mysql` would change our own accounts. Their GTIDs still arrive. */
+/**
+ * The tables that the channel does not replicate, because the source's account statements and `mysql` schema
+ * would overwrite the operator's accounts. Filtered transactions still add their GTIDs.
+ */
 const IGNORED_TABLES = 'mysql.%';
 const FILTER = `CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ('${IGNORED_TABLES}') ${FOR_CHANNEL}`;
 
-/** Until the session ends. Whoever hands the primary over holds it meanwhile. */
+/**
+ * Tries to take the channel's named lock, which lasts until the session ends. Returns true if it got the lock
+ * and this member is the primary. A switchover holds the same lock while it runs.
+ */
 export const takeLock = async (sql: Sql): Promise<boolean> =>
   (await sql.value(`SELECT ${getLock(CHANNEL_LOCK, 0)} AND ${IS_PRIMARY}`)) === '1';
 
@@ -81,12 +90,13 @@ export function channelPort({ server, folders }: Pod): ChannelPort {
         await work(sql);
         return 'started';
       } catch (error) {
-        // only the number, as the text may quote the password
+        // Return only the error number, because the message may quote the password.
         const number = serverError(error);
         if (number === undefined) throw error;
         return { error: number };
       } finally {
-        // the end of the session would free it too late for the next start
+        // Release the lock explicitly, because closing the session would free it too late for the next start
+        // of a replication thread.
         await sql.results(RELEASE_LOCKS);
       }
     });
@@ -116,7 +126,8 @@ export function channelPort({ server, folders }: Pod): ChannelPort {
     applier: () => inSession(readApplier),
     showsDeadlock: () => showsJoinDeadlock(server.version),
     stuckAt: () => inSession(readStuckAt),
-    // not by the ConfigMap: a new number holds only after the rollout that it starts, in which members join
+    // Read the pod's own option file, not the ConfigMap. A new worker count takes effect only after a
+    // rollout, and members join during that rollout.
     needsOneWorker: () =>
       !server.dialect.followsInParallel && !readLine(folders.run, 'shared.cnf').includes('_parallel_workers'),
     workers: async () =>

@@ -1,14 +1,20 @@
-/** Whether a follower's own binary log has got anything but empty transactions. */
+/** Checks whether a follower's own binary log has gained anything other than empty transactions. */
 
 import type { Row, Sql } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { LogPosition, LogSince } from '../../tasks/follow/port.ts';
 
-/** Some 250 empty transactions. More is taken for writes unread, as one event may hold a statement of any length. */
+/**
+ * The maximum amount of binary log to inspect, about 250 empty transactions. A larger range is assumed to
+ * contain writes and is not read, because one event may hold a statement of any length.
+ */
 const MOST_BYTES = 64 * 1024;
 const MOST_EVENTS = 1_000;
 
-/** A replica logs a transaction that its filter has emptied as these three events. */
+/**
+ * True for a GTID, BEGIN or COMMIT event. A replica logs only these for a transaction that its replication
+ * filter has emptied.
+ */
 const isFrame = ({ Event_type: type, Info: info }: Row): boolean =>
   type === 'Gtid' || type === 'Gtid_tagged' || (type === 'Query' && (info === 'BEGIN' || info === 'COMMIT'));
 
@@ -21,7 +27,10 @@ async function hasOnlyFrames(sql: Sql, from: LogPosition, to: LogPosition): Prom
   return events.every(isFrame) && Number(events.at(-1)?.End_log_pos) >= to.offset;
 }
 
-/** `logStatus` is the version's statement. */
+/**
+ * Returns the current binary log position, and whether writes may have been logged since `from`. `logStatus`
+ * is the statement that shows the position in this MySQL version.
+ */
 export async function readLogSince(
   sql: Sql,
   logStatus: string,

@@ -1,4 +1,6 @@
-/** A follower's own server, apart from its channel. */
+/**
+ * Inspects, fences and promotes a follower's own server. The replication channel is handled in channel.ts.
+ */
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { logStatusOf } from '../../../mysql/dialect.ts';
@@ -32,7 +34,10 @@ const STATUS =
 
 const FULL_TEXT_INDEX = "SELECT 1 FROM information_schema.STATISTICS WHERE INDEX_TYPE = 'FULLTEXT' LIMIT 1";
 
-/** read_only stays on. The member may have been demoted since the check. */
+/**
+ * Turns super_read_only off and leaves read_only on. The statement checks the role itself, because the member
+ * may have been demoted since the caller checked.
+ */
 const LIFT_SUPER_READ_ONLY = `SET GLOBAL super_read_only = NOT ${IS_PRIMARY}`;
 
 async function readStatus(sql: Sql): Promise<Member> {
@@ -49,7 +54,8 @@ async function readStatus(sql: Sql): Promise<Member> {
 async function promote(sql: Sql, group: string, events: readonly EventId[]): Promise<boolean> {
   if (!(await takeLock(sql))) return false;
   const hasRecord = (await sql.rows(`${EVENT_SESSION}; ${FIND_EVENT_RECORD}`)).length > 0;
-  // the events task enables what is recorded, also after a failover
+  // The scheduled events are only recorded here. The events task enables the recorded ones, even after a
+  // failover.
   const record = [
     `DELETE FROM ${EVENT_RECORD}`,
     `INSERT INTO ${EVENT_RECORD} SELECT ${EVENT_FINGERPRINT} FROM information_schema.EVENTS WHERE FIND_IN_SET(${EVENT_ID}, ${quoteText(events.join())})`,

@@ -1,4 +1,7 @@
-/** The mounts and the two servers of the follower's task. */
+/**
+ * Assembles the port through which the follower's task reaches its mounted settings, its own server and the
+ * source.
+ */
 import { parseFollowKeys, REPLICAS_KEY } from '../../../mysql/config/follow-settings.ts';
 import { followerGroupIn } from '../../../mysql/group/follower.ts';
 import { storageSettingsLine } from '../../../mysql/protocol/storage.ts';

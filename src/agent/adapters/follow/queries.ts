@@ -13,12 +13,15 @@ export const HAS_BACKLOG =
   "EXISTS (SELECT 1 FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = 'group_replication_applier'" +
   ' AND NOT GTID_SUBSET(RECEIVED_TRANSACTION_SET, @@global.gtid_executed))';
 
-/** An expression on information_schema.EVENTS. */
+/** An SQL expression that identifies a row of information_schema.EVENTS by its schema and name, in hex. */
 export const EVENT_ID = "CONCAT(HEX(EVENT_SCHEMA), '.', HEX(EVENT_NAME))";
 
-/** The limit overrides sql_select_limit. */
+/** Selects a server's accounts and global settings. The explicit LIMIT overrides sql_select_limit. */
 const SETUP = `${ACCOUNTS_QUERY} UNION ALL SELECT ${SETTINGS} LIMIT 18446744073709551615`;
-/** Milliseconds. Ten thousand accounts take a server most of a second of CPU. */
+/**
+ * The timeout for reading accounts and settings. Ten thousand accounts cost a server most of a second of CPU
+ * time.
+ */
 const SETUP_TIMEOUT = 30_000;
 
 export async function readSetup(sql: Sql & Queryable): Promise<Setup> {

@@ -13,7 +13,9 @@ import type { Finding, RowsPort, RowsRequest } from '../../tasks/follow/port.ts'
 import type { Pod } from '../pod.ts';
 import type { SourceLogin } from './source-login.ts';
 
-/** Bytes for each statement: the names of some 150,000 tables. */
+/**
+ * The maximum size of the source's response to one statement, enough for the names of about 150,000 tables.
+ */
 const REPLY_LIMIT = 16 << 20;
 
 const DETAILS = {
@@ -72,7 +74,7 @@ export const rowsPort = ({ server }: Pod, login: SourceLogin): RowsPort => ({
         server.inSession(signal, (own) => compare(source, own, request)),
       );
     } catch (cause) {
-      // the text of a server's error may quote a key
+      // Report only the error number, because the server's message may quote a row's key.
       const number = serverError(cause);
       throw number === undefined ? cause : new Error(`a server answers with error ${number}`, { cause });
     }

@@ -1,4 +1,7 @@
-/** The source of a follower. The user names it, so its replies are bounded and parsed before anything relies on them. */
+/**
+ * Queries a follower's source. The user can name any server, so responses are limited in size and validated
+ * before use.
+ */
 import { EVENT_FINGERPRINT, EVENT_RECORD, FIND_EVENT_RECORD } from '../../../mysql/events.ts';
 import { IS_FENCED } from '../../../mysql/group/fence.ts';
 import { parseGtidSet } from '../../../mysql/gtid.ts';
@@ -16,10 +19,12 @@ import {
 import { EVENT_ID, HAS_BACKLOG, IS_PRIMARY, readSetup } from './queries.ts';
 import type { SourceLogin } from './source-login.ts';
 
-/** Bytes in one session: some 25,000 accounts. */
+/** The maximum size of all responses in one session with the source, enough for about 25,000 accounts. */
 const REPLY_LIMIT = 2 << 20;
 
-/** For one that the server may not have. */
+/**
+ * Returns an SQL expression for a global variable's value, which is empty if the server has no such variable.
+ */
 const variable = (name: string): string =>
   `IFNULL((SELECT VARIABLE_VALUE FROM performance_schema.global_variables WHERE VARIABLE_NAME = '${name}'), '')`;
 
@@ -35,7 +40,11 @@ const HAS_UNAPPLIED =
 const HAS_CHANNEL =
   "EXISTS (SELECT 1 FROM performance_schema.replication_connection_configuration WHERE CHANNEL_NAME NOT LIKE 'group\\_replication\\_%')";
 
-/** Within its own promotion, a follower still has read_only and the fence, but not super_read_only. */
+/**
+ * An SQL condition for a source that is a fenced primary with no backlog. It requires super_read_only because
+ * a source that is itself a follower in mid-promotion still has read_only and the fence, but not
+ * super_read_only.
+ */
 const IS_GROUP_FENCED =
   `(/*!80026 @@global.super_read_only AND ${IS_FENCED} AND NOT ${HAS_BACKLOG}` +
   ` AND (${variable('group_replication_group_seeds')} = 'standalone' OR ${IS_PRIMARY}) OR */ FALSE)`;
@@ -46,7 +55,7 @@ async function readStatus(sql: Sql, isGroupFenced: string): Promise<Source> {
       ` @@global.read_only AS readOnly, ${IS_REPLICA} AS isReplica, ${HAS_UNAPPLIED} AS unapplied, ${isGroupFenced} AS fenced,` +
       ' @@global.gtid_executed AS executed, @@global.gtid_purged AS purged',
   );
-  // an empty set would count as applied
+  // A missing gtid_executed must not be read as an empty set, which would count as fully applied.
   if (!row?.uuid || typeof row.executed !== 'string') throw new SyntaxError('the reply is incomplete');
   return {
     uuid: row.uuid,
@@ -62,7 +71,8 @@ async function readStatus(sql: Sql, isGroupFenced: string): Promise<Source> {
 }
 
 async function readEvents(sql: Sql, hasRecord: boolean): Promise<SourceEvents> {
-  // after a failover, a fenced Mysql has its events only in the record
+  // After a failover, a fenced Mysql cannot enable its events, so only the operator's table shows which ones
+  // should run.
   const isRecorded = hasRecord
     ? `${EVENT_FINGERPRINT} IN (SELECT fingerprint FROM ${EVENT_RECORD})`
     : 'FALSE';
@@ -90,7 +100,10 @@ async function readSourceSetup(sql: Sql & Queryable): Promise<SourceSetup> {
 }
 
 export function sourcePort(login: SourceLogin): SourcePort {
-  /** A new session each time: the address may lead to another server by now. */
+  /**
+   * Runs `work` on the source, and wraps any failure in SourceError. Each call opens a new session, because
+   * the address may now lead to another server.
+   */
   async function ask<Value>(
     connection: Connection,
     work: (sql: Sql & Queryable) => Promise<Value>,
@@ -106,7 +119,8 @@ export function sourcePort(login: SourceLogin): SourcePort {
     status: (connection) =>
       ask(connection, async (sql) => {
         const source = await readStatus(sql, 'FALSE');
-        // only the plugin brings the table of member actions
+        // The fence check needs a second query, because the table of member actions exists only with the
+        // Group Replication plugin.
         return source.isReadOnly && source.groupName ? readStatus(sql, IS_GROUP_FENCED) : source;
       }),
     setup: (connection) => ask(connection, readSourceSetup),

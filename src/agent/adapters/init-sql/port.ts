@@ -1,4 +1,7 @@
-/** The files of spec.initSql, their record, and the client of the MySQL image that runs them. */
+/**
+ * Reads the files of spec.initSql, runs them with the mysql client of the MySQL image, and records their
+ * progress in a table.
+ */
 import { readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { OPERATOR_USER } from '../../../api/accounts.ts';
@@ -17,22 +20,31 @@ const RECORD = `${SCHEMA}.${TABLE}`;
 const CREATE_RECORD =
   `CREATE DATABASE IF NOT EXISTS ${SCHEMA}; CREATE TABLE IF NOT EXISTS ${RECORD} (file VARCHAR(253) PRIMARY KEY,` +
   " state VARCHAR(16) NOT NULL, error VARCHAR(600) NOT NULL DEFAULT '') ENGINE = InnoDB CHARACTER SET ascii COLLATE ascii_bin";
-/** Commits, as it also runs in the session of the user's file, where autocommit may be off. */
+/**
+ * Returns SQL that records a file's state. It commits explicitly because it also runs in the session of the
+ * user's file, where autocommit may be off.
+ */
 const insert = (file: string, state: RecordState): string =>
   `INSERT INTO ${RECORD} (file, state) VALUES (${quoteText(file)}, '${state}'); COMMIT`;
 
 const USER_TABLE =
   'SELECT 1 FROM information_schema.TABLES' +
   ` WHERE TABLE_SCHEMA NOT IN (${SYSTEM_SCHEMAS.map(quoteText)}) LIMIT 1`;
-/** src/mysql/accounts/users.ts writes this attribute last. */
+/**
+ * Counts the declared users that the server refused. The reconciler writes this attribute last
+ * (src/mysql/accounts/users.ts), so a count of 0 means that all users exist.
+ */
 const REFUSED_USERS =
   "SELECT JSON_LENGTH(ATTRIBUTE, '$.users.refused') FROM information_schema.USER_ATTRIBUTES" +
   ` WHERE USER = '${OPERATOR_USER}' AND HOST = '%'`;
 
-/** Milliseconds. A commit waits for the group. */
+/** The timeout of the agent's own statements. It is long because a commit waits for the group. */
 const STATEMENT_TIMEOUT = 60_000;
 const REQUEST = 'init-sql';
-/** --binary-mode turns off the client's commands, such as `system`, except for DELIMITER. */
+/**
+ * The options of the mysql client. --binary-mode disables client commands such as `system`, except for
+ * DELIMITER.
+ */
 const CLIENT_OPTIONS = [
   '--binary-mode',
   '--comments',
@@ -53,7 +65,7 @@ export function initSqlPort({ server, tools, folders, env }: Pod): InitSqlPort {
   const rows = (query: string) => server.inSession(undefined, (sql) => sql.rows(query), STATEMENT_TIMEOUT);
   const value = async (query: string) => Object.values((await rows(query))[0] ?? {})[0];
   const sizeOf = async (path: string) => (await stat(path).catch(unlessAbsent))?.size;
-  // scripts/member/init.sh makes it empty
+  // scripts/member/init.sh creates this marker as an empty file when it initializes a volume.
   const marker = join(folders.data, 'init-sql-due');
 
   return {
@@ -64,7 +76,7 @@ export function initSqlPort({ server, tools, folders, env }: Pod): InitSqlPort {
       return { when: when === 'never' || when === 'after-users' ? when : 'now', database };
     },
     async files() {
-      // the kubelet's own names begin with two dots
+      // Skip names that begin with two dots, which are the kubelet's own entries in the mount.
       const names = ((await readdir(folders.initSql).catch(unlessAbsent)) ?? []).sort();
       return [/^\.[^.]/, /^[^.]/].flatMap((kind) => names.filter((name) => kind.test(name)));
     },
@@ -84,6 +96,8 @@ export function initSqlPort({ server, tools, folders, env }: Pod): InitSqlPort {
     },
     markOld: () => rm(marker, { force: true }),
     async isRestored() {
+      // Legacy (data of 78f6dde): That release marked a restored volume with the file `restored`, so
+      // spec.initSql is skipped for that marker too.
       const marks = ['restore-done', 'restored'].map((name) =>
         stat(join(folders.data, name)).catch(unlessAbsent),
       );
@@ -101,7 +115,7 @@ export function initSqlPort({ server, tools, folders, env }: Pod): InitSqlPort {
 
     async record() {
       const exists = `SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = '${SCHEMA}' AND TABLE_NAME = '${TABLE}'`;
-      // even a CREATE that does nothing is a transaction
+      // Check for the table first, because even a CREATE ... IF NOT EXISTS that does nothing consumes a GTID.
       if (!(await value(exists))) await rows(CREATE_RECORD);
       const entries = await rows(`SELECT file, state, error FROM ${RECORD}`);
       return new Map(
@@ -124,7 +138,8 @@ export function initSqlPort({ server, tools, folders, env }: Pod): InitSqlPort {
         REQUEST,
         {
           tool: 'mysql',
-          // the client ends when this command fails
+          // If the file is already recorded, the INSERT in --init-command fails and the client exits without
+          // running it.
           args: [
             ...CLIENT_OPTIONS,
             `--init-command=${insert(file, 'started')}`,

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { chunksOf, statementsOf, unloggedLine } from './text.ts';
 
-/** Whole, and cut at every character. */
+/** Returns the text in two chunkings: as one chunk, and as one chunk for each character. */
 const cuts = (text: string): string[][] => [[text], [...text]];
 const LONG = 'x, '.repeat(50);
 

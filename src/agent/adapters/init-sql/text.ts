@@ -1,4 +1,7 @@
-/** The text of a file of spec.initSql, in chunks: it may unpack to far more than the agent's memory. Each character stands for a byte. */
+/**
+ * Reads a file of spec.initSql in chunks, because it may decompress to far more than the agent's memory.
+ * Chunks are latin1, so each character represents one byte.
+ */
 import { createReadStream } from 'node:fs';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
@@ -7,18 +10,26 @@ type Chunks = AsyncIterable<string> | Iterable<string>;
 
 export function chunksOf(path: string): AsyncIterable<string> {
   const file = createReadStream(path);
-  // the reader gets each error from the last stream
+  // The callback can ignore errors, because the pipeline also passes them to the reader of its last stream.
   const text = path.endsWith('.gz') ? pipeline(file, createGunzip(), () => undefined) : file;
   return text.setEncoding('latin1');
 }
 
 const UNLOGGED = /(sql_log_bin|gtid_purged)`?[ \t\r\v\f]*:?=/i;
-/** A comment, or rows. */
+/**
+ * Matches a line that holds a comment or row data, and is therefore not searched for variable assignments.
+ */
 const NO_SETTING = /^[ \t]*(--|#|insert|\()/i;
-/** Characters at each end of an unfinished line: enough for both patterns. */
+/**
+ * The number of characters kept at each end of a line that continues in the next chunk, which is enough to
+ * match both patterns above.
+ */
 const KEPT = 32;
 
-/** The number of the first line that takes writes out of the binary log. Reads to the end, so that a damaged file rejects. */
+/**
+ * Returns the number of the first line that sets sql_log_bin or gtid_purged, and so keeps writes out of the
+ * binary log. It always reads to the end, so that a corrupt file causes an error.
+ */
 export async function unloggedLine(chunks: Chunks): Promise<number | undefined> {
   let [number, unfinished] = [1, ''];
   let found: number | undefined;
@@ -39,7 +50,10 @@ function shortened(line: string): string {
   return text.length > 2 * KEPT ? `${text.slice(0, KEPT)}…${text.slice(-KEPT)}` : text;
 }
 
-/** As `mysql < file` reads them: --binary-mode would keep the CR of each CRLF. A file with NUL is binary, and stays as it is. */
+/**
+ * Yields a file's bytes with CRLF converted to LF, as `mysql < file` does; --binary-mode would keep the CR. A
+ * file that contains NUL is binary and is passed unchanged.
+ */
 export async function* statementsOf(read: () => Chunks): AsyncGenerator<Buffer> {
   const isBinary = await hasNul(read());
   let held = '';

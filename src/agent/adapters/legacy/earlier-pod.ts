@@ -30,7 +30,7 @@ export function transactionLimitPort(pod: Pod): TransactionLimitPort {
       return Number(output.toString()) || undefined;
     },
     async memoryUse() {
-      // before 8.0.16 the cache has no variable
+      // Before MySQL 8.0.16, there is no variable for the size of the message cache.
       const [row] = await server.rows(
         `SELECT @@global.${LIMIT} AS bytes, 0 /*!80016 + @@global.${CACHE} */ AS cache,` +
           ' SUM(POOL_SIZE - FREE_BUFFERS) * @@innodb_page_size AS pool FROM information_schema.INNODB_BUFFER_POOL_STATS',
@@ -50,7 +50,8 @@ export function transactionLimitPort(pod: Pod): TransactionLimitPort {
 }
 
 export const awaitingRestartPort = ({ server, folders: { run } }: Pod): AwaitingRestartPort => ({
-  // every release sizes the cache under a memory limit
+  // Every release sets the message cache size if the pod has a memory limit, so that option shows that there
+  // is a limit.
   MemorySettings: async () => sets(run, 'my.cnf', CACHE) && !sets(run, 'my.cnf', LIMIT),
   AdminInterface: async () =>
     !sets(run, 'my.cnf', 'admin_address') && (await server.value('SELECT 0 /*!80027 + 1 */')) === '1',

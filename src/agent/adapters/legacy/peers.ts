@@ -16,9 +16,12 @@ import { peerLogin, readPeers } from '../peer.ts';
 import type { Pod } from '../pod.ts';
 import { HAS_ZONES } from '../time-zones.ts';
 
-/** Milliseconds for a login or a quick statement, and for one that may wait for a lock. */
+/** The timeouts of a login or a quick statement, and of a statement that may wait for a lock. */
 const [TIMEOUT, LOCK_TIMEOUT] = [10_000, 90_000];
-/** Bytes. All zones have 1.6 MB, and a string of that size would grow the heap for good. */
+/**
+ * The size of each batch of time zone statements. All zones take 1.6 MB, and a single string of that size
+ * would grow the heap permanently.
+ */
 const BATCH = 32 * 1024;
 
 const ZONES_LOCK = "'mysql_operator.time_zones'";
@@ -26,7 +29,10 @@ const TRUSTS = '@@global.log_bin_trust_function_creators';
 const onSecondary = (statement: string): string => onlyIf(`NOT ${IS_PRIMARY}`, statement);
 const PROTECT = `SET ${lockTimeoutFor('restoreReadOnly')}; ${onSecondary('SET GLOBAL super_read_only = ON')}`;
 
-/** Whole statements, each of which ends its line. */
+/**
+ * Splits SQL into batches of whole statements, of about `size` bytes each. Every statement must end at a line
+ * break.
+ */
 export function* batchesOf(statements: Buffer, size: number): Generator<string> {
   for (let start = 0; start < statements.length; ) {
     const found = statements.indexOf(';\n', start + size);
@@ -59,7 +65,8 @@ export function peersPort({ server, tools, folders }: Pod): PeersPort {
       const { exitCode, output } = await tools.run('zones', { tool: 'zones' }, signal);
       if (exitCode !== 0) return false;
       await on(peer, signal, async (sql) => {
-        // the agents of other members do the same at the same time
+        // Take a lock, because the agents of other members may load the zones into this peer at the same
+        // time.
         await sql.results(`SET wait_timeout = 30; DO ${getLock(ZONES_LOCK, 60)}`, LOCK_TIMEOUT);
         await sql.results(onSecondary('SET GLOBAL super_read_only = OFF'), LOCK_TIMEOUT);
         for (const batch of batchesOf(output, BATCH)) await sql.results(batch, LOCK_TIMEOUT);

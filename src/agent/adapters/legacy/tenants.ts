@@ -26,7 +26,7 @@ const lockStatements = (group: string, users: readonly string[]): string[] => [
   'SET GLOBAL super_read_only = OFF',
   onlyIf(isFollowing(group), lockTenants(users)),
   `SET ${lockTimeoutFor('restoreReadOnly')}`,
-  // a promotion may have lifted read_only meanwhile
+  // Restore super_read_only only if read_only is still on, because a promotion may have lifted it meanwhile.
   'SET GLOBAL super_read_only = @@global.read_only',
 ];
 
@@ -37,7 +37,8 @@ export const tenantsPort = ({ server, tools, folders }: Pod): TenantsPort => ({
   async lock(group, users) {
     if ((await server.inSession(undefined, (sql) => sql.value(BACKUP_LOCKS))) !== '0')
       throw new Error('the accounts of MysqlDatabases cannot be locked during a backup');
-    // the client outlives the agent and goes on after an error, so it always comes to the last statement
+    // The mysql client outlives the agent and continues after an error (--force), so it always reaches the
+    // statement that restores super_read_only.
     const { exitCode, errors } = await tools.run('lock-tenants', {
       tool: 'mysql',
       args: ['--force'],
@@ -47,7 +48,8 @@ export const tenantsPort = ({ server, tools, folders }: Pod): TenantsPort => ({
   },
   endSessions: (group) =>
     server.inSession(undefined, async (sql) => {
-      // the sessions first, so that none is newer than what it is judged by
+      // List the sessions before the locked accounts, so that a session opened after an account was unlocked
+      // is never killed.
       const sessions = await sql.rows(USER_SESSIONS);
       const locked = new Set(await readTenants(sql, `account_locked = 'Y' AND ${isFollowing(group)}`));
       for (const { id, user } of sessions)

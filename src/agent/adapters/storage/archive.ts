@@ -1,4 +1,4 @@
-/** How the agent calls the archiver. */
+/** Calls the binlog archiver over HTTP, and reads the settings for those calls. */
 import type { ArchivePort, ArchiveTiming } from '../../tasks/storage/archive.ts';
 import { ARCHIVE_TIMING } from '../../tasks/storage/archive.ts';
 import { readLine } from '../files.ts';

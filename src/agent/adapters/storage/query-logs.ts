@@ -1,4 +1,4 @@
-/** The files of the slow and the general log, and the statements that rotate them. */
+/** Finds, measures and rotates the files of the slow query log and the general query log. */
 import { rename, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { LOG_TABLES, QUERY_LOGS, rotatedName } from '../../../mysql/config/query-logs.ts';
@@ -33,7 +33,7 @@ export function queryLogsPort({ server, folders }: Pod): QueryLogsPort {
         (error: NodeJS.ErrnoException) => (error.code === 'ENOENT' ? undefined : Promise.reject(error)),
       ),
     rotate: (file) => rename(file, rotatedName(file)),
-    // a logged FLUSH would be an errant transaction on a secondary
+    // A FLUSH that reached the binary log would be an errant transaction on a secondary.
     reopen: (name) => run(`FLUSH NO_WRITE_TO_BINLOG ${name === 'general_log' ? 'GENERAL' : 'SLOW'} LOGS`),
     logToFiles: () => run("SET GLOBAL log_output = 'FILE'"),
   };

@@ -1,4 +1,4 @@
-/** How the agent measures its volume and purges binary logs. What may wait in the server gets a session of its own. */
+/** Measures the data volume and purges binary logs. Statements that may block run in separate sessions. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { BINLOG_READERS } from '../../../mysql/sessions/filters.ts';
@@ -10,10 +10,13 @@ import type { Pod } from '../pod.ts';
 import { ensureReserve, exists, fileSystemOf, logName, logsIn, sizeOfFilesIn } from '../volume.ts';
 import { hasArchive } from './archive.ts';
 
-/** ER_WARN_PURGE_LOG_IN_USE */
+/** ER_WARN_PURGE_LOG_IN_USE, the warning that a binary log was not purged because a session is reading it. */
 const LOG_IN_USE = '1867';
 
-/** Not information_schema.PROCESSLIST: its temporary table needs room on the volume. */
+/**
+ * SQL columns that show whether a purge is already running and whether another member is recovering. They
+ * avoid information_schema.PROCESSLIST, whose temporary table needs space on the volume.
+ */
 const OBSTACLES =
   "EXISTS (SELECT 1 FROM performance_schema.threads WHERE PROCESSLIST_INFO LIKE 'PURGE %') AS purging," +
   " EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'RECOVERING' AND MEMBER_ID <> @@server_uuid) AS joiner";

@@ -1,4 +1,7 @@
-/** How the agent dates a member's full-text indexes. INNODB_INDEXES would name them exactly, but loads every table into memory. */
+/**
+ * Finds the full-text indexes that predate a member's last crash recovery or clone, by their tablespace ids.
+ * INNODB_INDEXES would identify them exactly, but it loads every table into memory.
+ */
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { FULL_TEXT_INDEXES } from '../../../mysql/full-text/listing.ts';
@@ -10,17 +13,21 @@ import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { FullTextPort } from '../../tasks/tables/full-text.ts';
 import type { Pod } from '../pod.ts';
 
-/** "Starting XA crash recovery" */
+/** The error log code of "Starting XA crash recovery". */
 const CRASH_RECOVERY = "'MY-010229'";
 const RECOVERED_AT = `SELECT GREATEST(
   (SELECT IFNULL(UNIX_TIMESTAMP(MAX(LOGGED)), 0) FROM performance_schema.error_log WHERE ERROR_CODE = ${CRASH_RECOVERY}),
   (SELECT IFNULL(UNIX_TIMESTAMP(MAX(END_TIME)), 0) FROM performance_schema.clone_status))`;
 
-/** How the name of an index's first tablespace goes on after that of its database, as a pattern for LIKE. */
+/** A LIKE pattern for the name of a full-text index's first tablespace, without the leading database name. */
 const INDEX_SPACE = `/fts_${'_'.repeat(16)}_${'_'.repeat(16)}_index_1`;
 const MOST_TABLES = 5;
 
-/** In the format of src/mysql/protocol/full-text.ts. The tables with the keys in `first` lead the list. */
+/**
+ * Returns a query for the tables with full-text indexes, in databases where such an index has a tablespace id
+ * up to `lastSpace`. The tables in `first` are listed first. The result has the format of
+ * src/mysql/protocol/full-text.ts.
+ */
 const tablesUpTo = (lastSpace: number, first: readonly string[]): string =>
   `SELECT CONCAT(COUNT(*), ' ', SUBSTRING_INDEX(GROUP_CONCAT(db, '.', name
     ORDER BY FIND_IN_SET(CONCAT(db, '.', name), ${quoteText(first.join())}) = 0, db, name), ',', ${MOST_TABLES}))
@@ -47,7 +54,8 @@ export function fullTextPort({ server, folders }: Pod): FullTextPort {
     },
     noted: () => readFile(file, 'utf8').then(recovery.read, () => undefined),
     async note(noted) {
-      // The restore's errors are outdated once all is rebuilt, or after another recovery.
+      // The restore's reasons for skipping a rebuild are obsolete once all indexes are rebuilt, or after
+      // another recovery.
       await rm(skippedFile, { force: true });
       await writeFile(file, recovery.write(noted));
     },

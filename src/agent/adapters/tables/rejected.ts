@@ -1,11 +1,14 @@
-/** How the agent finds rejected writes in the error log. */
+/** Searches the error log for writes that Group Replication has rejected. */
 import { faultyTablesIn } from '../../../mysql/protocol/tables.ts';
 import { REJECTED_TICKS, type RejectedPort } from '../../tasks/tables/rejected.ts';
 import type { Pod } from '../pod.ts';
 
-/** "Table %s does not use the InnoDB storage engine", "Table %s does not have any PRIMARY KEY". Neither names the database. */
+/**
+ * The error log codes of "Table %s does not use the InnoDB storage engine" and "Table %s does not have any
+ * PRIMARY KEY". Neither message names the database.
+ */
 const [NOT_INNODB, NO_KEY] = ["'MY-011541'", "'MY-011542'"];
-/** "Transaction of size %llu exceeds specified limit" */
+/** The error log code of "Transaction of size %llu exceeds specified limit". */
 const TOO_LARGE = "'MY-011608'";
 
 const TABLE =

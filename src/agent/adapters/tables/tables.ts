@@ -1,4 +1,7 @@
-/** How the agent notices DDL, and scans the table definitions. The server does the work: only the results come here. */
+/**
+ * Reads the DDL counters and scans the table definitions. The server aggregates the definitions, so the agent
+ * receives only a summary.
+ */
 
 import { toHex } from '../../../mysql/protocol/hex.ts';
 import { definitions, incompatible } from '../../../mysql/protocol/tables.ts';
@@ -9,7 +12,7 @@ import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { Scan, TablesPort } from '../../tasks/tables/scanner.ts';
 import type { Pod } from '../pod.ts';
 
-/** Milliseconds. A million tables take minutes. */
+/** The timeout of a scan of the table definitions. A million tables take minutes. */
 const SCAN_TIMEOUT = 3_600_000;
 
 const EXECUTED = 'SELECT @@global.gtid_executed AS executed';
@@ -21,18 +24,28 @@ const DDL_RUNS =
   "SELECT 1 FROM performance_schema.metadata_locks WHERE OBJECT_TYPE = 'SCHEMA' OR OBJECT_TYPE <> 'USER LEVEL LOCK' AND LOCK_STATUS = 'PENDING' LIMIT 1";
 
 const USER_TABLES = `CAST(TABLE_SCHEMA AS BINARY) NOT IN (${SYSTEM_SCHEMAS.map(quoteText)})`;
-/** Only what all versions spell alike. Pods of two releases compare their digests: another formula needs another name than `table_digest`. */
+/**
+ * An SQL expression that hashes a column's definition, using only attributes that all MySQL versions show
+ * identically. Digests from pods of different releases are compared, so a changed formula must be published
+ * under a name other than `table_digest`.
+ */
 const COLUMN_HASH = `CAST(CONV(LEFT(SHA2(CONCAT_WS(' ', HEX(TABLE_SCHEMA), HEX(TABLE_NAME), HEX(COLUMN_NAME), HEX(IS_NULLABLE), COLUMN_KEY = 'PRI',
   COLUMN_TYPE LIKE '% unsigned%', ORDINAL_POSITION,
   HEX(IF(DATA_TYPE IN ('char', 'varchar', 'binary', 'varbinary', 'decimal'), COLUMN_TYPE, DATA_TYPE))), 256), 15), 16, 10) AS UNSIGNED)`;
-/** A row for each table. PRI also marks a unique key that serves as the primary key. A join of these two views can take quadratic time. */
+/**
+ * Selects each table's hash and the reason, if any, why Group Replication rejects writes to it. PRI also
+ * marks a unique key that serves as the primary key. The query uses a UNION because a join of the two views
+ * can take quadratic time.
+ */
 const BY_TABLE = `SELECT HEX(db) AS db, HEX(name) AS name, MAX(hash) AS hash, IF(MAX(innodb), IF(MAX(keyed), NULL, 'key'), 'engine') AS fault FROM (
     SELECT CAST(TABLE_SCHEMA AS BINARY) AS db, CAST(TABLE_NAME AS BINARY) AS name, BIT_XOR(${COLUMN_HASH}) AS hash, MAX(COLUMN_KEY = 'PRI') AS keyed,
       NULL AS innodb FROM information_schema.COLUMNS WHERE ${USER_TABLES} GROUP BY 1, 2
     UNION ALL SELECT CAST(TABLE_SCHEMA AS BINARY), CAST(TABLE_NAME AS BINARY), NULL, NULL, ENGINE = 'InnoDB'
       FROM information_schema.TABLES WHERE ${USER_TABLES} AND TABLE_TYPE = 'BASE TABLE'
   ) AS parts GROUP BY parts.db, parts.name HAVING MAX(innodb) IS NOT NULL`;
-/** The first two columns are in the formats of src/mysql/protocol/tables.ts. */
+/**
+ * Aggregates all tables into one row. The first two columns have the formats of src/mysql/protocol/tables.ts.
+ */
 const SUMMARY = `SELECT
     CONCAT_WS(' ', IFNULL(SUM(total), 0), IF(COUNT(*) BETWEEN 1 AND 50, GROUP_CONCAT(db, ':', total, ':', HEX(hash) ORDER BY db), '-'), HEX(BIT_XOR(hash))) AS definitions,
     CONCAT_WS(' ', IFNULL(SUM(faults), 0), SUBSTRING_INDEX(GROUP_CONCAT(faulty ORDER BY db), ',', 5)) AS incompatible,

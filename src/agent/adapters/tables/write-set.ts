@@ -1,4 +1,7 @@
-/** How the agent finds error 3231 in performance_schema. */
+/**
+ * Searches performance_schema for error 3231, which means that a transaction's write set exceeded the size
+ * limit.
+ */
 import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { WriteSetPort } from '../../tasks/tables/write-set.ts';
 import type { Pod } from '../pod.ts';
@@ -13,7 +16,11 @@ const WRITES = ['insert', 'insert_select', 'replace', 'replace_select', 'load', 
 const FAILED_WRITES = `SELECT SUM(SUM_ERRORS) FROM performance_schema.events_statements_summary_global_by_event_name
   WHERE EVENT_NAME IN (${WRITES.map(quoteText)})`;
 
-/** Small members do not count this error (scripts/lib/memory.sh), so there only an open session shows it. */
+/**
+ * Returns a query for a value that identifies the latest error 3231 within the last `seconds`. Members with
+ * little memory do not count this error (scripts/lib/memory.sh), so the query falls back to the statement
+ * history of open sessions.
+ */
 const exceededWithin = (seconds: number): string =>
   `SELECT IFNULL(
     (SELECT IF(LAST_SEEN >= NOW() - INTERVAL ${seconds} SECOND, SUM_ERROR_RAISED, '')

@@ -1,4 +1,7 @@
-/** Compares the members' rows and accounts. Also on its own server it logs in as the operator, whose sessions keep no Mysql awake. */
+/**
+ * Compares the members' rows and accounts. The agent logs in as the operator even on its own server, because
+ * that account's sessions do not keep a Mysql from sleeping.
+ */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type AccountOutcome, compareAccounts } from '../../../mysql/checksum/accounts.ts';
@@ -13,12 +16,14 @@ import { readLine } from '../files.ts';
 import { peerLogin } from '../peer.ts';
 import type { Pod } from '../pod.ts';
 
-/** Milliseconds. */
+/** The timeout of the login to each member. */
 const LOGIN_TIMEOUT = 10_000;
-/** The share of the time in which one session reads on each member. */
+/**
+ * The fraction of time that the comparison's session on each member spends reading. It pauses for the rest.
+ */
 const LOAD = 0.25;
 const MOST_NAMED = 5;
-/** The names of more would not fit into the agent's heap. */
+/** The maximum number of tables to compare. The names of more tables would not fit into the agent's heap. */
 const MOST_TABLES = 20_000;
 
 const MEMBERS =
@@ -36,7 +41,10 @@ async function findMembers(sql: Sql, uuids: readonly string[]): Promise<Row[]> {
   return found;
 }
 
-/** `copies`: the server_uuid of each, by the name that it has in the comparison. */
+/**
+ * Summarizes the differing tables and accounts by member. `copies` maps each server's name in the comparison
+ * to its server_uuid.
+ */
 export function verdictOf(
   { others }: Comparison,
   copies: ReadonlyMap<string, string>,
@@ -82,7 +90,8 @@ export const comparingPort = ({ server, folders, pod }: Pod): ComparingPort => (
       const [original, ...copies] = servers.keys();
       if (!original) throw new Error('the request names no member');
       const clock = { now: () => performance.now(), sleep: (pause: number) => sleep(pause, 0, { signal }) };
-      // a clone has no rows of MEMORY tables, so no rebuild would end such a difference
+      // Skip the rows of MEMORY tables. A clone does not copy them, so rebuilding a member could never remove
+      // such a difference.
       const comparison = await compareServers({
         original,
         copies,

@@ -1,3 +1,5 @@
+/** Lists the server's MEMORY tables and checks which of them have rows. */
+
 import { quoteTable, shownTable } from '../../../mysql/sql/catalog.ts';
 import { serverError } from '../../../mysql/sql/failure.ts';
 import type { Sql } from '../../../mysql/sql/queryable.ts';
@@ -16,7 +18,10 @@ export async function readMemoryTables(sql: Sql): Promise<MemoryTable[]> {
   return tables;
 }
 
-/** The read logs no TRUNCATE, because of scripts/lib/memory-tables.sh. */
+/**
+ * Returns true if a MEMORY table has rows or cannot be read. The first read after a start would normally
+ * write a TRUNCATE to the binary log, but scripts/lib/memory-tables.sh prevents that.
+ */
 async function mayHaveRows(sql: Sql, table: string): Promise<boolean> {
   try {
     const rows = await sql.rows(`SELECT /*+ MAX_EXECUTION_TIME(${LOCK_WAIT_MS}) */ 1 FROM ${table} LIMIT 1`);

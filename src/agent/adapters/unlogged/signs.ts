@@ -1,4 +1,4 @@
-/** How the agent reads the signs of unlogged writes, and where it keeps them. */
+/** Reads the evidence of unlogged writes from the server, and stores it on the volume. */
 import { statSync } from 'node:fs';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import { readMemoryTables } from './memory-rows.ts';
 import type { StatementCount } from './statement-count.ts';
 
 export function signsPort({ server, folders }: Pod, count: StatementCount): SignsPort {
-  // beside the data directory, which a clone replaces
+  // The file is outside the data directory, because a clone replaces that directory.
   const file = join(folders.volume, '.unlogged-writes');
   return {
     statementCount: () => count.value,
@@ -33,7 +33,7 @@ export function signsPort({ server, folders }: Pod, count: StatementCount): Sign
     memoryTables: (signal) => server.inSession(signal, readMemoryTables),
     async loadMarks() {
       try {
-        // what a crash of the node has left of the file was a sign, too
+        // A file that a node crash has corrupted once held evidence, so it counts as evidence itself.
         return agentSigns.read(await readFile(file, 'utf8'))?.marks ?? { uncounted: 'unreadable' };
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code === 'ENOENT') return {};

@@ -5,9 +5,12 @@ import type { Context, Task } from '../task.ts';
 import type { Rotation } from './rotation.ts';
 
 export interface RootPort {
-  /** Goes up with each statement that changes an account, when it begins. */
+  /** Returns the number of account management statements so far. A statement is counted when it begins. */
   accountStatements(): Promise<number>;
-  /** Rejects when the server gives no answer about the password. */
+  /**
+   * Tries to log in as root. Rejects if the attempt fails in a way that does not show whether the password is
+   * right.
+   */
   tryRoot(signal: AbortSignal): Promise<RootLogin>;
 }
 
@@ -19,7 +22,8 @@ export function checkingRoot(
   const login = new Background();
   const last = context.remembered<RootLogin>('root');
   let [seen, tried] = ['', ''];
-  // or the warning would be gone until a new agent has tried
+  // Publish a remembered failure at once. Otherwise the warning would disappear until this new agent has
+  // tried the login.
   if (last.get() !== 'ok') context.publish('root', last.get());
 
   async function tryRoot(signal: AbortSignal): Promise<void> {
@@ -32,7 +36,8 @@ export function checkingRoot(
     if (state !== 'ONLINE' || !isFull || login.isRunning || rotation.isRunning) return;
     if (login.take()?.ok === false) tried = '';
     const current = `${connection} ${rotation.attempted} ${await port.accountStatements()}`;
-    // the effect of a statement may show only in the next check
+    // Try the login only after the counter is stable for one check, because a counted statement may not have
+    // taken effect yet.
     if (current !== seen) seen = current;
     else if (current !== tried) {
       tried = current;

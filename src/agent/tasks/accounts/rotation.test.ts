@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { DOWN, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
 import { Rotation, type RotationPort } from './rotation.ts';
 
-/** Its server has started with the Secret `a`. */
+/** Creates a member whose server has started with the Secret `a`. */
 function aMember() {
   const member = {
     secret: 'a',
@@ -38,7 +38,7 @@ test('a changed Secret is applied once, and the operator is notified', async () 
 test('a new agent sets no accounts that the server has already', async () => {
   const { run, mount, attempts } = aMember();
   await run.ticks(5, SECONDARY);
-  // another key of the Secret has changed
+  // The Secret is mounted again with the same passwords, as when another of its keys changes.
   mount('a');
   run.restart();
   await run.ticks(5, SECONDARY);

@@ -1,29 +1,39 @@
-/** Sets this member's own accounts again when the Secret has changed. Only for a running server: each start takes the Secret as it is then. */
+/**
+ * Updates the passwords of this member's system accounts when the Secret changes. Only a running server needs
+ * this, because each start applies the current Secret.
+ */
 
 import { messageOf } from '../../../util/message-of.ts';
 import { Background } from '../background.ts';
 import { type Context, doubled, type Remembered, type Task, type Tick } from '../task.ts';
 
 export interface RotationPort {
-  /** A digest of the passwords of this member's own accounts. */
+  /** Returns a digest of the system accounts' passwords in the mounted Secret. */
   secret(): string;
-  /** `id` is another after each start. `hasSecret`: the mounted Secret is older than the start, so the server has taken it. */
+  /**
+   * Describes the server's last start. `id` changes with each start. `hasSecret` is true if the mounted
+   * Secret is older than the start, so that the server has already applied it.
+   */
   lastStart(): { readonly id: number; readonly hasSecret: boolean };
   /**
-   * A secondary is without super_read_only for a moment. It gets that back even if the agent dies. `locked`: a backup holds its lock, and nothing was
-   * done. Rejects when the Secret is incomplete or the server refuses a part of it.
+   * Applies the Secret's passwords. On a secondary this lifts super_read_only briefly, and restores it even
+   * if the agent dies. Returns `locked`, without a change, while a backup holds its lock. Rejects if the
+   * Secret is incomplete or the server refuses a part of it.
    */
   setAccounts(signal: AbortSignal): Promise<'set' | 'locked'>;
 }
 
-/** The Secret that the server has since that start. Without one, nobody knows. */
+/**
+ * Records which Secret, by its digest, has been applied since the server start `start`. `secret` is absent if
+ * that is unknown.
+ */
 interface Applied {
   readonly start: number;
   readonly secret?: string;
 }
 
 export class Rotation {
-  /** The Secret that was last tried. */
+  /** The digest of the Secret that the agent last tried to apply. */
   attempted: string | undefined;
   readonly #context: Context;
   readonly #port: RotationPort;
@@ -48,7 +58,8 @@ export class Rotation {
     const secret = this.#port.secret();
     const { start, secret: applied } = this.#appliedTo(tick, secret);
     if (secret === applied) return;
-    // a password that the server refuses is tried less and less often, because each time a secondary is writable for a moment
+    // A refused Secret is retried with backoff, because each attempt briefly lifts super_read_only on a
+    // secondary. A changed Secret is tried at once.
     if (secret !== this.attempted) this.#resetBackoff();
     if (tick.now < this.#retryAt) return;
     [this.attempted, this.#retryAt, this.#backoff] = [
@@ -56,7 +67,8 @@ export class Rotation {
       tick.now + this.#backoff,
       doubled(this.#backoff),
     ];
-    // A Secret that is refused in part has still changed some accounts. Forget the old one, so that its return counts as a change
+    // A partly refused Secret still changes some accounts. Forget the old digest, so that reverting to the
+    // old Secret counts as a change.
     this.#applied.set({ start });
     this.#work.start((signal) => this.#rotate({ start, secret }, signal));
   };
@@ -67,7 +79,8 @@ export class Rotation {
     this.#connection = connection;
     const { id: start, hasSecret } = this.#port.lastStart();
     if (known?.start === start) return known;
-    // a start ends at a password that is refused, so that one is still due
+    // The startup SQL also stops at a refused password, so a Secret that failed before the restart is still
+    // not applied.
     const isDue = secret === this.attempted && secret !== known?.secret;
     const applied = hasSecret && !isDue ? { start, secret } : { start };
     this.#applied.set(applied);
@@ -82,7 +95,7 @@ export class Rotation {
       if (outcome === 'locked') return;
       this.#applied.set(applied);
       log('accounts set again: the Secret has changed');
-      // the operator was locked out until now
+      // Notify the reconciler, which could not log in with the new password until now.
       notify();
     } catch (error) {
       log(`accounts not set: ${messageOf(error)}`);

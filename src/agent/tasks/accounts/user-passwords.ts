@@ -1,16 +1,21 @@
 /**
- * Acts on the mounted passwords of spec.users. The operator sets a new one, on the primary alone, when it is notified.
+ * Watches the mounted passwords of spec.users, and warms the server's authentication cache. When a password
+ * changes, the primary's agent notifies the reconciler, which sets it.
  *
- * A client without TLS gets in only with a password that somebody has used over TLS or the socket before (caching_sha2_password). The server forgets
- * that when it stops, when the password changes, and at FLUSH PRIVILEGES. So each member logs in once itself, long before it becomes the primary.
+ * With caching_sha2_password, a client without TLS can log in only after its password has been used over TLS
+ * or the socket. The server clears that cache on a restart, a password change or FLUSH PRIVILEGES. So each
+ * member's agent logs in once with every password, long before the member becomes the primary.
  */
 import { Background } from '../background.ts';
 import type { Context, Task } from '../task.ts';
 
 export interface UserPasswordsPort {
-  /** By the user's name. */
+  /** Returns the mounted passwords by user name. */
   passwords(): ReadonlyMap<string, string>;
-  /** Changes when the server may have dropped a password from its cache. */
+  /**
+   * Returns a value that changes whenever the server may have dropped a password from its authentication
+   * cache.
+   */
   cacheStamp(): Promise<string>;
   logIn(user: string, password: string, signal: AbortSignal): Promise<void>;
 }
@@ -18,11 +23,14 @@ export interface UserPasswordsPort {
 export function watchingUserPasswords({ notify }: Context, port: UserPasswordsPort): Task {
   const logins = new Background();
   let current: ReadonlyMap<string, string> | undefined;
-  /** These still hold: the server keeps two. They are stored nowhere else, so a new agent does not know them. */
+  /**
+   * Each user's previous password, which remains valid because the server keeps two. These are held only in
+   * memory, so a new agent does not know them.
+   */
   const former = new Map<string, string>();
   let warmed: string | undefined;
 
-  /** Returns whether they have changed. */
+  /** Stores the current passwords, and returns whether they have changed. */
   function update(next: ReadonlyMap<string, string>): boolean {
     const before = current ?? next;
     current = next;
@@ -37,7 +45,7 @@ export function watchingUserPasswords({ notify }: Context, port: UserPasswordsPo
   }
 
   async function warm(passwords: ReadonlyMap<string, string>, signal: AbortSignal): Promise<void> {
-    // the account may not exist yet, or not have this password
+    // Failed logins are ignored, because the account may not exist yet or may not have this password.
     for (const [user, password] of [...former, ...passwords])
       if (password) await port.logIn(user, password, signal).catch(() => undefined);
   }

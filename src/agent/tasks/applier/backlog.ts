@@ -1,6 +1,7 @@
 /**
- * A member's lag is the time for which its oldest unapplied transaction has been waiting. Commit timestamps
- * would need the nodes' clocks to agree, are the source's on a follower, and do not exist in 5.7.
+ * Tracks when unapplied transactions arrived. A member's lag is the time for which the oldest one has been
+ * waiting. Commit timestamps are not used: they need synchronized clocks, come from the source on a follower,
+ * and do not exist in MySQL 5.7.
  */
 import type { Backlog } from './port.ts';
 
@@ -12,10 +13,14 @@ export interface Arrival {
 
 const MOST_ARRIVALS = 256;
 
-/** Those that are not applied yet, the oldest first. */
+/**
+ * Updates the list of arrivals from the current backlog, and returns those that are not fully applied, oldest
+ * first.
+ */
 export function stillWaiting(before: readonly Arrival[], backlog: Backlog, now: number): readonly Arrival[] {
   const received = backlog.applied + backlog.pending;
-  // certification may drop what was counted in its queue
+  // The received count can fall, because certification may reject transactions that were counted in its
+  // queue.
   const waiting = before
     .map(({ at, count }) => ({ at, count: Math.min(count, received) }))
     .filter(({ count }) => count > backlog.applied);
@@ -23,7 +28,10 @@ export function stillWaiting(before: readonly Arrival[], backlog: Backlog, now: 
   return waiting.length > MOST_ARRIVALS ? merged(waiting) : waiting;
 }
 
-/** Joins the two neighbours that span the least time. That can overstate the lag, but never hide it. */
+/**
+ * Shortens the list by merging the two adjacent arrivals that span the least time. This can overstate the
+ * lag, but never understate it.
+ */
 function merged(all: readonly Arrival[]): readonly Arrival[] {
   const spans = all.map(({ at }, index) => (all[index + 2]?.at ?? Number.POSITIVE_INFINITY) - at);
   const index = spans.indexOf(Math.min(...spans));

@@ -1,19 +1,20 @@
-/** Ends the sessions that an applier waits for, the operator's own included. */
+/** Kills the sessions whose locks block a replication applier, including the operator's own sessions. */
 
 import type { EndedBlockers } from '../../../mysql/protocol/applier.ts';
 import type { LockWait } from '../../../mysql/sessions/lock-waits.ts';
 import type { Context, Remembered } from '../task.ts';
 import type { ApplierPort } from './port.ts';
 
-/** However far behind a secondary is, an ordinary query gets this long to finish. */
+/** The minimum time that a blocking query gets to finish, however far behind the secondary is. */
 const LEAST_WAIT_MS = 1_000;
 /**
- * An ended clone starts from nothing, so recurring DDL could end each attempt. After one, the applier waits
- * for clones, until none has blocked it for so long. Two days cover a daily backup.
+ * After one clone has been killed, clones are exempt until none has blocked the applier for this long. A
+ * killed clone starts from scratch, so recurring DDL could otherwise kill every attempt. Two days cover a
+ * daily backup.
  */
 const SPARE_CLONES_MS = 48 * 3_600_000;
 const MOST_NAMED = 3;
-/** The operator may read them only after several more. */
+/** The number of records of killed sessions to publish, since several can arise between two reconciles. */
 const MOST_REMEMBERED = 5;
 
 function describe(all: readonly LockWait[]): string {
@@ -24,16 +25,19 @@ function describe(all: readonly LockWait[]): string {
 }
 
 interface Blocker extends LockWait {
-  /** By `Clock.now`. */
+  /** When the session was first seen blocking the applier, by `Clock.now`. */
   readonly since: number;
-  /** It keeps its locks until it has rolled back. */
+  /** True if the session has been killed. It still holds its locks until it has rolled back. */
   isKilled: boolean;
 }
 
 export class Blockers {
   readonly #context: Context;
   readonly #port: ApplierPort;
-  /** By `Clock.date`. */
+  /**
+   * When a clone was last killed, or last blocked the applier while exempt from being killed, by
+   * `Clock.date`.
+   */
   readonly #cloneBlockedAt: Remembered<number>;
   #known = new Map<number, Blocker>();
 
@@ -42,7 +46,7 @@ export class Blockers {
     this.#cloneBlockedAt = context.remembered('clone-blocked');
   }
 
-  /** Empty: the last check found none. */
+  /** Describes the sessions that block the applier. Empty if the last check found none. */
   get description(): string {
     return describe([...this.#known.values()]);
   }
@@ -52,9 +56,10 @@ export class Blockers {
   }
 
   /**
-   * The grace period counts from the arrival of the transaction that waits, as on a PostgreSQL standby. If it
-   * began anew for each session, a pool that reconnects would delay each statement of a migration by it.
-   * `lagMs` is infinite at a follower's cutover.
+   * Kills the blocking sessions whose grace period is over, or all of them on a newly elected primary. The
+   * period counts from the arrival of the waiting transaction, as on a PostgreSQL standby. If it restarted
+   * for each session, a reconnecting pool would delay every statement of a migration by a full period.
+   * `lagMs` is infinite during a follower's cutover.
    */
   async endOverdue(now: number, lagMs: number, isElected: boolean): Promise<void> {
     const found = (await this.#port.blockers()).toSorted((one, other) => one.holder - other.holder);

@@ -1,11 +1,17 @@
-/** Judges a secondary's lag so that neither the status nor the read Service flaps. */
+/**
+ * Rounds a secondary's lag to steps and adds hysteresis, so that neither the status nor the read Service
+ * flaps.
+ */
 import type { Lag } from '../../../mysql/protocol/applier.ts';
 
 const HOUR_SECONDS = 3_600;
 const STEPS_SECONDS = [5, 10, 30, 60, 120, 300, 600, 1_800];
-/** A lower step is told only once it has lasted so long. */
+/** How long the lag must stay below the published step before a lower step is published. */
 const LOWER_AFTER_MS = 5_000;
-/** A lagging member serves again after so long within half the bound. A shorter bound shortens it. */
+/**
+ * How long a lagging member must stay within half of maxLagSeconds before it serves reads again. If
+ * maxLagSeconds is shorter, that is used instead.
+ */
 const RECOVERY_SECONDS = 30;
 
 const stepOf = (seconds: number): number =>
@@ -15,7 +21,10 @@ const stepOf = (seconds: number): number =>
 
 export interface Verdict {
   readonly lag: Lag;
-  /** When the lag last reached `lag.seconds`, and when it was last above half the bound, in milliseconds. */
+  /**
+   * When the lag last reached `lag.seconds`, in milliseconds. `highAt` is when it last exceeded half of
+   * maxLagSeconds.
+   */
   readonly stepAt: number;
   readonly highAt: number;
 }

@@ -1,24 +1,32 @@
+/** Defines the operations that the applier task needs from the server. */
+
 import type { ReplicationSettings } from '../../../mysql/protocol/applier.ts';
 import type { LockWait } from '../../../mysql/sessions/lock-waits.ts';
 
-/** Counts of transactions. */
+/** The numbers of transactions that a member has applied and has yet to apply. */
 export interface Backlog {
   readonly applied: number;
-  /** Received from the group, and not applied yet. */
+  /** The number of transactions that were received from the group and are not applied yet. */
   readonly pending: number;
 }
 
 export interface ApplierPort {
   settings(): ReplicationSettings;
-  /** Whether the primary has a channel of spec.follow. */
+  /** Returns true if the Mysql replicates from the source in spec.follow. */
   isFollower(): boolean;
-  /** `isFull`: also with the checks that are too dear for each tick. */
+  /**
+   * Counts the applied and pending transactions. With `isFull`, it also runs the queries that are too
+   * expensive for every tick.
+   */
   backlog(isFull: boolean): Promise<Backlog>;
-  /** The sessions for which any applier of this server waits. */
+  /** Returns the sessions whose locks block any applier of this server. */
   blockers(): Promise<readonly LockWait[]>;
-  /** On the connection that has found it: after a restart, the id is a stranger's. False: gone, or spared. */
+  /**
+   * Kills a session, and returns false if it is gone or must not be killed. This uses the connection that
+   * found the session, because after a server restart the id would belong to another client.
+   */
   kill(session: number): Promise<boolean>;
-  /** group_replication_member_weight. */
+  /** Returns this member's election weight, group_replication_member_weight. */
   weight(): Promise<number>;
   setWeight(weight: number): Promise<void>;
 }

@@ -1,43 +1,54 @@
 /**
  * Disconnects the readers of a member that has left the read Service. A Service routes only new connections,
- * so a pool would stay on a lagging secondary, or on a primary that served reads while no secondary was ONLINE.
- * Sessions that begin after the member has left have chosen it, and stay.
+ * so a pool would stay on a lagging secondary, or on a primary that served reads while no secondary was
+ * ONLINE. Sessions that begin after the member has left connected to it deliberately, and are kept.
  */
 import { Background } from '../background.ts';
 import { type Context, isPrimary, type Task, type Tick } from '../task.ts';
 
 export interface Reader {
   readonly id: number;
-  /** `holding`: it runs no statement, but has a transaction or a lock. */
+  /**
+   * The session's activity. `holding` means that it runs no statement, but has an open transaction or a lock.
+   */
   readonly state: 'idle' | 'holding' | 'running';
 }
 
 export interface StaleReadersPort {
-  /** Milliseconds that kube-proxy may need for a label. */
+  /** The time in milliseconds that kube-proxy may need to act on a label change. */
   readonly routeLag: number;
-  /** By its pod's label. Undefined: the agent cannot read that. */
+  /**
+   * Returns whether the pod's label puts it in the read Service, or undefined if the agent cannot read the
+   * label.
+   */
   isInReadService(signal: AbortSignal): Promise<boolean | undefined>;
-  /** spec.replication.applierGracePeriodSeconds. */
+  /** Returns spec.replication.applierGracePeriodSeconds. */
   gracePeriodSeconds(): number;
-  /** The highest id of an open session. Each later session gets a higher one. */
+  /** Returns the highest id of an open session. Every later session gets a higher id. */
   newestSession(): Promise<number>;
-  /** The ids of the sessions whose accounts can only read, except those of poolers. */
+  /** Returns the ids of the sessions whose accounts can only read, except those from poolers. */
   readOnlySessions(signal: AbortSignal): Promise<readonly number[]>;
-  /** The sessions of applications. */
+  /** Returns the sessions of applications. */
   sessions(): Promise<readonly Reader[]>;
   kill(session: number): Promise<boolean>;
 }
 
 const LABEL_POLL_MS = 5_000;
-/** A primary that cannot read its label takes it to be gone this long after a secondary has come ONLINE. */
+/**
+ * A primary that cannot read its label assumes that it has left the read Service this long after a secondary
+ * came ONLINE.
+ */
 const LABEL_TIMEOUT_MS = 20_000;
-/** Keeps a tick short, and spreads the reconnects. */
+/**
+ * The maximum number of sessions to close in one tick. The limit keeps the tick short and spreads out the
+ * reconnects.
+ */
 const MOST_PER_TICK = 100;
 
 export function closingStaleReaders(context: Context, port: StaleReadersPort): Task {
   const parts = [onLaggingSecondary(context, port), onPrimary(context, port)];
   return async (tick) => {
-    // A server that has not answered may only be slow.
+    // Keep the current state, because a server that has not responded may only be slow.
     if (tick.state === 'DOWN') return;
     for (const part of parts) await part(tick);
   };
@@ -50,14 +61,15 @@ async function close(readers: readonly Reader[], { log }: Context, port: StaleRe
 }
 
 /**
- * Closes sessions as they fall idle. A lagging secondary stays in the Service, or returns to it, while all
- * others lag too. So its label is polled for as long as it lags, and nothing is closed if that cannot be read.
+ * Returns a task that closes a lagging secondary's sessions as they become idle, once it has left the read
+ * Service. The member stays in the Service, or returns to it, while all other secondaries lag too. So the
+ * task polls the label for as long as the member lags, and closes nothing if it cannot read the label.
  */
 function onLaggingSecondary(context: Context, port: StaleReadersPort): Task {
   const { clock, published } = context;
   const label = new Background<boolean | undefined>();
   let hasLeft = false;
-  /** The sessions that the member had when it left. */
+  /** The ids of the remaining sessions that were open when the member left the read Service. */
   let stale: ReadonlySet<number> | undefined;
 
   async function readLabel(signal: AbortSignal): Promise<boolean | undefined> {
@@ -71,7 +83,7 @@ function onLaggingSecondary(context: Context, port: StaleReadersPort): Task {
     const lag = published('lag');
     const read = label.take();
     if (read?.ok && read.value !== undefined) hasLeft = !read.value;
-    // A member that has caught up is about to return, and its readers are better off where they are.
+    // A member that has caught up is about to return to the read Service, so its readers can stay.
     if (!lag?.isLagging || lag.seconds === 0) {
       label.cancel();
       hasLeft = false;
@@ -89,22 +101,27 @@ function onLaggingSecondary(context: Context, port: StaleReadersPort): Task {
 }
 
 /**
- * Closes the sessions that read-only accounts opened while no secondary was ONLINE, once one serves again. A
- * reader that never commits would block the next DDL and all writers behind it. So a transaction gets the
- * grace period, and is then closed between two statements.
+ * Returns a task that closes the primary's sessions that read-only accounts opened while no secondary was
+ * ONLINE, once a secondary serves reads again. A reader that never commits would block the next DDL and all
+ * writers behind it. So an open transaction gets the grace period, and its session is then closed between two
+ * statements.
  */
 function onPrimary(context: Context, port: StaleReadersPort): Task {
   const { clock } = context;
   const finding = new Background<readonly number[]>();
   let hadSecondary = false;
-  /** The id of the last session from before the primary served reads. Undefined once its readers are known. */
+  /**
+   * The id of the last session that was opened before the primary began to serve reads. Undefined once the
+   * readers to close have been identified.
+   */
   let servesAfter: number | undefined;
   let stale: ReadonlySet<number> = new Set();
   let graceEndsAt = 0;
 
   async function findReaders(after: number, signal: AbortSignal): Promise<readonly number[]> {
     const readers = async () => (await port.readOnlySessions(signal)).filter((id) => id > after);
-    // A primary to which no reader has come, as in most new groups, need not ask the API server.
+    // If no reader has connected to the primary, as in most new groups, there is no need to query the API
+    // server.
     if ((await readers()).length === 0) return [];
     const until = clock.now() + LABEL_TIMEOUT_MS;
     let isRouted: boolean | undefined;

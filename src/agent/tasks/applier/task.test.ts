@@ -24,7 +24,7 @@ function aMember(settings = {}, lock = {}) {
       },
     }),
   );
-  /** One transaction arrives each second, and the applier is at most so many behind. */
+  /** Simulates one transaction per second, with the applier at most `behind` transactions behind. */
   async function writes(seconds: number, behind: number, status = SECONDARY) {
     for (let left = seconds; left > 0; left -= 1) {
       server.received += 1;

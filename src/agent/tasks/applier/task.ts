@@ -1,4 +1,6 @@
-/** Keeps a member's applier going, and publishes how far it is behind (docs/adr/0042). */
+/**
+ * Publishes a member's replica lag, unblocks its applier, and adjusts its election weight (docs/adr/0042).
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { Lag } from '../../../mysql/protocol/applier.ts';
 import { type Context, isPrimary, lacksMajority, type Task, type Tick } from '../task.ts';
@@ -8,7 +10,10 @@ import { firstVerdict, nextVerdict } from './lag.ts';
 import type { ApplierPort } from './port.ts';
 import { weighing } from './weight.ts';
 
-/** So that a new agent does not take an old backlog for a fresh one. Its times are by `Clock.date`. */
+/**
+ * The lag state that survives an agent restart, so that a new agent does not mistake an old backlog for a
+ * fresh one. Its times are by `Clock.date`.
+ */
 interface Memory {
   readonly lag: Lag;
   readonly waiting: readonly Arrival[];
@@ -31,15 +36,19 @@ export function watchingApplier(context: Context, port: ApplierPort): Task {
 
   async function measure(tick: Tick): Promise<void> {
     if (tick.state !== 'ONLINE') waiting = [];
-    // the query would wait for a STOP GROUP_REPLICATION that hangs
+    // Without a majority, the backlog query could block behind a hung STOP GROUP_REPLICATION.
     else if (lacksMajority(tick)) return;
     else if (isSecondary(tick)) waiting = stillWaiting(waiting, await port.backlog(tick.isFull), tick.now);
-    // a primary only works off what it had at its election: its own commits count as received too
+    // On a primary, track only the backlog from before its election, because its own commits also count as
+    // received.
     else if (waiting.length > 0)
       waiting = stillWaiting(waiting, await port.backlog(false), tick.now).filter(({ at }) => at < tick.now);
   }
 
-  /** Of a follower's primary. At the cutover nobody can write on either side, so no grace period is left. */
+  /**
+   * Returns how far a follower's primary lags behind the source. During the cutover neither side accepts
+   * writes, so the result is infinite and blocking sessions get no grace period.
+   */
   function channelLagMs(): number {
     const channel = published('follow');
     if (!channel || !port.isFollower()) return 0;
@@ -49,9 +58,11 @@ export function watchingApplier(context: Context, port: ApplierPort): Task {
 
   async function unblock(tick: Tick): Promise<void> {
     const lagMs = lagMsAt(tick.now);
-    // 5.7 shows no election, and takes writes while it has a backlog
+    // MySQL 5.7 does not show a running election and accepts writes despite a backlog, so any primary with a
+    // backlog counts as newly elected.
     const isElected = tick.isTakingOver === true || (isPrimary(tick) && lagMs > 0);
-    // their backlog is not measured
+    // The backlog of a follower's channel or the recovery channel is not measured here, so those are checked
+    // for blockers periodically.
     const hasOtherChannel = (): boolean => (isPrimary(tick) ? port.isFollower() : tick.state !== 'ONLINE');
     const isDue = tick.isFull || blockers.description !== '';
     if (isElected || lagMs > 0 || (isDue && hasOtherChannel()))
@@ -81,7 +92,7 @@ export function watchingApplier(context: Context, port: ApplierPort): Task {
   }
 
   return async (tick) => {
-    // perhaps only slow
+    // Keep the current state, because a server that has not responded may only be slow.
     if (tick.state === 'DOWN') return;
     if (tick.connection !== connection) blockers.forget();
     connection = tick.connection;
@@ -91,7 +102,8 @@ export function watchingApplier(context: Context, port: ApplierPort): Task {
     } finally {
       report(tick);
     }
-    // Members exchange their weights as a view changes, and each then elects by itself: all must see the same
+    // Do not change the weight near an election. Members exchange weights at a view change and each then
+    // computes the result itself, so all must see the same values.
     if (tick.unreachable === 0 && !tick.isTakingOver) await weigh(verdict.lag.seconds);
   };
 }

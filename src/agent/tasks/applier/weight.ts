@@ -1,4 +1,7 @@
-/** Lowers a member's weight with its lag, so that the group elects the one with the least to apply. */
+/**
+ * Lowers a member's election weight as its lag grows, so that the group elects the member with the smallest
+ * backlog.
+ */
 import type { Context } from '../task.ts';
 import type { ApplierPort } from './port.ts';
 
@@ -6,11 +9,17 @@ const HALF_WEIGHT_SECONDS = 5;
 
 interface Lowered {
   readonly original: number;
-  /** The weights that are the agent's doing: it may have ended before or after its SET. */
+  /**
+   * The weights before and after the agent's last SET. Both are stored because the agent may exit on either
+   * side of that statement.
+   */
   readonly ours: readonly number[];
 }
 
-/** Any other weight than the agent's is the user's, or that of a restarted server, and counts as the original. */
+/**
+ * Returns a function that sets the election weight for a given lag. A weight that the agent did not set comes
+ * from the user or a server restart, and becomes the new baseline.
+ */
 export function weighing({ remembered }: Context, port: ApplierPort): (lagSeconds: number) => Promise<void> {
   const memory = remembered<Lowered>('weight');
 

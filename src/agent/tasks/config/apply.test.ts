@@ -25,7 +25,7 @@ function aMember(...entries: string[]) {
   const member = {
     wanted: specOf('old', entries),
     kept: specOf('old', entries),
-    /** What SET GLOBAL has changed. */
+    /** The variables that SET GLOBAL has changed. */
     globals: {} as Assignments,
     answer: (_: Assignments): SetResult | Promise<SetResult> => ({ is: 'set' }),
     starts: 1,
@@ -64,7 +64,7 @@ function aMember(...entries: string[]) {
   };
   const run = new TaskRun((context) => {
     const task = applyingConfig(context, port);
-    // as the loop does
+    // Ignore the task's errors, as the agent's loop does.
     return async (tick) => task(tick)?.catch(() => undefined);
   });
   return { member, run };

@@ -1,11 +1,14 @@
-/** Has each new spec.config of the ConfigMap applied, and publishes the outcome (src/controller/facts/config.ts). */
+/**
+ * Applies each new spec.config from the ConfigMap to the running server, and publishes the outcome for
+ * src/controller/facts/config.ts.
+ */
 import type { ConfigReport } from '../../../mysql/protocol/config.ts';
 import { Background } from '../background.ts';
 import { type Context, doubled, isPrimary, LONGEST_BACKOFF, type Task } from '../task.ts';
 import type { ConfigPort, SpecConfig, Stamp } from './port.ts';
 import { reconfigure } from './reconfigure.ts';
 
-/** Milliseconds. */
+/** The delay before the first retry of a failed attempt to apply spec.config. */
 const FIRST_BACKOFF = 1_000;
 
 interface Attempt {
@@ -33,22 +36,28 @@ export function applyingConfig({ log, publish, remembered }: Context, port: Conf
     publish('config', value, true);
   }
 
-  /** Publishes what the agent before this one said, or else what the server has started with. */
+  /**
+   * Initializes a new agent's state. It publishes the previous agent's report or, if there is none, reports
+   * the server's startup configuration as applied.
+   */
   function resume({ stamp, entries }: SpecConfig): Attempt {
     const last = lastReport.get();
     publish('config', last ?? (stamp && { digest: stamp.digest, outcome: 'applied', detail: '' }));
-    // otherwise mysqld may have warnings, or the agent before this one was cut short
+    // Skip the first attempt only if spec.config is empty and was never changed. Otherwise mysqld may have
+    // warnings to report, or the previous agent may have been interrupted.
     return { ...attemptAt(stamp), isDone: entries.length === 0 && !last && !touched.get() };
   }
 
   function apply({ stamp, entries }: SpecConfig, before: Attempt, now: number): void {
-    // an operator that writes no stamp replaces the pods
+    // Legacy (data of 78f6dde): That release writes spec.config to the ConfigMap without a digest and applies
+    // it by replacing the pods, so the agent ignores such a configuration.
     if (!stamp) return;
     const isSame = stamp.digest === before.stamp?.digest && stamp.pods === before.stamp.pods;
     attempt = isSame ? before : attemptAt(stamp);
     const kept = attempt.isDone || now < attempt.nextAt ? undefined : port.kept();
     if (!kept) return;
-    // a server that has taken no statement for minutes must not hold back the rollout for ever
+    // After minutes of failed attempts, request a restart, so that an unresponsive server does not block the
+    // rollout forever.
     if (attempt.backoff >= LONGEST_BACKOFF) report({ digest: stamp.digest, outcome: 'restart', detail: '' });
     attempt.nextAt = now + attempt.backoff;
     attempt.backoff = doubled(attempt.backoff);
@@ -81,10 +90,13 @@ export function applyingConfig({ log, publish, remembered }: Context, port: Conf
 const maxConnectionsIn = (config: SpecConfig | undefined): string | undefined =>
   config?.entries.find((line) => /^max_connections = \d{1,6}$/.test(line))?.split(' = ')[1];
 
-/** To apply spec.config takes a connection, and the server may have none left. */
+/**
+ * Raises max_connections to its new value in spec.config if the server is full. Applying spec.config in the
+ * usual way needs a free connection.
+ */
 async function admitConnections(port: ConfigPort, wanted: SpecConfig): Promise<void> {
   const limit = maxConnectionsIn(wanted);
-  // unless the spec has changed, a limit that was set by hand stays
+  // Leave a manually set limit alone unless the value in the spec has changed.
   if (limit === undefined || limit === maxConnectionsIn(port.kept())) return;
   if (await port.isOutOfConnections()) await port.raiseMaxConnections(Number(limit));
 }

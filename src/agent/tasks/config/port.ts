@@ -1,9 +1,9 @@
-/** What the agent needs to give a running server a changed spec.config. */
+/** Defines the types and operations for applying a changed spec.config to a running server. */
 
 export interface Stamp {
-  /** Of spec.config. */
+  /** The digest of spec.config. */
   readonly digest: string;
-  /** Of the image and the memory limit that it is meant for. */
+  /** The digest of the image and the memory limit for which this configuration is intended. */
   readonly pods: string;
 }
 
@@ -13,49 +13,70 @@ export interface SpecConfig {
   readonly entries: readonly string[];
 }
 
-/** What mysqld would start with. Names have underscores. */
+/**
+ * The configuration that mysqld would start with, as found by a dry run. Option names use underscores instead
+ * of dashes.
+ */
 export interface DryRun {
   /** The whole option file of this member. */
   readonly lines: readonly string[];
-  /** Each option of this server, with its value if it shows one. */
+  /** Every option that this mysqld supports, with its value if the dry run prints one. */
   readonly options: ReadonlyMap<string, string | undefined>;
   readonly errors: readonly string[];
   readonly warnings: readonly string[];
 }
 
 export type SetResult =
-  /** `adjusted`: with a warning. `busy`: the server cannot take it just now. */
+  /**
+   * `adjusted` means that the variable was set with a warning, and `busy` that the failure is temporary. An
+   * `unknown` variable does not exist, and a `static` one needs a restart.
+   */
   | { readonly is: 'set' | 'adjusted' | 'busy' | 'unknown' | 'static' }
   | { readonly is: 'refused'; readonly why: string };
 
-/** Undefined stands for the default. */
+/** New values of system variables, by name. An undefined value resets the variable to its default. */
 export type Assignments = Readonly<Record<string, string | undefined>>;
 
 export interface ConfigPort {
-  /** In the ConfigMap. */
+  /** Returns the desired configuration from the ConfigMap. */
   wanted(): SpecConfig;
-  /** What each start of mysqld in this pod gets. Undefined before the first. */
+  /**
+   * Returns the configuration that is saved in this pod for each start of mysqld, or undefined before the
+   * first start.
+   */
   kept(): SpecConfig | undefined;
   keep(config: SpecConfig): void;
 
-  /** With these entries in place of the kept ones. */
+  /** Does a dry run of mysqld with these entries in place of the saved spec.config. */
   dryRun(entries: readonly string[]): Promise<DryRun>;
-  /** As the mysqld of the last dry run must get them. */
+  /**
+   * Rewrites option lines into the spelling that this mysqld accepts, using the option list of the last dry
+   * run.
+   */
   respell(entries: readonly string[]): Promise<readonly string[]>;
-  /** Why a stricter check refuses the entries of the last dry run. It also checks some paths. */
+  /**
+   * Runs a stricter check, which also covers some paths, on the entries of the last dry run. Returns the
+   * error, if any.
+   */
   validate(): Promise<string | undefined>;
-  /** Bytes, of the server's container. */
+  /** Returns the memory limit of the server's container in bytes, if it has one. */
   memoryLimit(): Promise<number | undefined>;
 
-  /** Differs after each start of mysqld. Rejects unless the server answers. */
+  /** Returns an id that changes with each start of mysqld. Rejects if the server does not respond. */
   serverStart(): Promise<string>;
-  /** Whether the variable came with INSTALL COMPONENT or INSTALL PLUGIN. */
+  /** Returns true if the variable was added by INSTALL COMPONENT or INSTALL PLUGIN. */
   isInstalled(name: string): Promise<boolean>;
-  /** In one statement. Not persisted: that would outlive the pod, and win over spec.config. */
+  /**
+   * Sets the variables in one SET GLOBAL statement. SET PERSIST is avoided, because its values would outlive
+   * the pod and override spec.config.
+   */
   setGlobal(assignments: Assignments): Promise<SetResult>;
 
-  /** These two need no new connection. */
+  /**
+   * Returns true if the server has reached max_connections. Like `raiseMaxConnections`, this needs no new
+   * connection.
+   */
   isOutOfConnections(): Promise<boolean>;
-  /** Never lowers it. */
+  /** Sets max_connections to `limit`, unless it is already higher. */
   raiseMaxConnections(limit: number): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** Gives the running server a spec.config, as far as SET GLOBAL can. */
+/** Validates a spec.config and applies as much of it to the running server as SET GLOBAL allows. */
 import { FIXED } from '../../../mysql/config/config.ts';
 import type { ConfigReport } from '../../../mysql/protocol/config.ts';
 import { Disconnected, type Remembered } from '../task.ts';
@@ -7,15 +7,24 @@ import { byVariable, type Change, setVariables } from './variables.ts';
 
 export interface Reconfiguring {
   readonly port: ConfigPort;
-  /** Variables in which the server may differ from what is kept, after a run that was cut short. */
+  /**
+   * The variables that an unfinished attempt may have changed, and whose running values may therefore differ
+   * from the saved option file.
+   */
   readonly touched: Remembered<readonly string[]>;
   log(message: string): void;
 }
 
-/** In place of the digest, while only a part of that spec.config is kept. */
+/**
+ * The placeholder for the digest in the saved option file while only a part of a spec.config has been
+ * applied.
+ */
 const PARTIAL = '-';
 
-/** Rejects when it is to be tried again. */
+/**
+ * Applies the `wanted` entries, and reports whether they were applied, were refused or need a restart.
+ * Rejects if the attempt should be retried.
+ */
 export async function reconfigure(
   { port, touched, log }: Reconfiguring,
   kept: SpecConfig,
@@ -43,7 +52,8 @@ export async function reconfigure(
   if (pods !== stamp.pods) return report('restart', 'for another image or memory limit');
 
   async function confirm(): Promise<void> {
-    // a server that has started meanwhile may have read the file too early
+    // If the server has restarted meanwhile, it may have read the option file before the update, so the
+    // attempt must be repeated.
     if ((await port.serverStart()) !== start) throw new Disconnected('the server has restarted');
     touched.set(undefined);
   }
@@ -56,7 +66,8 @@ export async function reconfigure(
     return report('refused', refusals.join('; '));
   }
   if (statics.length > 0) {
-    // the rest comes with the rollout, one member at a time, and not with the next crash
+    // Save only the dynamic changes. Static ones must take effect through the rollout, one member at a time,
+    // and not at the next crash.
     const lines = new Map(change.after);
     for (const name of statics) lines.set(name, change.before.get(name) ?? []);
     port.keep({ stamp: { digest: PARTIAL, pods }, entries: [...lines.values()].flat() });
@@ -82,7 +93,11 @@ function changeOf(
   return { names: [...new Set([...differing, ...touched])].sort(), before, after };
 }
 
-/** A variable without an option, such as time_zone, would fail the next start. Only the running server knows those of what is installed. */
+/**
+ * Returns the changed names that mysqld does not accept as options. A variable without an option, such as
+ * time_zone, would make the next start fail. Variables of installed plugins and components are looked up on
+ * the running server, because a dry run does not know them.
+ */
 async function unknownIn(port: ConfigPort, { names, after }: Change, { options }: DryRun): Promise<string[]> {
   const unknown: string[] = [];
   for (const name of names) {
@@ -93,7 +108,10 @@ async function unknownIn(port: ConfigPort, { names, after }: Change, { options }
   return unknown;
 }
 
-/** Why mysqld would not start with the change, or not with its meaning. */
+/**
+ * Returns the reason why mysqld would fail to start with the change or would misinterpret it, if there is
+ * one.
+ */
 function faultOf({ names }: Change, current: DryRun, target: DryRun): string | undefined {
   if (target.errors.length > 0) return target.errors.join('; ');
   const warnings = target.warnings.join('; ').replaceAll('-', '_');

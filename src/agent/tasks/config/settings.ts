@@ -1,4 +1,7 @@
-/** Notifies the operator when SQL has changed a setting that it judges (src/mysql/config/settings.ts). */
+/**
+ * Notifies the reconciler when a SET GLOBAL has changed one of the settings that it monitors
+ * (src/mysql/config/settings.ts).
+ */
 import type { Context, Task } from '../task.ts';
 
 export interface SettingsPort {
@@ -12,7 +15,7 @@ export function watchingSettings({ publish, notify, remembered }: Context, port:
     if (state === 'DOWN' || !isFull) return;
     const digest = await port.settingsDigest();
     publish('settings', digest);
-    // the first one of a pod is no news
+    // The first digest in a new pod is not a change, and causes no notification.
     if ((last.get() ?? digest) !== digest) notify();
     last.set(digest);
   };

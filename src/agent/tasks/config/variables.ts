@@ -1,8 +1,8 @@
-/** Gives system variables of the running server the values that a dry run has found. */
+/** Sets the running server's system variables to the values that a dry run of mysqld has computed. */
 import { Disconnected } from '../task.ts';
 import type { Assignments, ConfigPort, DryRun, SetResult } from './port.ts';
 
-/** Lines of an option file, by their variable. */
+/** The lines of an option file, grouped by the variable that they set. */
 export type Lines = ReadonlyMap<string, readonly string[]>;
 
 export interface Change {
@@ -12,7 +12,7 @@ export interface Change {
 }
 
 export interface SetOutcome {
-  /** Those that need a restart. */
+  /** The variables whose change needs a restart. */
   readonly statics: readonly string[];
   readonly refusals: readonly string[];
 }
@@ -30,10 +30,16 @@ export function byVariable(lines: readonly string[], { options }: DryRun): Lines
 
 const LIVE_IN_GROUP =
   /^group_replication_(flow_control_|member_|recovery_|(transaction_size_limit|consistency|message_cache_size|autorejoin_tries)$)/;
-/** Read when replication starts or TLS is set up; or the statement does something else than the option. */
+/**
+ * Matches the variables for which SET GLOBAL is not enough. They are read only when replication or TLS is set
+ * up, or SET GLOBAL has a different effect than the startup option.
+ */
 const READ_AT_START =
   /^((group_replication|replica|slave|ssl|tls|admin|innodb_monitor)_|(default_table_encryption|max_heap_table_size|offline_mode)$)/;
-/** Only a start computes their defaults. */
+/**
+ * The variables whose defaults mysqld computes only at startup, so that removing them from spec.config needs
+ * a restart.
+ */
 const COMPUTED_DEFAULTS: readonly string[] = [
   'innodb_io_capacity_max',
   'innodb_redo_log_capacity',
@@ -42,15 +48,21 @@ const COMPUTED_DEFAULTS: readonly string[] = [
   'thread_cache_size',
 ];
 const BUFFER_POOL = 'innodb_buffer_pool_size';
-/** Of the memory limit. With a larger pool, all members at once could run out of memory. */
+/**
+ * The largest fraction of the memory limit to which the buffer pool is resized online. With a larger pool,
+ * all members could run out of memory at once.
+ */
 const LIVE_POOL_SHARE = 3 / 4;
 
-/** Rejects when the server cannot be asked just now. */
+/**
+ * Sets the changed variables to their values in `target`, and returns those that need a restart or were
+ * refused. Rejects if the server is temporarily unavailable.
+ */
 export async function setVariables(port: ConfigPort, change: Change, target: DryRun): Promise<SetOutcome> {
   const lines = byVariable(target.lines, target);
   const [statics, refusals, again]: [string[], string[], string[]] = [[], [], []];
 
-  /** Although SET GLOBAL may take it. */
+  /** Returns true if the variable must be changed by a restart, even though SET GLOBAL might accept it. */
   async function needsRestart(name: string): Promise<boolean> {
     const entries = [...(change.before.get(name) ?? []), ...(change.after.get(name) ?? [])];
     if (entries.some((line) => line.includes(`maximum_${name}`))) return true;
@@ -68,25 +80,31 @@ export async function setVariables(port: ConfigPort, change: Change, target: Dry
     if (await needsRestart(name)) statics.push(name);
     else {
       const { is } = await set(name);
-      // the pool is rounded with a warning, and cannot be set again while it is resized
+      // Do not retry the buffer pool size after a warning: the server has only rounded it, and refuses
+      // another change during the resize.
       if (is !== 'set' && !(is === 'adjusted' && name === BUFFER_POOL)) again.push(name);
     }
   }
-  // one variable may limit another, as innodb_io_capacity_max does
+  // Retry the failed variables now that the others are set, because one may limit another, as
+  // innodb_io_capacity_max does.
   for (const name of again) {
     const result = await set(name);
     if (result.is === 'busy') throw new Disconnected(`the server cannot set ${name} just now`);
     if (result.is === 'refused' && change.after.has(name)) refusals.push(`${name}: ${result.why}`);
     else if (result.is === 'refused' || result.is === 'static') statics.push(name);
-    // an unknown variable that is no option either is a loose one
+    // An option without a system variable needs a restart. A name that is neither has the `loose_` prefix and
+    // is ignored.
     else if (result.is === 'unknown' && target.options.has(name)) statics.push(name);
   }
   return { statics, refusals };
 }
 
-/** Undefined: only mysqld can tell what the line means. */
+/**
+ * Returns the SET GLOBAL assignments for one changed option, or undefined if only a start of mysqld can
+ * interpret its line.
+ */
 function assignmentsFor(name: string, lines: Lines, { options }: DryRun): Assignments | undefined {
-  // each resets the other
+  // The character set and the collation are set together, because setting either one resets the other.
   if (name === 'character_set_server' || name === 'collation_server')
     return {
       character_set_server: options.get('character_set_server'),
@@ -96,7 +114,8 @@ function assignmentsFor(name: string, lines: Lines, { options }: DryRun): Assign
   const line = lines.get(name)?.at(-1);
   if (line === undefined) return { [variable]: undefined };
   if (options.has(name)) return { [variable]: options.get(name) ?? '' };
-  // of a component or an installed plugin, which a dry run does not load
+  // The variable belongs to a component or an installed plugin, which a dry run does not load, so take the
+  // value from the line itself.
   const [, value] = /^\S+ = (\d+|[A-Za-z/].*)$/.exec(line) ?? [];
   return value === undefined ? undefined : { [variable]: value };
 }

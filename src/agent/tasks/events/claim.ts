@@ -1,14 +1,23 @@
-/** Makes the primary the one member that runs an event. Its ALTER EVENT turns off the copies of all others, and that of a restore which replays it. */
+/**
+ * Makes the primary the only member that runs a scheduled event. The primary's ALTER EVENT replicates and
+ * disables the event on all other members, and on a restored server that replays the statement.
+ */
 
 import { messageOf } from '../../../util/message-of.ts';
 import type { Context } from '../task.ts';
 import type { Fingerprint, PrimaryEvents, ScheduledEvent } from './port.ts';
 
-/** When the time of an event is over, nobody knows whether it has run. */
+/**
+ * Chooses whether to enable or disable an event. A replicated event whose schedule has passed is disabled,
+ * because it may already have run.
+ */
 const actionFor = ({ status, isOver }: ScheduledEvent): 'ENABLE' | 'DISABLE' =>
   status === 'disabled' || (status === 'replicated' && isOver) ? 'DISABLE' : 'ENABLE';
 
-/** One that fails does not hold up the others. Resolves with whether nothing is left to try again. */
+/**
+ * Enables or disables each of the given events on the primary, and continues if one fails. Returns true if
+ * none needs a retry.
+ */
 export async function claimEvents(
   { log }: Context,
   primary: PrimaryEvents,

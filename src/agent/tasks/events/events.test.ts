@@ -13,7 +13,7 @@ const anEvent = (name: string, status: ScheduledEvent['status'], isOver = false)
   collation: 'utf8mb4_bin',
 });
 
-/** A member with these events, which the record has all, if there is one. */
+/** Creates a member with these events. With `hasRecord`, all of them are recorded as enabled. */
 function aMember(events: readonly ScheduledEvent[], hasRecord = true) {
   const member = { hasRecord, isReadOnly: false, refused: '', summaries: 0, writes: [] as string[] };
   const named = (isEnabled: boolean) =>

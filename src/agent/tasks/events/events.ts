@@ -1,6 +1,7 @@
 /**
- * Scheduled events follow the primary (docs/adr/0028). A secondary stores enabled and disabled events alike. So the primary records the enabled ones
- * in a replicated table, and its successor enables those.
+ * Keeps scheduled events running on whichever member is the primary (docs/adr/0028). A secondary stores
+ * enabled and disabled events with the same status. So the primary records the enabled ones in a replicated
+ * table, and its successor enables those.
  */
 
 import { messageOf } from '../../../util/message-of.ts';
@@ -9,18 +10,30 @@ import { type Context, doubled, type Task, type Tick } from '../task.ts';
 import { claimEvents } from './claim.ts';
 import type { EventsPort } from './port.ts';
 
-/** Milliseconds for a new primary. Sooner, a run that the former primary has just started would be due here too. */
+/**
+ * How long a new primary waits before it enables events. Without the delay, it could repeat an execution that
+ * the former primary has just started.
+ */
 const TAKEOVER_DELAY = 2_000;
-/** Milliseconds for a secondary. The primary goes first, and mostly leaves nothing to do. */
+/**
+ * How long a secondary waits before it transfers its enabled events to the primary. The primary acts first,
+ * and usually leaves nothing to transfer.
+ */
 const HANDOVER_DELAY = 5_000;
-/** With more events than this, only full ticks read them. */
+/**
+ * The maximum number of events that are checked in every tick. More events are checked only in every fifth
+ * tick.
+ */
 const FEW_EVENTS = 20;
 
 export function managingEvents(context: Context, port: EventsPort): Task {
   const { clock, log, repeat } = context;
   const work = new Background<boolean>();
   let membership = '';
-  /** What the last check in this role has found. */
+  /**
+   * The checksum of the events at the last check, or an empty string on a secondary. Undefined if they have
+   * yet to be checked in the current role.
+   */
   let seen: string | undefined;
   let retryAt: number | undefined;
   let [count, backoff] = [0, repeat];
@@ -44,7 +57,11 @@ export function managingEvents(context: Context, port: EventsPort): Task {
     return claimEvents(context, own, await own.updateRecord(), signal);
   }
 
-  /** A former primary may have enabled events that it never recorded, and a clone has those of its donor. Replication enables none, so one check is enough. */
+  /**
+   * Transfers any events that are enabled on this secondary to the primary. A former primary may have enabled
+   * events that it never recorded, and a clone has those of its donor. Replication never enables an event, so
+   * one check is enough.
+   */
   async function checkSecondary(): Promise<void> {
     if (seen !== undefined) return;
     if (await port.hasEnabled()) work.start(handOver);

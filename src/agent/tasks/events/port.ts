@@ -1,25 +1,39 @@
-/** What the agent asks of servers about their scheduled events. */
+/**
+ * Defines the operations on scheduled events that the agent needs from its own server and from the primary.
+ */
 
-/** Names an event as it is now: it is another after every ALTER EVENT (src/mysql/events.ts). */
+/** Identifies one version of a scheduled event. It changes with every ALTER EVENT (src/mysql/events.ts). */
 export type Fingerprint = string;
 
 export interface EventsPort {
-  /** Whether the server has the backup lock, without which an event cannot be altered safely. */
+  /** Returns true if the server supports the backup lock, without which an event cannot be altered safely. */
   isSupported(): boolean;
-  /** It reads every event. */
+  /**
+   * Returns the count and a checksum of this member's events. The query reads every event, so its cost grows
+   * with their number.
+   */
   summary(): Promise<EventSummary>;
   hasEnabled(): Promise<boolean>;
-  /** On this member. Without those that were altered in this second, which could still be disabled and keep their fingerprint. */
+  /**
+   * Returns the events that are enabled on this member. It omits those altered in the current second, which
+   * could still be disabled without a change of fingerprint.
+   */
   enabled(signal: AbortSignal): Promise<readonly Fingerprint[]>;
-  /** For a member that is the primary itself. */
+  /** Returns access to this member's own events, for use while it is the primary. */
   own(signal: AbortSignal): PrimaryEvents;
-  /** Undefined: the group has no primary that supports this. */
+  /**
+   * Returns access to the primary's events from a secondary, or undefined if the group has no primary of a
+   * supported version.
+   */
   primary(signal: AbortSignal): Promise<PrimaryEvents | undefined>;
 }
 
 export interface EventSummary {
   readonly count: number;
-  /** Changes with each fingerprint and status, and with what `enabled` returns. */
+  /**
+   * A checksum that changes with any event's fingerprint or status, and with the result of
+   * `EventsPort.enabled`.
+   */
   readonly checksum: string;
   readonly isReadOnly: boolean;
 }
@@ -27,20 +41,26 @@ export interface EventSummary {
 export interface PrimaryEvents {
   hasRecord(): Promise<boolean>;
   createRecord(): Promise<void>;
-  /** Adds the enabled events and removes what matches no event. Resolves with those that are recorded but not enabled. */
+  /**
+   * Adds the enabled events to the table that records them, and deletes rows that match no event. Returns the
+   * events that are recorded but not enabled.
+   */
   updateRecord(): Promise<readonly Fingerprint[]>;
   find(fingerprint: Fingerprint): Promise<ScheduledEvent | undefined>;
-  /** Changes its status and nothing else. Rejects when the event has changed since it was found. */
+  /** Changes only the event's status. Rejects if the event has changed since `find` returned it. */
   alter(event: ScheduledEvent, action: 'ENABLE' | 'DISABLE'): Promise<'altered' | 'unspellable'>;
 }
 
 export interface ScheduledEvent {
   readonly fingerprint: Fingerprint;
-  /** With its schema, quoted for a log. */
+  /** The event's name with its schema, quoted for logging. */
   readonly name: string;
-  /** `replicated`: stored by replication, which keeps no difference between the other two. */
+  /**
+   * The event's status. `replicated` means that it arrived by replication, which does not preserve whether it
+   * was enabled or disabled.
+   */
   readonly status: 'enabled' | 'disabled' | 'replicated';
-  /** Its one time, or its end, has passed. */
+  /** True if the event's one-time execution or the end of its schedule is in the past. */
   readonly isOver: boolean;
   readonly charset: string;
   readonly collation: string;

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { FollowerRun, GROUP } from '../../../../test/support/follower.ts';
 import { EMPTY, parseGtidSet, union } from '../../../mysql/gtid.ts';
 
-/** Each unapplied transaction makes the relay log seem full. */
+/** Shrinks the volume so that any unapplied transaction makes the relay log count as full. */
 function withSmallVolume(run: FollowerRun): void {
   run.config.storage = '1000 25 default auto auto';
   const { status } = run.port.member;
@@ -117,7 +117,7 @@ test('nothing is received from a source with our identity, or on a new timeline'
     ['identity', { serverId: 1 << 30 }, EMPTY],
     ['identity', { groupName: GROUP }, EMPTY],
     ['timeline', { executed: marker }, EMPTY],
-    // the marker may have been replicated before the check
+    // The timeline marker may have been replicated before the check.
     ['timeline', { executed: marker }, marker],
   ] as const;
   for (const [state, says, replicated] of cases) {

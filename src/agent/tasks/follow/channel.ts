@@ -1,4 +1,7 @@
-/** Keeps the channel running. It hardly reconnects by itself: each start follows a check of the source, which may be another one by then. */
+/**
+ * Keeps a follower's replication channel running. MySQL's own reconnects are kept to a minimum, so that the
+ * agent can check the source before each start: its address may lead to another server by then.
+ */
 import { hash } from 'node:crypto';
 import { contains, isGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import type { Channel } from '../../../mysql/protocol/follow.ts';
@@ -9,10 +12,13 @@ import { STARTING, type Trouble } from './report.ts';
 import { isAhead } from './source.ts';
 import type { Workers } from './workers.ts';
 
-/** Milliseconds between two starts, doubled each time. */
+/**
+ * The first and the longest delay between attempts to start the channel. The delay doubles after each
+ * attempt.
+ */
 const [FIRST_BACKOFF, LONGEST_BACKOFF] = [1_000, 60_000];
 
-/** One check, in which the source has answered and may be followed. */
+/** The observations of one check in which the source responded and was found safe to replicate from. */
 export interface Check {
   readonly group: string;
   readonly member: Member;
@@ -33,9 +39,15 @@ export class ChannelKeeper {
   readonly #context: Context;
   readonly #port: ChannelPort;
   readonly #workers: Workers;
-  /** A digest of the login that the receiver was started with, which the server does not show. */
+  /**
+   * A digest of the credentials with which the receiver thread was started. It is stored because the server
+   * does not show them.
+   */
   readonly #login: Remembered<string>;
-  /** A transaction that has failed is tried again, as spec.config may have changed. It remains the trouble until it is applied. */
+  /**
+   * The applier's last failure, which is reported until the failed transaction has been applied. The
+   * transaction is retried, because a change of spec.config may have removed the cause.
+   */
   #failure: Trouble | undefined;
   #retryAt = 0;
   #backoff = FIRST_BACKOFF;
@@ -62,7 +74,7 @@ export class ChannelKeeper {
     return this.#noteReceiverStart(start, connection) ?? trouble;
   }
 
-  /** Starts the threads that have stopped, and keeps the relay log. */
+  /** Restarts the stopped threads of an existing channel, without discarding its relay log. */
   async #resume(check: Check, channel: ChannelStatus): Promise<Trouble | undefined> {
     const { member, source, connection } = check;
     const mayReceive = isSetUpFor(channel, connection) && !check.isRelayLogFull;
@@ -88,7 +100,8 @@ export class ChannelKeeper {
   }
 
   #isConnectionStale({ connection, source, isLagging }: Check, channel: ChannelStatus): boolean {
-    // a connection to a server that has vanished would last a minute more
+    // Reconnect if the credentials or the source server have changed. A connection to a vanished server would
+    // otherwise take a minute to time out.
     return this.#login.get() !== digestOf(connection) || (isLagging && channel.sourceUuid !== source.uuid);
   }
 
@@ -104,7 +117,8 @@ export class ChannelKeeper {
     const gtid = this.#failure?.gtid;
     if (gtid === undefined || (isGtidSet(gtid) && !contains(executed, parseGtidSet(gtid)))) return;
     this.#failure = undefined;
-    // a receiver that was stopped at the cap need not wait for the applier's next retry
+    // The failed transaction has been applied. Skip the backoff, so that a receiver that was stopped for a
+    // full relay log restarts at once.
     if (gtid !== '') this.#retryAt = 0;
   }
 

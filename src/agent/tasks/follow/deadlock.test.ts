@@ -7,7 +7,7 @@ async function isKilledWithin(seconds: number, stuckAt: (check: number) => strin
   let [checks, kills] = [0, 0];
   run.port.channel.stuckAt = async () => stuckAt(checks++);
   run.port.member.killServer = async () => void kills++;
-  // the follower's check may hang with the workers
+  // The follower's check may hang along with the workers, so detection must not depend on it.
   run.killAfter(run.port.member, 'status');
   await run.seconds(seconds);
   return kills > 0;

@@ -1,12 +1,17 @@
 /**
- * A member may still join beside several workers: by auto-rejoin, or while the agent is away. If they deadlock, STOP REPLICA hangs too, so mysqld is
- * killed. A follower has acknowledged nothing to a client, and its next primary fetches what is missing from the source.
+ * Kills mysqld when a follower's parallel applier workers deadlock with a joining member, because STOP
+ * REPLICA then hangs too. Joins are normally held back, but can happen by auto-rejoin or while the agent is
+ * down. No data is lost: a follower acknowledges no client writes, and its next primary fetches missing
+ * transactions from the source.
  */
 import { Background } from '../background.ts';
 import { type Context, isPrimary, type Tick } from '../task.ts';
 import type { FollowPort } from './port.ts';
 
-/** Five seconds apart. A large transaction that commits during a join makes workers wait in the same way, but not for so long. */
+/**
+ * The number of consecutive checks without progress, five seconds apart, that count as a deadlock. A large
+ * transaction that commits during a join causes the same waits, but not for this long.
+ */
 const STUCK_CHECKS = 6;
 
 export function killingIfDeadlocked({ log }: Context, port: FollowPort): (tick: Tick) => void {

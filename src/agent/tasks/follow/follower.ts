@@ -1,4 +1,7 @@
-/** The checks of a follower's primary, until it is promoted or demoted (docs/adr/0033). */
+/**
+ * Runs the periodic check on a follower's primary, which maintains replication from the source and carries
+ * out a requested promotion (docs/adr/0033).
+ */
 import type { FollowSettings, ProofRequest } from '../../../mysql/config/follow-settings.ts';
 import { hasPromotion } from '../../../mysql/group/follower.ts';
 import type { Channel } from '../../../mysql/protocol/follow.ts';
@@ -15,12 +18,14 @@ import { hasNewTimeline, isAhead, sharesIdentity } from './source.ts';
 import { SourceDetails } from './source-details.ts';
 import { Workers } from './workers.ts';
 
-/** Milliseconds until the next check. */
+/** The interval between checks in each phase. */
 const PAUSE = { promoting: 250, starting: 1_000, resting: 5_000 };
-/** Seconds. From this lag on, a comparison would mostly wait, and does not begin. */
+/**
+ * The replica lag at or above which no row comparison starts, because it would mostly wait for replication.
+ */
 const TOO_FAR_BEHIND = 10;
 
-/** Why this member has no channel and needs no more checks. */
+/** The reason why this member needs no replication channel and no further checks. */
 export type End = 'promoted' | 'secondary' | 'noSettings';
 
 interface Reached {
@@ -31,7 +36,10 @@ interface Reached {
 interface Progress {
   readonly trouble: Trouble | undefined;
   readonly awaited?: Channel['awaited'];
-  /** Undefined: the promotion gate was not asked. */
+  /**
+   * True if the comparison with the source allows the promotion. Undefined if this check did not evaluate the
+   * comparison.
+   */
   readonly isProven?: boolean;
 }
 
@@ -47,10 +55,16 @@ export class Follower {
   readonly #details: SourceDetails;
   readonly #lag: Lag;
   readonly #reporter: Reporter;
-  /** At first false, as an agent before this one may have been killed within a promotion. */
+  /**
+   * True if the member was fenced at the previous check. It starts as false so that the first check fences at
+   * once, because the previous agent may have been killed in mid-promotion.
+   */
   #wasFenced = false;
 
-  /** `before` is what was last reported of this primary, by an earlier agent or before a check has failed. */
+  /**
+   * `before` is the channel state that this primary last published, either by an earlier agent or before a
+   * failed check.
+   */
   constructor(
     context: Context,
     port: FollowPort,
@@ -75,7 +89,7 @@ export class Follower {
     return this.#reporter.report;
   }
 
-  /** Resolves to the milliseconds until the next check, if there is to be one. */
+  /** Runs one check. Returns the milliseconds until the next one, or the reason why no more are needed. */
   async check(settings: FollowSettings | undefined): Promise<number | End> {
     await this.#workers.restore();
     const member = await this.#port.member.status();
@@ -84,7 +98,8 @@ export class Follower {
     if (!settings) return this.#end('noSettings');
     await this.#keepFenced(member);
     if (!settings.proof) this.#gate.end();
-    // before the source is asked: a join must not depend on it
+    // Adjust the workers before querying the source, so that an unreachable source cannot delay a member's
+    // join.
     await this.#parallelism.adjust(member, this.#lag.seconds > 0);
 
     const found = await this.#checkSource(settings, member);
@@ -109,7 +124,7 @@ export class Follower {
     return trouble ? PAUSE.starting : PAUSE.resting;
   }
 
-  /** Keeps the channel, and takes the next step of a promotion that is asked for. */
+  /** Keeps the channel running, and takes the next step of a requested promotion. */
   async #advance(settings: FollowSettings, member: Member, found: Reached | Trouble): Promise<Progress> {
     const ofSource = 'state' in found ? found : undefined;
     if (member.role === 'elected') return { trouble: ofSource ?? STARTING };
@@ -132,7 +147,11 @@ export class Follower {
     return { trouble, awaited };
   }
 
-  /** Rows are compared while the source takes writes. Accounts, settings and events are quick to read, and are read again at the cutover. */
+  /**
+   * Advances the comparison with the source, and returns true if its result allows the promotion. Rows are
+   * compared while the source still takes writes. Accounts, settings and events are quick to read, and are
+   * compared again at the cutover.
+   */
   async #prove(
     request: ProofRequest,
     { source, connection }: Reached,
@@ -157,14 +176,17 @@ export class Follower {
   }
 
   async #end(end: End): Promise<End> {
-    // also one that has come with a clone
+    // Always drop the channel, because even a secondary may have inherited one through a clone.
     await this.#port.channel.drop();
     this.#details.forget();
     if (end === 'secondary') await this.#port.member.saveSourceEvents(undefined);
     return end;
   }
 
-  /** At the second check in a row: setting the accounts lifts super_read_only for a moment. */
+  /**
+   * Makes the primary read-only again if it is unfenced in two consecutive checks. One check is not enough,
+   * because a password rotation lifts super_read_only briefly.
+   */
   async #keepFenced({ role, isFenced }: Member): Promise<void> {
     if (role === 'primary' && !isFenced && !this.#wasFenced) {
       this.#context.log('a follower takes no writes: making it read-only again');
@@ -205,12 +227,16 @@ export class Follower {
     }
     const isStranger = found.state === 'identity' || found.state === 'timeline';
     if ((isStranger || isFull) && isReceiving(member)) await this.#port.channel.stopReceiver();
-    // a forced promotion would discard it, and the user decides on one while the source is away
+    // Report a failed transaction even while the source is unavailable. That is when a user considers a
+    // forced promotion, which would discard the transaction.
     return { ...found, gtid: member.channel?.applierError?.gtid ?? '' };
   }
 }
 
-/** The source has been restored, or is not the server that was copied. */
+/**
+ * True if the source's transactions no longer match the follower's, because it was restored or is not the
+ * server that was copied.
+ */
 const isOfOtherData = (report: Channel | undefined): boolean =>
   report?.state === 'ahead' || report?.state === 'timeline';
 

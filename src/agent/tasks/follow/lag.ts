@@ -1,4 +1,7 @@
-/** Lag is the age of the newest GTID set of the source that is applied here. Seconds_Behind_Source alone misses what has not been received. */
+/**
+ * Measures a follower's lag by sampling the source's GTID set. The lag is the age of the newest sample that
+ * is fully applied here. Seconds_Behind_Source alone would miss transactions that have not been received.
+ */
 import { contains, type GtidSet, subtract } from '../../../mysql/gtid.ts';
 import type { Channel } from '../../../mysql/protocol/follow.ts';
 import type { Clock } from '../task.ts';
@@ -6,22 +9,25 @@ import type { Member, Source } from './port.ts';
 
 interface Sample {
   readonly at: number;
-  /** What the source had then, and this member had not. */
+  /** The transactions that the source had and this member lacked when the sample was taken. */
   readonly missing: GtidSet;
 }
 
-/** Milliseconds between two samples, when so many wait: ever fewer are taken while it lags. */
+/**
+ * Returns the minimum milliseconds between samples when `count` samples are still unapplied. The interval
+ * grows, so that a long lag needs few samples.
+ */
 const spacingAt = (count: number): number => Math.max(1_000, 10 * count ** 2);
 
 export class Lag {
   seconds: number;
-  /** When this member last had all that the source had. */
+  /** The latest time up to which all of the source's transactions are known to be applied here. */
   caughtUpAt: Date | undefined;
   readonly #clock: Clock;
   #samples: Sample[] = [];
   #behindSince: number;
 
-  /** `before` is what an earlier agent of this primary has reported. */
+  /** `before` is the channel state that this primary last published, from which the measurement continues. */
   constructor(clock: Clock, before: Channel | undefined) {
     this.#clock = clock;
     this.seconds = before?.lagSeconds ?? 0;
@@ -45,7 +51,7 @@ export class Lag {
       this.#samples = this.#samples.slice(index + 1);
     }
     this.seconds = applied && this.#samples.length <= 1 ? 0 : Math.floor((now - this.#behindSince) / 1_000);
-    // a new primary has no older samples
+    // A new primary has no older samples, so use Seconds_Behind_Source as a lower bound.
     if (!this.caughtUpAt) this.seconds = Math.max(this.seconds, channel?.secondsBehind ?? 0);
   }
 }

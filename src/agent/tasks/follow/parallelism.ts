@@ -1,9 +1,15 @@
-/** Gives a channel that has fallen behind several workers, for as long as no member can join (docs/adr/0039). It starts with one. */
+/**
+ * Switches a lagging follower's channel from one applier worker to several, for as long as no member can join
+ * the group (docs/adr/0039).
+ */
 import type { Context } from '../task.ts';
 import type { Applier, FollowPort, Member } from './port.ts';
 import type { Workers } from './workers.ts';
 
-/** Milliseconds for which joins are held before the change. One that the operator has ordered earlier shows in the group by then. */
+/**
+ * How long joins are held back before the switch to several workers. A join that the reconciler started
+ * earlier is visible in the group by then.
+ */
 const NOTICE = 10_000;
 
 export class Parallelism {
@@ -34,15 +40,19 @@ export class Parallelism {
 
   async #allowsSeveral({ members, online }: Applier): Promise<boolean> {
     const isWhole = online === members && members === this.#port.replicas();
-    // after concurrent writes to a full-text index, phrase searches miss rows
+    // Full-text indexes need a single worker, because phrase searches miss rows after concurrent writes to
+    // such an index.
     return isWhole && !(await this.#port.member.hasFullTextIndex());
   }
 
-  /** The relay log is kept. If the start fails, the next check finds a stopped applier. */
+  /**
+   * Restarts the applier with the number of workers that is safe now, and keeps the relay log. If the start
+   * fails, the next check finds the applier stopped and retries.
+   */
   async #restart(): Promise<void> {
     const port = this.#port.channel;
     await port.stopApplier();
-    // the stop may have taken long
+    // Check the group again, because stopping the applier may have taken a long time.
     const isParallel = await this.#allowsSeveral(await port.applier());
     if (!isParallel) this.#allowJoins();
     const start = () => port.startApplier();
@@ -50,7 +60,10 @@ export class Parallelism {
       this.#context.log(`applying with ${isParallel ? 'several workers' : 'one worker'}`);
   }
 
-  /** Returns for how many milliseconds they have been held. */
+  /**
+   * Requests that the reconciler hold back joins, and returns for how many milliseconds that request has been
+   * in place.
+   */
   #holdJoins(): number {
     const now = this.#context.clock.now();
     this.#heldSince ??= now;

@@ -1,4 +1,7 @@
-/** What the follower's task knows of its own server and of the source, and what it can do to them. */
+/**
+ * Defines the state that the follower's task reads from its own server and the source, and its operations on
+ * both.
+ */
 
 import type { FollowSettings } from '../../../mysql/config/follow-settings.ts';
 import type { GtidSet } from '../../../mysql/gtid.ts';
@@ -18,36 +21,48 @@ export interface Login {
 export interface Connection extends Address, Login {}
 
 export interface Member {
-  /** `elected`: a primary that has not applied its backlog yet, and would fetch those transactions twice. */
+  /**
+   * The member's role. `elected` is a new primary that has not applied its backlog yet, and would fetch those
+   * transactions twice if it started replicating.
+   */
   readonly role: 'primary' | 'elected' | 'other';
   readonly serverId: number;
-  /** It has super_read_only, and the next primary will have it too. */
+  /** True if super_read_only is on, and the group is configured to keep it on for any future primary. */
   readonly isFenced: boolean;
   readonly executed: GtidSet;
   readonly channel: ChannelStatus | undefined;
 }
 
-/** Only numbers and GTIDs: the text of an error may hold values of rows, and password hashes. */
+/**
+ * The state of the replication channel. Errors carry only numbers and GTIDs, because their messages may
+ * contain row values and password hashes.
+ */
 export interface ChannelStatus {
   readonly address: Address;
-  /** Whether the applier leaves out the schema `mysql`. A restart of the server forgets that. */
+  /**
+   * True if the replication filter that ignores the `mysql` schema is set. A server restart clears the
+   * filter.
+   */
   readonly isFiltered: boolean;
   readonly receiver: 'running' | 'connecting' | 'stopped';
   readonly receiverError: { readonly number: number; readonly isPurged: boolean } | undefined;
-  /** server_uuid of the server that the receiver has reached last. */
+  /** The server_uuid of the source to which the receiver last connected. */
   readonly sourceUuid: string;
   readonly received: GtidSet;
   readonly relayLogBytes: number;
   readonly isApplying: boolean;
-  /** `gtid` is empty when the error is not that of a transaction. */
+  /** The applier's last error. `gtid` is empty if the error does not belong to a transaction. */
   readonly applierError: { readonly number: number; readonly gtid: string } | undefined;
   readonly secondsBehind: number | undefined;
 }
 
-/** The workers of the channel, and the group in which they commit. */
+/** The state of the channel's applier workers, and the size of the group in which they commit. */
 export interface Applier {
   readonly workers: number;
-  /** A stop would wait for its end, which for an ALTER TABLE may take hours. */
+  /**
+   * True if a worker has been applying one transaction for over ten seconds. Stopping the applier would wait
+   * for that transaction, which can take hours for an ALTER TABLE.
+   */
   readonly isInLongTransaction: boolean;
   readonly members: number;
   readonly online: number;
@@ -56,21 +71,27 @@ export interface Applier {
 export interface Source {
   readonly uuid: string;
   readonly serverId: number;
-  /** Empty without Group Replication. */
+  /** The source's group_replication_group_name, or an empty string without Group Replication. */
   readonly groupName: string;
   readonly isReadOnly: boolean;
-  /** A thread of a channel from yet another server runs. */
+  /** True if the source is itself replicating from a third server, with a running receiver or applier. */
   readonly isReplica: boolean;
-  /** Such a channel, also a stopped one, has received transactions that are not executed. */
+  /**
+   * True if one of the source's own replication channels, even a stopped one, has received transactions that
+   * it has not applied.
+   */
   readonly hasUnapplied?: boolean;
-  /** It is a primary without a backlog, and no election or restart makes its group writable. */
+  /**
+   * True if the source is a read-only primary without a backlog, whose group stays read-only after any
+   * election or restart.
+   */
   readonly isGroupFenced: boolean;
   readonly executed: GtidSet;
-  /** No longer in its binary log. */
+  /** The transactions that are no longer in the source's binary log. */
   readonly purged: GtidSet;
 }
 
-/** What decides results besides the data. */
+/** A server's accounts and global settings, which affect applications even when the data is identical. */
 export interface Setup {
   readonly accounts: Accounts;
   readonly settings: GlobalVariables;
@@ -79,7 +100,7 @@ export interface Setup {
 export interface SourceSetup extends Setup {
   readonly events: SourceEvents;
   readonly isReadOnly: boolean;
-  /** From yet another server. */
+  /** The state of the source's own replication from a third server. */
   readonly channel: 'running' | 'stopped' | 'none';
 }
 
@@ -89,13 +110,16 @@ export interface LogPosition {
 }
 
 export interface LogSince {
-  /** The end of this member's binary log. */
+  /** The current end of this member's binary log. */
   readonly position: LogPosition;
-  /** False only if it is known to have got nothing but empty transactions. */
+  /**
+   * False only if the binary log is known to have gained nothing but empty transactions since the given
+   * position.
+   */
   readonly hasWrites: boolean;
 }
 
-/** With the number that the mysql client would print. */
+/** A failure to query the source. `number` is the error number that the mysql client would print. */
 export class SourceError extends Error {
   override readonly name = 'SourceError';
   readonly number: number;
@@ -106,34 +130,48 @@ export class SourceError extends Error {
   }
 }
 
-/** Each method takes a bounded time, and rejects with SourceError. */
+/** Queries the source. Each method has a timeout, and rejects with SourceError. */
 export interface SourcePort {
   status(connection: Connection): Promise<Source>;
   setup(connection: Connection): Promise<SourceSetup>;
 }
 
-/** `held`: nothing was done, as the primary is being handed over or this member is not it. Otherwise the server's error number. */
+/**
+ * The result of starting replication. `held` means that nothing was done, because a switchover is running or
+ * this member is not the primary. `error` is the server's error number.
+ */
 export type Start = 'started' | 'held' | { readonly error: number };
 
 export interface ChannelPort {
-  /** Deletes the relay log with any channel that there is, and starts both threads of a new one. */
+  /** Drops any existing channel with its relay log, creates a new one, and starts both of its threads. */
   create(connection: Connection): Promise<Start>;
-  /** The server does not store the login. */
+  /**
+   * Starts the receiver thread. The credentials are passed each time, because the server does not store them.
+   */
   startReceiver(login: Login): Promise<Start>;
   startApplier(): Promise<Start>;
   stopReceiver(): Promise<void>;
-  /** The workers finish their transactions, and leave no gap. */
+  /** Stops the applier. The workers finish their transactions first, so no gap is left. */
   stopApplier(): Promise<void>;
   applier(): Promise<Applier>;
-  /** Whether the server's version has the deadlock with a join, and `stuckAt` can see it. */
+  /**
+   * Returns true if parallel workers can deadlock with a joining member in this MySQL version, and `stuckAt`
+   * can detect it.
+   */
   showsDeadlock(): boolean;
-  /** gtid_executed, while one worker waits for a view change and another for its turn to commit. */
+  /**
+   * Returns gtid_executed if the workers appear deadlocked, with one waiting for a view change and another
+   * for its turn to commit. Otherwise returns undefined.
+   */
   stuckAt(): Promise<string | undefined>;
-  /** With its relay log. There may be none. */
+  /** Removes the channel and its relay log, if there is a channel. */
   drop(): Promise<void>;
-  /** Whether the server's version calls for one worker during a join, and spec.config leaves their number to us. */
+  /**
+   * Returns true if this MySQL version needs a single worker while a member joins, and spec.config does not
+   * set the number of workers.
+   */
   needsOneWorker(): boolean;
-  /** replica_parallel_workers. An applier reads it when it starts. */
+  /** Returns replica_parallel_workers, which an applier reads only when it starts. */
   workers(): Promise<number>;
   setWorkers(count: number): Promise<void>;
 }
@@ -142,58 +180,69 @@ export interface MemberPort {
   status(): Promise<Member>;
   setup(): Promise<Setup>;
   logSince(position: LogPosition | undefined): Promise<LogSince>;
-  /** Waits for a second at most. */
+  /** Waits up to a second for this member to execute the transactions, and returns whether it has. */
   awaitExecuted(transactions: GtidSet): Promise<boolean>;
   hasFullTextIndex(): Promise<boolean>;
   killServer(): Promise<void>;
   fence(): Promise<void>;
   /**
-   * Commits the transaction that promotes, with these events in the record of enabled ones, and then lifts the fence. False: held, as for a start.
-   * When it is cut short, super_read_only may be off.
+   * Commits the promotion transaction, which also records `events` as enabled, and then lifts the fence.
+   * Returns false if a switchover is running or this member is not the primary. If the call is interrupted,
+   * super_read_only may be left off.
    */
   promote(group: string, events: readonly EventId[]): Promise<boolean>;
   /** Sets super_read_only where read_only is set. */
   restoreReadOnly(): Promise<void>;
-  /** They are on the volume, for a promotion after the source is gone. */
+  /**
+   * Returns the source's scheduled events that the promotion must enable. The list is stored on the volume,
+   * because the source may be gone by then.
+   */
   sourceEvents(): Promise<readonly EventId[]>;
-  /** Undefined deletes them. */
+  /**
+   * Stores the list of scheduled events to enable at the promotion, or deletes it if `events` is undefined.
+   */
   saveSourceEvents(events: readonly EventId[] | undefined): Promise<void>;
 }
 
 export interface Finding extends Difference {
-  /** It could not be compared. */
+  /** True if the object could not be compared. */
   readonly isUnknown: boolean;
   readonly table?: TableName;
 }
 
 export interface RowsRequest {
   readonly connection: Connection;
-  /** server_uuid of the server that is meant. */
+  /**
+   * The expected server_uuid of the source. The comparison fails if the connection reaches another server.
+   */
   readonly uuid: string;
-  /** Undefined: all tables that either side has. */
+  /** The tables to compare. If undefined, all tables of either side are compared. */
   readonly only: readonly TableName[] | undefined;
-  /** With an estimate of the share that is done, which may exceed 1. */
+  /** Receives the estimated fraction of the work that is done, which may exceed 1. */
   onProgress(share: number): void;
   readonly signal: AbortSignal;
 }
 
 export interface RowsPort {
-  /** The tables that are not known to be equal. It may take hours, with a bounded load on the source, and rejects unless it has come to its end. */
+  /**
+   * Compares rows with the source, and returns the tables that differ or could not be compared. It limits the
+   * load on the source, may take hours, and rejects if it cannot finish.
+   */
   compare(request: RowsRequest): Promise<readonly Finding[]>;
-  /** Changes with any DDL on this member. */
+  /** Returns a counter that changes with any DDL on this member. */
   ddlCount(): Promise<number>;
 }
 
 export interface FollowPort {
-  /** The group's name, if the Mysql was created with spec.follow. */
+  /** Returns the group's name if the Mysql was created with spec.follow. */
   followerGroup(): string | undefined;
-  /** Undefined: there is nothing to follow. */
+  /** Returns the mounted settings of spec.follow, or undefined if there is no source to follow. */
   settings(): FollowSettings | undefined;
-  /** Undefined while a key of the Secrets is missing. */
+  /** Returns the credentials for the source, or undefined while a required key of the Secrets is missing. */
   login(address: Address): Login | undefined;
-  /** Zero when it is not known. */
+  /** Returns the size of the volume claim, or 0 if it is unknown. */
   volumeBytes(): number;
-  /** The pods of the StatefulSet. Zero when that is not known. */
+  /** Returns the StatefulSet's number of replicas, or 0 if it is unknown. */
   replicas(): number;
   readonly member: MemberPort;
   readonly channel: ChannelPort;

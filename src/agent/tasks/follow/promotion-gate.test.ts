@@ -14,7 +14,10 @@ const differing = (name: string, isUnknown = false): Finding => ({
   table: { schema: 'app', name },
 });
 
-/** A follower whose promotion is asked for. Each pass over its rows takes `seconds`, and finds what `found` is then. */
+/**
+ * Creates a follower whose promotion is requested. Each row comparison takes `seconds`, and returns the
+ * current `found`.
+ */
 async function asked(found: Finding[] = [], seconds = 2) {
   const run = await FollowerRun.following();
   const rows = { found, seconds, ddlCount: 0, fails: false, passes: [] as RowsRequest[] };
@@ -242,7 +245,7 @@ const ENDS_OF_A_PROOF: Record<string, (run: FollowerRun) => unknown> = {
   },
   'a time as a secondary': (run) => run.ticks(1, SECONDARY),
   'a day': async (run) => {
-    // or it would be checked four times in each of its seconds
+    // Restart the agent, or it would run four checks in every second of the simulated day.
     run.restart();
     await run.pass(24 * 3_600_000);
   },

@@ -1,4 +1,7 @@
-/** Whether a follower is known to equal its source, or the user has accepted what differs. A promotion waits for that (docs/adr/0033). */
+/**
+ * Holds back a promotion until the follower is known to equal its source, or the user has accepted the
+ * differences (docs/adr/0033).
+ */
 import { hash } from 'node:crypto';
 import type { ProofRequest } from '../../../mysql/config/follow-settings.ts';
 import { type Comparison, IDLE, listed } from '../../../mysql/protocol/comparison.ts';
@@ -7,7 +10,10 @@ import type { Context } from '../task.ts';
 import type { Finding, RowsPort } from './port.ts';
 import { type Original, RowComparison } from './rows.ts';
 
-/** In units of `repeat`: for so long, accounts and settings that cannot be read are tried again before that is reported. */
+/**
+ * How long a failed read of accounts and settings is retried before it is reported, as a multiple of
+ * `Context.repeat`.
+ */
 const DETAILS_GRACE = 2;
 const ID_LENGTH = 12;
 const MOST_LOGGED = 1_000;
@@ -19,7 +25,10 @@ const UNREAD_DETAILS: Finding = {
   isUnknown: true,
 };
 
-/** Why something is unknown may change with each attempt. What is said of a table does not change with its rows. */
+/**
+ * Returns a stable identity for a finding. It omits the reason why an object could not be compared, which may
+ * vary between attempts. A table's `detail` is included, because it does not change with the table's rows.
+ */
 const keyOf = ({ kind, name, detail, version = '', isUnknown }: Finding): string =>
   JSON.stringify([kind, name, isUnknown, isUnknown ? '' : detail + version]);
 
@@ -30,7 +39,10 @@ export class PromotionGate {
   report: Comparison = IDLE;
   readonly #context: Context;
   readonly #rows: RowComparison;
-  /** Kept, so that the cure of one accepted difference does not hold the promotion for the others. */
+  /**
+   * The differences that the user has accepted. They are kept individually, so that fixing one does not
+   * invalidate the acceptance of the others.
+   */
   #accepted: { readonly id: string; readonly keys: ReadonlySet<string> } | undefined;
   #unreadSince: number | undefined;
 
@@ -39,23 +51,32 @@ export class PromotionGate {
     this.#rows = new RowComparison(context, port);
   }
 
-  /** Whether the rows of this server have been compared, with any outcome. Call it before `judge`. */
+  /**
+   * Collects any finished row comparison, and returns true if there is a result for this source, whether
+   * equal or not. Call it before `evaluate`.
+   */
   hasRowsOf(original: Original): boolean {
     this.#rows.update(original);
     return this.#rows.outcome !== undefined;
   }
 
-  /** The last reading of the accounts and settings has failed, and not for long. */
+  /**
+   * True if the last read of the accounts and settings failed, and is still being retried before the failure
+   * is reported.
+   */
   get awaitsDetails(): boolean {
     const { clock, repeat } = this.#context;
     return this.#unreadSince !== undefined && clock.now() - this.#unreadSince < DETAILS_GRACE * repeat;
   }
 
-  /** Whether the promotion may go on. `details` are undefined while unknown. */
+  /**
+   * Updates `report`, and returns true if the promotion may proceed. `details` lists the differing accounts,
+   * settings and events, and is undefined while they are unknown.
+   */
   judge({ accepted, declaredUsers }: ProofRequest, details: readonly Difference[] | undefined): boolean {
     this.#unreadSince = details ? undefined : (this.#unreadSince ?? this.#context.clock.now());
     const { outcome, percent } = this.#rows;
-    // the reconciler sets those at the promotion
+    // Ignore the differences of accounts in spec.users that the reconciler corrects at the promotion.
     const declared = new Set(declaredUsers.map((user) => `${user}@%`));
     const others = details
       ?.filter(({ name, isDeclarable }) => !isDeclarable || !declared.has(name))
@@ -81,13 +102,16 @@ export class PromotionGate {
     return state === 'equal' || state === 'accepted';
   }
 
-  /** Goes on with what `judge` has found to be missing. Without `canStart`, this member is behind or does not replicate. */
+  /**
+   * Starts the next row comparison if one is due, or stops comparing once the differences are accepted.
+   * `canStart` is false while this member lags or is not replicating.
+   */
   compare(original: Original, canStart: boolean): void {
     if (this.report.state === 'accepted') this.#rows.stop();
     else if (canStart) this.#rows.startIfDue(original);
   }
 
-  /** Ends the comparison, and forgets it. */
+  /** Cancels the comparison and discards its results. */
   end(): void {
     this.#rows.forget();
     [this.report, this.#accepted, this.#unreadSince] = [IDLE, undefined, undefined];
@@ -99,7 +123,7 @@ export class PromotionGate {
     return keys.every((key) => known?.has(key)) ? 'accepted' : 'different';
   }
 
-  /** The status has room only for the first few. */
+  /** Logs the findings, because the status has room for only the first few. */
   #log(findings: readonly Finding[]): void {
     for (const { kind, name, detail, isUnknown } of findings.slice(0, MOST_LOGGED))
       this.#context.log(

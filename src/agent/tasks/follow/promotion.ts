@@ -1,6 +1,7 @@
 /**
- * The promotion of a follower. One transaction decides it (src/mysql/group/follower.ts). Before that, whoever is the primary goes on following. After it
- * nobody does, and the reconciler completes what the agent could not.
+ * Promotes a follower. A single transaction is the commit point (src/mysql/group/follower.ts). Before it, any
+ * primary keeps replicating from the source. After it no member does, and the reconciler completes any steps
+ * that the agent could not.
  */
 import { formatGtidSet, subtract } from '../../../mysql/gtid.ts';
 import type { Channel } from '../../../mysql/protocol/follow.ts';
@@ -26,8 +27,9 @@ export class Promotion {
   }
 
   /**
-   * Undefined when the source's writes have ended and are all applied here. Without `source`, it has not answered or cannot be followed. With
-   * `writersStoppedSeconds` it may be writable, and must have had no write for so long.
+   * Returns what the promotion is waiting for, or undefined once the source's writes have stopped and are all
+   * applied here. `source` is undefined if it did not respond or cannot be followed. With
+   * `writersStoppedSeconds`, the source may stay writable, but must have had no write for that long.
    */
   async awaited(source: Source | undefined, writersStoppedSeconds?: number): Promise<Channel['awaited']> {
     const writes = source && writeStateOf(source, writersStoppedSeconds !== undefined);
@@ -41,7 +43,10 @@ export class Promotion {
     return (await this.#quiescence.check(seconds)) ? undefined : 'moving';
   }
 
-  /** The last check. The comparisons since `awaited` have taken time, and nothing keeps an administrator from writing, or anybody without read_only. */
+  /**
+   * Checks the source once more just before the promotion. The comparisons since `awaited` took time, in
+   * which an administrator may have written to the source, or any client if it is not read-only.
+   */
   async isStillDue(connection: Connection, writersStoppedSeconds?: number): Promise<boolean> {
     const source = await this.#port.source.status(connection).catch((error: unknown) => {
       if (!(error instanceof SourceError)) throw error;
@@ -50,11 +55,15 @@ export class Promotion {
     return (await this.awaited(source, writersStoppedSeconds)) === undefined;
   }
 
-  /** Undefined when all that was received is applied, or cannot be: the user has accepted the loss. */
+  /**
+   * Stops the receiver and returns what a forced promotion is waiting for. Returns undefined once all
+   * received transactions are applied or cannot be applied, since the user has accepted their loss.
+   */
   async awaitedByForce(isReceiving: boolean): Promise<Channel['awaited']> {
     const { channel: port, member } = this.#port;
     if (isReceiving) await port.stopReceiver();
-    // only now is it certain what was received
+    // Read the status again, because the set of received transactions is final only after the receiver has
+    // stopped.
     const status = await member.status();
     if (!status.channel || !hasUnapplied(status)) return undefined;
     if (!status.channel.applierError) {
@@ -67,7 +76,9 @@ export class Promotion {
     return undefined;
   }
 
-  /** False: the primary is being handed over. */
+  /**
+   * Drops the channel and makes this member writable. Returns false if a switchover prevents the promotion.
+   */
   async promote(group: string): Promise<boolean> {
     const { channel, member } = this.#port;
     const events = await member.sourceEvents();

@@ -10,7 +10,7 @@ async function asked(writersStoppedSeconds?: number): Promise<FollowerRun> {
   return run;
 }
 
-/** The source commits before each of its answers. */
+/** Makes the source commit a transaction before each status response. */
 function keepCommitting(run: FollowerRun, row?: string): void {
   const { status } = run.port.source;
   run.port.source.status = (connection) => {

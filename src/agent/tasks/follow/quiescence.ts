@@ -1,11 +1,15 @@
 /**
- * Whether the source's writes have ended. Its GTIDs alone do not tell: providers write a heartbeat to the schema `mysql`, also under read_only. The
- * channel's filter empties those transactions, so this member's own binary log shows whether one of them had anything else.
+ * Detects that writes to the source have stopped. Its GTID set alone does not show this, because cloud
+ * providers write a heartbeat to the `mysql` schema even under read_only. The channel's filter empties those
+ * transactions, so any non-empty transaction in this member's binary log is a real write.
  */
 import type { Clock } from '../task.ts';
 import type { LogPosition, MemberPort } from './port.ts';
 
-/** Checks in a row, a quarter of a second apart, without a write: the source's last commits may still be under way. */
+/**
+ * The number of consecutive checks without a write that are required, a quarter of a second apart. One is not
+ * enough, because the source's last commits may still be in progress.
+ */
 const STILL_CHECKS = 3;
 
 export class QuiescenceCheck {
@@ -21,7 +25,10 @@ export class QuiescenceCheck {
     this.#member = member;
   }
 
-  /** The source has been seen in a state in which it may get writes, or not at all. */
+  /**
+   * Restarts the observation. Call it when the source was unreachable, or in a state in which it could
+   * receive writes.
+   */
   reset(): void {
     this.#position = undefined;
   }
@@ -34,7 +41,8 @@ export class QuiescenceCheck {
     const { position, hasWrites } = await this.#member.logSince(this.#position);
     const now = this.#clock.now();
     if (hasWrites) [this.#checks, this.#since, this.#checkedAt] = [0, now, now];
-    // the source was read at some time since the last check, and nothing is known of the rest
+    // Count the quiet time only up to the previous check, because the source was read at some unknown moment
+    // after that.
     const provenMs = this.#checkedAt - this.#since;
     [this.#position, this.#checkedAt] = [position, now];
     this.#checks += 1;

@@ -1,17 +1,25 @@
-/** When a follower's relay log is full, and when it may be deleted. */
+/** Decides when a follower's relay log is full, and when it may be discarded. */
 import { contains, sameGtids, subtract } from '../../../mysql/gtid.ts';
 import type { Address, ChannelStatus, Member, Source } from './port.ts';
 
-/** Bytes beyond a tenth of the volume: two files of max_relay_log_size. */
+/**
+ * The amount by which the relay log may exceed a tenth of the volume, which is two files of
+ * max_relay_log_size.
+ */
 const SLACK_BYTES = 32 << 20;
 
-/** ER_SLAVE_RELAY_LOG_READ_FAILURE, as clients and as the error log number it. */
+/**
+ * The two numbers of ER_SLAVE_RELAY_LOG_READ_FAILURE: the one sent to clients and the one in the error log.
+ */
 const UNREADABLE: ReadonlySet<number> = new Set([1594, 13121]);
 
 export const hasUnapplied = ({ channel, executed }: Member): boolean =>
   channel !== undefined && !contains(executed, channel.received);
 
-/** After a long copy, or behind a transaction that fails, the source's log arrives faster than it is applied. */
+/**
+ * True if the relay log exceeds its share of the volume and has unapplied transactions. This happens after a
+ * long initial copy or behind a failing transaction, when the source's log arrives faster than it is applied.
+ */
 export const isRelayLogFull = (member: Member, volumeBytes: number): boolean =>
   volumeBytes > 0 &&
   (member.channel?.relayLogBytes ?? 0) > volumeBytes / 10 + SLACK_BYTES &&
@@ -27,8 +35,8 @@ const isStoppedAtTransaction = ({ applierError: error }: ChannelStatus): boolean
   error !== undefined && error.gtid !== '' && !UNREADABLE.has(error.number);
 
 /**
- * Whether to begin with a new channel and an empty relay log. A transaction that has failed is tried again from the relay log, and a relay log with
- * the only copy of a transaction is applied first.
+ * Returns true if the channel should be recreated with an empty relay log. The relay log is kept if a failed
+ * transaction can be retried from it, or if it holds unapplied transactions that the source has purged.
  */
 export function needsNewChannel({ channel, executed }: Member, source: Source, wanted: Address): boolean {
   if (!channel) return true;

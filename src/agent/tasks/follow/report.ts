@@ -1,9 +1,12 @@
-/** What the operator is told of the channel. Each change wakes it, so brief trouble is left out and the lag is rounded. */
+/**
+ * Builds the published state of a follower's channel. Each change wakes the reconciler, so short outages are
+ * omitted and the lag is rounded.
+ */
 import type { Channel } from '../../../mysql/protocol/follow.ts';
 import type { Context } from '../task.ts';
 import type { Lag } from './lag.ts';
 
-/** Why the channel does not run. */
+/** The reason why the replication channel is not running. */
 export interface Trouble {
   readonly state: Exclude<Channel['state'], 'running'>;
   readonly error?: number;
@@ -22,26 +25,32 @@ const stateOf = (trouble: Trouble | undefined): State => ({
   gtid: trouble?.gtid ?? '',
 });
 
-/** Errors 2000 to 2999 are the client's: the source has not answered. */
+/**
+ * True if a failover of the source could explain the problem. Errors 2000 to 2999 come from the client
+ * library, and mean that the source did not respond.
+ */
 const mayBeFailover = ({ state, error = 0 }: Trouble): boolean =>
   state === 'receiver' || state === 'ahead' || (state === 'source' && error >= 2_000 && error < 3_000);
 
 export class Reporter {
-  /** Undefined until the first check. */
+  /** The channel state to publish. Undefined until the first check. */
   report: Channel | undefined;
   readonly #context: Context;
   #state: State;
   #caughtUpAt: Date | undefined;
   #troubleSince: number | undefined;
 
-  /** `before` is what an earlier agent of this primary has reported. That the channel ran then says nothing of now. */
+  /**
+   * `before` is the channel state that this primary last published. A problem is carried over, but `running`
+   * must be confirmed by a new check.
+   */
   constructor(context: Context, before: Channel | undefined) {
     this.#context = context;
     this.#state = before && before.state !== 'running' ? before : stateOf(STARTING);
     this.#caughtUpAt = before?.caughtUpAt;
   }
 
-  /** It has outlasted the time in which a source may fail over without that being news. */
+  /** True if the current problem has lasted longer than the time allowed for a failover of the source. */
   get isTroubleLasting(): boolean {
     const { clock, repeat } = this.#context;
     return this.#troubleSince !== undefined && clock.now() - this.#troubleSince >= 2 * repeat;
@@ -50,14 +59,15 @@ export class Reporter {
   update(trouble: Trouble | undefined, lag: Lag, rest: Pick<Channel, 'awaited' | 'differingAccounts'>): void {
     this.#troubleSince = trouble && (this.#troubleSince ?? this.#context.clock.now());
     if (!trouble || this.#isNews(trouble)) this.#state = stateOf(trouble);
-    // the time would move on beside an idle source, and be news at every check
+    // Freeze `caughtUpAt` while the channel is down. With an idle source it would keep advancing, and notify
+    // the reconciler at every check.
     this.#caughtUpAt = this.#state.state === 'running' ? undefined : (this.#caughtUpAt ?? lag.caughtUpAt);
     const lagSeconds = LAG_STEPS_SECONDS.find((step) => step <= lag.seconds) ?? 0;
     this.report = { ...this.#state, lagSeconds, caughtUpAt: this.#caughtUpAt, ...rest };
   }
 
   #isNews(trouble: Trouble): boolean {
-    // each retry starts the channel, and the cause is still the better thing to tell
+    // Each retry passes through `starting`. Keep reporting the original cause, which is more useful.
     if (trouble.state === 'starting') return this.#state.state === 'running' && this.isTroubleLasting;
     return !mayBeFailover(trouble) || this.isTroubleLasting;
   }

@@ -1,4 +1,7 @@
-/** Compares the rows of a follower's primary with its source in the background, and again those that differed. */
+/**
+ * Compares the rows of a follower's primary with its source in the background, and then rechecks the tables
+ * that differed.
+ */
 import type { TableName } from '../../../mysql/sql/catalog.ts';
 import { messageOf } from '../../../util/message-of.ts';
 import type { Result } from '../background.ts';
@@ -6,12 +9,18 @@ import { ComparisonScheduler } from '../comparison-scheduler.ts';
 import type { Context } from '../task.ts';
 import type { Connection, Finding, RowsPort } from './port.ts';
 
-/** Milliseconds from the end of a comparison of all rows. Only a write outside the log can outdate it, and nothing here would notice one. */
+/**
+ * How long the result of a full comparison stays valid. Only an unlogged write can invalidate it, and this
+ * code would not detect one.
+ */
 const VALID_FOR = 24 * 3_600_000;
-/** The pause after comparing some tables again is at least so many times as long as that took. */
+/** The minimum pause after rechecking some tables, as a multiple of the time that the recheck took. */
 const REST_FACTOR = 3;
 
-/** The server that is compared. Another one behind the same address has the same transactions, but perhaps not the same rows. */
+/**
+ * The source server that the follower is compared with. The uuid matters because another server at the same
+ * address has the same transactions, but perhaps not the same rows.
+ */
 export interface Original {
   readonly connection: Connection;
   readonly uuid: string;
@@ -19,17 +28,17 @@ export interface Original {
 
 const keyOf = ({ connection: { host, port }, uuid }: Original): string => `${host} ${port} ${uuid}`;
 
-/** Of a comparison that has come to its end. */
+/** The result of a finished row comparison. */
 export interface Outcome {
   readonly original: string;
-  /** Since the epoch. */
+  /** When the result expires, in milliseconds since the epoch. */
   readonly validUntil: number;
   readonly findings: readonly Finding[];
 }
 
 interface Pass {
   readonly findings: readonly Finding[];
-  /** Here: before a pass over all tables, and after one over some. */
+  /** This member's DDL counter, read before a comparison of all tables, or after a recheck of some. */
   readonly ddlCount: number;
 }
 
@@ -37,12 +46,15 @@ export class RowComparison {
   readonly #context: Context;
   readonly #port: RowsPort;
   #scheduler: ComparisonScheduler<Pass, number>;
-  /** Never a part of a comparison: a new agent begins that anew. */
+  /**
+   * The last finished result, which survives an agent restart. Partial progress is not stored, so a new agent
+   * starts an unfinished comparison over.
+   */
   readonly #remembered;
   #original: string | undefined;
   #last: Outcome | undefined;
   #ddlCount: number | undefined;
-  /** The tables of the running pass. Undefined: all. */
+  /** The tables that the running comparison covers, or undefined if it covers all. */
   #only: readonly TableName[] | undefined;
 
   constructor(context: Context, port: RowsPort) {
@@ -57,14 +69,20 @@ export class RowComparison {
     return this.#scheduler.progress ?? 0;
   }
 
-  /** Undefined while the rows are being compared. */
+  /**
+   * The result of the comparison. Undefined until one has finished, and while an inconclusive one is being
+   * retried.
+   */
   get outcome(): Outcome | undefined {
     const findings = this.#last?.findings ?? [];
     const isInconclusive = findings.length > 0 && findings.every(({ isUnknown }) => isUnknown);
     return isInconclusive && this.#scheduler.hasAttemptsLeft ? undefined : this.#last;
   }
 
-  /** Takes what has ended, and drops what does not hold for this server at this time. */
+  /**
+   * Collects the result of a finished comparison, and discards a result that has expired or belongs to
+   * another source server.
+   */
   update(original: Original): void {
     const key = keyOf(original);
     if (this.#original === undefined) {
@@ -96,7 +114,7 @@ export class RowComparison {
     });
   }
 
-  /** Keeps the outcome. */
+  /** Cancels the running comparison, but keeps the last result. */
   stop(): void {
     this.#scheduler.cancel();
   }
@@ -121,7 +139,8 @@ export class RowComparison {
       this.#ddlCount = result.ok ? result.value.ddlCount : undefined;
     } else if (result.ok) {
       const { findings, ddlCount } = result.value;
-      // the rows that differ may now have the name of a table that was equal
+      // A difference has disappeared after DDL, so compare all tables again. A rename may have moved the
+      // differing rows to a table that was equal.
       if (findings.length < this.#only.length && ddlCount !== this.#ddlCount) {
         this.#begin(original);
         return;

@@ -7,7 +7,7 @@ import type { SourceSetup } from './port.ts';
 
 const SCHEDULER_OFF = { settings: new Map([['event_scheduler', 'OFF']]) };
 
-/** A state that the source is in for over a minute, or anything else that happens. */
+/** One step of a scenario: a state that the source keeps for over a minute, or a function to run. */
 type Step = Partial<SourceSetup> | ((run: FollowerRun) => unknown);
 
 /** The events that a forced promotion enables after these steps, when the source is gone. */

@@ -1,4 +1,7 @@
-/** What replication does not bring from the source: its accounts, its settings, and which of its events run. */
+/**
+ * Compares the parts of the source that replication does not copy: its accounts, its settings, and which of
+ * its scheduled events are enabled.
+ */
 import type { FollowSettings } from '../../../mysql/config/follow-settings.ts';
 import type { Difference } from '../../../mysql/protocol/difference.ts';
 import { MAX_DIFFERING_ACCOUNTS } from '../../../mysql/protocol/follow.ts';
@@ -9,17 +12,22 @@ import { messageOf } from '../../../util/message-of.ts';
 import { type Context, Disconnected, type Remembered } from '../task.ts';
 import type { Connection, FollowPort, Source, SourceSetup } from './port.ts';
 
-/** In units of `repeat`: a minute. */
+/**
+ * The interval between reads of the source, as a multiple of `Context.repeat`. By default it is one minute.
+ */
 const READ_EVERY = 6;
 
 export class SourceDetails {
-  /** The first few, as of the last reading that has succeeded. */
+  /** The names of the first few accounts that differed from the source at the last successful read. */
   differingAccounts: readonly string[];
-  /** As of the last reading. Undefined before the first one, and after one that has failed. */
+  /** The differences that the last read found. Undefined before the first read and after a failed one. */
   differences: readonly Difference[] | undefined;
   readonly #context: Context;
   readonly #port: FollowPort;
-  /** Once a cutover has removed the source's channel, a later agent could not tell. */
+  /**
+   * True if the source was itself a replica. This is stored because a cutover may remove the source's
+   * channel, after which a new agent could not find out.
+   */
   readonly #wasReplica: Remembered<boolean>;
   #dueAt = 0;
   #mode: FollowSettings['mode'] | undefined;
@@ -34,14 +42,15 @@ export class SourceDetails {
     this.differingAccounts = differing;
   }
 
-  /** For a member that no longer reads its source. */
+  /** Clears the stored state. Call it when this member stops following the source. */
   forget(): void {
     this.#wasReplica.set(undefined);
   }
 
   async readIfDue(connection: Connection, mode: FollowSettings['mode'], source: Source): Promise<void> {
     const { clock, repeat } = this.#context;
-    // a replica that has taken over may be made read-only again within the minute, and would still count as a replica
+    // Read at once when a source that was a replica becomes a writable primary. It may be made read-only
+    // again before the next periodic read, and would then still count as a replica.
     const isWritable = !source.isReadOnly && !source.isReplica;
     const hasTakenOver = isWritable && !this.#wasWritable && this.#wasReplica.get();
     this.#wasWritable = isWritable;
@@ -50,7 +59,10 @@ export class SourceDetails {
     await this.read(connection);
   }
 
-  /** It does not reject: a full volume must not keep the channel from being checked. */
+  /**
+   * Reads and compares the accounts, settings and events. It never rejects, because a failure such as a full
+   * volume must not prevent the channel check.
+   */
   async read(connection: Connection): Promise<void> {
     try {
       this.differences = await this.#compare(connection);
@@ -79,7 +91,8 @@ export class SourceDetails {
     });
     const hasJustStopped = this.#wasScheduling && !schedules(theirs.settings);
     this.#wasScheduling = schedules(theirs.settings);
-    // a Mysql stops its scheduler seconds before its pod ends, and that must not be the last word of a source that is lost
+    // A source that is a Mysql stops its event scheduler seconds before its pod terminates. Wait for a second
+    // read, so that this temporary state is not the last one saved if the source is then lost.
     if (hasJustStopped && this.#mode === 'follow')
       this.#dueAt = this.#context.clock.now() + this.#context.repeat;
     else await member.saveSourceEvents(events.toEnable);
@@ -87,6 +100,9 @@ export class SourceDetails {
   }
 }
 
-/** A cutover makes any source read-only, and stops or removes a replica's channel. So what it was before that counts. */
+/**
+ * True if the source counts as a replica. A cutover makes any source read-only, and stops or removes a
+ * replica's channel, so a read-only source keeps its earlier classification.
+ */
 const isReplica = ({ channel, isReadOnly }: SourceSetup, wasReplica: boolean | undefined): boolean =>
   channel === 'running' || (isReadOnly && (wasReplica ?? channel === 'stopped'));

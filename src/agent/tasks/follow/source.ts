@@ -1,31 +1,44 @@
-/** Whether a source is still the one that was copied, and whether its writes have ended. */
+/**
+ * Checks that a follower's source is still the server that was copied, and whether it can still receive
+ * writes.
+ */
 import { hasPromotion, isFollowerGroup } from '../../../mysql/group/follower.ts';
 import { timelineOf, withoutMarkers } from '../../../mysql/group/timeline.ts';
 import { contains, type GtidSet, subtract } from '../../../mysql/gtid.ts';
 import type { Member, Source } from './port.ts';
 
-/** MySQL would drop the transactions of such a source without an error. */
+/**
+ * True if the source has the same server_id or group name as this member. MySQL would silently skip the
+ * transactions of such a source.
+ */
 export const sharesIdentity = (source: Source, member: Member, group: string): boolean =>
   source.serverId === member.serverId || source.groupName === group;
 
 /**
- * A Mysql that has lost transactions gives their GTIDs to others, which would be skipped here. It says so with a marker. The seed has left a later
- * one than all that it copied, so ours is the newest unless one was replicated.
+ * Returns true if the source has begun a new timeline since it was copied. A Mysql that loses transactions
+ * reuses their GTIDs, which the follower would skip, and it commits a marker transaction to show this. The
+ * seed's own marker is newer than all that it copied, so the follower's newest marker exists on the source
+ * only if it was replicated later.
  */
 export function hasNewTimeline({ executed }: Source, ours: GtidSet): boolean {
   const markers = subtract(executed, withoutMarkers(executed));
   return !contains(ours, markers) || markers.has(timelineOf(ours));
 }
 
-/** Whether we have replicated what the source lacks: it was restored, or is another server. `ours` must have been read before the source. */
+/**
+ * Returns true if the follower has replicated transactions that the source lacks, which means that the source
+ * was restored or is another server. `ours` must be read before the source's status.
+ */
 export function isAhead(ours: GtidSet, source: Source, group: string): boolean {
   const replicated = [...withoutMarkers(ours)].filter(([origin]) => !origin.startsWith(group));
   return !contains(source.executed, new Map(replicated));
 }
 
 /**
- * A replica is read-only, and so are a follower that has no channel just now and a group's member after a restart or a switchover. None of that
- * means that the writes have ended. `areWritersStopped` is the user's word, which stands for read_only and for nothing else.
+ * Returns `fenced` if the source can receive no more writes, and otherwise the reason why it can. read_only
+ * alone is not enough: it is also set on a replica, on a follower without a running channel, and on a group
+ * member after a restart or switchover. `areWritersStopped` is the user's assurance, and replaces only the
+ * requirement of read_only.
  */
 export function writeStateOf(
   source: Source,

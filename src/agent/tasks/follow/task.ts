@@ -1,4 +1,7 @@
-/** On a member of a follower: checks after each change of its role, goes on checking while it is the primary, and publishes `follow` and `comparison`. */
+/**
+ * Schedules the checks on a member of a follower, and publishes `follow` and `comparison`. A check runs after
+ * each change of role, and repeatedly while the member is the primary.
+ */
 import type { FollowSettings } from '../../../mysql/config/follow-settings.ts';
 import { follow } from '../../../mysql/protocol/follow.ts';
 import { Background } from '../background.ts';
@@ -9,20 +12,20 @@ import type { FollowPort } from './port.ts';
 import { PromotionGate } from './promotion-gate.ts';
 import { IDLE, isCheckDue, type TaskState, transition } from './task-state.ts';
 
-/** Milliseconds. A shorter pause does not wait for a tick. */
+/** The interval between ticks. A check that is due sooner repeats without waiting for the next tick. */
 const TICK = 1_000;
 
 export function following(context: Context, port: FollowPort): Task {
   const checks = new Background<number | End>();
-  /** The last report of this member as the primary, as it was published. */
+  /** The channel state that this member last published as the primary, in its published text format. */
   const remembered = context.remembered<string>('follow');
   const lastReport = () => follow.read(remembered.get() ?? '');
-  /** It outlives a check that fails, as it may have taken hours. */
+  /** The comparison with the source. It is kept across failed checks, because it may have taken hours. */
   const gate = new PromotionGate(context, port.rows);
   const watchForDeadlock = killingIfDeadlocked(context, port);
   let group: string | undefined;
   let connection = 0;
-  /** The group and its pods when the last check began. */
+  /** The numbers of members, unreachable members and pods when the last check began. */
   let membership = '';
   const membershipAt = ({ total, unreachable }: Tick) => `${total} ${unreachable} ${port.replicas()}`;
   let state: TaskState<Follower> = IDLE;
@@ -63,7 +66,7 @@ export function following(context: Context, port: FollowPort): Task {
     state = transition(state, { kind: 'checksEnded', reason: end });
     context.publish('holds_joins', undefined, true);
     if (end === 'promoted') {
-      // the status keeps what differed at the cutover
+      // Publish the final reports, so that the status keeps the differences that existed at the cutover.
       if (role === 'PRIMARY') {
         context.publish('follow', lastReport());
         context.publish('comparison', gate.report);

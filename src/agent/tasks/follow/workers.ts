@@ -1,10 +1,17 @@
-/** Parallel workers can deadlock with a member that joins, and only a restart of the primary ends that. A channel reads their number when it starts. */
+/**
+ * Starts a follower's channel with a single applier worker, by lowering replica_parallel_workers while it
+ * starts. Parallel workers can deadlock with a joining member, and only a restart of the primary resolves
+ * that.
+ */
 import type { Context, Remembered } from '../task.ts';
 import type { ChannelPort, Start } from './port.ts';
 
 export class Workers {
   readonly #port: ChannelPort;
-  /** The server's own number, while it may be changed. The group's applier reads it too. */
+  /**
+   * The original replica_parallel_workers, stored while the variable is lowered. It must be restored because
+   * the group's applier reads it too.
+   */
   readonly #original: Remembered<number>;
 
   constructor(context: Context, port: ChannelPort) {
@@ -23,7 +30,10 @@ export class Workers {
     }
   }
 
-  /** Also after an agent that was killed in between. Any other number than ours comes from a restart or from spec.config. */
+  /**
+   * Restores replica_parallel_workers, even if a killed agent left it lowered. A value other than 1 comes
+   * from a restart or from spec.config, and is left alone.
+   */
   async restore(): Promise<void> {
     const original = this.#original.get();
     if (original === undefined) return;

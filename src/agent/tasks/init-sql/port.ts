@@ -1,13 +1,16 @@
-/** What the agent needs to run the files of spec.initSql. */
+/** Defines the types and operations for running the files of spec.initSql. */
 
-/** From the ConfigMap (src/controller/desired/init-sql.ts). */
+/** The settings of spec.initSql, as src/controller/desired/init-sql.ts writes them to the ConfigMap. */
 export interface InitSqlSettings {
   readonly when: 'now' | 'after-users' | 'never';
-  /** The default database of the files. May be empty. */
+  /** The default database in which the files run, or an empty string for none. */
   readonly database: string;
 }
 
-/** `started`: it runs, or was interrupted. The others are those of the whole. */
+/**
+ * The state of a row in the progress table. A `started` file is running or was interrupted. `pending` and
+ * `skipped` apply only to spec.initSql as a whole.
+ */
 export type RecordState = 'started' | 'failed' | 'completed' | 'pending' | 'skipped';
 
 export interface RecordEntry {
@@ -15,24 +18,26 @@ export interface RecordEntry {
   readonly error: string;
 }
 
-/** In the record, the entry without a file name stands for the whole. */
+/** The file name of the row in the progress table that holds the overall state of spec.initSql. */
 export const WHOLE = '';
 
 /**
- * - `old`: it was made without spec.initSql, or has had its record.
- * - `new`: it was made under spec.initSql.
- * - `joined`: the same, but the member has since been seen as a secondary.
+ * How this member's volume was created, which decides whether spec.initSql may run.
+ *
+ * - `old`: It was initialized without spec.initSql, or the progress table has been written since.
+ * - `new`: It was initialized with spec.initSql set.
+ * - `joined`: Like `new`, but the member has since been seen as a secondary.
  */
 export type Origin = 'old' | 'new' | 'joined';
 
 export interface FileCheck {
   readonly isReadable: boolean;
-  /** The first line that sets SQL_LOG_BIN or GTID_PURGED. */
+  /** The number of the first line that sets SQL_LOG_BIN or GTID_PURGED. */
   readonly unloggedLine?: number | undefined;
 }
 
 export interface ClientError {
-  /** Number, SQLSTATE and line, as far as the client tells them. */
+  /** The error number, SQLSTATE and line number, as far as the mysql client prints them. */
   readonly where: string;
   readonly message: string;
 }
@@ -41,40 +46,43 @@ export interface InitSqlPort {
   /** Whether the files come from a Secret. */
   readonly isSecret: boolean;
   settings(): InitSqlSettings | undefined;
-  /** In the order in which they run. */
+  /** Returns the file names in the order in which they run. */
   files(): Promise<readonly string[]>;
   check(file: string): Promise<FileCheck>;
 
-  /** Of this member's volume. */
+  /** Returns how this member's volume was created. */
   origin(): Promise<Origin>;
-  /** Turns `new` into `joined`. */
+  /** Changes the volume's origin from `new` to `joined`. */
   markJoined(): Promise<void>;
   markOld(): Promise<void>;
   isRestored(): Promise<boolean>;
 
   isWritable(): Promise<boolean>;
-  /** Whether its data began empty on this very server. */
+  /** Returns true if the data was first initialized on this server, and not copied from another member. */
   hasBegunData(): Promise<boolean>;
   hasUserTables(): Promise<boolean>;
-  /** Whether spec.databases and spec.users all exist. */
+  /** Returns true if everything in spec.databases and spec.users has been created. */
   hasUsers(): Promise<boolean>;
   canUse(database: string): Promise<boolean>;
 
-  /** A replicated table, by file. Creates it if need be. */
+  /** Reads the replicated progress table, by file name. Creates the table if it is missing. */
   record(): Promise<ReadonlyMap<string, RecordEntry>>;
   openRecord(state: RecordState): Promise<void>;
-  /** Only while it is started or pending. */
+  /**
+   * Sets the final state of a row in the progress table, but only if the row is still `started` or `pending`.
+   */
   closeEntry(file: string, entry: RecordEntry): Promise<void>;
 
   /**
-   * The client runs on when the agent ends. It enters the file as started before its first statement, and runs nothing if there is an entry: so
-   * no file starts twice, and none is entered that no client has got.
+   * Starts a mysql client for the file, which keeps running if the agent exits. The client itself records the
+   * file as started before the first statement, and runs nothing if a row exists. So no file starts twice,
+   * and no file is recorded without a client.
    */
   startClient(file: string, database: string): Promise<void>;
-  /** Whether one runs, or has left an outcome. */
+  /** Returns true if a mysql client is running or has left a result. */
   hasClient(): boolean;
-  /** Waits for it. Undefined: the file has succeeded. */
+  /** Waits for the mysql client to exit. Returns its error, or undefined if the file succeeded. */
   clientError(): Promise<ClientError | undefined>;
-  /** With all that is left of the file's text. */
+  /** Removes the mysql client's request, including any remaining copy of the file's content. */
   removeClient(): void;
 }

@@ -1,4 +1,7 @@
-/** Takes spec.initSql as far as it can go. A file is recorded before it starts, so it never starts twice, whenever the agent or the server ends. */
+/**
+ * Runs the pending files of spec.initSql. A file is recorded before it starts, so it never starts twice, even
+ * if the agent or the server crashes.
+ */
 
 import { type InitSqlProgress, progressAt } from '../../../mysql/protocol/init-sql.ts';
 import { redactedEntry } from '../../../mysql/sql/redact.ts';
@@ -7,15 +10,18 @@ import { type ClientError, type InitSqlPort, type InitSqlSettings, type RecordSt
 
 export interface InitSqlRun {
   readonly port: InitSqlPort;
-  /** The file that the client has got. */
+  /** The name of the file that the mysql client is running. */
   readonly current: Remembered<string>;
   report(progress: InitSqlProgress): void;
 }
 
-/** Characters of MySQL's message. */
+/** The maximum length of a MySQL error message in the progress table. */
 const LONGEST_MESSAGE = 500;
 
-/** Undefined: this server cannot tell. Rejects when it is to be tried again. */
+/**
+ * Runs as many files as possible and returns the progress. Returns undefined if this server is read-only or
+ * has no settings yet. Rejects if the attempt should be retried.
+ */
 export async function advance(run: InitSqlRun): Promise<InitSqlProgress | undefined> {
   const { port } = run;
   const settings = port.settings();
@@ -47,7 +53,10 @@ export async function advance(run: InitSqlRun): Promise<InitSqlProgress | undefi
   return progressAt('completed');
 }
 
-/** Records the outcome of the client, which an earlier agent may have started. If the server does not take that, the file counts as interrupted. */
+/**
+ * Waits for the mysql client, which an earlier agent may have started, and records its result. If that write
+ * fails, the file counts as interrupted.
+ */
 export async function awaitClient({ port, current, report }: InitSqlRun): Promise<string> {
   const file = current.get();
   try {
@@ -63,7 +72,10 @@ export async function awaitClient({ port, current, report }: InitSqlRun): Promis
   }
 }
 
-/** MySQL's messages quote statements and values. The record takes ASCII. */
+/**
+ * Formats an error for the progress table, which accepts only ASCII. MySQL's messages quote statements and
+ * values, so the message is redacted, or omitted if the files come from a Secret.
+ */
 function describe({ where, message }: ClientError, isSecret: boolean): string {
   if (!message) return '';
   const text = isSecret
@@ -76,14 +88,16 @@ async function openRecord(port: InitSqlPort, { when }: InitSqlSettings): Promise
   let whole = (await port.record()).get(WHOLE)?.state;
   if (!whole) {
     const origin = await port.origin();
-    // a new volume may have joined a group while it had no agent, and then holds the data of that group
+    // A volume marked as new may have joined a group while no agent was running, and then holds that group's
+    // data.
     const isOwn = origin === 'new' && (await port.hasBegunData());
     const isNew = isOwn || (origin !== 'old' && !(await port.hasUserTables()));
     whole = isNew ? 'pending' : 'skipped';
     await port.openRecord(whole);
   }
   await port.markOld();
-  // a backup may have been taken before the last file
+  // Never continue on restored data, where the state is still pending if the backup was taken before the last
+  // file ran.
   if (whole !== 'pending' || !(when === 'never' || (await port.isRestored()))) return whole;
   await port.closeEntry(WHOLE, { state: 'skipped', error: '' });
   return 'skipped';

@@ -15,7 +15,7 @@ function aMember(facts: Partial<InitSqlPort> = {}) {
     ran: [] as string[],
     client: undefined as Promise<ClientError | undefined> | undefined,
     outcomeOf: async (_file: string): Promise<ClientError | undefined> => undefined,
-    /** The agent is killed when it has made so many more calls. */
+    /** The number of further calls after which the agent is killed. */
     callsLeft: Infinity,
     async after(...statuses: Status[]): Promise<string> {
       for (const status of statuses) await run.ticks(8, status);

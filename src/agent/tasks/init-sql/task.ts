@@ -1,4 +1,7 @@
-/** Has the primary run spec.initSql until there is nothing left to do, and publishes how far it is (src/controller/facts/init-sql.ts). */
+/**
+ * Runs spec.initSql on the primary until it is completed or skipped, and publishes the progress for
+ * src/controller/facts/init-sql.ts.
+ */
 import type { InitSqlProgress } from '../../../mysql/protocol/init-sql.ts';
 import { writeValue } from '../../../mysql/protocol/values.ts';
 import { Background } from '../background.ts';
@@ -6,7 +9,7 @@ import { type Context, isPrimary, type Task } from '../task.ts';
 import type { InitSqlPort } from './port.ts';
 import { advance, awaitClient, type InitSqlRun } from './run.ts';
 
-/** Milliseconds by which the pause between two runs grows. */
+/** The amount by which the pause grows after each attempt. */
 const PAUSE_STEP = 1_000;
 
 export function runningInitSql(context: Context, port: InitSqlPort): Task {
@@ -14,9 +17,9 @@ export function runningInitSql(context: Context, port: InitSqlPort): Task {
   const run: InitSqlRun = { port, current: context.remembered('init-sql-file'), report };
   const work = new Background();
   let [nextAt, pause] = [-Infinity, 0];
-  /** Whether the volume is yet to be marked as one that has joined a group. */
+  /** True if the volume has yet to be marked as having joined a group. */
   let mustMark = false;
-  /** The connection in which it was. */
+  /** The `Status.connection` during which the volume was last marked as joined. */
   let markedIn: number | undefined;
 
   function report(progress: InitSqlProgress): void {

@@ -7,14 +7,14 @@
 import { RESTART_ITEMS, type RestartItem } from '../../../api/awaits-restart.ts';
 import type { Context, Task } from '../task.ts';
 
-/** Whether the member lacks it. */
+/** For each setting that needs a restart, a function that returns true if the member lacks the setting. */
 export type AwaitingRestartPort = Readonly<Record<RestartItem, () => Promise<boolean>>>;
 
 export function reportingAwaitedRestart({ publish }: Context, port: AwaitingRestartPort): Task {
   let checkedConnection: number | undefined;
 
   return async ({ state, connection }) => {
-    // a join may change a setting
+    // Check again whenever the member comes back ONLINE, because a join may change a setting.
     if (state !== 'ONLINE') checkedConnection = undefined;
     if (state !== 'ONLINE' || connection === checkedConnection) return;
     const lacking: RestartItem[] = [];

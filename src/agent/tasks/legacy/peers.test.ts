@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { DOWN, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
 import { aligningPeers, type PeersPort } from './peers.ts';
 
-/** The other two members are of an earlier release. */
+/** Creates a group whose other two members run an earlier release. */
 function aGroup() {
   const peers = ['primary', 'secondary'].map((host) => ({ host, port: 3306, isPrimary: host === 'primary' }));
   const group = {

@@ -13,29 +13,32 @@ import type { Peer } from '../peer.ts';
 import { type Context, doubled, type Task } from '../task.ts';
 
 export interface PeersPort {
-  /** Whether servers of this version show a certificate that can be verified. */
+  /** Returns true if servers of this MySQL version present a certificate that the agent can verify. */
   isSupported(): boolean;
-  /** This member's own setting, and the others in its group. */
+  /** Returns this member's log_bin_trust_function_creators, and the other members of its group. */
   group(signal: AbortSignal): Promise<{ readonly trustsFunctions: boolean; readonly peers: readonly Peer[] }>;
   inspect(
     peer: Peer,
     signal: AbortSignal,
   ): Promise<{ readonly trustsFunctions: boolean; readonly hasZones: boolean }>;
   trustFunctions(peer: Peer, signal: AbortSignal): Promise<void>;
-  /** False: this image has none. A secondary is without super_read_only meanwhile, and stays so if this is cut short. read_only stays on. */
+  /**
+   * Loads the time zones into a peer, or returns false if this image has none. On a secondary,
+   * super_read_only is off during the load and stays off if the load is interrupted. read_only stays on.
+   */
   loadZones(peer: Peer, signal: AbortSignal): Promise<boolean>;
-  /** Sets super_read_only, unless it is the primary by now. */
+  /** Turns super_read_only back on for a peer, unless the peer has become the primary. */
   protect(peer: Peer, signal: AbortSignal): Promise<void>;
 }
 
-/** Milliseconds. */
+/** The delay before the first retry after a peer could not be updated. */
 const FIRST_BACKOFF = 1_000;
 
 const addressOf = ({ host, port }: Peer): string => `${host}:${port}`;
 
 export function aligningPeers({ log, remembered }: Context, port: PeersPort): Task {
   const work = new Background();
-  /** The peer that may be without super_read_only. */
+  /** The peer whose time zones are being loaded, and on which super_read_only may therefore be off. */
   const loading = remembered<Peer>('loading-zones');
   let [membership, lastFailure, backoff] = ['', '', FIRST_BACKOFF];
   let dueAt: number | undefined;
@@ -63,13 +66,14 @@ export function aligningPeers({ log, remembered }: Context, port: PeersPort): Ta
   async function alignAll(signal: AbortSignal): Promise<void> {
     const { trustsFunctions, peers } = await port.group(signal);
     const unprotected = loading.get();
-    // a member that leaves its group sets super_read_only itself
+    // A peer that has left the group needs no repair, because leaving sets super_read_only.
     if (unprotected && !peers.map(addressOf).includes(addressOf(unprotected))) loading.set(undefined);
     const failures: unknown[] = [];
     const note = (error: unknown): void => void failures.push(error);
     await protectAgain(signal).catch(note);
     for (const peer of peers) if (!peer.isPrimary) await align(peer, trustsFunctions, signal).catch(note);
-    // the primary comes last: it must accept nothing that another member would refuse
+    // Update the primary only after all secondaries, so that it accepts no statement that a secondary would
+    // refuse.
     if (failures.length > 0) throw failures[0];
     for (const peer of peers) if (peer.isPrimary) await align(peer, trustsFunctions, signal);
   }

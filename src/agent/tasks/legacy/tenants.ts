@@ -8,18 +8,24 @@
 import { Background } from '../background.ts';
 import type { Context, Task } from '../task.ts';
 
-/** `group` is the follower's. Once it is promoted, these methods find and change nothing. */
+/**
+ * The operations on the tenants' accounts. `group` is the follower's group name. After the promotion, these
+ * methods find and change nothing.
+ */
 export interface TenantsPort {
-  /** The group's name, if the Mysql was created with spec.follow. */
+  /** Returns the group's name if the Mysql was created with spec.follow. */
   followerGroup(): string | undefined;
   unlocked(group: string): Promise<readonly string[]>;
-  /** Lifts super_read_only for one statement, and sets it again even if the agent ends. read_only stays on. */
+  /**
+   * Locks the accounts. This lifts super_read_only for one statement, and restores it even if the agent
+   * exits. read_only stays on.
+   */
   lock(group: string, users: readonly string[]): Promise<void>;
   /** Ends the sessions of locked tenants. */
   endSessions(group: string): Promise<void>;
 }
 
-/** In units of `repeat`: a minute. */
+/** The interval between checks, as a multiple of `Context.repeat`. By default it is one minute. */
 const CHECK_EVERY = 6;
 
 export function lockingTenants({ log, repeat }: Context, port: TenantsPort): Task {
@@ -32,7 +38,8 @@ export function lockingTenants({ log, repeat }: Context, port: TenantsPort): Tas
       await port.lock(group, users);
       log(`locked ${users.length} accounts of MysqlDatabases until the promotion`);
     }
-    // also when all are locked: an earlier agent may have been killed after the lock
+    // End the sessions even if all accounts were already locked, because an earlier agent may have been
+    // killed right after locking them.
     await port.endSessions(group);
   }
 
@@ -40,7 +47,8 @@ export function lockingTenants({ log, repeat }: Context, port: TenantsPort): Tas
     const result = work.take();
     if (result?.ok === false) throw result.error;
     if (state !== 'ONLINE' || unreachable > 0 || work.isRunning) return;
-    // after a restart, the data may be a clone of a member that has not locked them yet
+    // Check at once after a server restart, because the data may now be a clone of a member whose accounts
+    // are still unlocked.
     if (connection === checkedConnection && now < dueAt) return;
     [checkedConnection, dueAt] = [connection, now + CHECK_EVERY * repeat];
     const group = port.followerGroup();

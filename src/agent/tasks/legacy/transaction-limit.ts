@@ -8,7 +8,7 @@
 import { Background } from '../background.ts';
 import type { Context, Task } from '../task.ts';
 
-/** Bytes. */
+/** The server's transaction size limit, used buffer pool and message cache size, in bytes. */
 export interface MemoryUse {
   readonly transactionLimit: number;
   readonly usedPool: number;
@@ -16,19 +16,19 @@ export interface MemoryUse {
 }
 
 export interface TransactionLimitPort {
-  /** By the pod's scripts or by spec.config. */
+  /** Returns true if the pod's scripts or spec.config set the transaction size limit. */
   isConfigured(): boolean;
-  /** Bytes, with the agent's share. */
+  /** Returns the member's memory limit in bytes, including the agent's share. */
   memoryLimit(): Promise<number | undefined>;
   memoryUse(): Promise<MemoryUse>;
-  /** Unless it is no longer `from`. */
+  /** Sets the transaction size limit to `to`, but only if it is still `from`. */
   setLimit(from: number, to: number): Promise<void>;
 }
 
 const MIB = 2 ** 20;
 const DEFAULT_LIMIT_BYTES = 150_000_000;
 const [LEAST_LIMIT_BYTES, STEP_BYTES] = [32 * MIB, 8 * MIB];
-/** Of a transaction, in the memory of such a pod. */
+/** The number of copies of a transaction that the server may hold in memory at once. */
 const COPIES = 5;
 const POOL_OVERHEAD = 1.1;
 
@@ -48,7 +48,7 @@ export function limitingTransactions({ log, remembered }: Context, port: Transac
     const [from, to] = [use.transactionLimit, survivableBytes(bytes, use)];
     const isSetByHand = from !== DEFAULT_LIMIT_BYTES && !ownLimits.get()?.includes(from);
     if (isSetByHand || to >= from) return;
-    // both, as the statement may fail
+    // Remember both the old and the new limit as the agent's own, because the SET may fail.
     ownLimits.set([from, to]);
     await port.setLimit(from, to);
     log(`transactions are limited to ${to / MIB} MiB: a larger one would exhaust the memory`);

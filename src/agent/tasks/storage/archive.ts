@@ -1,6 +1,7 @@
 /**
- * The primary calls the archiver when it has executed something since the last success: while nobody writes, nobody is woken. Any member also calls
- * when it will soon have to purge. Success means that all is archived that the group had executed, so a secondary learns it too.
+ * Calls the binlog archiver. The primary calls it only if there are new transactions since the last success,
+ * so an idle Mysql does not wake it. Any member also calls it early when it will soon have to purge logs.
+ * Success means that all of the group's transactions are archived, so it holds for a secondary's logs too.
  */
 import { ARCHIVE_LATE } from '../../../mysql/protocol/archive.ts';
 import { Background, type Result } from '../background.ts';
@@ -10,25 +11,28 @@ import type { ArchiveProgress } from './progress.ts';
 type Answer = 'archived' | 'working';
 
 export interface ArchivePort {
-  /** Whether the Mysql has an archive. */
+  /** Returns true if binary log archiving is enabled for the Mysql. */
   hasArchive(): boolean;
-  /** The GTIDs, in any form that changes with them; empty when there are none. */
+  /** Returns a text that changes with gtid_executed, and is empty if there are no transactions. */
   executed(): Promise<string>;
-  /** Rejects unless the archiver answers with success within the timeout. */
+  /** Calls the archiver. Rejects unless it responds with success within `timeout` milliseconds. */
   callArchiver(timeout: number, signal: AbortSignal): Promise<Answer>;
 }
 
-/** Milliseconds. */
+/** The schedule of calls to the archiver, in milliseconds. */
 export interface ArchiveTiming {
-  /** From one scheduled call to the next, at least. */
+  /** The minimum interval between scheduled calls. */
   readonly every: number;
-  /** Without success, until the operator is told. */
+  /** How long archiving may go without success before it is reported as late. */
   readonly late: number;
 }
 
 export const ARCHIVE_TIMING: ArchiveTiming = { every: 45_000, late: ARCHIVE_LATE };
 
-/** Milliseconds. The archiver does its work before it answers. */
+/**
+ * The timeout of a call, which is long because the archiver uploads before it responds, and the initial
+ * backoff of calls ahead of the schedule.
+ */
 const [TIMEOUT, FIRST_EARLY_BACKOFF] = [60_000, 1_000];
 
 export function callingArchiver(
@@ -39,7 +43,10 @@ export function callingArchiver(
 ): Task {
   const call = new Background<Answer>();
   const memory = context.remembered<number>('archive-behind-since');
-  /** The date of the first call that has not led to success yet. */
+  /**
+   * The time of the first scheduled call since the last success, by `Clock.date`. Undefined if no such call
+   * is outstanding.
+   */
   let behindSince = memory.get();
   const scheduled = { at: 0, backoff: every };
   const early = { at: 0, backoff: FIRST_EARLY_BACKOFF };
@@ -48,7 +55,7 @@ export function callingArchiver(
 
   function take(result: Result<Answer>, now: number): void {
     if (!result.ok) {
-      // an early call must not put off the scheduled one, which notices that the archive is late
+      // A failed early call must not postpone the scheduled one, which detects that the archive is late.
       for (const next of wasEarly ? [early] : [early, scheduled]) {
         next.at = now + next.backoff;
         next.backoff = doubled(next.backoff);
@@ -67,7 +74,7 @@ export function callingArchiver(
   }
 
   async function callOnSchedule(tick: Tick): Promise<void> {
-    // a new primary waits a moment, so that the archive takes no CPU from the failover
+    // Delay a new primary's first call, so that archiving takes no CPU from the failover.
     if (!isPrimary(tick)) scheduled.at = tick.now + context.repeat;
     if (!isPrimary(tick) || !hasArchive) behindSince = undefined;
     if (!isPrimary(tick) || !hasArchive || tick.now < scheduled.at) return;
@@ -84,7 +91,8 @@ export function callingArchiver(
   return async (tick) => {
     const result = call.take();
     if (tick.isFull || result || isWanted()) hasArchive = port.hasArchive();
-    // outside the group its logs may be replaced, and an archiver that is turned off answers with success
+    // Forget the progress if the member has left the group, where a clone may replace its logs. Also forget
+    // it if archiving is off, because the archiver then reports success without archiving.
     const hasStayed =
       (tick.state === 'ONLINE' || tick.state === 'RECOVERING') && tick.connection === connection;
     if (!hasArchive || !hasStayed) offeredBefore = progress.archivedBefore = progress.wantedBefore = 0;

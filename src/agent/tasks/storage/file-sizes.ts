@@ -1,22 +1,23 @@
-/** Limits for the server's files that fit its volume. */
+/** Computes size limits for binary logs and undo tablespaces that suit the size of the volume. */
 import type { StorageSettings } from '../../../mysql/protocol/storage.ts';
 import { MIB, percentOf, type Volume } from './volume.ts';
 
-/** Bytes, by the names of the server's variables. */
+/** File size limits in bytes, by system variable. */
 export type FileSizes = Readonly<Record<'max_binlog_size' | 'innodb_max_undo_log_size', number>>;
 
 const wholeMib = (bytes: number, least: number, most: number): number =>
   MIB * Math.min(Math.max(Math.floor(bytes / MIB), least), most);
 
-/** Only those that differ, and that the user has left to the agent. */
+/** Returns the file size limits that need to change, omitting those that the user has configured. */
 export function sizesToSet(
   volume: Volume,
   settings: StorageSettings,
   current: FileSizes,
 ): Partial<FileSizes> {
-  // Only whole files can go. The archiver reads a file from its start each time, hence the upper limit
+  // Keep each file to a fraction of the logs' share, because only whole files can be purged. The upper limit
+  // exists because the archiver rereads a file from its start each time.
   const binlog = wholeMib(percentOf(volume, settings.binlogPercent) / 8, 1, 128);
-  // by default, each of the two undo tablespaces keeps up to 1 GiB for good
+  // By default, each of the two undo tablespaces can grow to 1 GiB without ever being truncated.
   const undo = wholeMib(volume.size / 10, 64, 1_024);
   return {
     ...(settings.sizesBinlogs && binlog !== current.max_binlog_size && { max_binlog_size: binlog }),

@@ -1,9 +1,14 @@
-/** What the tasks `archive` and `storage` tell each other, in numbers of binary logs. 0: none, or not known, which is how a new agent begins. */
+/**
+ * The state that the `archive` and `storage` tasks share. Each value is the sequence number of a binary log.
+ * Zero means none or unknown, which is how a new agent starts.
+ */
 export class ArchiveProgress {
-  /** The open log, as last measured. */
+  /** The number of the active binary log at the last measurement. */
   newest = 0;
-  /** The logs with lower numbers are archived. */
+  /** All binary logs with a number below this one are archived. */
   archivedBefore = 0;
-  /** The logs with lower numbers should be archived now, as they will soon have to go. */
+  /**
+   * The binary logs with a number below this one should be archived now, because they must soon be purged.
+   */
   wantedBefore = 0;
 }

@@ -6,7 +6,10 @@ import { volumeOf } from './volume.ts';
 const LOGS = [1, 2, 3, 4, 5].map((number) => ({ number, size: 100 }));
 const NONE: Obstacles = { hasRetention: false, isPurging: false, hasJoiner: false };
 
-/** Three of its five logs are beyond the share. With 100 bytes free, one of them is urgent. */
+/**
+ * Creates an input in which three of five logs exceed the share. With 100 bytes free, purging one of them is
+ * urgent.
+ */
 const anInput = (free: number, changes: Partial<PurgeInput> = {}): PurgeInput => ({
   volume: volumeOf({ size: 1_000, free }, LOGS, 1_000),
   settings: { binlogPercent: 25, purge: 'default' },

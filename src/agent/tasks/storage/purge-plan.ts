@@ -1,51 +1,69 @@
-/** Which binary logs are to go, so that they stay within their share of the volume. Counts are of the oldest logs. */
+/**
+ * Decides how many binary logs to purge, so that they stay within their share of the volume. All counts start
+ * at the oldest log.
+ */
 import type { Held, StorageSettings } from '../../../mysql/protocol/storage.ts';
 import { type BinaryLog, MIB, newestOf, percentOf, sizeOf, type Volume } from './volume.ts';
 
-/** Percent of the volume to keep free. */
+/**
+ * The percentage of the volume to keep free, and the percentage below which even logs that are still needed
+ * are purged.
+ */
 const [ROOM, LAST_ROOM] = [15, 12];
 const MOST_LAST_ROOM = 1_024 * MIB;
 
 export interface PurgeInput {
   readonly volume: Volume;
   readonly settings: Pick<StorageSettings, 'binlogPercent' | 'purge'>;
-  /** The open log of the measurement before; 0 when there was none. */
+  /** The number of the active binary log at the previous measurement, or 0 if there was none. */
   readonly newestBefore: number;
-  /** The logs with lower numbers are archived. Undefined: the Mysql has no archive. */
+  /** All binary logs with a number below this one are archived. Undefined if the Mysql has no archive. */
   readonly archivedBefore: number | undefined;
   readonly canClone: boolean;
 }
 
-/** What the server knows against a purge. */
+/** The conditions on the server that can prevent a purge of binary logs. */
 export interface Obstacles {
-  /** The user has set a retention. */
+  /** True if the user has configured a retention period for binary logs. */
   readonly hasRetention: boolean;
-  /** A purge that has timed out here may still wait there, and more of them would use up the connections. */
+  /**
+   * True if a PURGE is still running. One that timed out in the agent may still be waiting in the server, and
+   * more of them would use up the connections.
+   */
   readonly isPurging: boolean;
-  /** Another member recovers. */
+  /** True if another member is in distributed recovery, and may need this member's logs. */
   readonly hasJoiner: boolean;
 }
 
 export interface PurgePlan {
   readonly count: number;
-  /** So many must go, whoever needs them: the volume is about to be full. */
+  /**
+   * The number of logs that must be purged even if they are still needed, because the volume is almost full.
+   */
   readonly urgent: number;
-  /** Why logs should stay that are due. */
+  /** The reason for keeping logs that are due to be purged, if there is one. */
   readonly held: Held | undefined;
 }
 
-/** How many logs free so many bytes. The open one stays. */
+/** Returns how many of the oldest logs must be purged to free `bytes`. The active log is never counted. */
 function countToFree(logs: readonly BinaryLog[], bytes: number): number {
   let count = 0;
   for (let left = bytes; left > 0 && count < logs.length - 1; count += 1) left -= logs[count]?.size ?? 0;
   return count;
 }
 
-/** A measurement follows each new log at once, so what newer logs hold was written within about a tick. As much will come before the next one. */
+/**
+ * Estimates the bytes of binary log that will be written before the next measurement. Each new log triggers a
+ * measurement, so the logs created since the previous one were written within about a tick, and the same rate
+ * is assumed to continue.
+ */
 const burstOf = ({ volume, newestBefore }: PurgeInput): number =>
   newestBefore === 0 ? 0 : sizeOf(volume.logs.slice(1).filter(({ number }) => number > newestBefore));
 
-/** Beyond the share, or in the way of the room. */
+/**
+ * Returns the number of logs to purge so that the rest fit their share of the volume and leave enough free
+ * space.
+ */
 export function dueCount(input: PurgeInput): number {
   const { volume, settings } = input;
   const overShare = sizeOf(volume.logs) - percentOf(volume, settings.binlogPercent);
@@ -59,11 +77,14 @@ function urgentCount(input: PurgeInput): number {
   return countToFree(volume.logs, lastRoom + burstOf(input) - volume.free);
 }
 
-/** Closed logs that the archive does not need. */
+/** Returns the number of closed logs that the archiver no longer needs. */
 const archivedCount = ({ volume, archivedBefore = Number.POSITIVE_INFINITY }: PurgeInput): number =>
   volume.logs.slice(0, -1).filter(({ number }) => number < archivedBefore).length;
 
-/** The log before which all should be archived now, or 0. That is at half the share already, so that no purge has to wait. */
+/**
+ * Returns the log number below which all logs should be archived now, or 0 if there is no hurry. Archiving is
+ * requested once unarchived logs fill half of their share, so that a purge need not wait for it.
+ */
 export function wantedBefore(input: PurgeInput): number {
   const { volume, settings } = input;
   const archived = archivedCount(input);
@@ -74,7 +95,10 @@ export function wantedBefore(input: PurgeInput): number {
 
 const keeping = (held: Held | undefined): PurgePlan => ({ count: 0, urgent: 0, held });
 
-/** Undefined obstacles: the server has not told them. */
+/**
+ * Decides how many logs to purge now. `obstacles` is undefined if they were not read from the server, in
+ * which case nothing is purged.
+ */
 export function planPurge(input: PurgeInput, obstacles: Obstacles | undefined): PurgePlan {
   const { purge } = input.settings;
   const due = dueCount(input);
@@ -83,7 +107,7 @@ export function planPurge(input: PurgeInput, obstacles: Obstacles | undefined): 
   if (!obstacles || obstacles.isPurging) return keeping('refused');
   if (obstacles.hasRetention && purge !== 'always') return keeping('retention');
 
-  // whoever else needs the logs keeps them, until the volume is about to be full
+  // Logs that other members or the archiver may need are kept until the volume is almost full.
   const urgent = urgentCount(input);
   const allowing = (count: number, held?: Held): PurgePlan => ({
     count: Math.max(count, urgent),

@@ -1,4 +1,7 @@
-/** Carries out the plan of a purge. It runs in the background, and a new agent simply begins again. */
+/**
+ * Purges binary logs according to the purge plan. This runs in the background and stores no state, so a new
+ * agent simply starts over.
+ */
 import type { Held } from '../../../mysql/protocol/storage.ts';
 import { messageOf } from '../../../util/message-of.ts';
 import type { Context } from '../task.ts';
@@ -7,21 +10,24 @@ import { MIB, type Volume } from './volume.ts';
 
 export interface PurgePort {
   obstacles(): Promise<Obstacles>;
-  /** Of the logs with lower numbers. A log stays for as long as somebody reads it. */
+  /** Purges the binary logs with numbers below `log`. The server keeps any log that a session is reading. */
   purgeBefore(log: number): Promise<'purged' | 'in use'>;
   /** Ends every session that reads the binary log. */
   disconnectReaders(): Promise<void>;
-  /** A purge writes a new index before it deletes anything, so on a full volume this file makes room. */
+  /**
+   * Deletes the file that reserves space on the volume. A purge writes a new index before it deletes any log,
+   * so it needs that space when the volume is full.
+   */
   releaseReserve(): Promise<void>;
 }
 
 interface Purged {
-  /** Afterwards. */
+  /** The state of the volume after the purge. */
   readonly volume: Volume;
   readonly held: Held | undefined;
 }
 
-/** Milliseconds in which a disconnected reader lets go of its log. */
+/** How long to wait for disconnected readers to release their binary logs. */
 const READERS_END = 100;
 
 export async function purgeLogs(
@@ -68,7 +74,8 @@ async function carryOut(
 
   if (before.free < MIB) await port.releaseReserve();
   let { answer, volume } = await attempt();
-  // the server does not tell who reads a log, and readers connect again
+  // Disconnect all binary log readers, because the server does not show which one holds the log. They
+  // reconnect by themselves.
   if (answer === 'in use' && numberAt(volume, 0) < numberAt(before, urgent)) {
     log('the volume is nearly full: disconnecting the readers of the binary log');
     await port.disconnectReaders().catch((error: unknown) => log(`readers stay: ${messageOf(error)}`));

@@ -11,7 +11,7 @@ const SLOW: LogSettings = {
   tableFile: 'csv',
 };
 
-/** On a volume of 1,000 bytes. */
+/** Returns the steps that the task takes for these file sizes on a volume of 1,000 bytes. */
 async function stepsFor(sizes: Record<string, number>, settings: Partial<LogSettings> = {}): Promise<string> {
   const steps: string[] = [];
   const run = new TaskRun((context) =>

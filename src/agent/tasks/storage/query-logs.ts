@@ -1,4 +1,7 @@
-/** Keeps the slow and the general log from filling the volume. MySQL never shortens them. */
+/**
+ * Keeps the slow query log and the general query log from filling the volume, since MySQL never truncates
+ * them.
+ */
 import { LOG_FILE_PERCENT, LOG_TABLE_PERCENT, type QueryLog } from '../../../mysql/config/query-logs.ts';
 import { Background } from '../background.ts';
 import type { Context, Task } from '../task.ts';
@@ -6,19 +9,22 @@ import type { Context, Task } from '../task.ts';
 export interface LogSettings {
   readonly name: QueryLog;
   readonly isOn: boolean;
-  /** log_output. */
+  /** The destinations in log_output, such as FILE and TABLE. */
   readonly outputs: readonly string[];
-  /** Undefined: it is not on the data volume. */
+  /** The path of the log file, or undefined if it is not on the data volume. */
   readonly file: string | undefined;
-  /** The file with the rows of its table. */
+  /** The path of the CSV file that stores the log table. */
   readonly tableFile: string;
 }
 
 export interface QueryLogsPort {
   settings(): Promise<readonly LogSettings[]>;
-  /** Undefined: there is no such file. */
+  /** Returns the size of a file, or undefined if it does not exist. */
   bytesOf(file: string): Promise<number | undefined>;
-  /** Replaces the file that was rotated before. The server writes on to it until `reopen`. */
+  /**
+   * Renames a log file, replacing the previously rotated one. The server keeps writing to the renamed file
+   * until `reopen`.
+   */
   rotate(file: string): Promise<void>;
   reopen(name: QueryLog): Promise<void>;
   logToFiles(): Promise<void>;
@@ -30,12 +36,15 @@ export function boundingQueryLogs({ log, published }: Context, port: QueryLogsPo
   async function boundFile(name: QueryLog, file: string, mostBytes: number): Promise<void> {
     const bytes = await port.bytesOf(file);
     if (bytes !== undefined && bytes < mostBytes) return;
-    // a missing file is a rotation that was cut short
+    // If the file is missing, an earlier rotation was interrupted, and only the reopening remains.
     if (bytes !== undefined) await port.rotate(file);
     await port.reopen(name);
   }
 
-  /** A read-only server refuses to empty a log table. */
+  /**
+   * Switches logging to files once a log table is too large. The table is not truncated, because a read-only
+   * server refuses that.
+   */
   async function boundTable(name: QueryLog, file: string, mostBytes: number): Promise<void> {
     if (((await port.bytesOf(file)) ?? 0) < mostBytes) return;
     await port.logToFiles();
@@ -47,7 +56,7 @@ export function boundingQueryLogs({ log, published }: Context, port: QueryLogsPo
     if (!isFull || state === 'DOWN' || !volumeBytes || work.isRunning) return;
     const result = work.take();
     if (result?.ok === false) throw result.error;
-    // the file of a log that is not written could be any file
+    // Rotate only active logs, because the path of an inactive one could point at any file.
     const written = (await port.settings()).filter(({ isOn, outputs }) => isOn && !outputs.includes('NONE'));
     work.start(async () => {
       for (const { name, outputs, file, tableFile } of written) {

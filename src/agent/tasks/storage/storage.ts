@@ -1,4 +1,7 @@
-/** Measures the volume and purges binary logs, whenever mysqld begins a new one, and now and then. Publishes the usage. */
+/**
+ * Measures the volume, purges binary logs and publishes the usage. This happens periodically, and whenever
+ * mysqld starts a new binary log.
+ */
 
 import { canClone } from '../../../mysql/dialect.ts';
 import { type StorageSettings, storageSettingsLine } from '../../../mysql/protocol/storage.ts';
@@ -13,34 +16,41 @@ import { type PurgeInput, wantedBefore } from './purge-plan.ts';
 import { SmoothedUsage } from './usage.ts';
 import { type BinaryLog, type FileSystem, MIB, newestOf, sizeOf, type Volume, volumeOf } from './volume.ts';
 
-/** What touches the volume may hang. The task then waits for it, and starts nothing else. */
+/**
+ * The operations of the storage task. Any access to the volume may hang, in which case the task waits and
+ * starts nothing else.
+ */
 export interface StoragePort extends PurgePort {
-  /** The key `storage` of the ConfigMap. */
+  /** Returns the ConfigMap's key `storage`. */
   settings(): string;
   hasArchive(): boolean;
   hasLog(number: number): Promise<boolean>;
   fileSystem(): Promise<FileSystem>;
-  /** Oldest first. */
+  /** Returns the binary logs, oldest first. */
   logs(): Promise<readonly BinaryLog[]>;
-  /** Bytes of all files on the volume. */
+  /** Returns the total size in bytes of all files on the volume. */
   sizeOfFiles(): Promise<number>;
-  /** Makes the file that `releaseReserve` removes, if it can. */
+  /** Creates, if possible, the file that reserves space for a purge. `releaseReserve` deletes it. */
   ensureReserve(): Promise<void>;
   fileSizes(): Promise<FileSizes>;
   setFileSizes(sizes: Partial<FileSizes>): Promise<void>;
 }
 
-/** Milliseconds. */
+/** The timing of volume measurements, in milliseconds. */
 export interface StorageTiming {
-  /** Between two measurements without a new log. */
+  /** The interval between measurements while no new binary log appears. */
   readonly every: number;
-  /** For which usage must be lower until that is published. */
+  /** How long usage must stay lower before the decrease is published. */
   readonly settles: number;
 }
 
 export const STORAGE_TIMING: StorageTiming = { every: 30_000, settles: 300_000 };
 
-/** With fewer bytes free, nothing is written. A change of max_binlog_size may then wait for the log, with a lock that new connections need. */
+/**
+ * The free space below which the task neither creates the reserve file nor changes file size limits. On a
+ * full volume, setting max_binlog_size may wait for the binary log while it holds a lock that new connections
+ * need.
+ */
 const ROOM_TO_WRITE = 16 * MIB;
 
 interface Measurement {
@@ -89,13 +99,16 @@ export function managingStorage(
   progress: ArchiveProgress,
   { every, settles }: StorageTiming = STORAGE_TIMING,
 ): Task {
-  /** Never cancelled: each call that hangs on the volume keeps one of Node's four threads. */
+  /**
+   * The running measurement. It is never cancelled and restarted, because each call that hangs on the volume
+   * occupies one of Node's four I/O threads.
+   */
   const work = new Background<Measurement | undefined>();
   const memory = context.remembered<Usage>('storage');
   const usage = new SmoothedUsage(memory.get(), settles, context.clock.now());
   let [line, measuredWith, dueAt] = ['', '', 0];
   let connection: number | undefined;
-  /** Whether the server has been there since the work began. */
+  /** True if the agent has stayed connected to the server since the running measurement began. */
   let isCurrent = false;
 
   function publish(): void {
@@ -142,7 +155,8 @@ export function managingStorage(
 
   publish();
   return (tick) => {
-    // after a clone, the numbers of the logs begin again
+    // Forget the log numbers when the server may have restarted, because the numbering starts over after a
+    // clone.
     if (tick.state === 'DOWN' || tick.connection !== connection) {
       progress.newest = progress.wantedBefore = 0;
       [connection, isCurrent, dueAt] = [tick.connection, false, 0];

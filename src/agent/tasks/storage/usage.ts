@@ -1,9 +1,15 @@
-/** Each change of the published usage wakes the function, and logs come and go all the time. So it rises at once, in steps, and falls only when it stays lower. */
+/**
+ * Smooths the published volume usage, because each change wakes the reconciler and binary logs come and go
+ * constantly. The value rises at once, in steps, and falls only after usage has stayed lower for a while.
+ */
 import type { Usage } from '../../../mysql/report/usage.ts';
 
-/** Percent. */
+/** The published percentages are rounded down to multiples of this step. */
 const STEP = 5;
-/** Some file systems, such as ZFS, change their size a little all the time. */
+/**
+ * The relative change in the volume's size that is ignored. Some file systems, such as ZFS, constantly change
+ * their reported size a little.
+ */
 const SIZE_TOLERANCE = 0.05;
 
 type Percentage = 'usedPercent' | 'binlogPercent';
@@ -11,10 +17,13 @@ type Percentage = 'usedPercent' | 'binlogPercent';
 export class SmoothedUsage {
   #usage: Usage | undefined;
   readonly #settles: number;
-  /** When a measurement last bore each part out. */
+  /** When a measurement last confirmed each field of the published usage. */
   readonly #confirmedAt: Record<Percentage | 'held', number>;
 
-  /** `settles`: milliseconds for which a part must be lower. What an earlier agent has published counts as confirmed now. */
+  /**
+   * `settleMs` is how long a value must stay lower before it is published. `earlier` is the usage that a
+   * previous agent published, and counts as confirmed at `now`.
+   */
   constructor(earlier: Usage | undefined, settles: number, now: number) {
     this.#usage = earlier;
     this.#settles = settles;

@@ -1,4 +1,4 @@
-/** A member's volume and its binary logs, as one measurement shows them. All sizes are bytes. */
+/** Describes one measurement of a member's volume and its binary logs. All sizes are in bytes. */
 export const MIB = 2 ** 20;
 
 export interface BinaryLog {
@@ -7,20 +7,23 @@ export interface BinaryLog {
 }
 
 export interface FileSystem {
-  /** Without the blocks that only root may use. 0: it tells no size. */
+  /** The capacity without the blocks reserved for root, or 0 if the file system reports no size. */
   readonly size: number;
   readonly free: number;
 }
 
 export interface Volume extends FileSystem {
-  /** It is a directory in a larger file system, as with hostPath and NFS. Then the size is that of the claim. */
+  /**
+   * True if the volume is a directory in a larger file system, as with hostPath and NFS. `size` is then the
+   * size of the volume claim.
+   */
   readonly isShared: boolean;
-  /** Oldest first. The last one is open. */
+  /** The binary logs, oldest first. The last one is the active log. */
   readonly logs: readonly BinaryLog[];
 }
 
 export function volumeOf({ size, free }: FileSystem, logs: readonly BinaryLog[], claim: number): Volume {
-  // a file system that tells no size is not full
+  // A file system that reports no size must not count as full.
   if (size <= 0) return { size: claim, free: claim, isShared: true, logs };
   const isShared = size > claim + claim / 10;
   return { size: isShared ? claim : size, free, isShared, logs };

@@ -1,13 +1,20 @@
-/** What the task `tables` reads anyway, and other tasks need. */
+/**
+ * Shares the observations of the `tables` task with other tasks, so that they need no queries of their own.
+ */
 export class TableFindings {
-  /** Changes when the error log grows. Undefined where that log is no table. */
+  /**
+   * The time of the last write to the error log. Undefined if the server has no performance_schema.error_log.
+   */
   logWrittenAt: string | undefined;
-  /** Changes when a statement or a transaction is rolled back. */
+  /** The server's rollback counter, which changes when a statement or a transaction is rolled back. */
   rollbacks: string | undefined;
-  /** Whether an incompatible table has that name, in any database. Undefined until the first scan. */
+  /**
+   * Returns true if any database has a table of that name that is incompatible with Group Replication.
+   * Undefined until the first scan.
+   */
   isIncompatible: ((name: string) => boolean) | undefined;
-  /** Changes with the tables that are not InnoDB. Empty while none is known. */
+  /** An encoded list of the tables that are not InnoDB, used to detect changes. Empty while none is known. */
   otherEngines = '';
-  /** Goes up with each scan, and so soon after DDL. */
+  /** The number of finished table scans. It increases soon after any DDL. */
   scans = 0;
 }

@@ -1,4 +1,7 @@
-/** Publishes the tables whose full-text indexes have been through a crash or a clone of this member, until they are rebuilt. */
+/**
+ * Publishes the tables whose full-text indexes have been through a crash or a clone of this member, until
+ * they are rebuilt.
+ */
 import { compareVersions } from '../../../mysql/dialect.ts';
 import type { Recovery } from '../../../mysql/full-text/recovery.ts';
 import type { RecoveredTables } from '../../../mysql/protocol/full-text.ts';
@@ -8,16 +11,22 @@ import { type Context, Disconnected, doubled, type Task } from '../task.ts';
 import type { TableFindings } from './findings.ts';
 
 export interface FullTextPort {
-  /** Seconds since the epoch of the last clone, or of a crash recovery at this start; 0 for neither. */
+  /**
+   * Returns the time of the last clone, or of a crash recovery at this server start, in seconds since the
+   * epoch. Returns 0 if neither happened.
+   */
   recoveredAt(signal: AbortSignal): Promise<number>;
   lastSpace(signal: AbortSignal): Promise<number>;
-  /** Those with a full-text index, in the databases where one is no newer than this tablespace. Undefined: there are none. */
+  /**
+   * Returns the tables with full-text indexes, in databases where such an index has a tablespace id up to
+   * `lastSpace`. Returns undefined if there are none.
+   */
   tablesUpTo(lastSpace: number, signal: AbortSignal): Promise<RecoveredTables | undefined>;
   noted(): Promise<Recovery | undefined>;
   note(recovery: Recovery): Promise<void>;
 }
 
-/** The first whose error log is a table. */
+/** The first MySQL version with performance_schema.error_log, which this check needs. */
 const OLDEST_VERSION = '8.0.22';
 
 async function recoveredTables(
@@ -32,7 +41,7 @@ async function recoveredTables(
   }
   if (!noted?.lastSpace) return undefined;
   const found = await port.tablesUpTo(noted.lastSpace, signal);
-  // spares later starts the scan
+  // Record that no affected index remains, so that later starts skip the scan.
   if (!found) await port.note({ ...noted, lastSpace: 0 });
   return found;
 }

@@ -1,37 +1,51 @@
-/** The primary of a group publishes the causes of errors 3098 and 3100, which only the error log has. */
+/**
+ * Publishes why Group Replication has rejected writes on the primary: an incompatible table (error 3098) or
+ * an oversized transaction (error 3100). Only the error log has these causes.
+ */
 import type { FaultyTable } from '../../../mysql/protocol/tables.ts';
 import { type Context, isPrimary, type Task } from '../task.ts';
 import type { TableFindings } from './findings.ts';
 
 export interface LoggedRejections {
-  /** The time of the last one, in microseconds since the epoch. */
+  /** The time of the latest rejection, in microseconds since the epoch. */
   readonly cursor: number;
-  /** Bytes of the largest transaction that was too large; 0 when none was. */
+  /** The size of the largest transaction that exceeded the limit, or 0 if none did. */
   readonly bytes: number;
   readonly tables: readonly FaultyTable[];
 }
 
 export interface RejectedPort {
-  /** Those after the cursor and within the last seconds, with at most so many tables. Undefined: there are none. */
+  /**
+   * Summarizes the rejected writes that were logged after `cursor` and within the last `seconds`, naming at
+   * most `maxTables` tables. Returns undefined if there are none.
+   */
   rejections(cursor: number, seconds: number, mostTables: number): Promise<LoggedRejections | undefined>;
-  /** Bytes; 0 for no limit. */
+  /** Returns the transaction size limit in bytes, or 0 if there is no limit. */
   sizeLimit(): Promise<number>;
 }
 
-/** For how many ticks a rejection is reported when nothing shows that its cause is gone. */
+/** The number of ticks for which a rejected write is reported, unless its cause is seen to be gone sooner. */
 export const REJECTED_TICKS = 600;
 const MOST_TABLES = 10;
 
-/** The error log cannot tell a new agent this: a rejection is reported for as long as its table stays as it is, and not after the repair. */
+/**
+ * The rejections that are being reported. They are stored for the next agent, because a rejection is reported
+ * until its table is repaired, which the error log does not show.
+ */
 interface Reported {
   cursor: number;
-  /** `until`: the tick in which it expires. */
+  /** The largest oversized transaction. `until` is the tick at which its report expires. */
   size: { bytes: number; limit: number; until: number } | undefined;
-  /** `exists`: a scan has found the table, and the rejection lasts as long. */
+  /**
+   * The tables with rejected writes. `until` is the tick at which the report expires, or `exists` if a scan
+   * has found the table, which is then reported for as long as it stays incompatible.
+   */
   tables: { readonly table: FaultyTable; until: number | 'exists' }[];
 }
 
-/** A new agent counts its ticks from 0, so each rejection gets its whole time again. */
+/**
+ * Resets the expiry of stored rejections to their full lifetime, because a new agent counts its ticks from 0.
+ */
 const renewed = ({ cursor, size, tables }: Reported, until: number): Reported => ({
   cursor,
   size: size && { ...size, until },

@@ -1,4 +1,7 @@
-/** Scans the table definitions in the background after DDL, and knows for which transactions a scan holds. */
+/**
+ * Scans the table definitions in the background after DDL, and tracks the GTID sets for which the result is
+ * valid.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { DatedDefinitions, Definitions, Incompatible } from '../../../mysql/protocol/tables.ts';
 import { messageOf } from '../../../util/message-of.ts';
@@ -6,17 +9,22 @@ import { Background } from '../background.ts';
 import { type Context, Disconnected, doubled } from '../task.ts';
 import type { TableFindings } from './findings.ts';
 
-/** GTID sets are text without white space. */
+/**
+ * The server's counters that show whether tables may have changed. GTID sets are text without white space.
+ */
 export interface Counters {
-  /** Read first, so that all DDL among them has been counted. */
+  /** gtid_executed. It is read before the counters, so `ddlCount` includes all DDL in this set. */
   readonly executed: string;
-  /** DDL statements that have begun since the server's start, also those on temporary tables. */
+  /** The number of DDL statements begun since the server started, including those on temporary tables. */
   readonly ddlCount: number;
-  /** False unless asked for. */
+  /** True if DDL may be running. It is always false unless the caller of `counters` requested this check. */
   readonly isDdlRunning: boolean;
   readonly logWrittenAt: string | undefined;
   readonly rollbacks?: string | undefined;
-  /** Changes with each OPTIMIZE TABLE, which rebuilds a table. `ddlCount` is compared between releases, and cannot include it. */
+  /**
+   * The count of OPTIMIZE TABLE statements, which rebuild tables. It is separate from `ddlCount`, whose
+   * formula must stay the same across releases.
+   */
   readonly optimizations?: string | undefined;
 }
 
@@ -27,9 +35,12 @@ export interface Scan {
   readonly incompatible: Incompatible;
   readonly isIncompatible: (name: string) => boolean;
   readonly otherEngines?: string | undefined;
-  /** At its end, DDL had its exclusive lock. It keeps that until its GTID counts as executed. */
+  /**
+   * True if a DDL statement held an exclusive metadata lock at the end of the scan. DDL keeps that lock until
+   * its GTID is in gtid_executed.
+   */
   readonly isLocked: boolean;
-  /** Milliseconds. */
+  /** How long the scan took, in milliseconds. */
   readonly duration: number;
 }
 
@@ -38,21 +49,24 @@ export interface TablesPort {
   scan(signal: AbortSignal): Promise<Scan>;
 }
 
-/** After so many ticks without a pause in DDL, it scans anyway: the counters also count temporary tables. */
+/**
+ * After this many ticks of continuous DDL, the tables are scanned anyway. The DDL may never pause, because
+ * the counters include temporary tables.
+ */
 const BUSY_TICKS = 15;
-/** After a scan it pauses for ten times as long, up to so many ticks. */
+/** The maximum pause after a scan. The pause is normally ten times the scan's duration. */
 const LONGEST_PAUSE = 60;
 const ticksIn = (duration: number): number => Math.floor(duration / 1_000);
 
-/** What is known of the tables since the last `forget`. */
+/** The scanner's results and counters since the last call of `forget`. */
 interface Known {
   digest?: DatedDefinitions | undefined;
   incompatible?: Incompatible | undefined;
   ddlCount?: number;
   optimizations?: string | undefined;
-  /** For how many ticks a scan has been due. Undefined: none is. */
+  /** The number of ticks for which a scan has been due, or undefined if none is due. */
   dueTicks: number | undefined;
-  /** The count at the start of the scan. Undefined: it began in the middle of DDL. */
+  /** The DDL count when the scan started, or undefined if the count was still changing then. */
   scannedCount?: number | undefined;
   lastScan?: Pick<Scan, 'definitions' | 'incompatible'>;
 }
@@ -91,7 +105,8 @@ export class Scanner {
   }
 
   async followDdl(): Promise<void> {
-    // first: only counters from after a scan tell that no DDL overlapped it
+    // Wait for a running scan before reading the counters. Only counters from after the scan can show that no
+    // DDL overlapped it.
     if (this.#scan.isRunning) return;
     const known = this.#known;
     const counters = await this.#port.counters(this.isDue);

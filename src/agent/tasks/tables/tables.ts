@@ -1,4 +1,7 @@
-/** Every member of a group publishes a digest of its table definitions, and a primary publishes the tables that would take no writes in a group. */
+/**
+ * Publishes a digest of the table definitions on every member of a group. On the primary, it also publishes
+ * the tables to which Group Replication would reject writes.
+ */
 
 import { dialectFor } from '../../../mysql/dialect.ts';
 import { isOfDisk } from '../../../mysql/protocol/blocker.ts';
@@ -22,14 +25,15 @@ export function watchingTables(context: Context, port: TablesPort, findings: Tab
     context.publish('incompatible_tables', incompatible);
     context.publish('ddl_count', standalone && !scanner.isDue ? known.ddlCount : undefined);
 
-    // neither moving GTIDs nor a rescan with the same result are news
+    // Notify only if the digest or the list has changed, and not for new GTIDs or a rescan with the same
+    // result.
     const list = incompatible ? incompatibleText.write(incompatible) : toldIncompatible;
     if ((digest && digest.digest !== toldDigest) || list !== toldIncompatible) context.notify();
     [toldDigest, toldIncompatible] = [digest?.digest, list];
   }
 
   return async (tick) => {
-    // a restart resets the counters, and a clone replaces the tables
+    // Discard the earlier results, because a restart resets the counters and a clone replaces the tables.
     if (tick.state !== 'ONLINE' || tick.connection !== connection) {
       scanner.forget();
       [connection, canCompare] = [tick.connection, dialectFor(tick.version).hasDataDictionary];

@@ -1,12 +1,21 @@
-/** The primary of a group publishes that a transaction has failed with error 3231, which is in no log. */
+/**
+ * Publishes that a transaction on the primary has failed because its write set was too large (error 3231).
+ * MySQL does not log this error.
+ */
 import { type Context, isPrimary, type Task } from '../task.ts';
 import type { TableFindings } from './findings.ts';
 import { REJECTED_TICKS, type RejectedPort } from './rejected.ts';
 
 export interface WriteSetPort extends Pick<RejectedPort, 'sizeLimit'> {
-  /** Changes when a statement that can write rows fails. Far cheaper than `lastError`. */
+  /**
+   * Returns the number of failed statements of the types that can write rows. This is far cheaper than
+   * `lastError`.
+   */
   failedWrites(): Promise<number>;
-  /** Identifies the last such error, if it is within these seconds and the server still knows of it. */
+  /**
+   * Returns a value that identifies the latest error 3231, if it occurred within the last `seconds` and the
+   * server still has a record of it.
+   */
   lastError(seconds: number): Promise<string | undefined>;
 }
 
@@ -16,7 +25,9 @@ export function reportingWriteSet(
   findings: TableFindings,
   lifetime: number = REJECTED_TICKS,
 ): Task {
-  /** Bytes. */
+  /**
+   * The size limit in bytes that a write set has exceeded. It is set for as long as the failure is reported.
+   */
   const exceededLimit = remembered<number>('write-set-limit');
   let ticksLeft = lifetime;
   let rollbacks: string | undefined;
@@ -25,7 +36,8 @@ export function reportingWriteSet(
   let checkedAt = clock.now();
 
   async function hasNewError(now: number): Promise<boolean> {
-    // as for the other rejections, the server must be 8.0.22 or later
+    // Search only after a new rollback. As for the other rejected writes, this needs MySQL 8.0.22 or later,
+    // where `logWrittenAt` is defined.
     if (findings.rollbacks === rollbacks || findings.logWrittenAt === undefined) return false;
     const failed = await port.failedWrites();
     const seconds = Math.ceil((now - checkedAt) / 1_000) + 1;

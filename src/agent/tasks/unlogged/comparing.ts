@@ -1,6 +1,6 @@
 /**
- * Compares the rows of the members when the operator asks this agent to, and again until they agree or the request is withdrawn. A new agent
- * starts from the beginning.
+ * Compares the members' rows when the reconciler requests it from this agent, and repeats until they are
+ * equal or the request is withdrawn. A new agent starts from the beginning.
  */
 import {
   type ComparisonRequest,
@@ -14,12 +14,15 @@ import { ComparisonScheduler } from '../comparison-scheduler.ts';
 import type { Context, Task } from '../task.ts';
 
 export interface ComparingPort {
-  /** The name of this pod. */
+  /** Returns the name of this pod. */
   self(): string;
-  /** The key `member-comparison` of the ConfigMap; empty when there is none. */
+  /** Returns the ConfigMap's key `member-comparison`, which is empty if no comparison is requested. */
   request(): string;
   executed(): Promise<string>;
-  /** Rejects unless these members are ONLINE, with the first one as their primary. */
+  /**
+   * Compares the members with these server_uuids. Rejects unless all are ONLINE and the first one is the
+   * primary.
+   */
   compare(
     members: readonly string[],
     signal: AbortSignal,
@@ -27,21 +30,27 @@ export interface ComparingPort {
   ): Promise<ComparisonVerdict>;
 }
 
-/** The least pause before a repetition, as a multiple of the time that the comparison has taken. */
+/** The minimum pause before a comparison is repeated, as a multiple of its duration. */
 const PAUSE_FACTOR = 10;
-/** Each report of progress wakes the function, so the pause grows to this share of the time so far. */
+/**
+ * The interval between progress reports is the longer of a fixed minimum and a fraction of the elapsed time,
+ * because each report wakes the reconciler.
+ */
 const [PROGRESS_PAUSE_MS, PROGRESS_SHARE] = [10_000, 0.2];
-/** Characters. */
+/** The maximum length of the published reason for a failed comparison. */
 const LONGEST_REASON = 300;
 
-/** The comparisons for one request. */
+/** Runs and repeats the comparison for one request of the reconciler. */
 class Comparisons {
   readonly #context: Context;
   readonly #port: ComparingPort;
   readonly #request: ComparisonRequest;
   readonly #scheduler: ComparisonScheduler<ComparisonVerdict, TablesProgress>;
   #reportedAt = 0;
-  /** The transactions before the last comparison. Only more of them can change a complete verdict. */
+  /**
+   * gtid_executed before the last comparison. A conclusive comparison is repeated only after new
+   * transactions, since only they can change its verdict.
+   */
   #executed: string | undefined;
 
   constructor(context: Context, port: ComparingPort, request: ComparisonRequest) {

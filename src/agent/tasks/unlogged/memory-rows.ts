@@ -1,21 +1,25 @@
 /**
- * A restart or a clone empties the MEMORY tables of one member, and each member converts its own rows to
- * InnoDB. So it is a sign when rows leave such a table, on the members that had them.
+ * Detects that a MEMORY table with rows may have been converted to InnoDB. A restart or a clone empties such
+ * tables on one member, and each member converts its own rows, so the members can diverge. Rows that
+ * disappear from a MEMORY table therefore count as evidence of unlogged writes.
  */
 export interface MemoryTable {
-  /** As `shop.lookup`. */
+  /** The table's name with its database, such as `shop.lookup`. */
   readonly name: string;
   readonly hasRows: boolean;
 }
 
 export interface MemoryRows {
-  /** Tells one start of the server from the next. */
+  /** An id that changes with each start of the server. */
   readonly start: string;
-  /** The MEMORY tables that had rows. */
+  /** The names of the MEMORY tables that had rows. */
   readonly names: readonly string[];
 }
 
-/** A table that is gone or empty may have been converted under another name, unless a restart explains it. */
+/**
+ * True if a MEMORY table that had rows is gone, or is empty although the server has not restarted. Its rows
+ * may then have been converted to InnoDB, perhaps under another table name.
+ */
 export const mayBeConverted = (before: MemoryRows, start: string, tables: readonly MemoryTable[]): boolean =>
   before.names.some(
     (name) => !tables.some((table) => table.name === name && (table.hasRows || start !== before.start)),

@@ -37,7 +37,7 @@ function aServer() {
     await run.ticks(10, PRIMARY);
     return run.publisher.published('unlogged');
   }
-  /** Undefined: the table is no longer a MEMORY table. */
+  /** Sets whether the MEMORY table has rows. Undefined means that it is no longer a MEMORY table. */
   function withMemory(hasRows: boolean | undefined) {
     server.memory = hasRows === undefined ? [] : [{ name: 'a.b', hasRows }];
     findings.otherEngines = server.memory.map(({ name }) => name).join();

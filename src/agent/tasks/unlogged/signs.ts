@@ -1,6 +1,7 @@
 /**
- * Notifies the operator of signs that writes have bypassed the binary log. The server forgets them when it ends, so they are kept on the volume.
- * The operator records which marks it has dealt with.
+ * Collects evidence that writes have bypassed the binary log, and notifies the reconciler. The server loses
+ * the evidence when it stops, so the agent stores it on the volume. The reconciler records which indicators
+ * it has handled.
  */
 import type { AgentSigns, Marks, Signs } from '../../../mysql/protocol/unlogged.ts';
 import { withTimeout } from '../../../util/with-timeout.ts';
@@ -10,21 +11,34 @@ import { type Context, LONGEST_BACKOFF, type Task } from '../task.ts';
 import { type MemoryRows, type MemoryTable, mayBeConverted } from './memory-rows.ts';
 
 export interface Scan extends Signs {
-  /** Tells one start of the server from the next. */
+  /** An id that changes with each start of the server. */
   readonly start: string;
+  /**
+   * True if the pod's scripts spell SET sql_log_bin in a way that distinguishes them from a user's
+   * statements.
+   *
+   * Legacy (pods of bcc023f): The scripts of that commit spell SET SESSION sql_log_bin as a user would, so
+   * the agent does not count that statement as evidence of unlogged writes.
+   */
   readonly hasOwnSpelling: boolean;
-  /** False: the digests are switched off. */
+  /** False if performance_schema's statement digests are disabled. */
   readonly isCounting: boolean;
-  /** Since when the digests have rows for the common spellings. Undefined: there was no room. */
+  /**
+   * When rows were reserved in the statement digest table for the common forms of SET sql_log_bin. Undefined
+   * if the table was full.
+   */
   readonly reservedAt: string | undefined;
 }
 
 export interface SignsPort {
-  /** Changes with each statement that may be a sign. It takes no query of its own. */
+  /**
+   * Returns a value that changes with each statement that could leave evidence of unlogged writes. The value
+   * is cached, so this sends no query.
+   */
   statementCount(): string | undefined;
   scan(signal: AbortSignal): Promise<Scan>;
   memoryTables(signal: AbortSignal): Promise<readonly MemoryTable[]>;
-  /** From the volume. */
+  /** Reads the stored indicators of unlogged writes from the volume. */
   loadMarks(): Promise<Marks>;
   saveMarks(marks: Marks): Promise<void>;
 }
@@ -36,15 +50,18 @@ interface MemoryCheck {
 
 export interface WatchingSigns {
   readonly task: Task;
-  /** Before the server stops. Never rejects. */
+  /** Scans for evidence one last time before the server stops. It never rejects. */
   finish(): Promise<void>;
 }
 
-/** The pause after a scan, as a multiple of its duration, and at most in milliseconds. */
+/** The pause after a scan as a multiple of the scan's duration, and the maximum pause. */
 const [PAUSE_FACTOR, LONGEST_PAUSE] = [50, 30_000];
-/** Milliseconds by which the last scan may delay the end of the pod. */
+/** The maximum time by which the final scan may delay the pod's termination. */
 const FINISH_TIMEOUT = 2_000;
-/** Notifications in quick succession. After those there is one for each LONGEST_BACKOFF: a client that keeps setting sql_log_bin must not keep the function awake. */
+/**
+ * The number of notifications allowed in quick succession. After that, one is sent per MAX_BACKOFF_MS, so
+ * that a client that keeps setting sql_log_bin does not keep the reconciler awake.
+ */
 const NOTIFICATION_BURST = 10;
 
 export function watchingSigns(context: Context, port: SignsPort, findings: TableFindings): WatchingSigns {
@@ -52,13 +69,16 @@ export function watchingSigns(context: Context, port: SignsPort, findings: Table
   const reservation = context.remembered<Pick<Scan, 'start' | 'reservedAt'>>('digests');
   const memoryRows = context.remembered<MemoryRows>('memory-rows');
   const scanning = new Background();
-  /** The connection and the count for which a scan has begun. */
+  /**
+   * The connection number, statement count and watched tables when the last scan began. A change triggers
+   * another scan.
+   */
   let scanned: string | undefined;
   let pausesUntil = 0;
   let saved: string | undefined;
   let hasNews = false;
   let isInGroup = false;
-  /** When the whole burst is available again. */
+  /** The time at which the rate limit allows a full burst of notifications again. */
   let refilledAt = 0;
 
   function notifyIfDue(): void {
@@ -68,10 +88,15 @@ export function watchingSigns(context: Context, port: SignsPort, findings: Table
     notify();
   }
 
-  /** At most one mark for each start of the server: a monitor may truncate the digests every minute. */
+  /**
+   * Returns an indicator if statements may have gone uncounted because the digest table is disabled, full or
+   * truncated. Its value changes at most once per server start, because a monitoring tool may truncate the
+   * table every minute.
+   */
   function uncountedMark({ start, isCounting, reservedAt, hasOwnSpelling }: Scan): string | undefined {
     if (!isCounting) return 'off';
-    // on a server of an earlier release, they have filled up before any agent could reserve a row
+    // Legacy (pods of bcc023f): The statement digest table of such a server may have filled up before any
+    // agent reserved rows in it, so a full table is not evidence of unlogged writes there.
     if (reservedAt === undefined) return hasOwnSpelling ? start : undefined;
     const before = reservation.get();
     return before?.start === start && before.reservedAt !== reservedAt ? start : undefined;
@@ -140,7 +165,8 @@ export function watchingSigns(context: Context, port: SignsPort, findings: Table
       if (state === 'DOWN' || !isFull || scanning.isRunning || now < pausesUntil) return;
       const watched = isInGroup ? `${findings.otherEngines}${memoryRows.get()?.names ?? ''}` : '';
       const count = `${connection} ${port.statementCount()} ${watched}`;
-      // the end of a session is no statement
+      // Keep scanning while a session has binary logging off, because its disconnect does not change the
+      // statement count.
       if (count === scanned && !published('unlogged')?.open) return;
       scanned = count;
       scanning.start(check);
