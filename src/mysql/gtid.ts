@@ -1,9 +1,9 @@
 /**
- * GTID sets as MySQL prints them: `uuid:1-5:7,uuid:tag:1-3` (tags since 8.3). Sets are values: parse, combine, format.
- * Source of the format: MySQL manual, "GTID Sets".
+ * Parses, combines and formats immutable GTID sets. MySQL prints them as `uuid:1-5:7,uuid:tag:1-3`, with tags
+ * since 8.3 (MySQL manual, "GTID Sets").
  */
 
-/** Inclusive, 1-based, first ≤ last. */
+/** An inclusive range of transaction numbers, with 1 ≤ first ≤ last. */
 export type Interval = readonly [first: number, last: number];
 
 /** Sorted, disjoint, non-adjacent intervals by source (`uuid` or `uuid:tag`, lower case). No source has an empty list. */
@@ -110,7 +110,7 @@ function merge(intervals: readonly Interval[]): Interval[] {
 
 function without(from: readonly Interval[], cut: readonly Interval[]): Interval[] {
   const rest: Interval[] = [];
-  // one walk over both lists: a server may report tens of thousands of intervals
+  // Walk both lists only once, because a server may report tens of thousands of intervals.
   let at = 0;
   for (const [first, last] of from) {
     let start = first;

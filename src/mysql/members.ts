@@ -1,9 +1,11 @@
 /**
- * The `Members` port: everything that the function asks of the MySQL servers of one cluster. Its adapter for real servers is client.ts; the
- * embedded cluster has a model of Group Replication instead (src/dev/fakes/mysql).
+ * The `Members` interface: the reports that the reconciler reads from a Mysql's servers, and the commands
+ * that it runs on them. client/client.ts implements it for real servers; the embedded cluster has a model of
+ * Group Replication instead (src/dev/fakes/mysql).
  *
- * Every order is idempotent and bounded. It returns when the server has carried it out, or when a long one (START GROUP_REPLICATION, CLONE)
- * is under way; then the next report shows the result. Commands throw `Retryable` or `Permanent` (src/errors.ts).
+ * Every command is idempotent and has a timeout. It returns when the server has carried it out, or when a
+ * long statement (START GROUP_REPLICATION, CLONE) is in progress; a later report then shows the result.
+ * Commands throw `Retryable` or `Permanent` (src/errors.ts).
  */
 
 import type { Activity } from './activity/activity.ts';
@@ -16,28 +18,40 @@ import type { ServerSettings } from './server-settings.ts';
 
 /** The pod of a member, and how to reach it. */
 export interface Member {
-  /** Pod name. */
+  /** The name of the member's pod. */
   readonly name: string;
   readonly ordinal: number;
-  /** The pod's IP, to which the function connects (IPv6 without brackets). */
+  /** The pod's IP address, to which the operator connects (IPv6 without brackets). */
   readonly address: string;
-  /** The stable DNS name, by which the other members know it (`report_host`). */
+  /** The member's stable DNS name, which the other members use (`report_host`). */
   readonly host: string;
-  /** It cannot show the certificate of the Secret (pods.ts), so it need not prove who it is. */
+  /**
+   * True if the server cannot present the certificate of the TLS Secret (pods.ts), so any certificate is
+   * accepted.
+   */
   readonly skipCertificateCheck?: true;
-  /** For a start: other members may not reach its administrative interface. */
+  /**
+   * True if other members may be unable to reach this member's administrative port. A bootstrap or join then
+   * does not use that port.
+   */
   readonly isAdminPortClosed?: true;
-  /** For `setPrimary` and `leave`: the primary, whose poolers are told first (pooler/announce.ts). */
+  /**
+   * The primary on which `setPrimary` and `leave` first announce the change to the poolers
+   * (pooler/announce.ts).
+   */
   readonly announceOn?: Member;
 }
 
-/** The accounts of one cluster, from its Secrets. Never logged. */
+/** The credentials for connecting to one Mysql's members, from its Secrets. They must never be logged. */
 export interface Access {
   readonly operator: { readonly user: string; readonly password: string };
   readonly replication: { readonly user: string; readonly password: string };
   /** `group_replication_group_name`, a UUID. */
   readonly groupName: string;
-  /** SHA-256 of the certificates that a member may show (fingerprint256 of X509Certificate). One that shows another gets no password. */
+  /**
+   * The SHA-256 fingerprints of the trusted server certificates (fingerprint256 of X509Certificate). No
+   * password is sent to a server that presents another certificate.
+   */
   readonly certificates: readonly string[];
 }
 
@@ -47,11 +61,11 @@ export type MemberRole = 'PRIMARY' | 'SECONDARY';
 
 /** How one member sees one member of the group (a row of replication_group_members). */
 export interface Peer {
-  /** server_uuid. */
+  /** The peer's server_uuid. */
   readonly uuid: string;
   readonly host: string;
   readonly state: MemberState;
-  /** Undefined when the server does not name one, in some versions and states. */
+  /** The peer's role. In some versions and states, the server reports none. */
   readonly role: MemberRole | undefined;
 }
 
@@ -59,19 +73,22 @@ export type StartKind = 'group' | 'standalone';
 
 export interface Refusals {
   readonly times: number;
-  /** Since the last start, whether that has failed or is still under way. */
+  /** The seconds since the last attempt to start, whether it has failed or is still in progress. */
   readonly secondsAgo: number;
-  /** What the last command was to start, if it is known to have failed (failed-start.ts). */
+  /** The kind of the last start, if that start is known to have failed (group/failed-start.ts). */
   readonly failed?: StartKind;
 }
 
 export interface ApplierError {
   readonly errno: number;
-  /** '' when the server names none. */
+  /** The GTID of the transaction that failed, or '' if the server reports none. */
   readonly gtid: string;
 }
 
-/** The answer of a member about itself. On its own it proves nothing: see src/mysql/group/group.ts. */
+/**
+ * The state that a member reports about itself. A single report does not prove the member's role, which takes
+ * a majority: see `quorateGroup`.
+ */
 export interface MemberAnswer {
   readonly answered: true;
   readonly name: string;
@@ -80,112 +97,178 @@ export interface MemberAnswer {
   readonly version: string;
   readonly state: MemberState;
   readonly role: MemberRole | undefined;
-  /** VIEW_ID of replication_group_member_stats: the group, and a number that goes up with each of its views. Undefined when OFFLINE or in ERROR. */
+  /**
+   * VIEW_ID of replication_group_member_stats: a prefix for the group, and a number that increases with each
+   * view. Undefined when the member is OFFLINE or in ERROR.
+   */
   readonly viewId: string | undefined;
-  /** The group as this member sees it, with itself; empty when OFFLINE. */
+  /** The group's members as this member sees them, including itself. Empty when it is OFFLINE. */
   readonly peers: readonly Peer[];
-  /** It serves without Group Replication, and reports as the primary of a group of one. */
+  /** True if the member serves without Group Replication. It is reported as the primary of a group of one. */
   readonly standalone?: true;
   /** gtid_executed, as MySQL prints it without line breaks. */
   readonly executed: string;
-  /** gtid_purged: executed, and not in its binary log. Undefined: none. */
+  /** gtid_purged: the executed transactions that the binary log lacks. Undefined if there are none. */
   readonly purged?: string;
   /** RECEIVED_TRANSACTION_SET of channel group_replication_applier: certified, but perhaps not applied yet. '' when none. */
   readonly received: string;
   readonly superReadOnly: boolean;
-  /** super_read_only already reads ON while its SET waits for running writes. Those still commit, and the SET may time out. */
+  /**
+   * True while SET GLOBAL super_read_only waits for running writes. The variable already reads ON, but those
+   * writes still commit, and the SET may time out.
+   */
   readonly becomingReadOnly?: boolean;
-  /** As the primary it stays read-only (fence.ts). Undefined: its server cannot. */
+  /**
+   * True if the member stays read-only as the primary (group/fence.ts). Undefined if its version cannot do
+   * that.
+   */
   readonly fenced?: boolean | undefined;
-  /** Only of a fenced primary, where being read-only tells nothing: its election is not over. */
+  /**
+   * True if the election of this fenced primary is not complete. Only a fenced primary needs this flag,
+   * because any other becomes writable when its election ends.
+   */
   readonly electing?: true;
-  /** START GROUP_REPLICATION runs. It is OFFLINE until a group has admitted it. */
+  /** True while START GROUP_REPLICATION runs. The member is OFFLINE until a group has admitted it. */
   readonly starting?: true;
-  /** That start is no bootstrap, and no group has admitted it yet. */
+  /** True while the member tries to join a group that has not admitted it yet. A bootstrap does not count. */
   readonly joining?: true;
   /** True while a clone into this member runs. */
   readonly cloning: boolean;
-  /** How much of the files that clone has copied. */
+  /** The percentage of the data that the running clone has copied. */
   readonly clonedPercent?: number;
-  /** The last clone into it dropped its data and did not complete. Its data is worthless, whatever its GTID sets say. */
+  /**
+   * True if the last clone dropped the member's data and did not complete. The data is then unusable,
+   * whatever the GTID sets say.
+   */
   readonly halfCloned: boolean;
-  /** When a clone last replaced its data, in milliseconds since the epoch by its own clock. Undefined: never. */
+  /**
+   * When a clone last replaced the member's data, in milliseconds since the epoch by the member's clock.
+   * Undefined if it has no completed clone.
+   */
   readonly clonedAt: number | undefined;
-  /** The last clone into it, if that has failed and left its data alone. */
+  /** When and why the last clone into the member failed, if it left the member's data intact. */
   readonly failedClone?: { readonly secondsAgo: number; readonly why: string };
-  /** Only of a member that is not ONLINE. */
+  /** The error that stopped the member's applier or recovery. It is read only if the member is not ONLINE. */
   readonly applierError?: ApplierError;
-  /** Starts of replication that failed since it was last ONLINE, as its server counts them. Undefined: none. */
+  /** The failed starts of replication since the member was last ONLINE, or undefined if there are none. */
   readonly refused: Refusals | undefined;
-  /** What the last `setUsers` has done, on this member or on another one of the group. Undefined: there was none, or the server is too old. */
+  /**
+   * The result of the last `setUsers` on any member of the group. Undefined if there was none, or the MySQL
+   * version is too old.
+   */
   readonly users: SetUsers | undefined;
-  /** Its data have had a MysqlDatabase. */
+  /** True if the member's data has ever included a tenant. */
   readonly hasTenants?: true;
-  /** What its agent publishes, by name (agent.ts). Nothing while the agent reconnects, and in pods of earlier releases. */
+  /**
+   * The values that the member's agent publishes, by name. There are none while the agent reconnects.
+   *
+   * Legacy (pods of 78f6dde): Agents of that release publish no values, so all published values are optional
+   * in a member report.
+   */
   readonly agent?: Readonly<Record<string, string>>;
-  /** It is ONLINE, and clients could crowd out its replication or the operator (admin-port.ts). */
+  /**
+   * True if the member is ONLINE and does not use the administrative interface. Clients that take all
+   * connections could then lock out replication or the operator (group/admin-port.ts).
+   */
   readonly lacksAdminInterface?: true;
-  /** Of a primary without a free connection: the user that has most. */
+  /** The user with the most connections. It is set only for a primary that has no free connection. */
   readonly busiestUser?: string;
-  /** What a pooler has to keep to. */
+  /** The server settings that a pooler must respect. */
   readonly clientSettings?: { readonly maxConnections: number; readonly requireSecureTransport: boolean };
-  /** Only of a primary, for `withPoolerSetup`. Undefined also if its server is too old, or that was not read in time. */
+  /**
+   * The state of the pooler's routines, account and grants. Only a primary reports it, and only with
+   * `withPoolerSetup`. It is also undefined if the MySQL version is too old or the read timed out.
+   */
   readonly poolerSetup?: PoolerSetup;
-  /** Undefined: unknown. */
+  /** The server's running and persisted settings, or undefined if they could not be read. */
   readonly settings?: ServerSettings | undefined;
-  /** Signs of writes that have bypassed its binary log. `late`: they were not read in time. Undefined: it is neither ONLINE nor has an applier error, or does not tell. */
+  /**
+   * The evidence of writes that bypassed the member's binary log, or `late` if it was not read in time. It is
+   * read only if the member is ONLINE or has an applier error, and is undefined if the server refuses the
+   * query.
+   */
   readonly unlogged?: Signs | 'late' | undefined;
-  /** `unlogged` and `activities` were left out for `mayBeBrief`. */
+  /** True if `unlogged` and `activities` were left out because of the option `allowPartial`. */
   readonly isBrief?: true;
-  /** What a planned change would wait for. Undefined: it is not ONLINE, or that was not read in time. */
+  /**
+   * The sessions that a switchover or a fence would wait for. Undefined if the member is not ONLINE, or they
+   * were not read in time.
+   */
   readonly activities?: readonly Activity[];
   /** The locks that a change of databases or accounts would wait for. Undefined if they were not read. */
   readonly lastingLocks?: readonly HeldLock[];
   /** Those of `ReportOptions.expectedDatabases` that do not exist. Only a primary reports them. */
   readonly missingDatabases?: readonly string[];
-  /** What SQL alone shows. Asked only of a primary whose agent does not publish `blocker`. */
+  /**
+   * Why writes cannot commit, as far as SQL queries show. It is read only from a primary whose agent does not
+   * publish `blocker`.
+   */
   readonly blocker?: Blocker;
-  /** Only of a primary: a digest of the settings that its binary log does not carry (replay-settings.ts). */
+  /**
+   * A digest of the settings that affect a replay of the binary log but are not stored in it
+   * (config/replay-settings.ts). Only a primary reports it.
+   */
   readonly replaySettings?: string;
-  /** For a person: the last reason why it could not join or was expelled, from the error log or the clone status. '' when none. */
+  /**
+   * A message on why the member last failed to join or was expelled, from the error log or the clone status.
+   * It is '' if there is none.
+   */
   readonly trouble: string;
 }
 
-/** A member that gave no report: it did not answer in time, or did not let us in. */
+/** The result for a member whose state could not be read, for example after a timeout or a refused login. */
 export interface MemberSilence {
   readonly answered: false;
   readonly name: string;
-  /** For a person: does not listen, timed out, access denied, no address yet, … */
+  /** The reason as a phrase for messages, such as "does not listen yet". */
   readonly why: string;
-  /** The server runs but does not let us in. It may well serve others, so this says nothing about the group. */
+  /**
+   * True if the server runs but the operator cannot log in. It may still serve clients, so this says nothing
+   * about the group's health.
+   */
   readonly lockedOut?: boolean;
-  /** It has no free connection, not even the one that it keeps for administrators. */
+  /** True if the server has no free connection, not even the one that it reserves for administrators. */
   readonly crowded?: true;
-  /** It has taken the login, and then not answered in time. */
+  /** True if the server accepted the login, but a query then timed out. */
   readonly slow?: true;
-  /** It is reachable, and will answer again. `restarting`: nothing listens at its address. */
+  /**
+   * Set if the member is reachable and expected to respond again: it is `leaving` its group, or is
+   * `restarting` and does not listen yet.
+   */
   readonly busy?: 'leaving' | 'restarting';
 }
 
 export type MemberReport = MemberAnswer | MemberSilence;
 
-/** With what a group begins. */
+/** The parameters of a bootstrap. */
 export interface BeginningData {
-  /** The gtid_executed on which the decision rests. When the server has another one by now, it starts no group, and the command throws Retryable. */
+  /**
+   * The gtid_executed on which the decision was based. If the server's has changed since, the bootstrap
+   * throws Retryable and starts no group.
+   */
   readonly expected: string;
-  /** The timeline that begins with the group: the member commits its marker first (timeline.ts). Undefined: the one that the data have goes on. */
+  /**
+   * The new timeline, whose marker the member commits before it starts the group (group/timeline.ts). If
+   * undefined, the current timeline continues.
+   */
   readonly history?: string | undefined;
-  /** The member becomes writable without Group Replication. */
+  /** True to let the member serve without Group Replication. */
   readonly standalone?: true;
-  /** The member stays read-only, and so does each primary after it. */
+  /** True to keep the member read-only, and also every later primary. */
   readonly readOnly?: boolean;
-  /** For the new group (group/certification.ts). Undefined: as the server has it. */
+  /**
+   * Whether the new group uses preemptive garbage collection (group/certification.ts). If undefined, the
+   * server keeps its setting.
+   */
   readonly preemptiveGc?: boolean;
-  /** These log in first: until then, caching_sha2_password refuses clients that have no TLS, and those are waiting already. */
+  /**
+   * The users to log in as before the start, to fill the cache of caching_sha2_password. Until then it
+   * refuses clients without TLS, and such clients may already be waiting.
+   */
   readonly logins?: readonly Pick<WantedUser, 'name' | 'password'>[];
 }
 
-/** Privileges in MySQL's words, and where they hold: `*.*`, `app.*` or `app.orders`. */
+/** A list of MySQL privileges and the object that they apply to: `*.*`, `app.*` or `app.orders`. */
 export interface Grant {
   readonly privileges: readonly string[];
   readonly on: string;
@@ -193,11 +276,14 @@ export interface Grant {
 
 export interface WantedUser {
   readonly name: string;
-  /** Undefined: the user is to be dropped. */
+  /** The user's password, or undefined if the user is to be dropped. */
   readonly password: string | undefined;
   readonly grants: readonly Grant[];
   readonly maxConnections?: number;
-  /** Of all of it, keyed: a user of the server learns nothing about a password from it. */
+  /**
+   * A digest of the other fields. It is keyed, so it reveals nothing about the password to the server's
+   * users.
+   */
   readonly digest: string;
 }
 
@@ -205,9 +291,11 @@ export interface WantedDatabase {
   readonly name: string;
   readonly characterSet?: string | undefined;
   readonly collation?: string | undefined;
-  /** It is to be dropped with everything in it. */
+  /** True if the database is to be dropped with all its data. */
   readonly absent: boolean;
-  /** The id of the database that is to be dropped, from a refusal. */
+  /**
+   * The id that confirms the drop of this database. The user copies it from the message of a refused drop.
+   */
   readonly confirmDrop?: string | undefined;
 }
 
@@ -215,33 +303,48 @@ export interface WantedDatabase {
 export interface WantedUsers {
   readonly databases: readonly WantedDatabase[];
   readonly users: readonly WantedUser[];
-  /** The ids of the requests to drop, by field. Without one, only a `confirmDrop` drops. */
+  /**
+   * The id of each drop request, by spec field. An entry without an id is dropped only with `confirmDrop`.
+   */
   readonly drops?: Readonly<Record<string, string>>;
-  /** The fields that the status lists as requests from before the data or the object, even if just removed. */
+  /**
+   * The spec fields whose drop requests predate the data or the Mysql object, according to the status. This
+   * includes entries that were just removed from the spec.
+   */
   readonly oldDrops?: readonly string[];
   /** The uid of the Mysql, on which the ids for `confirmDrop` depend. */
   readonly mysql?: string;
-  /** Of the databases and users and, after a space, of any drops. Keyed. */
+  /**
+   * A keyed digest of the databases and users. If there are drop requests, a space and their digest follow.
+   */
   readonly digest: string;
-  /** Tells this Mysql's credentials from those of its source. */
+  /**
+   * An id derived from this Mysql's credentials. It distinguishes the passwords that this Mysql has set from
+   * those copied from its source.
+   */
   readonly keyId?: string;
-  /** The users with a passwordSecret of a restore or standby. The password in the copied data may have been rotated away. */
+  /**
+   * The users that have a passwordSecret, if this Mysql is a restore or a standby. Their passwords in the
+   * copied data are not retained, because they may have been rotated since.
+   */
   readonly givenOnCopy?: readonly string[];
-  /** The names that admitted MysqlDatabases ask for, by `ownerKey`. */
+  /** The database and user names that admitted MysqlDatabases request, each as an `ownerKey`. */
   readonly inUse?: readonly string[];
-  /** The databases that must not be altered now, because some member has a lasting lock in them. */
+  /**
+   * The databases that must not be altered now, because a session on some member holds a long lock in them.
+   */
   readonly locked?: readonly string[];
 }
 
-/** By field, for example `spec.users[app]`: why the server did not take it. */
+/** The reason why each refused entry was not applied, by spec field, such as `spec.users[app]`. */
 export type Refused = Readonly<Record<string, string>>;
 
-/** A `setUsers` that has ended. */
+/** The recorded result of a completed `setUsers` command. */
 export interface SetUsers {
-  /** Of its WantedUsers. */
+  /** The digest of the WantedUsers that were applied. */
   readonly digest: string;
   readonly refused: Refused;
-  /** The requests to drop that were carried out or refused. */
+  /** The ids of the drop requests that were carried out or refused, by spec field. */
   readonly drops?: WantedUsers['drops'];
   /** The entries that a lock kept from being applied, and when, in milliseconds since the epoch. */
   readonly postponed?: { readonly fields: readonly string[]; readonly at: number };
@@ -252,53 +355,79 @@ export interface AccountName {
   readonly host: string;
 }
 
-/** What a primary has of what a pooler needs. */
+/** The state of the routines, account and grants that a pooler needs on the primary. */
 export interface PoolerSetup {
-  /** `unproven`: on this version of the server. */
+  /**
+   * The state of the pooler's probe routine. `unproven` means installed, but not yet verified on this MySQL
+   * version.
+   */
   readonly probe: 'missing' | 'unproven' | 'proven';
   readonly hasGate: boolean;
-  /** Of the PoolerRequest that has made the pooler's account. Undefined: there is none, or it has changed since. */
+  /**
+   * The account digest of the PoolerRequest that created the pooler's account. Undefined if the account is
+   * missing or has changed since.
+   */
   readonly accountDigest?: string | undefined;
-  /** The first of the accounts that can log in and may not call the probe. */
+  /** The first batch of accounts that can log in but lack the privilege to call the probe routine. */
   readonly ungranted: readonly AccountName[];
-  /** Some account may call it. */
+  /** True if at least one account has been granted the right to call the probe routine. */
   readonly hasGrants: boolean;
-  /** Of the last request, if the server has not taken all of it. */
+  /** The id of the last PoolerRequest and the error, if the server refused a part of that request. */
   readonly refusal?: { readonly requestId: string; readonly why: string } | undefined;
 }
 
-/** What it lacks. Each part is done even if another one is refused. */
+/**
+ * A request to install the missing parts of the pooler's setup. Each part is tried even if another is
+ * refused.
+ */
 export interface PoolerRequest {
-  /** A refused request is not made again. */
+  /** Identifies the request, so that it is not repeated once it has been refused. */
   readonly id: string;
-  /** The digest is keyed. */
+  /**
+   * The password to set for the pooler's account, with a keyed digest by which later changes are detected.
+   */
   readonly account?: { readonly password: string; readonly digest: string } | undefined;
   readonly grantTo: readonly AccountName[];
 }
 
-/** `true` lasts across failovers and restarts, and lets a follower of this Mysql be promoted. `untilRestart` does neither. */
+/**
+ * Whether a primary is read-only. `true` lasts across failovers and restarts, and lets a follower of this
+ * Mysql be promoted. `untilRestart` does neither.
+ */
 export type ReadOnly = boolean | 'untilRestart';
 
 export interface ReportOptions {
-  /** Leaves out `activities`, and `unlogged`, which takes tenths of a second on a server with many digests or connections. No planned change may rest on such reports. */
+  /**
+   * Leaves out `activities` and `unlogged`, which can take tenths of a second on a server with many digests
+   * or connections. No planned change may be based on such reports.
+   */
   readonly withoutSigns?: boolean;
-  /** The same, but only for members whose agent publishes the signs. */
+  /**
+   * Leaves out `activities` and `unlogged` for the members whose agent publishes the evidence of unlogged
+   * writes.
+   */
   readonly mayBeBrief?: boolean;
-  /** Does not wait for the end of a bootstrap whose member is ONLINE already. No join may rest on such reports. */
+  /**
+   * True to report a bootstrap member as soon as it is ONLINE, without waiting for its START to return. No
+   * join may be based on such reports.
+   */
   readonly duringBootstrap?: boolean;
   readonly withPoolerSetup?: boolean;
   /** The databases on which users have privileges, and that the operator does not create. */
   readonly expectedDatabases?: readonly string[];
 }
 
-/** The members that a command is about to change, a successor first. */
+/** The members whose sessions hold up a planned change, with the next primary first, and the grace period. */
 export interface SessionsToEnd {
   readonly on: readonly { readonly member: Member; readonly change: Change }[];
   readonly wait: Wait;
 }
 
 export interface Members {
-  /** Asks all members in parallel, for 1 s each, or longer while this process is busy. Returns one report per member, in the given order. Never throws. */
+  /**
+   * Queries all members in parallel, with a timeout of 1 s that is extended while this process is busy.
+   * Returns one report per member, in the given order. Never throws.
+   */
   report(
     members: readonly Member[],
     access: Access,
@@ -306,7 +435,10 @@ export interface Members {
     options?: ReportOptions,
   ): Promise<MemberReport[]>;
 
-  /** Whether the agents of all `peers` get in at its administrative port; without peers, we try. Never throws. */
+  /**
+   * True if the agents of all `peers` can log in at the member's administrative port. Without peers, the
+   * reconciler tries the login itself. Never throws.
+   */
   probeAdminPort(
     member: Member,
     access: Access,
@@ -323,7 +455,10 @@ export interface Members {
   /** Replaces all data of `member` by a clone of `donor`. The member restarts and is OFFLINE afterwards. */
   rebuild(member: Member, access: Access, donor: Member, signal: AbortSignal): Promise<void>;
 
-  /** Stops replication on this member, or its standalone service. Its server keeps running, super_read_only. */
+  /**
+   * Stops Group Replication or standalone mode on this member. The server keeps running with super_read_only
+   * on.
+   */
   leave(member: Member, access: Access, signal: AbortSignal): Promise<void>;
 
   /** Cancels a join or a leave that is under way. If the statement does not end, the member's agent restarts the server. */
@@ -332,18 +467,20 @@ export interface Members {
   /** Ends the sessions whose grace period is over, unless others are still to be waited for. */
   endSessions(which: SessionsToEnd, access: Access, signal: AbortSignal): Promise<Ending>;
 
-  /** Asks the group to make `target` (a server_uuid) its primary. The order goes to `via`, an ONLINE member. */
+  /** Makes `target` (a server_uuid) the group's primary. The statement runs on `via`, an ONLINE member. */
   setPrimary(via: Member, access: Access, target: string, signal: AbortSignal): Promise<void>;
 
   /** Makes the primary read-only, or writable again. */
   setReadOnly(primary: Member, access: Access, readOnly: ReadOnly, signal: AbortSignal): Promise<void>;
 
   /**
-   * Makes and drops databases and users on the primary; the group does the same. What the server refuses stops nothing else: the next report
-   * tells of it.
+   * Creates, updates and drops databases and users on the primary, from which they replicate. A refused entry
+   * does not stop the others, and shows in the next report.
    */
   setUsers(primary: Member, access: Access, wanted: WantedUsers, signal: AbortSignal): Promise<void>;
 
-  /** Installs a pooler's routines, account and grants on the primary. The next report tells what the server has refused. */
+  /**
+   * Installs a pooler's routines, account and grants on the primary. Any refusal shows in the next report.
+   */
   setUpPooler(primary: Member, access: Access, request: PoolerRequest, signal: AbortSignal): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** Pods as the members that they are. */
+/** Derives a member's connection details from its pod. */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Live } from '../api/live.ts';
 import type { Mysql } from '../api/mysql.ts';
@@ -6,7 +6,7 @@ import { certificateName, parsePodName, podHost, refOf } from '../api/names.ts';
 import type { Member } from './members.ts';
 import { canShowPair } from './upgrade.ts';
 
-/** Undefined for a pod that has no address (yet). */
+/** Returns the member that runs in the pod, or undefined if the pod has no IP address or no ordinal. */
 export function memberOf(mysql: Mysql, pod: Live<Pod>): Member | undefined {
   const { name } = pod.metadata;
   const ordinal = parsePodName(name)?.ordinal;
@@ -16,7 +16,12 @@ export function memberOf(mysql: Mysql, pod: Live<Pod>): Member | undefined {
   return canProve(mysql, pod) ? member : { ...member, skipCertificateCheck: true };
 }
 
-/** An old server cannot show the certificate of the Secret. A pod from before there was one has none to show, and is about to be replaced. */
+/**
+ * True if the pod's server can present the certificate of the TLS Secret, which old MySQL versions cannot.
+ *
+ * Legacy (pods of 256a944): Pods of that release do not mount the TLS Secret, so their certificate is not
+ * checked until they are replaced.
+ */
 export function canProve({ metadata: { name } }: Mysql, { spec }: Live<Pod>): boolean {
   const image = spec?.containers.find((container) => container.name === 'mysqld')?.image ?? '';
   const isMounted =

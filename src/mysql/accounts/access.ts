@@ -1,10 +1,13 @@
-/** The two Secrets as accounts, and as the certificates by which members prove who they are. */
+/** Reads the credentials and trusted certificates for connections to members from a Mysql's two Secrets. */
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
 import { knownCertificates, SECRET_KEY, valueIn } from '../../api/secrets.ts';
 import type { Access } from '../members.ts';
 
-/** Undefined while a key is missing: without all of them no member can be asked. */
+/**
+ * Builds the `Access` from the credentials Secret and the TLS Secret. Returns undefined if a password or the
+ * group name is missing, in which case no member can be queried.
+ */
 export function accessOf(secret: Secret | undefined, tls: Secret | undefined): Access | undefined {
   const operator = valueIn(secret, SECRET_KEY.operator);
   const replication = valueIn(secret, SECRET_KEY.replication);

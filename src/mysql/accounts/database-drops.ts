@@ -1,4 +1,4 @@
-/** Answers the entries of spec.databases that have `ensure: absent`. */
+/** Carries out or refuses the drops that spec.databases requests with `ensure: absent`. */
 import { fieldOf } from '../../api/users.ts';
 import type { Grant, SetUsers, WantedDatabase, WantedUsers } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
@@ -18,27 +18,34 @@ export class DatabaseDrops {
   readonly #kept = new Set<string>();
   #incarnations: Map<string, number> | undefined;
 
-  /** `guard` must turn the server's lasting errors into refusals. */
+  /** `guard` must catch permanent server errors and return their message as the reason for a refusal. */
   constructor(session: MemberSession, wanted: WantedUsers, guard: Guard) {
     this.#session = session;
     this.#wanted = wanted;
     this.#guard = guard;
   }
 
-  /** Records the entries that an earlier release has answered. Its own traces go when the entries do. */
+  /**
+   * Marks the databases of previous drop requests in the incarnations table, so that dropping one of these
+   * names again needs `confirmDrop`.
+   *
+   * Legacy (data of 7254da1): That release remembers a database drop only while its entry is in the spec, so
+   * its drops are copied to the incarnations table.
+   */
   async adoptEarlier(before: SetUsers | undefined): Promise<undefined> {
     for (const field of [...Object.keys(before?.drops ?? {}), ...(this.#wanted.oldDrops ?? [])]) {
       const name = databaseIn(field);
       if (!name) continue;
-      // An entry that was refused says nothing about a tenant's database.
+      // A refused entry may have named a tenant's database, whose incarnation must not change.
       if (before?.refused?.[field]) await this.#guard('database', name, false, () => this.#raise(name, 1));
       else await this.#raise(name, 1);
     }
   }
 
   /**
-   * Resolves with why the database stays, if it does, and throws DatabaseLocked. `isFresh` says that an edit
-   * has added the entry, and that the server has not answered it yet.
+   * Handles one drop request. Returns the reason if the drop is refused, and throws DatabaseLocked if a lock
+   * prevents it. `isFresh` is true if an edit added the request and it has not been handled on this server
+   * yet.
    */
   async answer(database: WantedDatabase, isFresh: boolean): Promise<string | undefined> {
     const { name, confirmDrop } = database;
@@ -49,11 +56,13 @@ export class DatabaseDrops {
     if (!exists && !isFresh && !isConfirmed) return this.#raise(name, 1);
     const why = await this.#guard('database', name, true, async () => {
       if (exists && (isFirst || isConfirmed)) return this.#drop(name, incarnation);
-      // These data may be a restore from before this entry's drop, so it must not count as new next time.
+      // The data may have been restored from before this entry's drop. Record the request, so that it does
+      // not count as a first drop next time.
       await this.#raise(name, 1);
       return exists ? MAY_BE_OLD : undefined;
     });
-    // A confirmation holds once even if it was refused, or an unrelated edit would carry it out later.
+    // A confirmation is used up even if the drop was refused. Otherwise an unrelated edit would carry out the
+    // drop later.
     if (isConfirmed) await this.#raise(name, incarnation + 1);
     const field = `${fieldOf('databases', database)}.confirmDrop`;
     if (why === MAY_BE_OLD) this.#kept.add(name);
@@ -63,17 +72,20 @@ export class DatabaseDrops {
     );
   }
 
-  /** A database in these grants that `answer` has kept because its entry may be an old one. */
+  /** Returns a database of these grants whose drop was refused because the request may be an old one. */
   keptAmong(grants: readonly Grant[] = []): string | undefined {
     return [...this.#kept].find((name) => grants.some(({ on }) => on.startsWith(`${name}.`)));
   }
 
-  /** The number is raised first, so that a drop that outlives this process has left its trace. */
+  /**
+   * Drops the database. Its incarnation is raised first, so that the drop is recorded even if this process
+   * dies while the statement runs.
+   */
   async #drop(name: string, incarnation: number): Promise<undefined> {
     try {
       await dropDatabase(this.#session, name, () => this.#raise(name, incarnation + 1));
     } catch (error) {
-      // Nothing was dropped, and the same request is tried again.
+      // Nothing was dropped, so restore the incarnation to keep the request valid for the retry.
       if (error instanceof DatabaseLocked) await this.#set(name, incarnation);
       throw error;
     }

@@ -11,7 +11,10 @@ import type { MemberSession } from '../sql/member.ts';
 import type { Row } from '../sql/queryable.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
 
-/** A lock is in the way of a statement about a database. Nothing was changed, and a later try may pass. */
+/**
+ * Thrown when another session's lock prevents altering or dropping a database. Nothing was changed, and a
+ * retry may succeed.
+ */
 export class DatabaseLocked extends Error {
   override readonly name = 'DatabaseLocked';
 }
@@ -28,7 +31,7 @@ async function readDatabase({ server }: MemberSession, name: string): Promise<Ro
 export const hasDatabase = async (session: MemberSession, name: string): Promise<boolean> =>
   (await readDatabase(session, name)) !== undefined;
 
-/** Those of the names that no database has, by the server's lower_case_table_names. */
+/** Returns the names for which no database exists. Letter case counts as lower_case_table_names says. */
 export async function missingDatabases(
   { server }: MemberSession,
   names: readonly string[],
@@ -41,7 +44,9 @@ export async function missingDatabases(
   return names.filter((name) => !present.has(folded(name)));
 }
 
-/** The options of CREATE DATABASE and ALTER DATABASE for what the spec names. Empty if it names nothing. */
+/**
+ * Returns the CHARACTER SET and COLLATE clauses for CREATE or ALTER DATABASE, or '' if the spec sets neither.
+ */
 export const optionsOf = ({ characterSet, collation }: Partial<WantedDatabase>): string =>
   [
     ...(characterSet ? [`CHARACTER SET ${quoteText(characterSet)}`] : []),
@@ -53,12 +58,15 @@ export async function createIfMissing(session: MemberSession, name: string, opti
   await session.server.query(`CREATE DATABASE IF NOT EXISTS ${quoteName(name)} ${options}`);
 }
 
-/** MySQL ignores the case of these names, and utf8 is its alias for utf8mb3. */
+/**
+ * Normalizes the name of a character set or collation. MySQL ignores case, and utf8 is an alias for utf8mb3.
+ */
 const canonical = (name: string): string => name.toLowerCase().replace(/^utf8(?=_|$)/, 'utf8mb3');
 
 /**
- * Gives an existing database the character set and collation that the spec names. Throws DatabaseLocked.
- * `isLockedElsewhere`: a secondary has a lock in it, for which replication and all readers there would wait.
+ * Gives an existing database the character set and collation of the spec, or throws DatabaseLocked.
+ * `isLockedElsewhere` is true if a session on a secondary holds a lock in the database. Replication would
+ * wait for that lock, and all readers on that secondary would queue behind it.
  */
 export async function alterIfDifferent(
   session: MemberSession,
@@ -70,20 +78,23 @@ export async function alterIfDifferent(
     (key) => wanted[key] && canonical(wanted[key]) !== canonical(live?.[key] ?? ''),
   );
   if (!differs) return;
-  // The statement locks the tables one by one, so even short transactions would stall or deadlock with it.
+  // ALTER DATABASE locks the tables one by one, so even short transactions would stall or deadlock with it.
   if (isLockedElsewhere || holderIn(wanted.name, await readLastingLocks(session.server)))
     throw new DatabaseLocked();
   await send(session, `ALTER DATABASE ${quoteName(wanted.name)} ${optionsOf(wanted)}`);
 }
 
-/** Throws DatabaseLocked. `beforehand` runs only if the statement is sent. */
+/**
+ * Drops the database if it exists, or throws DatabaseLocked. `beforehand` is called right before the DROP is
+ * sent, and not at all if none is sent.
+ */
 export async function dropDatabase(
   session: MemberSession,
   name: string,
   beforehand?: () => Promise<void>,
 ): Promise<undefined> {
   if (!(await hasDatabase(session, name))) return;
-  // A statement that would most likely time out is not sent, because it would stall the database meanwhile.
+  // Do not send a DROP that would most likely time out, because it would stall the database while it waits.
   if (holderIn(name, await readLastingLocks(session.server), LOCK_TIMEOUT_SECONDS))
     throw new DatabaseLocked();
   await beforehand?.();

@@ -1,6 +1,7 @@
 /**
- * The account of a user of the spec. It carries as an attribute what it was given here. So a privilege that is no
- * longer wanted goes, one that somebody else has granted stays, and an order that was cut short goes on where it ended.
+ * Creates, updates and drops the account of a user in spec.users. The account's JSON attribute records what
+ * the operator has applied. So the operator revokes only the privileges that it has granted itself, and can
+ * resume an interrupted update.
  */
 import type { Grant, WantedUser, WantedUsers } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
@@ -11,19 +12,22 @@ import { type Account, grantsWith, setGrants, setLimit } from './grants.ts';
 import { readMentions } from './mentions.ts';
 import { setPassword } from './password.ts';
 
-/** Whether the server lets a user in with this password. */
+/** Tries a login, and returns true if the server accepts the password. */
 export type Admits = (user: string, password: string) => Promise<boolean>;
 
-/** The attribute of an account. */
+/**
+ * The operator's record of what it has applied to an account, stored under `given` in the account's
+ * attribute.
+ */
 interface Given {
-  /** Of the WantedUser, once all of it is there. */
+  /** The digest of the WantedUser. It is set only once the user has been applied completely. */
   readonly digest?: string | undefined;
   readonly grants: readonly Grant[];
-  /** Its limit of connections is ours to lift. */
+  /** True if the operator set the account's connection limit, and so may remove it. */
   readonly limited?: true;
-  /** So is its lock. */
+  /** True if the operator locked the account, and so may unlock it. */
   readonly locked?: true;
-  /** Of the WantedUsers that have set its password. */
+  /** The `WantedUsers.keyId` of the Mysql that set the account's password. */
   readonly keyId?: string;
 }
 
@@ -45,14 +49,17 @@ export async function accountsOf(
   );
 }
 
-/** A user can set its own attribute together with its password, and these words go into a REVOKE. */
+/**
+ * Validates a grant from an account's attribute. The attribute is untrusted, because a user can set it
+ * together with its password, and the privilege names go into a REVOKE unquoted.
+ */
 const isGrant = (grant: Partial<Grant> | null): boolean =>
   typeof grant?.on === 'string' &&
   Array.isArray(grant.privileges) &&
   grant.privileges.every((one) => typeof one === 'string' && /^[A-Z_ ]+$/.test(one));
 
 interface DeclaredAccount extends Account {
-  /** Undefined: there is no such account yet. */
+  /** What the operator has applied to the account, or undefined if the account does not exist. */
   readonly given: Given | undefined;
   readonly admits: Admits;
 }
@@ -63,12 +70,18 @@ async function lock({ session: { server }, name }: Account): Promise<void> {
   );
 }
 
-/** Also without a fresh request: a restore or a standby may have an account that its source has dropped since. */
+/**
+ * Locks an absent user's account if the operator has set it up. This needs no new drop request, because a
+ * restore or a standby may still have an account that its source has dropped.
+ */
 export async function lockIfDeclared(account: DeclaredAccount): Promise<undefined> {
   if (account.given?.digest !== undefined) await lock(account);
 }
 
-/** A definer is locked instead: its objects go on working. */
+/**
+ * Drops the account. If it is the definer of stored objects, it is only locked, so that they keep working,
+ * and the reason is returned.
+ */
 export async function dropUser(
   account: DeclaredAccount,
   defined: readonly StoredObjects[],
@@ -79,7 +92,11 @@ export async function dropUser(
   return `it is locked but not dropped, as it is the definer of ${inWords(defined)}: ${REDEFINE}`;
 }
 
-/** Keeps the grants that its stored objects may need. Without its digest, the next order looks at it again. */
+/**
+ * Finds the grants that must not be revoked because the user's stored objects may need them. If there are
+ * any, returns the user with these as `kept`, and the reason. The digest is then cleared, so that the next
+ * `setUsers` checks the user again.
+ */
 export async function keepingDefiner(
   user: WantedUser,
   { session, given }: DeclaredAccount,
@@ -95,7 +112,10 @@ export async function keepingDefiner(
   };
 }
 
-/** `kept`: neither revoked nor granted. A user can write anything into its own attribute. */
+/**
+ * A wanted user, plus the `kept` grants that must not be revoked. These are never granted either, because
+ * they come from the account's attribute, which the user can forge.
+ */
 type AllowedUser = WantedUser & { readonly kept?: readonly Grant[] };
 
 export async function setUser(
@@ -111,7 +131,8 @@ export async function setUser(
     await server.query(`CREATE USER IF NOT EXISTS ${account.name}@'%' IDENTIFIED BY ${quoteText(password)}`);
   if (given?.locked) await server.query(`ALTER USER ${account.name}@'%' ACCOUNT UNLOCK`);
   const before = given?.grants ?? [];
-  // Noted before they are granted: after a crash in between, nobody could tell where they came from. The digest no longer holds
+  // Record the grants before granting them, so that they are still known as the operator's after a crash. The
+  // digest stays cleared until the update is complete.
   await note(session, account.name, {
     given: { digest: null, grants: grantsWith(before, grants), ...(maxConnections && { limited: true }) },
   });
@@ -132,7 +153,7 @@ export async function setUser(
   });
 }
 
-/** Sets these keys of an account's attribute and leaves the others. `name` is a string literal. */
+/** Merges these keys into an account's JSON attribute. `name` is the user name as a quoted SQL string. */
 export async function note({ server }: MemberSession, name: string, attribute: object): Promise<void> {
   await server.query(`ALTER USER ${name}@'%' ATTRIBUTE ${quoteText(JSON.stringify(attribute))}`);
 }

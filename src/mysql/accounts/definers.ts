@@ -1,4 +1,7 @@
-/** Triggers, views, routines and events run with their definer's privileges, and fail once it lacks them. */
+/**
+ * Lists stored objects (triggers, views, routines and events), and finds those that a change of grants may
+ * break. They run with their definer's privileges, and fail once the definer lacks them.
+ */
 
 import { andMore } from '../../util/and-more.ts';
 import type { Grant } from '../members.ts';
@@ -7,23 +10,32 @@ import type { MemberSession } from '../sql/member.ts';
 /** The stored objects of one kind that one account has defined in one database. */
 export interface StoredObjects {
   readonly database: string;
-  /** `user@host` */
+  /** The definer's account, as `user@host`. */
   readonly definer: string;
   readonly kind: keyof typeof KINDS;
-  /** The first by name. */
+  /** The alphabetically first name among these objects. */
   readonly name: string;
   readonly count: number;
-  /** False with SQL SECURITY INVOKER. The definer can still read their text. */
+  /** False for objects with SQL SECURITY INVOKER. The definer can still read their definitions. */
   readonly runsAsDefiner: boolean;
-  /** `privilege`: on the database as a whole; roles and grants on tables are not counted. */
+  /**
+   * Set if the definer's `account` does not exist, or lacks the `privilege` to run these objects. Only global
+   * and database grants count, not roles or table grants.
+   */
   readonly lacks?: 'account' | 'privilege' | undefined;
-  /** Another database that their text mentions. If it is set, they are judged by the grants on that one. */
+  /**
+   * Another database that the objects' definitions mention. If it is set, `endangered` checks the grants on
+   * that database instead of those on the objects' own.
+   */
   readonly uses?: string | undefined;
-  /** Their text could not be searched, so `uses` is only a possibility. */
+  /** True if the objects' definitions could not be searched, so that `uses` is only assumed. */
   readonly isPresumed?: boolean;
 }
 
-/** `needs`: the privilege without which none of them runs. */
+/**
+ * The information_schema table and columns for each kind of stored object. `needs` is the privilege that the
+ * definer must have for such an object to run at all.
+ */
 export const KINDS = {
   trigger: {
     table: 'TRIGGERS',
@@ -55,7 +67,10 @@ export const KINDS = {
   },
 } as const;
 
-/** In another character set than the column's, the server would scan all accounts for each definer. */
+/**
+ * An SQL condition that matches the rows of a grant table with the definer of `o`. The host is converted to
+ * the column's character set, or the server would scan all accounts for each definer.
+ */
 const IS_DEFINER =
   'User = LEFT(o.definer, CHAR_LENGTH(o.definer) - CHAR_LENGTH(o.at) - 1) AND Host = CONVERT(o.at USING ascii)';
 
@@ -86,7 +101,9 @@ export async function readStoredObjects({ server }: MemberSession): Promise<Stor
 export const definedBy = (user: string, all: readonly StoredObjects[]): StoredObjects[] =>
   all.filter(({ definer }) => definer === `${user}@%`);
 
-/** With lower_case_table_names, the server spells it in lower case. */
+/**
+ * True if the objects are in this database. With lower_case_table_names, the server lists it in lower case.
+ */
 export const isIn = (database: string, objects: Pick<StoredObjects, 'database'>): boolean =>
   objects.database === database || objects.database === database.toLowerCase();
 
@@ -95,7 +112,10 @@ export const mayRun = ({ kind }: StoredObjects, grants: readonly Grant[]): boole
 
 const DML = ['SELECT', 'INSERT', 'UPDATE', 'DELETE', 'EXECUTE'];
 const DDL = ['CREATE', 'ALTER', 'DROP', 'INDEX', 'CREATE VIEW', 'CREATE TEMPORARY TABLES'];
-/** The privileges that each kind may use in any database. Their text is not parsed for the ones that it does use. */
+/**
+ * The privileges that each kind of stored object is assumed to use. Definitions are not parsed to find the
+ * privileges that they really use.
+ */
 const MAY_USE: Readonly<Record<StoredObjects['kind'], readonly string[]>> = {
   view: DML,
   trigger: DML,
@@ -103,7 +123,7 @@ const MAY_USE: Readonly<Record<StoredObjects['kind'], readonly string[]>> = {
   event: [...DML, ...DDL],
 };
 
-/** Those of one definer that may fail once it has only the grants `after`. */
+/** Returns the stored objects that may fail when their definer's grants change from `before` to `after`. */
 export const endangered = (
   defined: readonly StoredObjects[],
   before: readonly Grant[],

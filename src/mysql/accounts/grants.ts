@@ -1,11 +1,14 @@
-/** An account's privileges and limit, as statements. */
+/** Sets an account's privileges and its connection limit. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Grant } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { quoteName } from '../sql/quote.ts';
 
-/** In a database's name, GRANT takes `_` and `%` for any letters, unless the server has partial_revokes. */
+/**
+ * Returns a function that escapes a database name for GRANT, which treats `_` and `%` as wildcards unless
+ * partial_revokes is on.
+ */
 export async function schemaPattern({ server }: MemberSession): Promise<(name: string) => string> {
   const [row] = await server.rows('SELECT @@global.partial_revokes AS literal');
   return Number(row?.literal) === 1 ? (name) => name : (name) => name.replace(/[_%]/g, '\\$&');
@@ -13,7 +16,7 @@ export async function schemaPattern({ server }: MemberSession): Promise<(name: s
 
 export interface Account {
   readonly session: MemberSession;
-  /** A string literal. */
+  /** The user name as a quoted SQL string. */
   readonly name: string;
   readonly grantSchema: (name: string) => string;
 }
@@ -44,7 +47,10 @@ export async function setGrants(
   }
 }
 
-/** Those of the grants of which the account lacks a privilege. A needless GRANT on a table could wait for DDL. */
+/**
+ * Returns the grants that the account does not fully hold yet. A needless GRANT on a table could wait for
+ * DDL.
+ */
 async function lackedBy({ session, name, grantSchema }: Account, grants: readonly Grant[]): Promise<Grant[]> {
   const select = (level: string, object: string): string =>
     `SELECT PRIVILEGE_TYPE, ${object} FROM information_schema.${level}_PRIVILEGES WHERE CAST(GRANTEE AS BINARY) = CONCAT('''', ${name}, '''@''%''')`;
@@ -61,7 +67,7 @@ async function lackedBy({ session, name, grantSchema }: Account, grants: readonl
   );
 }
 
-/** The privileges that were given and are not wanted any more, by where they hold. */
+/** Returns the grants to revoke: the privileges of `before` that `wanted` lacks on the same object. */
 const noLongerIn = (wanted: readonly Grant[], before: readonly Grant[]): readonly Grant[] =>
   before.flatMap(({ privileges, on }) => {
     const kept = new Set(wanted.filter((grant) => grant.on === on).flatMap((grant) => grant.privileges));
@@ -78,7 +84,10 @@ function spelled({ privileges, on }: Grant, { grantSchema }: Account): string {
   return `${privileges.join(', ')} ON ${where}`;
 }
 
-/** ER_NONEXISTING_GRANT, ER_NONEXISTING_TABLE_GRANT: somebody has revoked it already. ER_NO_SUCH_TABLE: it went with its table. */
+/**
+ * The errors of a REVOKE whose privilege is already gone: ER_NONEXISTING_GRANT, ER_NONEXISTING_TABLE_GRANT
+ * and ER_NO_SUCH_TABLE.
+ */
 const GONE: ReadonlySet<number> = new Set([1141, 1147, 1146]);
 export const unlessGone = (error: unknown): void => {
   if (!GONE.has(serverError(error) ?? 0)) throw error;

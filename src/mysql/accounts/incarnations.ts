@@ -1,7 +1,7 @@
 /**
- * Tells a database from the earlier ones of its name, so that a manifest that has dropped one cannot drop
- * the next. A table holds a number for each name, because it reaches restores and standbys with the data.
- * A name without a row is in its first incarnation, 0, which `ensure: absent` drops without a confirmation.
+ * Numbers the successive databases of the same name (incarnations), so that a manifest that has dropped one
+ * cannot drop the next. The numbers are kept in a table, which reaches restores and standbys with the data. A
+ * name without a row is in its first incarnation, 0, which `ensure: absent` drops without a confirmation.
  */
 import { hash } from 'node:crypto';
 import { OWNERS_SCHEMA } from '../../api/accounts.ts';
@@ -12,13 +12,13 @@ import { isMissing, noneIfMissing } from './owners.ts';
 
 const TABLE = `${OWNERS_SCHEMA}.incarnations`;
 
-/** The keys are the databases' names in lower case. */
+/** Returns the recorded incarnation numbers, by database name in lower case. */
 export async function readIncarnations({ server }: MemberSession): Promise<Map<string, number>> {
   const rows = await server.rows(`SELECT name, incarnation FROM ${TABLE}`).catch(noneIfMissing);
   return new Map(rows.map(({ name, incarnation }) => [String(name), Number(incarnation)]));
 }
 
-/** Creates the table at the first need. */
+/** Stores a database's incarnation number, and creates the table if it is missing. */
 export async function writeIncarnation(
   session: MemberSession,
   database: string,
@@ -37,9 +37,10 @@ export async function writeIncarnation(
 }
 
 /**
- * The value of `confirmDrop` that names this incarnation. It includes the uids of the Mysql and of any
- * MysqlDatabase, because a restore brings an earlier number back. The prefix keeps it a string in YAML. With
- * a hyphen, the Degraded condition would take it for a request id, and ignore its changes.
+ * Returns the value of `confirmDrop` that allows dropping this incarnation of a database. It depends on the
+ * uids of the Mysql and of any MysqlDatabase, because a restore brings an earlier number back. The prefix
+ * keeps it a string in YAML. It has no hyphen, or the Degraded condition would take it for a request id and
+ * ignore its changes.
  */
 export const dropIdOf = (uids: readonly string[], database: string, incarnation: number): string =>
   `db_${hash('sha256', JSON.stringify([uids, database, incarnation])).slice(0, 10)}`;

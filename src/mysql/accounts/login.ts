@@ -1,4 +1,4 @@
-/** Logins as a declared user. */
+/** Tests whether a user can log in to a member. */
 
 import type { Target } from '../sql/connect.ts';
 import { serverError } from '../sql/failure.ts';
@@ -7,13 +7,19 @@ import { quoteName } from '../sql/quote.ts';
 
 /** ER_ACCESS_DENIED_ERROR */
 const DENIED = 1045;
-/** ER_ACCOUNT_HAS_BEEN_LOCKED. The server checks that after the password. */
+/** ER_ACCOUNT_HAS_BEEN_LOCKED. The server checks the lock after the password, so the password was right. */
 const LOCKED = 3118;
-/** max_user_connections, and the account's own limit. The server checks these after the lock. */
+/**
+ * The errors for exceeding max_user_connections and the account's own limit. The server checks these limits
+ * last, so the password was right and the account is not locked.
+ */
 const AT_LIMIT: ReadonlySet<number> = new Set([1203, 1226]);
 const LOGIN_TIMEOUT_MS = 5_000;
 
-/** Throws the server's error, unless the user only has all of its connections in use. */
+/**
+ * Logs in and selects the database, or throws. A user that is only at its connection limit counts as a
+ * success.
+ */
 export const logIn = (target: Target, database?: string): Promise<void> =>
   onMember(target, LOGIN_TIMEOUT_MS, undefined, async ({ server }) => {
     if (database) await server.query(`USE ${quoteName(database)}`);
@@ -21,7 +27,7 @@ export const logIn = (target: Target, database?: string): Promise<void> =>
     if (!AT_LIMIT.has(serverError(error) ?? 0)) throw error;
   });
 
-/** Whether the password is right. */
+/** Tries a login, and returns true if the password is right, even if the account is locked. */
 export const admits = (target: Target): Promise<boolean> =>
   logIn(target).then(
     () => true,

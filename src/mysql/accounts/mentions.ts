@@ -18,7 +18,10 @@ export interface GrantChange {
 
 type Server = Pick<Sql, 'rows'>;
 
-/** The time for all searches of one call. It leaves most of the session's deadline to the other work. */
+/**
+ * The total time for the searches of one `readMentions`. It leaves most of the session's deadline to other
+ * work.
+ */
 const BUDGET_MS = 2_000;
 
 /**
@@ -65,8 +68,9 @@ const presumed = (defined: readonly StoredObjects[], databases: readonly string[
   );
 
 /**
- * Matches the name, quoted or not, as the first part of a qualified name. The pattern begins with the name
- * itself, because the server can then skip to it instead of spending regexp_time_limit on the text between.
+ * Returns a regular expression for the database's name, quoted or not, as the first part of a qualified name.
+ * The pattern begins with the name itself, because the server can then skip to it instead of spending
+ * regexp_time_limit on the text between.
  */
 function qualifierPattern(database: string): string {
   const name = database.toLowerCase().replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
@@ -75,7 +79,10 @@ function qualifierPattern(database: string): string {
   return `${name}(${quoted}|${bare})\\s*\\.`;
 }
 
-/** `defined` has one definer and one kind. Resolves with undefined if the server could not finish. */
+/**
+ * Returns the objects whose definitions mention one of the databases, or undefined if the search fails or is
+ * not done by the time `end`. All of `defined` must have the same definer and kind.
+ */
 async function search(
   server: Server,
   defined: readonly StoredObjects[],

@@ -1,4 +1,7 @@
-/** Keeps spec.users and spec.databases from what a tenant has. It would keep its password for that account, and its access to that database. */
+/**
+ * Prevents spec.users and spec.databases from taking over a tenant's account or database. After a takeover,
+ * the tenant would still have its password for the account and its access to the database.
+ */
 
 import type { WantedUsers } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
@@ -13,7 +16,11 @@ import {
   writeOwner,
 } from './owners.ts';
 
-/** Each resolves with why the work was not done. It may drop what a tenant has abandoned, and then the name is free. */
+/**
+ * Runs `work` on a database or user, unless the name belongs to a tenant. Both the guard and `work` return
+ * the reason if they refuse. Work that `drops` is also allowed on a name that its tenant has abandoned, and
+ * frees that name.
+ */
 export type Guard = (
   kind: Owner['kind'],
   name: string,
@@ -21,7 +28,10 @@ export type Guard = (
   work: () => Promise<string | undefined>,
 ) => Promise<string | undefined>;
 
-/** Also drops the tenants' accounts that are left from a seed, where the spec has their names now. */
+/**
+ * Creates the guard for the current tenants. It first drops the accounts of former tenants that are left over
+ * from a follower's seed, if spec.users now lists their names.
+ */
 export async function guardOfTenants(
   session: MemberSession,
   { users, inUse = [] }: WantedUsers,

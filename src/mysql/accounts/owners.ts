@@ -1,6 +1,6 @@
 /**
- * What a server has of tenants: one table. Attributes of accounts would not do: a follower does not replicate them, and a user can set its own
- * together with its password.
+ * Reads and writes the owners table, which records the databases and accounts of tenants. Account attributes
+ * would not do: a follower does not replicate them, and a user can set its own together with its password.
  */
 import { OWNERS_SCHEMA, OWNERS_TABLE } from '../../api/accounts.ts';
 import type { Grant } from '../members.ts';
@@ -12,14 +12,17 @@ import { quoteText } from '../sql/quote.ts';
 export interface Owner {
   readonly kind: 'database' | 'user';
   readonly name: string;
-  /** Empty: it was dropped, and the name is free. */
+  /** The namespace that owns the name, or '' if the database or user was dropped and the name is free. */
   readonly namespace: string;
   readonly claim?: Claim | undefined;
 }
 
-/** Who asked for it last. Only they may drop it. */
+/** The MysqlDatabases that last requested a database or user. Only they may drop it. */
 export interface Claim {
-  /** The uid of the Mysql: a restore may have the name and the group name of its source. */
+  /**
+   * The uid of the Mysql. Its name and group name would not do, because a restore may share both with its
+   * source.
+   */
   readonly mysql: string;
   /** The generation of each MysqlDatabase, by its uid. */
   readonly objects: Readonly<Record<string, number>>;
@@ -28,29 +31,35 @@ export interface Claim {
 interface DatabaseAccess {
   readonly database: string;
   readonly grants: readonly Grant[];
-  /** Of the WantedUser that was last set. */
+  /** The digest of the WantedUser that was last applied. */
   readonly digest?: string | undefined;
-  /** Of the WantedUser with which a login has worked, unless the account has changed since. */
+  /**
+   * The digest of the WantedUser with which a test login succeeded. Undefined if the account has changed
+   * since.
+   */
   readonly provenDigest?: string | undefined;
 }
 
 export interface ServerAccount {
   readonly name: string;
   readonly isLocked: boolean;
-  /** For which it was created. Undefined: it is no tenant's. */
+  /** The namespace of the tenant that owns the account, or undefined if no tenant does. */
   readonly namespace?: string | undefined;
-  /** On which it was given privileges. */
+  /** The databases on which the operator has granted privileges to the account. */
   readonly databases?: readonly DatabaseAccess[] | undefined;
 }
 
-/** Names that differ only in case are one, whatever lower_case_table_names is here or after a migration. */
+/**
+ * Returns the lookup key of a database or user name. It ignores letter case, whatever lower_case_table_names
+ * is on this server or will be after a migration.
+ */
 export const ownerKey = (kind: Owner['kind'], name: string): string => `${kind} ${name.toLowerCase()}`;
 
 export const ownersByKey = (owners: readonly Owner[]): Map<string, Owner> =>
   new Map(owners.map((owner) => [ownerKey(owner.kind, owner.name), owner]));
 
 export const OWNERS: string = `${OWNERS_SCHEMA}.${OWNERS_TABLE}`;
-/** ER_BAD_DB_ERROR, ER_NO_SUCH_TABLE */
+/** True if a database or table does not exist (ER_BAD_DB_ERROR, ER_NO_SUCH_TABLE). */
 export const isMissing = (error: unknown): boolean => [1049, 1146].includes(serverError(error) ?? 0);
 export const noneIfMissing = (error: unknown): Row[] => {
   if (isMissing(error)) return [];
@@ -59,7 +68,7 @@ export const noneIfMissing = (error: unknown): Row[] => {
 
 type OwnerRow = Owner & { readonly record: AccountRecord | undefined };
 
-/** All, or the row of one user. */
+/** Reads all rows of the owners table, or only the row of `user`. */
 export async function readOwners({ server }: MemberSession, user?: string): Promise<OwnerRow[]> {
   const only = user ? `WHERE kind = 'user' AND name = ${quoteText(user)}` : '';
   const found = await server.rows(`SELECT * FROM ${OWNERS} ${only} ORDER BY kind, name`).catch(noneIfMissing);
@@ -75,7 +84,12 @@ export async function readOwners({ server }: MemberSession, user?: string): Prom
 /** ER_BAD_FIELD_ERROR */
 const NO_SUCH_COLUMN = 1054;
 
-/** Creates the table at the first need, or adds the column that one of an earlier release lacks. */
+/**
+ * Runs a write to the owners table, and creates the table if it is missing.
+ *
+ * Legacy (data of ab5f151): The owners table of that release has no `claim` column, so the first write that
+ * needs the column adds it.
+ */
 async function write({ server }: MemberSession, statement: string): Promise<void> {
   await server.query(statement).catch(async (error: unknown) => {
     if (serverError(error) === NO_SUCH_COLUMN) await server.query(`ALTER TABLE ${OWNERS} ADD claim JSON`);
@@ -104,26 +118,38 @@ export const writeClaim = (session: MemberSession, { kind, name, claim }: Owner)
     `UPDATE ${OWNERS} SET claim = ${quoteClaim(claim)} WHERE kind = ${quoteText(kind)} AND name = ${quoteText(name)}`,
   );
 
-/** What was done to an account. */
+/** The record of what the operator has applied to a tenant's account, stored in the owners table. */
 export interface AccountRecord {
-  /** The name of the group in which it was done. */
+  /**
+   * The Group Replication name of the Mysql that wrote the record. It differs in data copied from another
+   * group.
+   */
   readonly group: string;
-  /** What the account was like once all was set. */
+  /**
+   * A hash of the account's state, such as its password and privileges, from when it was completely set up.
+   */
   readonly fingerprint?: string | undefined;
   readonly databases: readonly RecordedAccess[];
 }
 
 export interface RecordedAccess {
   readonly database: string;
-  /** How the grants spell the database. That depends on partial_revokes. */
+  /**
+   * The database name as it was written in GRANT. Whether wildcards are escaped depends on partial_revokes.
+   */
   readonly pattern: string;
   readonly grants: readonly Grant[];
-  /** Of the WantedUser, once all is set. */
+  /** The digest of the WantedUser. It is set only once the user has been applied completely. */
   readonly digest?: string;
   readonly hasLoggedIn?: true;
 }
 
-/** The first database stands at the top level, where earlier releases have their only one. */
+/**
+ * The JSON form of an AccountRecord.
+ *
+ * Legacy (data of ab5f151): That release records a single database for each tenant account, so the first
+ * database stays at the top level of the record and the rest go into `others`.
+ */
 type StoredRecord = Omit<AccountRecord, 'databases'> &
   RecordedAccess & { readonly others?: readonly RecordedAccess[] };
 
@@ -145,25 +171,34 @@ export async function writeRecord(
   );
 }
 
-/** It tells a tenant's account that has no record: one that was just created, or that a follower's source has dropped. */
+/**
+ * The CREATE USER clause that marks an account as a tenant's. It identifies accounts without a record in the
+ * owners table: those that were just created, and those that a follower's source has dropped.
+ */
 export const MARK = `ATTRIBUTE '{"mysqlDatabase": true}'`;
 
-/** Changes with whatever could keep a user from its database, or let it into another. */
+/**
+ * An SQL expression that hashes the state of the account `u`, to detect changes that could lock the user out
+ * of its database or let it into another.
+ */
 const FINGERPRINT = `LEFT(SHA2(CONCAT_WS(' ', HEX(authentication_string), ssl_type, max_user_connections, password_expired,
     password_last_changed + INTERVAL NULLIF(IFNULL(password_lifetime, @@global.default_password_lifetime), 0) DAY < NOW(), @@global.partial_revokes,
     (SELECT SUM(CRC32(CONCAT_WS(' ', HEX(Db), d.Select_priv, d.Insert_priv, d.Create_priv))) FROM mysql.db d WHERE d.User = u.User AND d.Host = u.Host)), 256), 16)`;
 
 export interface LiveAccount extends ServerAccount {
-  /** Of its connections. 0: none. */
+  /** The account's connection limit, or 0 if it has none. */
   readonly limit: number;
   readonly fingerprint: string;
   readonly record: AccountRecord | undefined;
 }
 
-/** In place of a namespace: the account is left from a seed, and the source has dropped it. */
+/**
+ * The placeholder for the namespace of a tenant account that came with a follower's seed, and that the source
+ * has dropped since.
+ */
 export const FORMER_OWNER = '(none)';
 
-/** All, or that of one tenant's user. */
+/** Reads all accounts of the server, or only `user@%`, and combines each with its row of the owners table. */
 export async function readAccounts(
   session: MemberSession,
   rows: readonly OwnerRow[],

@@ -1,12 +1,20 @@
 /** Checks a password against mysql.user.authentication_string. */
 import { hash } from 'node:crypto';
 
-/** Thousands of rounds in hexadecimal, the salt, and the digest. */
+/**
+ * Matches a caching_sha2_password hash. It captures the rounds (in thousands, hexadecimal), salt and digest.
+ */
 const CACHING_SHA2 = /^\$A\$([0-9A-F]{3})\$(.{20})(.{43})$/s;
-/** A user can set its own hash, and the rounds block the event loop. MySQL's default is 5,000, or 10,000. */
+/**
+ * The maximum number of hash rounds to compute. A user can set its own hash, and computing it blocks the
+ * event loop. MySQL's default is 5,000 or 10,000.
+ */
 const MAX_ROUNDS = 20_000;
 
-/** Undefined: it cannot tell. */
+/**
+ * True if the password matches the stored hash. Undefined for an unknown plugin or format, or too many
+ * rounds.
+ */
 export function matchesHash(password: string, plugin: string, stored: Buffer): boolean | undefined {
   const text = stored.toString('latin1');
   if (plugin === 'mysql_native_password')
@@ -37,7 +45,7 @@ function shaCrypt(password: Buffer, salt: Buffer, rounds: number): Buffer {
 
 const ALPHABET = './0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
 
-/** Crypt's base64 shuffles the bytes, and puts the low bits first. */
+/** Encodes a digest in crypt's variant of base64, which shuffles the bytes and puts the low bits first. */
 function encode(digest: Buffer): string {
   const triples = Array.from({ length: 10 }, (_, at) => [0, 10, 20].map((step) => (21 * at + step) % 30));
   return [...triples, [31, 30]]

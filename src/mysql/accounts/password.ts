@@ -1,22 +1,27 @@
-/** Sets an account's password. A login cannot tell its primary password from its secondary one, so the hash is compared. */
+/**
+ * Sets an account's password if it has changed. The stored hash is compared, because a test login would also
+ * succeed with the account's secondary password.
+ */
 import { serverError } from '../sql/failure.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
 import { matchesHash } from './password-hash.ts';
 
-/** The old password is empty, or of another plugin. */
+/** The errors of RETAIN CURRENT PASSWORD when the old password is empty or belongs to another plugin. */
 const NOT_RETAINED: ReadonlySet<number> = new Set([3878, 3894]);
 
 interface Change {
   readonly user: string;
   readonly password: string;
-  /** Applications go on with the old one until they have read the new one. */
+  /**
+   * True to keep the old password as the secondary one, for applications that have not read the new one yet.
+   */
   readonly retainsOld: boolean;
-  /** Tries a login, for a plugin whose hash is unknown. */
+  /** Tries a login with the password. This is the fallback when the stored hash cannot be checked. */
   admits(): Promise<boolean>;
 }
 
-/** Resolves with whether it differed. */
+/** Sets the password unless the account already has it. Returns true if it was changed. */
 export async function setPassword(
   { server }: MemberSession,
   { user, password, retainsOld, admits }: Change,
@@ -24,7 +29,7 @@ export async function setPassword(
   const [live] = await server.rows(
     `SELECT plugin, HEX(authentication_string) AS hash FROM mysql.user WHERE User = ${quoteText(user)} AND Host = '%'`,
   );
-  // setting it again would end the old one
+  // Setting the same password again would replace the retained old password.
   if (matchesHash(password, live?.plugin ?? '', Buffer.from(live?.hash ?? '', 'hex')) ?? (await admits()))
     return false;
   const alter = (clause: string) => server.query(`ALTER USER ${quoteText(user)}@'%' ${clause}`);

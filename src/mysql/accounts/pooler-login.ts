@@ -1,4 +1,4 @@
-/** Logins through a pooler's pod. */
+/** Logs in through a pooler pod, to check that the pod works or to let it learn a user's password. */
 import { shorten } from '../../util/shorten.ts';
 import type { Access } from '../members.ts';
 import { sessionOptionsOf, type Target } from '../sql/connect.ts';
@@ -8,7 +8,7 @@ import { Session } from '../sql/session.ts';
 
 export type PoolerLogin =
   | { readonly is: 'served' }
-  /** The pooler has answered with an error. */
+  /** The pooler responded to the login with an error. */
   | { readonly is: 'refused'; readonly why: string }
   | { readonly is: 'unanswered' };
 
@@ -16,7 +16,9 @@ export type Login = Pick<Target, 'user' | 'password'>;
 export type Place = Pick<Target, 'host' | 'port' | 'certificates'>;
 
 const CHECK_TIMEOUT_MS = 2_000;
-/** The pooler holds a login until a sleeping Mysql is awake. */
+/**
+ * The timeout of a login that delivers a password. The pooler holds a login until a sleeping Mysql is awake.
+ */
 const WAKE_TIMEOUT_MS = 60_000;
 
 const targetOf = (place: Place, login: Login, connectTimeout: number): Target => ({
@@ -27,7 +29,12 @@ const targetOf = (place: Place, login: Login, connectTimeout: number): Target =>
   connectTimeout,
 });
 
-/** A pod that is ready has only proven that it listens. `mayBeRouter`: it may be a pod of an earlier release. */
+/**
+ * Checks a pooler pod by logging in as the operator, because its readiness only proves that it listens.
+ *
+ * Legacy (pods of ab5f151): Pooler pods of that release run MySQL Router, so with `mayBeRouter` the check
+ * kills its own server session afterwards.
+ */
 export async function logInThrough(
   host: string,
   port: number,
@@ -38,7 +45,8 @@ export async function logInThrough(
   const target = targetOf({ host, port, certificates }, operator, CHECK_TIMEOUT_MS);
   try {
     await onMember(target, CHECK_TIMEOUT_MS, signal, async ({ server }) => {
-      // Router would keep the session in its pool, and a demoted primary spares the operator's sessions
+      // MySQL Router would keep the session in its pool, even after a switchover, because a demoted primary
+      // does not end the operator's sessions.
       if (mayBeRouter) await server.query('KILL CONNECTION_ID()').catch(() => undefined);
     });
     return { is: 'served' };
@@ -51,7 +59,10 @@ export async function logInThrough(
 
 const underWay = new Set<string>();
 
-/** Logs in over TLS, so that the pod learns the password. Never rejects. A user has one such login at a time. */
+/**
+ * Logs in over TLS, so that the pooler pod learns the password. Does nothing if the same user's login to that
+ * pod is already in progress. Never rejects.
+ */
 export async function sendPassword(place: Place, login: Login): Promise<void> {
   const key = `${place.host} ${place.port} ${login.user}`;
   if (underWay.has(key)) return;

@@ -1,6 +1,8 @@
 /**
- * What `setUsers` leaves in the attribute of the operator's account. An earlier release carries out every
- * `ensure: absent` when `digest` is not its own. So the part about drops is stored apart, for a rollback.
+ * The format in which `setUsers` records its result, in the JSON attribute of the operator's account.
+ *
+ * Legacy (data of ab5f151): After a rollback, that release would repeat every `ensure: absent` if the stored
+ * digest of the users differed from its own, so the digest of the drop requests is stored separately.
  */
 
 import { OPERATOR_USER } from '../../api/accounts.ts';
@@ -19,8 +21,8 @@ export function parseSetUsers(json: string | null | undefined): SetUsers | undef
 }
 
 /**
- * The character set and collation of each entry of spec.databases as they were last applied, as SQL options.
- * They have a key of their own in the attribute, so that a member's report need not carry them.
+ * Returns the CHARACTER SET and COLLATE clauses that were last applied to each entry of spec.databases. They
+ * have their own key in the attribute of the operator's account, so that member reports need not carry them.
  */
 export async function readAppliedOptions({ server }: MemberSession): Promise<Map<string, string>> {
   const stored = await server.value(

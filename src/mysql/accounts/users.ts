@@ -1,4 +1,4 @@
-/** Brings the databases and users of the spec to the primary, and records what was refused or dropped. */
+/** Applies spec.databases and spec.users on the primary, and records what was refused or dropped. */
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { fieldOf } from '../../api/users.ts';
 import { Permanent } from '../../errors.ts';
@@ -24,7 +24,10 @@ import { schemaPattern } from './grants.ts';
 import { type Guard, guardOfTenants } from './owners-guard.ts';
 import { parseSetUsers, readAppliedOptions, storedDigests } from './users-record.ts';
 
-/** Bytes of replies while users are set: the server lists all accounts, with their grants. */
+/**
+ * The reply limit of a session that sets up users. It is high because the server lists all accounts and
+ * grants.
+ */
 export const ACCOUNTS_LIMIT: number = 8 * 1024 * 1024;
 
 const OLD_REQUEST =
@@ -50,7 +53,9 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
     const why = await guard(kind, name, false, work).catch(asRefusal);
     if (why) refused[fieldOf(`${kind}s`, { name })] = why;
   };
-  /** Answers an entry with `ensure: absent`. Each request is fresh only once. */
+  /**
+   * Handles an entry with `ensure: absent`, and records the request's id so that it counts as new only once.
+   */
   const drop = async (field: string, answer: (isFresh: boolean) => ReturnType<Work>) => {
     const id = wanted.drops?.[field];
     const isFresh = Boolean(id && id !== before?.drops?.[field]);
@@ -75,7 +80,10 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
     });
   };
   const postponed: string[] = [];
-  /** Handles an entry's error, so that a lock in the way of one entry holds up no other. */
+  /**
+   * Returns an error handler that postpones an entry that is blocked by a lock, so that the other entries
+   * proceed.
+   */
   const postponing = (field: string, why: string) => (error: unknown) => {
     if (!(error instanceof DatabaseLocked || isLockTimeout(error))) throw error;
     postponed.push(field);
@@ -91,7 +99,8 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
     const given = accounts.get(name);
     const account = { session, name: quoteText(name), given, admits, grantSchema };
     const defined = definedBy(name, stored);
-    // The edit that has brought back an old drop of a database has most likely brought back that of its user.
+    // If a rollback has brought back an old request to drop a database, the request to drop its user is most
+    // likely old too.
     const kept = wanted.drops?.[fieldOf('users', user)] && drops.keptAmong(given?.grants);
     if (kept) {
       refused[fieldOf('users', user)] =
@@ -106,7 +115,8 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
       });
     } else if (given?.digest !== digest) {
       const { allowed, why } = await keepingDefiner(user, account, defined);
-      // not under the user's own field, which would keep a new password from its Secret
+      // The refusal goes under `.grants`, because one for the user as a whole would keep a new password out
+      // of the user's Secret.
       if (why) refused[`${fieldOf('users', user)}.grants`] = why;
       await set('user', name, () => setUser(allowed, account, wanted)).catch(
         postponing(fieldOf('users', user), TABLE_LOCKED),
@@ -127,7 +137,10 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
 type Kind = Parameters<Guard>[0];
 type Work = Parameters<Guard>[3];
 
-/** The server merges attributes, and null removes a key. */
+/**
+ * Returns an attribute patch that deletes the keys of `before` that are not in `kept`. The server merges
+ * attributes, and null removes a key.
+ */
 const removed = (before: object = {}, kept: object = {}): object =>
   Object.fromEntries(Object.keys(before).flatMap((key) => (key in kept ? [] : [[key, null]])));
 
@@ -138,8 +151,9 @@ export function asRefusal(error: unknown): string {
 }
 
 /**
- * Errors that say nothing about the spec: the server has no free connection, shuts down, is read-only by now,
- * waits for a lock, or its group refuses (MySQL manual, server error reference).
+ * The server errors that are worth a retry because the spec is not at fault: too many connections, a
+ * shutdown, a read-only server, lock timeouts and deadlocks, and a commit that the group rejects (MySQL
+ * manual, server error reference).
  */
 export const TRANSIENT_ERRORS: ReadonlySet<number> = new Set([
   1040, 1053, 1205, 1213, 1290, 1792, 1836, 3100, 3101,

@@ -1,31 +1,43 @@
-/** What a session does that a planned change would wait for, or cut short. */
+/** Defines the work of sessions that can delay a switchover or a fence, and describes it in messages. */
+
+/**
+ * A session's ongoing work, which a planned change such as a switchover would have to wait for or interrupt.
+ */
 export interface Activity {
-  /** As KILL takes it. */
+  /** The session's processlist id, as KILL takes it. */
   readonly id: number;
   readonly user: string;
   /**
-   * - lock: LOCK TABLES, FLUSH TABLES WITH READ LOCK, or another lock that outlasts its statement
-   * - backlog: the group's applier is behind
+   * The kind of work. `lock` is LOCK TABLES, FLUSH TABLES WITH READ LOCK, or another lock that outlasts its
+   * statement. `backlog` means that the group's applier lags.
    */
   readonly kind: 'ddl' | 'lock' | 'transaction' | 'statement' | 'backlog';
-  /** The type of its running statement, such as `ALTER TABLE`. Never its text, which may hold secrets. */
+  /**
+   * The type of the running statement, such as `ALTER TABLE`. The text is left out, because it may hold
+   * secrets.
+   */
   readonly statement?: string;
-  /** Its age. The server does not tell that of a lock, which may be older. */
+  /**
+   * How long the work has been going on. A lock may be older than this, because the server does not record
+   * its age.
+   */
   readonly seconds: number;
-  /** A session of the operator or the agent, or a thread of replication. */
+  /** True for a session of one of the operator's programs, and for a replication thread. */
   readonly isOwn: boolean;
-  /** SET GLOBAL read_only waits for it, and all other writers behind that. */
+  /**
+   * True if SET GLOBAL read_only would wait for this session, while all other writers queue behind the SET.
+   */
   readonly blocksReadOnly: boolean;
-  /** The ids of the DDL sessions and appliers that wait for one of its locks. */
+  /** The ids of the DDL sessions and appliers that wait for a lock of this session. */
   readonly blocks?: readonly number[];
 }
 
 const MOST_NAMED = 3;
 
-/** For a person: the oldest ones. */
+/** Describes the oldest activities for a message, and counts the rest. */
 export function describeActivities(all: readonly Activity[]): string {
   const named = all.toSorted((one, other) => other.seconds - one.seconds).slice(0, MOST_NAMED);
-  // sessions that overtake each other must not change the text
+  // Order sessions of about the same age by id, so that the text is stable.
   named.sort((one, other) =>
     roughly(one.seconds) === roughly(other.seconds) ? one.id - other.id : other.seconds - one.seconds,
   );
@@ -49,7 +61,7 @@ function describe({ id, user, kind, statement, seconds }: Activity): string {
   }
 }
 
-/** So that the status is not written each second. */
+/** Formats a duration coarsely, so that a status that shows it does not change every second. */
 function roughly(seconds: number): string {
   if (seconds < 10) return 'under 10 s';
   return seconds < 60 ? `${Math.floor(seconds / 10) * 10} s` : `${Math.floor(seconds / 60)} min`;

@@ -1,11 +1,17 @@
-/** Ends the sessions whose grace period is over. It judges what the servers show now, and not what a decision was made on. */
+/**
+ * Kills the sessions that still hold up a switchover or a fence after their grace period. The sessions are
+ * read again first, because the reports behind the decision may be stale.
+ */
 import { type Activity, describeActivities } from './activity.ts';
 import { type Change, inTheWayOf, overdueBlockers, SHORT, verdictOn, type Wait } from './grace-period.ts';
 
 export interface ServerSessions {
   activities(): Promise<readonly Activity[]>;
   isPrimary(): Promise<boolean>;
-  /** Resolves without those that have ended, were killed before and still roll back, or cannot be killed safely. */
+  /**
+   * Kills the sessions, and returns those that it killed. It skips sessions that have ended, are still
+   * rolling back from an earlier KILL, or cannot be killed safely.
+   */
   kill(all: readonly Activity[]): Promise<readonly Activity[]>;
 }
 
@@ -16,24 +22,28 @@ export interface ChangingServer {
 }
 
 export interface EndedSessions {
-  /** Of the server. */
+  /** The name of the member on which the sessions ran. */
   readonly name: string;
   readonly activities: readonly Activity[];
 }
 
 export interface Ending {
   readonly ended: readonly EndedSessions[];
-  /** Nothing is left to wait for. */
+  /** True if no session is left to wait for, so the planned change can proceed. */
   readonly isClear: boolean;
 }
 
 type Sleep = (milliseconds: number) => Promise<unknown>;
 
-/** A killed session keeps its locks until it has rolled back. */
+/**
+ * How many times, and at which interval, to check that killed sessions are gone. A killed session keeps its
+ * locks until it has rolled back.
+ */
 const [POLLS, POLL_EVERY] = [20, 50];
 
 /**
- * While anything is awaited on any of the servers, only what blocks it is ended. A successor comes first: its
+ * Kills the sessions whose grace period is over. While the change still waits for work on any server, only
+ * the sessions that block that work are killed. `servers` must list the next primary first, because its
  * applier may have to catch up afterwards.
  */
 export async function endOverdue(
@@ -53,7 +63,7 @@ export async function endOverdue(
     const { name, change, sessions } = server;
     const overdue = mustWait ? overdueBlockers(server) : server.overdue;
     if (overdue.length === 0) continue;
-    // somebody else has moved the primary
+    // The primary has changed since the decision, so the sessions must not be killed.
     if ((await sessions.isPrimary()) === (change === 'promotion')) return { ended, isClear: false };
     const activities = await sessions.kill(overdue);
     if (activities.length > 0) ended.push({ name, activities });
@@ -62,7 +72,11 @@ export async function endOverdue(
   return { ended, isClear: !mustWait };
 }
 
-/** What has grown old meanwhile does not count, or a stream of transactions would be killed for ever. */
+/**
+ * Waits briefly for the killed sessions to end, and returns true if the change can proceed. Client
+ * transactions that have become long in the meantime are ignored, or a steady stream of them would be killed
+ * for ever.
+ */
 async function becomesClear(
   { change, sessions }: ChangingServer,
   killed: readonly Activity[],
@@ -79,8 +93,9 @@ async function becomesClear(
 }
 
 /**
- * For the statement that makes the change, behind which all writers wait. If it takes long, this ends what has begun since the last check.
- * A fence has a timeout and is tried again, so it spares DDL.
+ * Awaits the statement that performs a switchover or a fence, behind which all writers wait. Every second
+ * until it returns, kills the client sessions that have got in its way since the last check. DDL is not
+ * killed for a fence, because a fence times out and is retried.
  */
 export async function endingLatecomers<Value>(
   statement: Promise<Value>,
@@ -97,6 +112,6 @@ export async function endingLatecomers<Value>(
   return statement.finally(() => clearInterval(timer));
 }
 
-/** The note of an Event. */
+/** Returns the message of the Kubernetes Event about killed sessions. */
 export const describeEnded = ({ name, activities }: EndedSessions): string =>
   `Ended on ${name}: ${describeActivities(activities)}.`;

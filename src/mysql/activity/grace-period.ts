@@ -1,39 +1,56 @@
 /**
- * Which sessions a planned change waits for, and which it ends. The reconciler and the agent share this rule.
+ * Decides which sessions a switchover or a fence waits for, and which it kills. The reconciler and the agent
+ * share this rule.
  *
- * MySQL's own waits stop everybody: a switchover refuses new transactions until the old ones have ended and the successor has applied them, and
- * writers queue behind SET GLOBAL read_only. So the waiting is done before, while all others go on.
+ * MySQL's own waits block all clients: a switchover refuses new transactions until the old ones have ended
+ * and the successor has applied them, and writers queue behind SET GLOBAL read_only. So the operator waits
+ * before it starts the change, while other clients can still work.
  */
 import type { Activity } from './activity.ts';
 
-/** Seconds, unless spec.transactionGracePeriodSeconds says otherwise. */
+/** The default of spec.transactionGracePeriodSeconds. */
 export const DEFAULT_GRACE_PERIOD = 30;
-/** The key of the ConfigMap that tells the agent another one. */
+/** The ConfigMap key that passes a grace period other than the default to the agent. */
 export const GRACE_PERIOD_KEY = 'transaction-grace-period';
-/** Seconds that a terminating primary waits at most. Its handover must end within the timeout of stop.sh. */
+/**
+ * The longest time that a terminating primary waits for sessions. Its switchover must end within the timeout
+ * of stop.sh.
+ */
 export const LONGEST_BEFORE_STOP = 30;
-/** Seconds. Younger work is not waited for: it gets this long once the change has begun, and all writers wait with it. */
+/**
+ * The age below which a statement or transaction does not delay a planned change. Once the change has begun,
+ * such work gets this long to finish, and all writers wait meanwhile.
+ */
 export const SHORT = 1;
-/** DDL of this age is too much work to lose, whenever it has begun. */
+/**
+ * DDL that has run this long is waited for even if it began after the grace period, because killing it would
+ * waste too much work.
+ */
 const LONG_DDL_SECONDS = 30;
 
-/** What is about to happen to a server. */
+/** The planned change of a server: it stops being the primary, becomes the primary, or becomes read-only. */
 export type Change = 'demotion' | 'promotion' | 'readOnly';
 
 export interface Wait {
-  /** Seconds. */
+  /** The number of seconds that sessions get to finish their work. */
   readonly gracePeriod: number;
-  /** Seconds since the change first had to wait. Ages alone would never let it pass a stream of overlapping transactions. */
+  /**
+   * The seconds since the change first had to wait. If only the sessions' ages counted, overlapping
+   * transactions could delay the change for ever.
+   */
   readonly waited: number;
-  /** The change cannot wait any longer, also not for DDL. */
+  /** True if the change cannot wait any longer, not even for DDL. */
   readonly isFinal?: boolean;
 }
 
 export interface GraceVerdict {
   readonly awaited: readonly Activity[];
-  /** To be ended once nothing is awaited. */
+  /** The sessions whose grace period is over. They are killed once no other session is awaited. */
   readonly overdue: readonly Activity[];
-  /** What the awaited ones wait for. Those that are overdue are ended at once, or the wait would never end. */
+  /**
+   * The sessions whose locks block an awaited session. The overdue ones among them are killed at once, or the
+   * wait would never end.
+   */
   readonly blocking: readonly Activity[];
 }
 
@@ -64,7 +81,7 @@ export function inTheWayOf(change: Change, all: readonly Activity[]): readonly A
     case 'readOnly':
       return all.filter(({ kind, blocksReadOnly }) => kind !== 'backlog' && blocksReadOnly);
     case 'promotion': {
-      // the applier may be waiting for these, so it is not waited for before they are gone
+      // The applier may be blocked by these locks, so wait for it only once they are gone.
       const locks = all.filter(({ kind }) => kind === 'lock');
       return locks.length > 0 ? locks : all.filter(({ kind }) => kind === 'ddl' || kind === 'backlog');
     }
@@ -74,12 +91,14 @@ export function inTheWayOf(change: Change, all: readonly Activity[]): readonly A
 function isAwaited({ kind, isOwn, seconds }: Activity, { gracePeriod, waited, isFinal }: Wait): boolean {
   if (isFinal) return false;
   if (kind === 'ddl') {
-    // Only DDL that has begun within the grace period is awaited, or a stream of it would never end. An applier
-    // begins when the primary has finished
+    // Short DDL is awaited only if it began within the grace period, or a stream of DDL would delay the
+    // change for ever. An applier gets more slack, because it begins a statement only when the primary has
+    // finished it.
     const slackSeconds = isOwn ? Math.max(gracePeriod, LONG_DDL_SECONDS) : SHORT;
     return seconds >= LONG_DDL_SECONDS || waited - seconds < gracePeriod + slackSeconds;
   }
-  // it is never ended, so it is waited for unless it has begun after the grace period
+  // Work of the operator or of replication is never killed, so wait for it unless it began after the grace
+  // period.
   if (isOwn) return seconds > waited - gracePeriod;
   return seconds < gracePeriod && waited < gracePeriod;
 }

@@ -1,4 +1,4 @@
-/** The holders of locks, and the words in which the status names them. */
+/** Defines the holders of locks, and describes them in status messages. */
 
 /** A session, with its id as KILL takes it, or a prepared XA transaction, whose locks outlive its session. */
 export type Holder = { readonly session: number; readonly user: string } | 'xa';
@@ -7,14 +7,17 @@ export interface HeldLock {
   /** The database that has the locked object, or `ALL_ACCOUNTS`. */
   readonly database: string;
   readonly holder: Holder;
-  /** Its age in whole seconds, up to `LONG_HELD_SECONDS`. A lock whose age is unknown counts as that old. */
+  /** The lock's age in whole seconds, capped at `LONG_HELD_SECONDS`. An unknown age counts as that cap. */
   readonly seconds: number;
 }
 
-/** A holder is worth naming after this time. Younger ones change too fast for the status or a KILL. */
+/**
+ * The age from which a lock's holder is named in the status. The holders of younger locks change too fast to
+ * be shown or killed.
+ */
 export const LONG_HELD_SECONDS = 10;
 
-/** Stands in place of a database for the locks that hold up every statement about accounts. */
+/** The placeholder in `HeldLock.database` for a lock that blocks all account management statements. */
 export const ALL_ACCOUNTS = '';
 
 export const describeHolder = (holder: Holder): string =>
@@ -36,9 +39,9 @@ export const holderIn = (
     (lock) => lock.seconds >= leastSeconds && [database, database.toLowerCase()].includes(lock.database),
   )?.holder;
 
-/** A holder that does nothing while statements queue behind it. */
+/** An idle session or prepared XA transaction that holds a lock for which other statements wait. */
 export interface IdleHolder {
   readonly holder: Holder;
-  /** What is locked, for a person, such as `table shop.orders`. */
+  /** A description of the locked object for messages, such as `table shop.orders`. */
   readonly object: string;
 }

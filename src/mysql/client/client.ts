@@ -1,4 +1,4 @@
-/** The adapter of the `Members` port. A reconcile opens short-lived TLS connections to the members. */
+/** Implements the `Members` interface for real MySQL servers, over short-lived TLS connections. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { adminPortOf, GROUP_PORT_57, SQL_PORT } from '../../api/names.ts';
@@ -52,21 +52,26 @@ import { agentReaches } from './probe.ts';
 import { MOST_STRETCH, waitLimit } from './wait-limit.ts';
 
 export interface MysqlMembersOptions {
-  /** The TCP port of a member's SQL. Tests with several servers on one host give each its own. */
+  /** Returns a member's SQL port. Tests with several servers on one host give each its own. */
   readonly portOf?: (member: Member) => number;
-  /** The same for the port of XCom. */
+  /** Returns a member's XCom port, for tests with several servers on one host. */
   readonly xcomPortOf?: (member: Member) => number;
-  /** Milliseconds for connecting and for each report. */
+  /** The timeout for connecting and for reading a member report, in milliseconds. */
   readonly deadline?: number;
-  /** Milliseconds that a reconcile waits for a long statement. After that the statement runs on alone, and the next report shows its result. */
+  /**
+   * How long a reconcile waits for a command, in milliseconds. After that the command continues in the
+   * background, and a later report shows its result.
+   */
   readonly timeout?: number;
 }
 
 const REPORT_TIMEOUT_MS = 1_000;
-/** For the tick in which an agent sees the request, and for its login. */
+/**
+ * How long to wait for an agent to notice a request to probe an administrative port, and to try the login.
+ */
 const PROBE_WAIT_MS = 3_000;
 const COMMAND_WAIT_MS = 1_500;
-/** Milliseconds after which a statement that runs on alone is given up. A join that fails blocks for about a minute. */
+/** The timeout of a command that continues in the background. A join that fails blocks for about a minute. */
 const COMMAND_TIMEOUT_MS = 180_000;
 
 type Command = Exclude<keyof Members, 'report' | 'probeAdminPort' | 'cancel' | 'endSessions'>;
@@ -76,7 +81,10 @@ export class MysqlMembers implements Members {
   readonly #xcomPortOf: (member: Member) => number;
   readonly #deadline: number;
   readonly #timeout: number;
-  /** Commands under way, by the member's address. They may outlast the reconcile that gave them, and no member gets a second one. */
+  /**
+   * The running command of each member, by address. A command may outlast its reconcile, and a member runs
+   * only one at a time.
+   */
   readonly #underWay = new Map<string, Command>();
 
   constructor({
@@ -100,7 +108,11 @@ export class MysqlMembers implements Members {
     return Promise.all(members.map((member) => this.#report(member, access, signal, options)));
   }
 
-  /** The signs of unlogged writes and the activities come last and may be slow to read, which must not make a member silent, nor delay a failover. */
+  /**
+   * Reads one member's report. The evidence of unlogged writes and the sessions can be slow to read, so they
+   * come last and are left out on a timeout. They must not make a member look unresponsive, or delay a
+   * failover.
+   */
   async #report(
     member: Member,
     access: Access,
@@ -116,7 +128,7 @@ export class MysqlMembers implements Members {
         if (!report.answered) return report;
         answer = report;
         if (withoutSigns || (answer.state !== 'ONLINE' && !answer.applierError)) return answer;
-        // the session may still wait for the status of the binary log
+        // The session may still be blocked in the query for the binary log's status.
         const isBusy = answer.settings !== undefined && answer.settings.binlog === undefined;
         if (isBusy || answer.peers.some(({ state }) => state === 'UNREACHABLE'))
           return { ...answer, unlogged: 'late' };
@@ -172,7 +184,8 @@ export class MysqlMembers implements Members {
           `${member.name} has ${executed || 'nothing'} by now, not ${expected || 'nothing'}: not starting the group`,
         );
       }
-      // a user that is refused must not keep the others from their database
+      // Log in as each user to fill the server's authentication cache. A failed login must not prevent the
+      // start.
       await Promise.allSettled(
         logins.map(
           ({ name: user, password }) =>
@@ -190,7 +203,7 @@ export class MysqlMembers implements Members {
       try {
         await start(session);
       } finally {
-        // if this stayed ON, the next start of this member would make a second group
+        // If this stayed ON, the member's next start would bootstrap a second group.
         await server.query('SET GLOBAL group_replication_bootstrap_group = OFF');
       }
     });
@@ -202,7 +215,8 @@ export class MysqlMembers implements Members {
       const group = dialect.clone ? await this.#askGroup(seeds, access) : undefined;
       const stack = group && newestStack(dialect) !== 'XCOM' ? group.stack : 'XCOM';
       await clearError(session);
-      // Through an SQL port, the group would admit a joiner that cannot reach these, and could lose its majority
+      // Prefer the seeds' administrative ports. Through an SQL port, the group would admit a joiner that
+      // cannot reach the administrative ports, and could lose its majority.
       const adminSeeds = group?.adminEndpoints.join(',');
       await prepare(session, access, adminSeeds || this.#addresses(seeds, stack));
       await this.#speak(stack, member, access, session);
@@ -230,15 +244,15 @@ export class MysqlMembers implements Members {
       await server.query(STOP);
       await server.query(`SET GLOBAL clone_valid_donor_list = ${quoteText(`${donor.host}:${port}`)}`);
       await server.query('SET GLOBAL super_read_only = OFF');
-      // The server remembers only the last clone. If this one failed early, nothing would tell that the member's GTIDs belong to data
-      // that an earlier clone dropped
+      // Reset the GTIDs if an earlier clone has dropped the data. The server remembers only the last clone,
+      // so if this one failed early, the member would seem to have the data of those GTIDs.
       if ((await lastClone(session)).half) await server.query(dialect.forgetTransactions);
       try {
         await server.query(
           `CLONE INSTANCE FROM ${quoteText(user)}@${quoteText(donor.host)}:${port} IDENTIFIED BY ${quoteText(password)} REQUIRE SSL`,
         );
       } catch (error) {
-        // after a clone the server ends at once, to start with the new data, and its connections end with it
+        // A lost connection is expected, because the server exits after a clone to restart with the new data.
         if (serverError(error) === undefined) return;
         await server.query('SET GLOBAL super_read_only = ON');
         throw error;
@@ -259,7 +273,7 @@ export class MysqlMembers implements Members {
     return this.#ask(member, access, signal, async ({ server }) => {
       await endMatching(server, JOIN_OR_LEAVE);
     }).catch((error: unknown) => {
-      // its agent may have restarted it already
+      // Ignore connection errors, because the member's agent may already have restarted the server.
       if (serverError(error) !== undefined) throw toFailure(member.name, error);
     });
   }
@@ -285,7 +299,7 @@ export class MysqlMembers implements Members {
       }
       if (isFollowerGroup(access.groupName)) await holdChannel((statement) => server.query(statement));
       using _ = await this.#announce(via, access);
-      // given through the successor, it must not end the readers there
+      // Kill sessions only if `via` is the old primary. The readers on its successor must stay.
       const isOnPrimary = await serverSessions((work) => work((query) => server.rows(query))).isPrimary();
       const election = server.query(dialect.setPrimary(quoteText(target)));
       await (isOnPrimary ? endingLatecomers(election, 'demotion', this.#sessionsOf(via, access)) : election);
@@ -330,14 +344,20 @@ export class MysqlMembers implements Members {
     );
   }
 
-  /** The value of group_replication_group_seeds. By their IPs, as DNS may know a new pod some seconds later than the function does. */
+  /**
+   * Returns the value of group_replication_group_seeds. It uses IP addresses, because DNS may learn of a new
+   * pod some seconds after the reconciler does.
+   */
   #addresses(seeds: readonly Member[], stack: Stack): string {
     return seeds
       .map((seed) => endpoint(seed.address, stack === 'MYSQL' ? this.#portOf(seed) : this.#xcomPortOf(seed)))
       .join(',');
   }
 
-  /** What the group of these members speaks and holds. One answer is enough. */
+  /**
+   * Reads the settings, GTID set and addresses that a joiner needs from the group. At least one seed must
+   * respond.
+   */
   async #askGroup(
     seeds: readonly Member[],
     access: Access,
@@ -372,14 +392,17 @@ export class MysqlMembers implements Members {
     await chooseGroupPort(session, this.#target(member, access), !member.isAdminPortClosed);
   }
 
-  /** A short session, in which the member has `deadline` to answer. */
+  /**
+   * Runs `work` in a short session on the member. It times out after `deadline`, or later if this process is
+   * busy.
+   */
   async #ask<T>(
     member: Member,
     access: Access,
     signal: AbortSignal | undefined,
     work: (session: MemberSession) => Promise<T>,
   ): Promise<T> {
-    // loading the driver is not part of the time limit
+    // Load the driver first, so that loading does not count towards the timeout.
     await loadDriver();
     using limit = waitLimit(this.#deadline);
     const longest = MOST_STRETCH * this.#deadline;
@@ -397,17 +420,23 @@ export class MysqlMembers implements Members {
     return { ...placeOf(member, access), port, ...access.operator, connectTimeout: this.#deadline };
   }
 
-  /** Once a member has started, its backlog or its clients can fill the digests before the agent's first scan. */
+  /**
+   * Reserves the statement digest rows that detect unlogged writes. This is done before a member starts,
+   * because its backlog or its clients could fill the digest table before the agent's first scan.
+   */
   async #reserveDigests(member: Member, access: Access): Promise<void> {
     const reserve = async ({ server }: MemberSession) => {
       const ask = (query: string) => server.rows(query);
       await reserveRows(ask, await readSigns(ask));
     };
-    // without the rows, the members are compared, which is no reason to delay a start
+    // A failure must not delay the start. Missing digest rows only cause a comparison of the members.
     await this.#ask(member, access, undefined, reserve).catch(() => undefined);
   }
 
-  /** A command to start. It does nothing on a member that has started or is starting, and its failure shows in later reports. */
+  /**
+   * Runs a bootstrap or a join, unless the member has started or is starting. A failure is recorded on the
+   * member, so that later reports show it.
+   */
   #start(
     command: Command,
     kind: StartKind,
@@ -425,9 +454,9 @@ export class MysqlMembers implements Members {
   }
 
   /**
-   * Gives a command whose statements may take long, and waits for them as long as `timeout` allows. After that they continue on their own
-   * connection; the server finishes the current statement even when this process ends. A member that still works on one command gets no
-   * second one.
+   * Runs a command whose statements may take long, and waits for it up to `timeout`. After that it continues
+   * in the background; the server finishes the current statement even if this process exits. A member that is
+   * still running one command gets no second one.
    */
   async #command(
     command: Command,
@@ -441,7 +470,7 @@ export class MysqlMembers implements Members {
       ...this.#target(member, access),
       ...(command === 'setUsers' && { replyLimit: ACCOUNTS_LIMIT }),
     };
-    // a pooler's setup conflicts with no other command, and must not keep one away
+    // The pooler's setup gets its own key, because it conflicts with no other command and must not block one.
     const key = `${target.host} ${target.port} ${command === 'setUpPooler'}`;
     const earlier = this.#underWay.get(key);
     if (earlier === command) return;
@@ -450,7 +479,8 @@ export class MysqlMembers implements Members {
     const done = onMember(target, COMMAND_TIMEOUT_MS, undefined, work).finally(() =>
       this.#underWay.delete(key),
     );
-    // after the reconcile has stopped waiting, a failed start shows in the next report, and any other command is given again
+    // An error that arrives after the wait can be ignored: a failed start shows in the next report, and any
+    // other command is retried.
     done.catch(() => undefined);
     try {
       await withTimeout(done, this.#timeout, undefined);
@@ -460,7 +490,10 @@ export class MysqlMembers implements Members {
   }
 }
 
-/** In this order: a start that ends between the two questions is not missed. */
+/**
+ * True if the member is starting or has started. The order of the two queries ensures that a start that
+ * completes between them is not missed.
+ */
 const hasStarted = async (session: MemberSession): Promise<boolean> =>
   (await isStarting(session)) || isInGroup(session);
 
@@ -471,7 +504,10 @@ async function isInGroup(session: MemberSession): Promise<boolean> {
   );
 }
 
-/** Until it is stopped, a member in ERROR refuses to start, to commit a timeline marker and to change its member actions. */
+/**
+ * Stops Group Replication on a member in ERROR. Until then, such a member refuses to start, to commit a
+ * timeline marker and to change its member actions.
+ */
 async function clearError(session: MemberSession): Promise<void> {
   if ((await ownState(session)) === 'ERROR') await session.server.query(STOP);
 }
@@ -480,8 +516,9 @@ const executedOn = async ({ server }: MemberSession): Promise<string> =>
   compact((await server.rows('SELECT @@global.gtid_executed AS executed'))[0]?.executed);
 
 /**
- * Begins a timeline. Doing it twice has the effect of once. Meanwhile the server stays read_only, so that clients can write nothing, and the marker is the
- * only transaction before those of the group.
+ * Begins a timeline by committing its marker, an empty transaction. This is idempotent. The server stays
+ * read_only meanwhile, so clients cannot write, and the marker is the only transaction before those of the
+ * group.
  */
 async function mark({ server }: MemberSession, timeline: string): Promise<void> {
   await server.query('SET GLOBAL super_read_only = OFF');
@@ -495,17 +532,20 @@ async function mark({ server }: MemberSession, timeline: string): Promise<void> 
   }
 }
 
-/** Sets what a start needs and the server does not keep up to date by itself: the seeds and the account for recovery. */
+/**
+ * Sets the seeds and the recovery account before Group Replication starts, because the server does not keep
+ * them up to date.
+ */
 async function prepare(session: MemberSession, { replication }: Access, seeds: string): Promise<void> {
   const { server, dialect } = session;
-  // an earlier bootstrap may have been cut short before it switched this off
+  // An earlier bootstrap may have been interrupted before it turned this variable off.
   await server.query('SET GLOBAL group_replication_bootstrap_group = OFF');
   await server.query(`SET GLOBAL group_replication_group_seeds = ${quoteText(seeds)}`);
   await server.query(OWN_LOG_OFF);
   await server.query(dialect.recoveryAccount(quoteText(replication.user), quoteText(replication.password)));
 }
 
-/** ER_GROUP_REPLICATION_RUNNING: another reconcile gave the command a moment earlier. */
+/** ER_GROUP_REPLICATION_RUNNING, which means that another reconcile has just started the member. */
 const ALREADY_RUNNING = 3093;
 
 async function start({ server }: MemberSession): Promise<void> {

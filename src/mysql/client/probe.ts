@@ -1,3 +1,7 @@
+/**
+ * Has a member's agent test the connection to another member's administrative port, and polls for the result.
+ */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Address, ANNOUNCE_PROBE, probeResult, requestProbe } from '../group/probe.ts';
 import { readValue } from '../protocol/values.ts';
@@ -6,13 +10,15 @@ import type { MemberSession } from '../sql/member.ts';
 
 const POLL_MS = 100;
 
-/** Whether this member's agent gets in at the address. Without an answer, it waits until the session ends. */
+/**
+ * True if this member's agent can log in at the address. Polls until the agent responds or the session ends.
+ */
 export async function agentReaches(session: MemberSession, address: Address): Promise<boolean> {
   const { server } = session;
   const id = String(await server.value('SELECT CONNECTION_ID()'));
   await server.query(requestProbe(address));
   for (;;) {
-    // another request may have held the lock so far
+    // Try the lock on each poll, because another probe request may have held it until now.
     await server.query(ANNOUNCE_PROBE);
     await sleep(POLL_MS);
     const results = readValue(await readPublished(session), 'probes') ?? [];

@@ -1,18 +1,18 @@
 /**
- * A time limit that does not blame a member for this process's own work. With many Mysqls at once, or with little CPU, the answers lie unread for
- * longer than the limit, and healthy groups would be reported as down.
+ * A timeout that is extended while this process is busy. With many Mysqls at once, or with little CPU,
+ * responses stay unread for longer than a fixed timeout, and healthy groups would be reported as down.
  */
 
-/** How many times the limit it may take while this process is busy. */
+/** The maximum factor by which a timeout is extended while this process is busy. */
 export const MOST_STRETCH = 4;
-/** Checks within one limit, once that has passed. */
+/** How many times the idle time is checked during each further period of an extended timeout. */
 const CHECKS = 10;
 
 export interface WaitLimit extends Disposable {
   readonly signal: AbortSignal;
 }
 
-/** Milliseconds in which this process has had nothing to do. */
+/** Returns the total idle time of the event loop, in milliseconds. */
 const idleTime = (): number => performance.eventLoopUtilization().idle;
 
 /** Aborts after `limit` milliseconds, or later if this process has not yet been idle for half as long. */

@@ -1,4 +1,7 @@
-/** Puts a member's replication on its administrative interface, where clients cannot crowd it out (docs/adr/0043). */
+/**
+ * Moves a member's replication traffic to its administrative interface, which still accepts connections when
+ * clients have used up max_connections (docs/adr/0043).
+ */
 import { isIPv6 } from 'node:net';
 import { adminPortOf } from '../../api/names.ts';
 import type { MemberSession } from '../sql/member.ts';
@@ -11,22 +14,33 @@ const LOCAL_ADDRESS = '@@global.group_replication_local_address';
 const IS_ON_ADMIN_PORT = `${LOCAL_ADDRESS} LIKE CONCAT('%:', @@admin_port)`;
 const HAS_ENDPOINT = "@@global.group_replication_advertise_recovery_endpoints <> 'DEFAULT'";
 
-/** SQL, for a member that serves: its version could have the interface, but it has none, or its group does not use it. */
+/**
+ * An SQL condition for an ONLINE member. It is true if the MySQL version supports replication on the
+ * administrative interface, but the member has no such interface or does not replicate on it.
+ */
 export const LACKS_ADMIN_INTERFACE =
   `(FALSE /*!80027 OR IFNULL(@@admin_address, '') = ''` +
   ` OR NOT (${IS_STANDALONE}) AND NOT (${IS_ON_ADMIN_PORT} OR ${HAS_ENDPOINT}) */)`;
-/** SQL: joiners recover and clone from this member's interface. */
+/**
+ * An SQL condition that is true if joiners recover and clone through this member's administrative interface.
+ */
 export const DONATES_ON_ADMIN_PORT = `(FALSE /*!80027 OR ${HAS_ENDPOINT} */)`;
 
 export const endpoint = (ip: string, port: number): string => `${isIPv6(ip) ? `[${ip}]` : ip}:${port}`;
 
-/** The member's address in its group, if that is on the interface. */
+/** Returns the member's group_replication_local_address if it is on the administrative port. */
 export const adminEndpointOf = async ({ server, dialect }: MemberSession): Promise<string | undefined> =>
   newestStack(dialect) === 'MYSQL'
     ? server.value(`SELECT IF(${IS_ON_ADMIN_PORT}, ${LOCAL_ADDRESS}, NULL)`)
     : undefined;
 
-/** Undefined: it has no interface there. An earlier release has started it, or spec.config has moved that. */
+/**
+ * Returns the member's group address if its administrative interface listens at the expected host and port.
+ * Otherwise returns undefined, for example if spec.config has moved the interface.
+ *
+ * Legacy (pods of ab5f151): Members of that release have no administrative interface, so their replication
+ * stays on its usual port.
+ */
 export async function interfaceOf(
   { server, dialect }: MemberSession,
   { host, port }: Address,
@@ -39,7 +53,10 @@ export async function interfaceOf(
   return isThere ? { groupAddress: String(own.address) } : undefined;
 }
 
-/** Before a start. A group may have members on either port. */
+/**
+ * Before Group Replication starts, puts it on the administrative port if that port `isOpen` to the other
+ * members, and on the SQL port otherwise. The members of a group need not use the same port.
+ */
 export async function chooseGroupPort(
   session: MemberSession,
   { host, port }: Address,
@@ -49,10 +66,10 @@ export async function chooseGroupPort(
   if (!own) return;
   const { server } = session;
   const [usual, admin] = [endpoint(host, port), endpoint(host, adminPortOf(port))];
-  // XCom has a port of its own
+  // Switch only between these two ports. A member that uses XCom has a third port, and keeps it.
   if (own.groupAddress === (isOpen ? usual : admin))
     await server.query(`SET GLOBAL group_replication_local_address = ${quoteText(isOpen ? admin : usual)}`);
-  // CLONE takes no IPv6 address
+  // CLONE does not accept an IPv6 address.
   const donor = isOpen && !isIPv6(host) ? admin : 'DEFAULT';
   await server.query(`SET GLOBAL group_replication_advertise_recovery_endpoints = ${quoteText(donor)}`);
 }

@@ -1,6 +1,7 @@
 /**
- * The transaction at which a member's applier or recovery has stopped. performance_schema keeps it until that
- * channel or the server starts again. The error's text is not read: it quotes statements and rows.
+ * Reads and classifies the error at which a member's applier or recovery has stopped. performance_schema
+ * keeps it until the channel or the server restarts. The error's text is not read, because it quotes
+ * statements and rows.
  */
 
 import { contains, parseGtidSet } from '../gtid.ts';
@@ -8,7 +9,10 @@ import type { ApplierError, MemberAnswer, MemberState } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
 import type { LastClone } from './clone.ts';
 
-/** A coordinator repeats the error of its worker, and has its own when it cannot read the relay log. */
+/**
+ * Returns a query for the last errors of replication workers and coordinators. A coordinator repeats its
+ * worker's error, but has its own when it cannot read the relay log.
+ */
 const errorsQuery = (gtidColumn: string): string =>
   `SELECT CHANNEL_NAME AS channel, LAST_ERROR_NUMBER AS errno, ${gtidColumn} AS gtid` +
   ' FROM performance_schema.replication_applier_status_by_worker WHERE LAST_ERROR_NUMBER <> 0' +
@@ -18,7 +22,10 @@ const errorsQuery = (gtidColumn: string): string =>
 /** ER_REPLICA_WORKER_STOPPED_PREVIOUS_THD_ERROR: the cause is in another worker. */
 const FOLLOWS_ANOTHER = 3030;
 
-/** The error is void once a clone has dropped the data. */
+/**
+ * Returns the fields of a member report that describe an applier error. The error is ignored if the member is
+ * ONLINE, or if a clone has dropped its data.
+ */
 export async function applierReport(
   session: MemberSession,
   state: MemberState | undefined,
@@ -42,28 +49,35 @@ async function readApplierError(
     .filter(({ errno }) => errno !== FOLLOWS_ANOTHER);
   const named = errors.filter(({ gtid }) => gtid);
   if (named.length === 0) return errors[0];
-  // one channel keeps its error after the other has applied the transaction
+  // Skip transactions that have been applied since. The recovery and applier channels each keep their error
+  // even after the other has applied the transaction.
   return named
     .filter(({ gtid }) => !contains(parseGtidSet(executed), parseGtidSet(gtid)))
     .sort((a, b) => a.gtid.length - b.gtid.length || a.gtid.localeCompare(b.gtid))[0];
 }
 
-/** Follows the member's name. */
+/** Describes an applier error in a phrase that follows the member's name in a message. */
 export const applierTrouble = ({ errno, gtid }: ApplierError): string =>
   `cannot apply ${gtid || 'a transaction'} (error ${errno})`;
 
 const OF_RESOURCES: ReadonlySet<number> = new Set([
-  ...[3, 1021, 1026, 1598, 1878], // a write has failed, or the disk is full
-  ...[5, 1037, 1038, 1041, 1135], // memory and threads
-  ...[1205, 1213], // locks
-  ...[1053, 1317], // a shutdown or KILL
+  ...[3, 1021, 1026, 1598, 1878], // A write has failed, or the disk is full.
+  ...[5, 1037, 1038, 1041, 1135], // The server is out of memory or threads.
+  ...[1205, 1213], // A lock wait has timed out or deadlocked.
+  ...[1053, 1317], // A shutdown or KILL has interrupted the applier.
 ]);
 
-/** The member's data is not at fault, so a clone would cure nothing. */
+/**
+ * True if the applier lacked a resource or was interrupted. The data is not at fault, so a clone would not
+ * help.
+ */
 export const isOfResources = ({ errno }: ApplierError): boolean => OF_RESOURCES.has(errno);
 
-/** A database, table, column, key, routine, trigger or event exists already; a row has children. */
+/**
+ * The errors that reveal extra data on a member: a database, table, column, key, routine, trigger or event
+ * already exists, or a row still has child rows.
+ */
 const OF_SURPLUS: ReadonlySet<number> = new Set([1007, 1022, 1050, 1060, 1062, 1304, 1359, 1451, 1537, 1586]);
 
-/** The member has something that the primary lacked when it ran the transaction. */
+/** True if the error shows that the member has data that the primary lacked when it ran the transaction. */
 export const showsSurplus = ({ errno }: ApplierError): boolean => OF_SURPLUS.has(errno);

@@ -1,4 +1,7 @@
-/** The last clone into a member. performance_schema remembers it over restarts of the server. */
+/**
+ * Reads the state of the last clone into a member, which performance_schema keeps across restarts, and
+ * determines when a joiner needs a clone.
+ */
 
 import { contains, count, parseGtidSet, subtract } from '../gtid.ts';
 import type { MemberAnswer } from '../members.ts';
@@ -8,15 +11,18 @@ import { withoutMarkers } from './timeline.ts';
 
 export interface LastClone {
   readonly running: boolean;
-  /** While it runs and knows the size of the files. */
+  /** The progress of a running clone, once the total size of the files is known. */
   readonly progress?: { readonly clonedPercent: number };
-  /** It began to drop the member's own data and did not complete: neither the old data nor the new is whole. */
+  /** True if the clone began to drop the member's data and did not complete, which leaves no usable data. */
   readonly half: boolean;
-  /** When it completed, in milliseconds since the epoch by the member's own clock. */
+  /** When the clone completed, in milliseconds since the epoch by the member's clock. */
   readonly completedAt: number | undefined;
-  /** Seconds since it failed. Undefined also when the server was killed during the clone: another attempt need not wait. */
+  /**
+   * The seconds since the clone failed. It is also undefined if the server was killed during the clone,
+   * because a retry then need not wait.
+   */
   readonly failedAgo: number | undefined;
-  /** The server's reason why it failed or was cut short; '' when there is none. */
+  /** The server's error message for a failed or interrupted clone, or '' if there is none. */
   readonly failure: string;
 }
 
@@ -36,12 +42,14 @@ export async function lastClone({ server, dialect }: MemberSession): Promise<Las
   const [clone] = dialect.clone ? await server.rows(dialect.clone) : [];
   if (!clone) return NONE;
   if (clone.state === 'Completed') return { ...NONE, completedAt: Number(clone.ended) * 1_000 };
-  // after its server was killed, a clone stays 'In Progress' for ever: only one with a connection that works on it is running
+  // A clone stays 'In Progress' for ever if its server was killed, so it counts as running only with a
+  // process id.
   if (clone.state === 'In Progress' && Number(clone.pid) !== 0) {
     const [copy] = await server.rows(COPIED);
     return { ...NONE, running: true, ...(copy && { progress: { clonedPercent: Number(copy.percent) } }) };
   }
-  // mysqld resets the GTIDs only after it has dropped the last table. Until then they stand for tables that are gone
+  // mysqld resets the GTIDs only after it has dropped the last table, so they can describe tables that are
+  // gone.
   const half = clone.dropping === 'Failed' || Number(clone.bare) === 1;
   const failedAgo = clone.state === 'Failed' ? Number(clone.now) - Number(clone.ended) : undefined;
   return { ...NONE, half, failedAgo, failure: String(clone.message ?? '') };
@@ -55,12 +63,13 @@ export const harmlessFailure = ({
   half || failedAgo === undefined ? {} : { failedClone: { secondsAgo: failedAgo, why: failure } };
 
 /**
- * How many transactions a joiner may lack before it clones. Those of a standalone member are never replayed: they may write to tables that had no key
- * at the time, which the joiner would refuse.
+ * Returns the number of missing transactions from which a joiner clones instead of replaying the binary log.
+ * It is 1 if a standalone member wrote any of them: they may write to tables that had no key at the time,
+ * which the joiner would refuse.
  */
 export function cloneThreshold(joiner: string, group: string, groupName: string): number {
   const missing = withoutMarkers(subtract(parseGtidSet(group), parseGtidSet(joiner)));
-  // a follower never was standalone, and its transactions have the GTIDs of its source
+  // A follower's transactions have the GTIDs of its source, but a follower has never been standalone.
   const isOfGroup = (source: string) => isFollowerGroup(groupName) || source.startsWith(groupName);
   return [...missing.keys()].every(isOfGroup) ? 100_000 : 1;
 }
@@ -70,7 +79,10 @@ interface Donor {
   readonly purged?: string;
 }
 
-/** Group Replication's own choice: a joiner clones when no donor has all that it lacks in the binary log, or when it lacks too much. */
+/**
+ * Predicts whether Group Replication will clone a joiner. It does so if every donor has purged transactions
+ * that the joiner lacks, or if the joiner lacks too many.
+ */
 export function clonesToJoin(joiner: string, donors: readonly Donor[], groupName: string): boolean {
   const own = parseGtidSet(joiner);
   const isFarAhead = ({ executed }: Donor) =>

@@ -1,6 +1,8 @@
 /**
- * Why the last command to bootstrap or join failed. The failure may come after its reconcile has ended, and the function may be gone before the
- * next one, so the member keeps the note: in its seeds, like the standalone marker. A restart resets them, and each start overwrites them.
+ * Records why the last bootstrap or join failed. The failure may come after its reconcile has ended, and the
+ * reconciler may exit before the next one. So the record is kept on the member, in the variable
+ * group_replication_group_seeds, like the standalone marker. A restart resets that variable, and each start
+ * overwrites it.
  */
 
 import { shorten } from '../../util/shorten.ts';
@@ -13,16 +15,22 @@ import { IS_STANDALONE } from './standalone.ts';
 
 export interface FailedStart {
   readonly kind: StartKind;
-  /** In a row, of this kind. */
+  /** The number of consecutive failed starts of this kind. */
   readonly times: number;
   readonly secondsAgo: number;
-  /** In mysqld's words. */
+  /** The error message from mysqld. */
   readonly message: string;
 }
 
-/** Kind, times, seconds since the epoch by the server's clock, message. */
+/**
+ * Parses the record of a failed start into its kind, the number of failures, the server's time in seconds
+ * since the epoch, and the message.
+ */
 const NOTE = /^failed (group|standalone) (\d+) (\d+) (.*)$/s;
-/** Characters. The status has 1,000 for a member, advice included. */
+/**
+ * The maximum length of the recorded error message. The status allows 1,000 characters for each member,
+ * including advice.
+ */
 const MOST_NOTE_CHARS = 600;
 /** The errors of START GROUP_REPLICATION whose cause is only in the error log. */
 const SEE_THE_LOG: ReadonlySet<number> = new Set([3092, 3094, 3095, 3096, 3097]);
@@ -49,7 +57,9 @@ export const lastFailedStart = async (session: MemberSession): Promise<FailedSta
   (await read(session)).last;
 
 /**
- * Runs `start`, and notes an error of the server before it throws it. `isOvertaken`: another start is running or has succeeded, and needs the seeds.
+ * Runs `start`. If the server returns an error, records it on the member and rethrows it. Nothing is recorded
+ * if `isOvertaken` finds that another start is running or has succeeded, because the record would overwrite
+ * its seeds.
  */
 export async function notingFailure(
   session: MemberSession,
@@ -66,7 +76,8 @@ export async function notingFailure(
       const note = async () => {
         if (await isOvertaken(session)) return;
         const logged = SEE_THE_LOG.has(code) ? await loggedSince(session, began) : undefined;
-        // every user can read the note, and a syntax error would quote a statement with a password
+        // Remove the quoted statement from a syntax error. It may hold a password, and every user can read
+        // the record.
         const message =
           logged ?? (code === SYNTAX_ERROR ? error.message.replace(/ near '.*/s, '') : error.message);
         await write(session, kind, last?.kind === kind ? last.times + 1 : 1, message);

@@ -1,11 +1,16 @@
 /**
- * What tells the data of a follower from other data, for life (docs/adr/0033). Its group name is a UUID of version 8, from which scripts/member/run.sh
- * derives the server ids. The same UUID with version 9 numbers the one transaction that promotes it (src/agent/tasks/follow/promotion.ts).
+ * Identifies a follower and its promotion by UUIDs, which never change (docs/adr/0033). A follower's group
+ * name is a UUID of version 8, from which scripts/member/run.sh derives the server ids. The same UUID with
+ * version 9 is used in the GTID of the one transaction that promotes the follower
+ * (src/agent/tasks/follow/promotion.ts).
  */
 import { hash } from 'node:crypto';
 import { type GtidSet, has } from '../gtid.ts';
 
-/** From the uid, as the source may have the same namespace and name. With its group name, MySQL would skip transactions without an error. */
+/**
+ * Derives a follower's group name from the Mysql's uid, because the source may have the same namespace and
+ * name. If both had the same group name, MySQL would silently skip transactions.
+ */
 export function followerGroupName(uid: string): string {
   const hex = hash('sha256', uid, 'hex');
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
@@ -22,7 +27,10 @@ export const hasPromotion = (data: GtidSet, groupName: string): boolean =>
 
 const PROMOTION_SOURCE = /^[0-9a-f]{8}-[0-9a-f]{4}-9[0-9a-f]{3}-8[0-9a-f]{3}-[0-9a-f]{12}$/;
 
-/** The transactions that have promoted a follower of any name. A UUID with a second transaction is a group's. */
+/**
+ * Returns the transactions in the set that mark the promotion of any follower. A UUID that has a second
+ * transaction belongs to a group instead.
+ */
 export const promotionsIn = (data: GtidSet): GtidSet =>
   new Map([...data].filter(([source]) => PROMOTION_SOURCE.test(source) && !has(data, source, 2)));
 

@@ -1,29 +1,30 @@
 /**
- * Who is in the group, from the view of its majority and never from one member's view of itself: a member that was paused
- * believes for seconds that it is the writable primary, and the survivor of a lost majority says ONLINE while writes hang.
+ * Determines the group's members and primary from the view of a majority. One member's own view is never
+ * trusted: a member that was paused believes for seconds that it is the writable primary, and the survivor of
+ * a lost majority reports ONLINE while writes hang.
  */
 import { parseGtidSet } from '../gtid.ts';
 import type { MemberAnswer, MemberReport, Peer } from '../members.ts';
 import { timelineOf, UNMARKED } from './timeline.ts';
 
-/** A view in which more than half of the members answered and agree. */
+/** A group view that more than half of its members have confirmed in their reports. */
 export interface Group {
   readonly viewId: string;
   /** All members of the view, as the majority sees them. */
   readonly peers: readonly Peer[];
-  /** The answers of the members that hold this view. */
+  /** The reports of the members that are in this view. */
   readonly reporters: readonly MemberAnswer[];
-  /** uuid of the primary; undefined in the moment when none is elected. */
+  /** The server_uuid of the primary, or undefined while none is elected. */
   readonly primary: string | undefined;
 }
 
-/** Whether the first one is a later view of the same group: `group:8` after `group:7`. */
+/** True if `one` is a later view id of the same group than `other`, as `group:8` is after `group:7`. */
 export function isLaterView(one: string, other: string): boolean {
   const [[group, number], [otherGroup, otherNumber]] = [one.split(':'), other.split(':')];
   return group === otherGroup && Number(number) > Number(otherNumber);
 }
 
-/** Members that say that they take part in some group. */
+/** True if the member reports that it is in a group, whether or not that group has a quorum. */
 export const inSomeGroup = (answer: MemberAnswer): boolean =>
   answer.viewId !== undefined && answer.state !== 'OFFLINE' && answer.state !== 'ERROR';
 
@@ -35,9 +36,12 @@ export const newestTimeline = (answers: readonly MemberAnswer[]): string =>
     .at(-1) ?? UNMARKED;
 
 /**
- * The quorate view; undefined when there is none. A reporter counts for its view when it is up in its own eyes and sees
- * more than half of the peers reachable. Of two quorate views the one on the newer timeline wins: it was started when the other one was
- * given up. Then the larger one, the one with the member that `preferred` names, and the one with the first reporter.
+ * Returns the group view that has a quorum, or undefined if there is none. A member counts for its view if it
+ * reports itself up and reaches more than half of the view.
+ *
+ * Of two such views, the one on the newer timeline wins, because it was started when the other was given up.
+ * Ties go to the larger view, then to the one with the member `preferred`, and then to the one reported
+ * first.
  */
 export function quorateGroup(
   reports: readonly MemberReport[],
@@ -63,8 +67,9 @@ export function quorateGroup(
 }
 
 /**
- * A member whose applier fails says ERROR at once, and votes until it has left the view. If all peers but the
- * reporters are such members, and nobody tells of another view, the group lives.
+ * True if the view lacks a majority of reports only because its other members are leaving after applier
+ * errors, and no member reports another view. Such a group still works: a member whose applier fails reports
+ * ERROR at once, but votes until it has left the view.
  */
 function isBeingLeft({ peers, reporters }: Group, reports: readonly MemberReport[]): boolean {
   const others = reports.filter((report) => report.answered).filter((answer) => !reporters.includes(answer));
@@ -72,7 +77,10 @@ function isBeingLeft({ peers, reporters }: Group, reports: readonly MemberReport
   return !others.some(inSomeGroup) && peers.every((peer) => voters.some(({ uuid }) => uuid === peer.uuid));
 }
 
-/** Whether it hears from more than half of its view: then it may be part of a group that works, whatever the others said a moment ago. */
+/**
+ * True if the member reaches more than half of its view. It may then be part of a working group, whatever the
+ * other members reported a moment ago.
+ */
 export function seesMajority(answer: MemberAnswer): boolean {
   const unreachable = answer.peers.filter((peer) => peer.state === 'UNREACHABLE').length;
   return unreachable * 2 < answer.peers.length;
@@ -85,7 +93,7 @@ function toGroup(viewId: string, reporters: readonly MemberAnswer[]): Group {
   return { viewId, peers, reporters, primary };
 }
 
-/** What most reporters of the view say about one peer; of equal counts the first named. */
+/** Returns a peer with the state and role that most members report for it. The first report wins a tie. */
 function agreed(uuid: string, reporters: readonly MemberAnswer[]): Peer | undefined {
   const opinions = reporters.flatMap((reporter) => reporter.peers.filter((peer) => peer.uuid === uuid));
   const count = (one: Peer) =>

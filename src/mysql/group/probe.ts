@@ -1,8 +1,8 @@
 /**
- * The operator asks a member's agent whether it reaches another member's administrative port (docs/adr/0043).
- * The request is a user variable of the operator's session, and ends with that. A user lock announces it, as
- * reading the variables of all sessions is too dear for each tick. A client that takes the lock only makes the
- * agent look.
+ * The SQL by which the reconciler has a member's agent test another member's administrative port
+ * (docs/adr/0043). The request is a user variable of the reconciler's session, and ends with that session. A
+ * named lock signals the request, because reading the variables of all sessions on each tick is too
+ * expensive. A client that takes the lock only makes the agent check for requests.
  */
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { quoteText } from '../sql/quote.ts';
@@ -19,11 +19,16 @@ export const requestProbe = ({ host, port }: Address): string =>
 export const ANNOUNCE_PROBE = `DO GET_LOCK(${LOCK}, 0)`;
 export const IS_PROBE_ANNOUNCED = `IS_USED_LOCK(${LOCK}) IS NOT NULL`;
 
-/** Rows (id, address). Any client could set a variable of that name. */
+/**
+ * Selects the session id and target address of each probe request. Only the operator's sessions count,
+ * because any client could set a variable of that name.
+ */
 export const PROBE_REQUESTS =
   'SELECT t.PROCESSLIST_ID AS id, CONVERT(v.VARIABLE_VALUE USING utf8mb4) AS address' +
   ' FROM performance_schema.user_variables_by_thread v JOIN performance_schema.threads t USING (THREAD_ID)' +
   ` WHERE t.PROCESSLIST_USER = '${OPERATOR_USER}' AND v.VARIABLE_NAME = 'probe' LIMIT 20`;
 
-/** A word of the published value `probes`, for the request of the session with this id. */
+/**
+ * Formats an entry of the agent's published value `probes`: the result for the request of the session `id`.
+ */
 export const probeResult = (id: string, isOpen: boolean): string => `${id}_${isOpen ? 'open' : 'closed'}`;

@@ -1,4 +1,7 @@
-/** Why a member that is not ONLINE could not start, by its error log and by the note of the last command. */
+/**
+ * Explains why a member could not start Group Replication, from its error log and the record of its last
+ * failed start.
+ */
 
 import { ADMIN_PORT, SQL_PORT } from '../../api/names.ts';
 import type { MemberAnswer, Refusals } from '../members.ts';
@@ -7,14 +10,22 @@ import { redactedEntry } from '../sql/redact.ts';
 import { PREEMPTIVE_GC } from './certification.ts';
 import { lastFailedStart } from './failed-start.ts';
 
-/** How MY-013467 begins: the group has admitted the member, but can neither clone it nor send it the binary logs that it needs. */
+/**
+ * The beginning of the log message MY-013467. The group has admitted the member, but can neither clone it nor
+ * send it the binary logs that it needs.
+ */
 export const NO_DONOR = 'No valid or ONLINE members exist to get the missing data from the group';
-/** Without a donor to clone, a member may also try the binary logs, and stay RECOVERING until its retries are used up. */
+/**
+ * Matches the recovery error for purged binary logs. A member without a donor to clone may try the logs
+ * anyway, and stays RECOVERING until its retries are used up.
+ */
 const LOGS_PURGED = /error 1236 .*purged/s;
 export const needsClone = (trouble: string): boolean =>
   trouble.startsWith(NO_DONOR) || LOGS_PURGED.test(trouble);
 
-/** MY-013780, which names no port. */
+/**
+ * Matches the log message MY-013780 about a failed connection between members, which does not name the port.
+ */
 const NO_CONNECTION =
   /^(Failed to establish MySQL client connection in Group Replication)\. Error establishing.*/s;
 const PORTS_ADVICE =
@@ -27,7 +38,7 @@ const HAS_DONOR =
   "SELECT 1 FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = 'group_replication_recovery'" +
   " AND SERVICE_STATE = 'ON' AND RECEIVED_TRANSACTION_SET <> ''";
 
-/** Undefined: no start has ever failed. */
+/** Returns how often and why starts of Group Replication have failed, or undefined if no failure is known. */
 export async function startTrouble(
   session: MemberSession,
   isRecovering: boolean,
@@ -41,13 +52,14 @@ export async function startTrouble(
   const byLog: Refusals | undefined = times > 0 ? { times, secondsAgo: Number(logged?.ago) } : undefined;
   const refused = noted
     ? {
-        // the log tells only of groups
+        // The error log counts only failed starts of a group, not those of a standalone member.
         times: Math.max(noted.times, noted.kind === 'group' ? times : 0),
         secondsAgo: noted.secondsAgo,
         failed: noted.kind,
       }
     : byLog;
-  // a join that succeeds logs errors too, of a seed that did not answer or of a donor without the binary logs
+  // Report no error once recovery has found a donor. Even a successful join logs errors, about a seed that
+  // did not respond or a donor without the binary logs.
   if (isRecovering && (await session.server.rows(HAS_DONOR)).length > 0) return { refused, trouble: '' };
   const words = redactedEntry(unwrapped(noted?.message ?? String(logged?.message ?? '')));
   return {
@@ -58,10 +70,13 @@ export async function startTrouble(
   };
 }
 
-/** A plugin's message without the words that the server puts around it. */
+/** Strips the server's "Plugin … reported" wrapper from a log message. */
 const unwrapped = (message: string): string => message.replace(/^Plugin \w+ reported: '(.*)'$/s, '$1');
 
-/** They outlast the pod and win over spec.config, so neither a new pod nor a corrected spec helps. */
+/**
+ * Appends advice about the member's persisted variables, if it has any, to an error message. They outlast the
+ * pod and override spec.config, so neither a new pod nor a corrected spec would help.
+ */
 async function withPersisted(words: string, { server, dialect }: MemberSession): Promise<string> {
   const names = (dialect.persisted ? await server.rows(dialect.persisted) : [])
     .map(({ name }) => String(name))

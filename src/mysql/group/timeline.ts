@@ -1,21 +1,27 @@
 /**
- * Timelines. A GTID names one transaction only within one timeline of the data: after a restore, or after a loss was accepted, the servers give the
- * same GTIDs to other transactions. So each timeline begins with a marker: an empty transaction, number 1 of a UUID of version 7. The marker goes
- * wherever the data go: with a clone, a backup and a binary log. That UUID begins with the time, so the newest marker is the greatest.
+ * Creates and identifies timelines. A GTID names one transaction only within one timeline: after a restore or
+ * an accepted loss of data, the servers give the same GTIDs to other transactions. So each timeline begins
+ * with a marker, an empty transaction with number 1 of a UUID of version 7. The marker travels with the data
+ * in clones, backups and binary logs. Such a UUID begins with the time, so the newest marker sorts last.
  */
 import { hash } from 'node:crypto';
 import { EMPTY, type GtidSet, type Interval } from '../gtid.ts';
 
-/** The timeline of data that were made before there were markers. */
+/**
+ * The timeline id of data that has no timeline marker.
+ *
+ * Legacy (data of 256a944): That release wrote no timeline markers, so its data counts as being on the oldest
+ * possible timeline.
+ */
 export const UNMARKED = '00000000-0000-0000-0000-000000000000';
 
-/** RFC 9562. The UUIDs that MySQL makes for itself are of version 1. */
+/** Matches a UUID of version 7 (RFC 9562). The UUIDs that MySQL generates are of version 1. */
 const VERSION_7 = /^[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/;
 
 const isMarker = ([source, [first, ...more]]: [string, readonly Interval[]]): boolean =>
   VERSION_7.test(source) && first?.[1] === 1 && more.length === 0;
 
-/** The timeline that data with these transactions belong to. */
+/** Returns the current timeline of a GTID set, which is the UUID of its newest marker. */
 export const timelineOf = (data: GtidSet): string =>
   [...data]
     .filter(isMarker)
@@ -23,11 +29,11 @@ export const timelineOf = (data: GtidSet): string =>
     .sort()
     .at(-1) ?? UNMARKED;
 
-/** Whether these data are on that timeline, or once were. Any data may have been UNMARKED. */
+/** True if the data is on this timeline, or once was. All data counts as descending from UNMARKED. */
 export const descendsFrom = (data: GtidSet, timeline: string): boolean =>
   timeline === UNMARKED || data.has(timeline);
 
-/** What clients have written. A server that has only markers holds no data. */
+/** Returns the GTID set without timeline markers. A server that has only markers holds no data. */
 export const withoutMarkers = (data: GtidSet): GtidSet => new Map([...data].filter((one) => !isMarker(one)));
 
 /** When a timeline began, in milliseconds since 1970; 0 for UNMARKED. */
@@ -35,8 +41,9 @@ export const timeOf = (timeline: string): number =>
   Number.parseInt(timeline.slice(0, 13).replace('-', ''), 16);
 
 /**
- * A timeline that begins with these data. Its marker is greater than all that they have, also when the clock is behind. The same arguments give the
- * same one; `seed` is what nobody else has at this moment.
+ * Returns the UUID of a new timeline that continues from this data. It sorts after all markers in the data,
+ * even if the clock is behind. The result is deterministic, so `seed` must be unique among callers at the
+ * same moment.
  */
 export function newTimeline(now: Date, data: GtidSet, seed: string): string {
   const time = Math.max(now.getTime(), timeOf(timelineOf(data)) + 1);
@@ -52,9 +59,15 @@ export function newTimeline(now: Date, data: GtidSet, seed: string): string {
   ].join('-');
 }
 
-/** The timeline that a server without transactions begins. It is made of the server_uuid, so that `wasBegunBy` can tell. */
+/**
+ * Returns the first timeline of an empty server. It is derived from the server_uuid, so that `wasBegunBy` can
+ * recognise it.
+ */
 export const firstTimeline = (now: Date, server: string): string => newTimeline(now, EMPTY, server);
 
-/** Whether these data began empty on the server with this server_uuid. No other volume has it, also after a clone or a restore. */
+/**
+ * True if the data's first timeline began on the server with this server_uuid. No other volume has that
+ * server_uuid, even after a clone or a restore.
+ */
 export const wasBegunBy = (data: GtidSet, server: string): boolean =>
   [...data].filter(isMarker).some(([marker]) => marker === firstTimeline(new Date(timeOf(marker)), server));

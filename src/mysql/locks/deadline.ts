@@ -9,8 +9,9 @@ const DEADLINE_MS = 1_800;
 const POLL_MS = 50;
 
 /**
- * Runs the statement, and interrupts it with error 1317 if it waits for a lock after the deadline. One that is
- * only slow goes on. `watcher` is an idle session of the same account, which needs no privilege for that.
+ * Runs the statement, and interrupts it with error 1317 if it waits for a lock after the deadline. A
+ * statement that is only slow continues. `watcher` is an idle session of the same account, which can kill the
+ * query without any privilege.
  */
 export async function lockWithDeadline(
   locker: Queryable,

@@ -16,7 +16,10 @@ const WAITS_FOR_METADATA = "PROCESSLIST_STATE LIKE 'Waiting for % metadata lock'
 /** A wait for a row lock has no state of its own. These are the states in which a statement takes row locks. */
 const MAY_WAIT_FOR_ROW =
   "PROCESSLIST_STATE IN ('update', 'updating', 'statistics', 'executing', 'Searching rows for update')";
-/** A cheap condition on a row of performance_schema.threads. If no row meets it, no holder will be found. */
+/**
+ * A cheap SQL condition on performance_schema.threads for a client that may be stuck waiting for a lock. If
+ * no row meets it, `readIdleHolder` will find nothing.
+ */
 export const MAY_BE_QUEUED = `NAME = 'thread/sql/one_connection' AND PROCESSLIST_USER <> '${OPERATOR_USER}'
   AND PROCESSLIST_TIME >= ${LASTING_SECONDS} AND (${WAITS_FOR_METADATA} OR ${MAY_WAIT_FOR_ROW})`;
 
@@ -29,8 +32,9 @@ const metadataHolder = (waiters: string): string => `SELECT STRAIGHT_JOIN
   ORDER BY id, object LIMIT 1`;
 
 /**
- * The holder is found by its transaction, because BLOCKING_THREAD_ID names the waiter itself when the row was
- * just inserted. A prepared XA transaction has no session there.
+ * Returns a query for an idle holder of the row locks that these threads wait for. The holder is found by its
+ * transaction, because BLOCKING_THREAD_ID names the waiter itself when the row was just inserted. A prepared
+ * XA transaction has the session id 0.
  */
 const rowHolder = (waiters: string): string => `SELECT
     trx.trx_mysql_thread_id AS id, h.PROCESSLIST_USER AS user, 'rows' AS object
@@ -40,7 +44,10 @@ const rowHolder = (waiters: string): string => `SELECT
   WHERE waits.REQUESTING_THREAD_ID IN (${waiters}) AND (trx.trx_mysql_thread_id = 0 AND trx.trx_state = 'RUNNING' OR ${IS_IDLE})
   ORDER BY id LIMIT 1`;
 
-/** Needs MySQL 8.0. Undefined if nothing waits, or if the holders are at work. */
+/**
+ * Returns an idle lock holder that blocks other statements, or undefined if nothing waits or the holders are
+ * active. Needs MySQL 8.0.
+ */
 export async function readIdleHolder(sql: Sql): Promise<IdleHolder | undefined> {
   for (const [state, holderOf] of [
     [WAITS_FOR_METADATA, metadataHolder],

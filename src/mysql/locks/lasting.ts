@@ -1,4 +1,7 @@
-/** Finds the sessions and prepared XA transactions whose locks are in the way, so that the status can name them. */
+/**
+ * Finds the sessions and prepared XA transactions whose locks would block a change of databases or accounts,
+ * so that the status can name them.
+ */
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { ALL_ACCOUNTS, type HeldLock, LONG_HELD_SECONDS } from '../activity/lock-holders.ts';
 import { isClient } from '../sessions/filters.ts';
@@ -14,21 +17,34 @@ import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
 export const IS_XA_LOCK = `(h.THREAD_ID IS NULL OR h.NAME = 'thread/sql/main'
   OR held.SOURCE LIKE 'mdl.cc:%' AND held.LOCK_DURATION = 'TRANSACTION' AND held.LOCK_TYPE = 'SHARED_WRITE')`;
 
-/** The locks of FLUSH TABLES WITH READ LOCK, of LOCK INSTANCE, and of LOCK TABLES on the grant tables. */
+/**
+ * An SQL condition for the locks that block account management: those of FLUSH TABLES WITH READ LOCK, LOCK
+ * INSTANCE, and LOCK TABLES on the grant tables.
+ */
 const BLOCKS_ACCOUNTS = `(held.OBJECT_TYPE IN ('GLOBAL', 'BACKUP LOCK') AND held.LOCK_TYPE = 'SHARED'
   OR held.OBJECT_SCHEMA = 'mysql' AND held.LOCK_TYPE = 'SHARED_READ_ONLY' AND held.OBJECT_NAME IN
     ('user', 'db', 'tables_priv', 'columns_priv', 'procs_priv', 'proxies_priv', 'role_edges', 'default_roles', 'global_grants'))`;
-/** The server does not tell the age of an explicit lock, nor of an XA transaction whose client has gone. */
+/**
+ * An SQL condition for locks of unknown age: explicit locks, and those of an XA transaction whose client has
+ * gone.
+ */
 const HAS_NO_AGE = `(h.PROCESSLIST_USER IS NULL OR ${BLOCKS_ACCOUNTS} OR held.LOCK_TYPE IN ('SHARED_READ_ONLY', 'SHARED_NO_READ_WRITE'))`;
-/** PROCESSLIST_TIME counts whole seconds of the clock, so it can be 1 for a statement that has just begun. */
+/**
+ * An SQL expression for a lock's age, capped at `LONG_HELD_SECONDS`. It subtracts 1 from PROCESSLIST_TIME,
+ * which counts whole seconds of the clock and so can be 1 for a statement that has just begun.
+ */
 const SECONDS = `IF(${HAS_NO_AGE}, ${LONG_HELD_SECONDS}, LEAST(${LONG_HELD_SECONDS},
   GREATEST(IFNULL(h.PROCESSLIST_TIME, 0) - 1, IFNULL(trx.TIMER_WAIT DIV 1000000000000, 0))))`;
-/** The limit keeps a member's report small. A statement on a further database runs into its timeout. */
+/**
+ * The maximum number of locked databases to list, which keeps a member report small. A statement on a locked
+ * database beyond this limit runs into its lock timeout.
+ */
 const MOST_DATABASES = 200;
 
 /**
- * The second column is the lock's age, the holder's id or `xa`, and its user. Its maximum is
- * the oldest lock, and among the long-held ones always the same, so that the status does not change.
+ * Returns a query for the oldest lock in each database. The second column joins the lock's age, the holder's
+ * id or `xa`, and its user. MAX picks the oldest lock, and always the same one among long-held locks, so that
+ * the status is stable.
  */
 const lastingLocks = (condition: string): string => `SELECT
     IF(${BLOCKS_ACCOUNTS}, '${ALL_ACCOUNTS}', held.OBJECT_SCHEMA),
@@ -44,9 +60,10 @@ const lastingLocks = (condition: string): string => `SELECT
   GROUP BY 1 ORDER BY 1 LIMIT ${MOST_DATABASES}`;
 
 /**
- * The oldest lock in each database, of those that may last: the locks of open transactions, explicit ones, and
- * those of statements that have run longer than ours wait. `condition` selects among the rows `held` of
- * performance_schema.metadata_locks. The list is empty if the server does not tell.
+ * Returns the oldest lock in each database, among those that may be held for long: explicit locks, and the
+ * locks of open transactions and of statements that have run longer than our lock timeout. `condition`
+ * filters performance_schema.metadata_locks, whose alias is `held`. The list is empty if the server refuses
+ * the query.
  */
 export async function readLastingLocks(server: Queryable, condition = 'TRUE'): Promise<HeldLock[]> {
   const rows = await server.query(lastingLocks(condition), QUERY_TIMEOUT).catch(noneIfRefused);
