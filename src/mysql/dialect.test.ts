@@ -3,7 +3,9 @@ import { describe, test } from 'node:test';
 import { compareVersions, dialectFor, mayBeMadePrimary } from './dialect.ts';
 import type { Dialect } from './dialects/dialect.ts';
 
-/** What the member agent asks of a dialect, with the oldest of these versions that has it. */
+/**
+ * The versions to test. `SINCE` gives the oldest of them that has each dialect feature that the agent uses.
+ */
 const SOME_VERSIONS =
   '5.7.44 8.0.13 8.0.14 8.0.15 8.0.16 8.0.25 8.0.26 8.0.29 8.0.30 8.4.3 9.7.3 9.7.4'.split(' ');
 const SINCE: Partial<Record<keyof Dialect, string>> = {
@@ -22,7 +24,7 @@ const SINCE: Partial<Record<keyof Dialect, string>> = {
   followsInParallel: '9.7.4',
 };
 
-/** The other statements for one version, as the server gets them. */
+/** Returns a version's dialect with its statements spelled out as the server receives them. */
 const spoken = (version: string) => {
   const { recoveryAccount, setPrimary, startError, peers, view, ...rest } = dialectFor(version);
   return {

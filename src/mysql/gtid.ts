@@ -6,7 +6,10 @@
 /** An inclusive range of transaction numbers, with 1 ≤ first ≤ last. */
 export type Interval = readonly [first: number, last: number];
 
-/** Sorted, disjoint, non-adjacent intervals by source (`uuid` or `uuid:tag`, lower case). No source has an empty list. */
+/**
+ * Sorted, disjoint, non-adjacent intervals by source (`uuid` or `uuid:tag`, lower case). No source has an
+ * empty list.
+ */
 export type GtidSet = ReadonlyMap<string, readonly Interval[]>;
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
@@ -15,7 +18,10 @@ const INTERVAL = /^(\d+)(?:-(\d+))?$/;
 
 export const EMPTY: GtidSet = new Map();
 
-/** Throws SyntaxError for text that MySQL would not print. White space and line breaks are allowed between all parts. */
+/**
+ * Throws SyntaxError for text that MySQL would not print. White space and line breaks are allowed between all
+ * parts.
+ */
 export function parseGtidSet(text: string): GtidSet {
   const found = new Map<string, Interval[]>();
   for (const part of text.toLowerCase().replace(/\s+/g, '').split(',')) {

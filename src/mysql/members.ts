@@ -110,7 +110,10 @@ export interface MemberAnswer {
   readonly executed: string;
   /** gtid_purged: the executed transactions that the binary log lacks. Undefined if there are none. */
   readonly purged?: string;
-  /** RECEIVED_TRANSACTION_SET of channel group_replication_applier: certified, but perhaps not applied yet. '' when none. */
+  /**
+   * RECEIVED_TRANSACTION_SET of channel group_replication_applier: certified, but perhaps not applied yet. ''
+   * when none.
+   */
   readonly received: string;
   readonly superReadOnly: boolean;
   /**
@@ -449,7 +452,10 @@ export interface Members {
   /** Starts the group on this member alone. Does nothing when the member is already in a group. */
   bootstrap(member: Member, access: Access, data: BeginningData, signal: AbortSignal): Promise<void>;
 
-  /** Starts replication on this member, so that it joins the others. The server chooses between recovery by binary log and a clone. */
+  /**
+   * Starts replication on this member, so that it joins the others. The server chooses between recovery by
+   * binary log and a clone.
+   */
   join(member: Member, access: Access, seeds: readonly Member[], signal: AbortSignal): Promise<void>;
 
   /** Replaces all data of `member` by a clone of `donor`. The member restarts and is OFFLINE afterwards. */
@@ -461,7 +467,10 @@ export interface Members {
    */
   leave(member: Member, access: Access, signal: AbortSignal): Promise<void>;
 
-  /** Cancels a join or a leave that is under way. If the statement does not end, the member's agent restarts the server. */
+  /**
+   * Cancels a join or a leave that is under way. If the statement does not end, the member's agent restarts
+   * the server.
+   */
   cancel(member: Member, access: Access, signal: AbortSignal): Promise<void>;
 
   /** Ends the sessions whose grace period is over, unless others are still to be waited for. */

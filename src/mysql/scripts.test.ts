@@ -44,7 +44,7 @@ test('bash reads each script that ships as it reads its source', () => {
   assert.match(shipped, /copy_scripts/);
   assert.equal(
     shipped,
-    // bash keeps arithmetic as text
+    // bash does not normalize the spaces in arithmetic, so remove them from the original too.
     parsed((path) => squeezeArithmetic(readFileSync(join(folder, path), 'utf8'))),
   );
 });

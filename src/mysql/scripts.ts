@@ -1,26 +1,29 @@
-/** The bash scripts of members and Jobs, as text for the ConfigMap. A pod has them all in one folder, so each file name is unique. */
+/**
+ * Loads and minifies the bash scripts of members and Jobs for the ConfigMap. A pod has them all in one
+ * folder, so each file name must be unique.
+ */
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
-/** By file name. */
+/** The text of each script, by file name. */
 export type Scripts = Readonly<Record<string, string>>;
 
-/** A build writes `scriptsIn` of the source into this file, beside the bundle. */
+/** The file beside the bundle into which the build writes the minified scripts. */
 export const BUILT_SCRIPTS = 'scripts.json';
 
-/** Here-documents and continued lines, in which blanks count. */
+/** Matches here-documents and continued lines, whose white space is significant. */
 const VERBATIM = /<<'?(?<end>[A-Z]+)\b[\s\S]*?\n\k<end>$|\\\n +/;
 const COMMENT = /(?:^| +)#(?: .*)?$/;
 const STRIPPED = new RegExp(`(${VERBATIM.source})|${COMMENT.source}|^ +`, 'gm');
 
 /**
- * Blanks comments and indentation, a third of the text. Quotes are not parsed, so a test lets bash
- * compare each script before and after.
+ * Removes comments and indentation, which are a third of the text. Quotes are not parsed, so a test checks
+ * that bash parses each script the same before and after.
  */
 export const stripComments = (script: string): string => script.replace(STRIPPED, '$1');
 
 const QUOTED = /\\.|'[^']*'|"(?:\\.|\$\([^()\n]*\)|[^"\\])*"/;
-/** Tests, arithmetic and expansions, which have a syntax of their own. */
+/** Matches bash's `[[ ]]`, `(( ))` and `${ }`, which have their own syntax and must keep their spaces. */
 const BRACKETED = /\[\[ .*? \]\]|\(\(.*\)\)|\$\{.*?\}/;
 const AROUND_OPERATOR = / (?=(?:\|\|?|&&?)\s|;;|<<<)|(?<= \|\|?| &&?|;|\w\(\)) (?![;&])/;
 const SPARE = /^(?:#!.*)?\n|(?<=["'a-z]) (?=[<>][^(<])|(?<=^[^(\n]*\)) (?=[a-z[])/;
@@ -29,18 +32,26 @@ const SQUEEZED = new RegExp(
   'gm',
 );
 
-/** Of numbers and variables only, with up to two levels of parentheses. */
+/**
+ * Matches an arithmetic expansion that has only numbers and variables, and up to two levels of parentheses.
+ */
 const ARITHMETIC = /\$\(\((?:[^()"\n]|(?<!\$)\((?:[^()"\n]|(?<!\$)\([^()"\n]*\))*\))*\)\)/g;
 
-/** The blank before a sign stays: `a - -b` is not `a--b`. */
+/** Removes the spaces around arithmetic operators, except before a sign, because `a - -b` is not `a--b`. */
 export const squeezeArithmetic = (script: string): string =>
   script.replace(ARITHMETIC, (sum) => sum.replace(/(?<![-+]) ([-+*/%<>?:|&]+) (?![-+])/g, '$1'));
 
-/** Drops empty lines, the blanks around operators, and the shebang: every script is given to bash by name. */
+/**
+ * Removes empty lines, the spaces around operators, and the shebang, since every script is run as `bash
+ * FILE`.
+ */
 const squeeze = (uncommented: string): string =>
   squeezeArithmetic(uncommented.replace(SQUEEZED, '$1').replace(/ \\\n +/g, ' \\\n'));
 
-/** Without comments. Throws when there are none: a function without its scripts must not start. */
+/**
+ * Reads and minifies all scripts under the folder. Throws if there are none, because the reconciler must not
+ * start without them.
+ */
 export function scriptsIn(folder: string): Scripts {
   const scripts: Record<string, string> = {};
   for (const path of globSync('**/*.sh', { cwd: folder }).sort()) {

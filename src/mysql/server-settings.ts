@@ -1,19 +1,22 @@
-/** The settings that a member reports. settings.ts reads them. */
+/** The types of the server settings in a member report. config/settings.ts reads the settings. */
 
 export type Values = Readonly<Record<string, string>>;
 
 export interface ServerSettings {
-  /** In effect now. Filters stand here under the names of their options. */
+  /** The settings that are in effect now. Replication filters are listed under the names of their options. */
   readonly running: Values;
-  /** In effect from the next start on. */
+  /** The persisted variables, which take effect at the next start. */
   readonly persisted: Values;
-  /** Undefined: the server could not be asked just now. */
+  /** The binary log's settings, or undefined if the query for them is blocked at the moment. */
   readonly binlog: BinlogSettings | undefined;
 }
 
 export interface BinlogSettings {
-  /** Those of BINLOG_OPTIONS that deviate. */
+  /** The values of those `BINLOG_OPTIONS` that turn the binary log off or filter it. */
   readonly running: Values;
-  /** It has no binlog_do_db, and no database that binlog_ignore_db names. */
+  /**
+   * True if the binary log covers all databases: binlog_do_db is unset, and binlog_ignore_db names none that
+   * exists.
+   */
   readonly isComplete: boolean;
 }

@@ -65,7 +65,7 @@ describe('an image', () => {
   test('is not judged when its tag leaves room for one that can open the data', () => {
     for (const image of ['mysql:8', 'mysql:8.0', 'mysql:8.4', 'mysql:8.0.36-28.1'])
       assert.equal(obstacleTo(image, '8.0.36'), undefined, image);
-    // either 8.0 or 8.4
+    // The tag `8` may mean either 8.0 or 8.4.
     assert.equal(obstacleTo('mysql:8', '5.7.44'), undefined);
   });
 

@@ -1,6 +1,6 @@
 /**
- * Which server can open the data of which other one (MySQL manual, Upgrade Paths and Downgrade Paths). scripts/lib/versions.sh judges the data
- * directory by the same rules, when a member starts.
+ * Decides which MySQL version can open the data of which other (MySQL manual, Upgrade Paths and Downgrade
+ * Paths). scripts/lib/versions.sh checks the data directory by the same rules when a member starts.
  */
 import { compareVersions } from './dialect.ts';
 
@@ -20,11 +20,14 @@ const SERIES = [
   '9.6',
   '9.7',
 ];
-/** Year and month. People tag their own builds like that too, so these count only for Docker's and Oracle's images. */
+/**
+ * The MySQL release series that are numbered by year and month. Custom builds are often tagged like that too,
+ * so these count only for Docker's and Oracle's images.
+ */
 const CALENDAR_SERIES = ['26.7', '26.10'];
 const UPSTREAM =
   /^((docker\.io\/)?mysql|(.*\/)?library\/mysql|.*\/mysql\/(community|enterprise)-server):[^/]*$/;
-/** No upgrade may leave out one of these. */
+/** The long-term release series, which no upgrade may skip. */
 const LONG_TERM = ['5.7', '8.0', '8.4', '9.7'];
 
 export const seriesOf = (version: string): string => version.split('.', 2).join('.');
@@ -36,16 +39,22 @@ export const stepsBetween = (data: string, server: string): readonly string[] =>
       compareVersions(data, series) < 0 && compareVersions(series, server) < 0 && series !== seriesOf(server),
   );
 
-/** Since 8.0.35, a newer patch release of the same series may have written the data. */
+/**
+ * True if a server of version `server` can open data written by version `data`. Since 8.0.35, that includes
+ * data from a newer patch release of the same series.
+ */
 export const canOpen = (data: string, server: string): boolean =>
   stepsBetween(data, server).length === 0 &&
   (compareVersions(data, server) <= 0 ||
     (seriesOf(data) === seriesOf(server) && compareVersions(server, '8.0.35') >= 0));
 
-/** Stands for the patch release that a tag does not name. */
+/** The patch number that is assumed for an image tag without one, which means the newest patch release. */
 const NEWEST = 99;
 
-/** The versions that an image may hold by its tag: `mysql:8.4.3-debian`, `mysql:8`. None when the tag names no series that is known here. */
+/**
+ * Returns the MySQL versions that an image may hold, judging by a tag such as `mysql:8.4.3-debian` or
+ * `mysql:8`. The list is empty if the tag names no known series.
+ */
 function versionsIn(image: string): readonly string[] {
   const [, major, minor, patch = NEWEST] =
     /:v?(\d+)(?:\.(\d+))?(?:\.(\d+))?(?:[-_.][\w.-]*)?(?:@.*)?$/.exec(image) ?? [];
@@ -57,13 +66,19 @@ function versionsIn(image: string): readonly string[] {
     .map((series) => `${series}.${patch}`);
 }
 
-/** Whether the server of this image can change its certificate while it runs (8.0.16). One whose tag does not tell its version can. */
+/**
+ * True if the image's server can reload its certificate while it runs (8.0.16 and later). That is assumed if
+ * the tag names no known version.
+ */
 export function canShowPair(image: string): boolean {
   const versions = versionsIn(image);
   return versions.length === 0 || versions.some((version) => compareVersions(version, '8.0.16') >= 0);
 }
 
-/** Why no server of this image can open data of that version, and the way out. Undefined when one may: then the server judges. */
+/**
+ * Returns why this image cannot open data of the MySQL version `data`, and what to do. Returns undefined if
+ * it may be able to, which leaves the final check to the member's start.
+ */
 export function obstacleTo(image: string, data: string): string | undefined {
   const versions = versionsIn(image);
   const [server] = versions;

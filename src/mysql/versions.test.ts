@@ -1,4 +1,7 @@
-/** scripts/lib/versions.sh: what it says to which servers, and that the operator's dialects say the same. */
+/**
+ * Tests the output of scripts/lib/versions.sh for each MySQL version, and that the operator's dialects agree
+ * with it.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,7 +14,10 @@ import type { Dialect } from './dialects/dialect.ts';
 import { readScripts } from './scripts.ts';
 import { canOpen, stepsBetween } from './upgrade.ts';
 
-/** Oldest first. Where versions differ, the last one before the change and the first one after it are both here. */
+/**
+ * The versions to test, oldest first. For each change in MySQL, the list has the last version before it and
+ * the first one after it.
+ */
 const VERSIONS =
   '5.7.22 5.7.44 8.0.11 8.0.12 8.0.13 8.0.14 8.0.16 8.0.17 8.0.20 8.0.21 8.0.22 8.0.23 8.0.26 8.0.27 8.0.28 8.0.29 8.0.30 8.0.35 8.0.41 8.1.0 8.4.3 9.0.1 9.7.4'.split(
     ' ',
@@ -32,19 +38,19 @@ const bash = (script: string, args: readonly string[], more: NodeJS.ProcessEnv =
         ...more,
       },
       encoding: 'utf8',
-      // bash reads ~/.bashrc when its standard input is a socket
+      // bash reads ~/.bashrc when its standard input is a socket.
       stdio: ['ignore', 'pipe', 'pipe'],
     },
   );
 
 const FUNCTIONS = [...(readScripts()['versions.sh'] ?? '').matchAll(/^(\w+)\(\)/gm)]
   .map(([, name = '']) => name)
-  // the last two look at the volume: scripts.test.ts gives them one
+  // The last two functions read the volume, so scripts.test.ts tests them with one.
   .filter((name) => !['at_least', 'holds_57_data', 'data_version'].includes(name));
 
 /**
- * Everything that the functions print, for all versions. Their argument is X: a password, a server_uuid. Those that judge data get the version
- * that wrote it.
+ * The output of every function in versions.sh for every version. The argument is X, in place of a password or
+ * server_uuid. Functions that check data get the version that wrote the data instead.
  */
 const SAID = bash(
   `functions=$1; shift
@@ -94,7 +100,10 @@ const STATUS = 'FROM performance_schema.global_status';
 const PRIMARY_MEMBER = "WHERE VARIABLE_NAME = 'group_replication_primary_member'";
 const CHANNEL = "FOR CHANNEL 'group_replication_recovery'";
 
-/** Each line that a function prints, with the versions that get it. A change of versions.sh shows here for which servers it changes something. */
+/**
+ * Each line that a function prints, with the versions that get it. A change of versions.sh shows here for
+ * which servers it changes something.
+ */
 const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   can_apply_in_parallel: { no: '5.7.22 to 8.0.26', yes: '8.0.27 to 9.7.4' },
   can_skip_log_writers: { no: '5.7.22 to 8.1.0', yes: '8.4.3 to 9.7.4' },
@@ -116,9 +125,9 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'loose_group_replication_ip_whitelist = 0.0.0.0/0,::/0': '8.0.14 to 8.0.21',
     'loose_group_replication_ip_allowlist = 0.0.0.0/0,::/0': '8.0.22 to 9.7.4',
   },
-  // data of 5.7.22
+  // The data was written by 5.7.22.
   steps_from: { '8.0': '8.1.0 to 9.7.4', '8.4': '9.0.1 to 9.7.4' },
-  // data of 8.0.36
+  // The data was written by 8.0.36.
   can_open: { no: '5.7.22 to 8.0.30', yes: '8.0.35 to 9.7.4' },
   compound_statement: {
     'X;': '5.7.22 to 8.0.17',
@@ -204,7 +213,7 @@ const has = (line: string) => (lines: readonly string[]) => lines.some((one) => 
 const only = (lines: readonly string[]) => lines.join('\n');
 const isYes = (lines: readonly string[]) => only(lines) === 'yes';
 
-/** What versions.sh and the dialects both know, with the way to read it from each. */
+/** The facts that both versions.sh and the dialects define, with a function to read each from either side. */
 const SHARED: readonly (readonly [
   name: string,
   inBash: (lines: readonly string[]) => unknown,
@@ -263,7 +272,7 @@ describe('versions.sh and the dialects of the operator', () => {
 });
 
 describe('the version of the server', () => {
-  /** What versions.sh takes it for when `mysqld --version` is this script. */
+  /** Returns the version that versions.sh detects when mysqld is replaced by this script. */
   const versionFrom = (mysqld: string): string => {
     const folder = mkdtempSync(join(tmpdir(), 'mysqld-'));
     const MYSQLD = join(folder, 'mysqld');

@@ -34,7 +34,10 @@ function aServer(
   return { name: change, change, sessions, killed };
 }
 
-/** `goes` or `waits`, and whom it has ended. */
+/**
+ * Runs `endOverdue`, and returns whether the change `goes` ahead or `waits`, with the sessions that were
+ * killed.
+ */
 async function outcome(servers: readonly ReturnType<typeof aServer>[], wait: Partial<Wait> = {}) {
   const { isClear, ended } = await endOverdue(
     servers,

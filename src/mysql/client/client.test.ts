@@ -1,4 +1,7 @@
-/** What the function says to servers of all versions. How real ones take it: test/contract/members.test.ts. */
+/**
+ * Tests the statements that the reconciler sends to each MySQL version. test/contract/members.test.ts runs
+ * them on real servers.
+ */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -26,16 +29,18 @@ const memberAt = (ordinal: number): Member => ({
   host: `db-${ordinal}.db-nodes`,
 });
 
-/** With time for a busy machine: a command returns once it is carried out. */
+/**
+ * Creates a client with long timeouts, so that commands complete before they return even on a busy machine.
+ */
 const membersAt = (portOf: (member: Member) => number) =>
   new MysqlMembers({ portOf, deadline: 20_000, timeout: 20_000 });
 
-/** Commands, and no questions. */
+/** True for statements that change the server, as opposed to queries. */
 const isOfInterest = (statement: string) => /^(SET GLOBAL|CHANGE|START|STOP|CLONE)/.test(statement);
 
 /**
- * Commands a member to join another one, and returns what it is told. `stack` is what servers since 8.0.27 answer when they are asked how they
- * talk to their group: first the joiner, then the group.
+ * Joins one member to another, and returns the statements that the joiner receives. `stack` holds the
+ * communication stacks that servers since 8.0.27 report: first the joiner's, then the group's.
  */
 async function join(
   joiner: string,
@@ -83,7 +88,7 @@ describe('a member that joins', () => {
     const expected = [...seeds('33061'), SOURCE, ...OVER_XCOM, CLONE, START];
     assert.deepEqual(await join('8.0.27', '5.7.44'), expected);
     assert.deepEqual(await join('8.4.3', '8.0.26'), expected);
-    // the others were upgraded before it
+    // The group still uses XCom, and its members were upgraded before the joiner.
     assert.deepEqual(await join('8.4.3', '8.4.3', ['MYSQL', 'XCOM']), expected);
   });
 

@@ -2,7 +2,10 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { waitLimit } from './wait-limit.ts';
 
-/** Milliseconds until a limit of one second ends, in a process that is idle for this share of the time. */
+/**
+ * Returns the milliseconds until a one-second timeout fires, in a process that is idle for this share of the
+ * time.
+ */
 function lasts({ mock }: TestContext, idleShare: number): number {
   mock.timers.enable({ apis: ['setTimeout'] });
   let now = 0;

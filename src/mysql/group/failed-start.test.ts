@@ -1,4 +1,7 @@
-/** What real servers log and refuse: test/mysqld/group/failed-start.test.ts. */
+/**
+ * Tests the record of failed starts. test/mysqld/group/failed-start.test.ts covers the errors of real
+ * servers.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GROUP_NAME } from '../../../test/contract/group.ts';

@@ -38,7 +38,7 @@ describe('a group', () => {
   });
 
   test('is no view in which half of the members are unreachable', () => {
-    // This is true however many members tell of the view.
+    // Half of the view is unreachable, so it has no quorum however many members report it.
     const cluster = aCluster({ size: 4 }).inView('v', [0, 1, 2, 3], {
       sees: { 2: 'UNREACHABLE', 3: 'UNREACHABLE' },
     });

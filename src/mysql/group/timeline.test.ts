@@ -4,7 +4,7 @@ import { EMPTY, formatGtidSet, parseGtidSet, union } from '../gtid.ts';
 import { newTimeline, timelineOf, timeOf, UNMARKED, withoutMarkers } from './timeline.ts';
 
 const NOW = new Date('2026-12-18T05:22:00.123Z');
-/** The UUIDs of a server, of a group, and of somebody who makes them at random. */
+/** GTID sets that are not timeline markers: with a server's UUID, a group's UUID and a random one. */
 const OTHERS = [
   'a1b2c3d4-0a0b-11f0-9c3d-0242ac120002:1',
   '5f0c1b1e-6f0a-5c39-9a35-0b7b6f8f5a01:1-9',
@@ -39,7 +39,7 @@ test('two that begin at the same moment differ, and the same one is made twice f
 test('nothing else is taken for a marker', () => {
   const timeline = newTimeline(NOW, EMPTY, 'a');
   assert.equal(timelineOf(parseGtidSet(OTHERS)), UNMARKED);
-  // somebody may use such a UUID for transactions of his own
+  // A user may choose a UUID of version 7 for ordinary transactions.
   assert.equal(timelineOf(parseGtidSet(`${timeline}:1-2`)), UNMARKED);
   assert.equal(timelineOf(parseGtidSet(`${timeline}:2`)), UNMARKED);
   assert.equal(timelineOf(parseGtidSet(`${timeline}:tag:1`)), UNMARKED);

@@ -13,7 +13,9 @@ const WANTS_EXCLUSIVE = `THREAD_ID IN (SELECT OWNER_THREAD_ID FROM performance_s
   WHERE LOCK_STATUS = 'PENDING' AND LOCK_TYPE IN ('EXCLUSIVE', 'SHARED_NO_WRITE', 'SHARED_NO_READ_WRITE'))`;
 
 const WAITS_FOR_METADATA = "PROCESSLIST_STATE LIKE 'Waiting for % metadata lock'";
-/** A wait for a row lock has no state of its own. These are the states in which a statement takes row locks. */
+/**
+ * A wait for a row lock has no state of its own. These are the states in which a statement takes row locks.
+ */
 const MAY_WAIT_FOR_ROW =
   "PROCESSLIST_STATE IN ('update', 'updating', 'statistics', 'executing', 'Searching rows for update')";
 /**

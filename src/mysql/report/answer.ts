@@ -1,4 +1,4 @@
-/** Reads over one session what a member says about itself and its group. */
+/** Reads a member report, which is the member's own state and its view of the group, in one session. */
 
 import { parseSetUsers } from '../accounts/users-record.ts';
 import { settingsDigest } from '../config/replay-settings.ts';
@@ -33,12 +33,12 @@ export async function readAnswer(
     server.rows(JOIN_OR_LEAVE),
     peersOf(session),
   ]);
-  // its view cannot be read until the STOP ends, and it may still count in that view
+  // A leaving member's view cannot be read until the STOP ends, and the member may still count in that view.
   if (running?.doing === 'leave')
     return { answered: false, name, why: 'is leaving its group', busy: 'leaving' };
   const listed = peers.find((peer) => peer.uuid === uuid);
   const up = listed !== undefined && listed.state !== 'OFFLINE';
-  // outside a group, the query would wait for the end of a failing join
+  // Outside a group, the query for the view id would block until a failing join ends.
   const isInView = up && listed.state !== 'ERROR';
   const viewId = isInView ? await viewOf(session, duringBootstrap && peers.length === 1) : undefined;
   const [[channel], [attribute], clone, agent, fenced] = await Promise.all([
@@ -60,7 +60,7 @@ export async function readAnswer(
   const isUnwatched = own?.state === 'ONLINE' && own.role === 'PRIMARY' && agent.blocker === undefined;
   const blocker = isUnwatched ? await readBlocker(session) : undefined;
   const connections = await readConnections(server, { self, state: own?.state, agent, blocker });
-  // the rest of the answer matters more
+  // An error here must not fail the rest of the report.
   const replaySettings =
     own?.role === 'PRIMARY' ? await settingsDigest(session).catch(() => undefined) : undefined;
   const settings = await readSettings(session);
@@ -106,14 +106,20 @@ const electionOf = async ({ server }: MemberSession, role: MemberRole | undefine
   (await server.value(`SELECT ${IS_TAKING_OVER}`)) === '1' &&
   ({ electing: true } as const);
 
-/** The id cannot be read until START returns. A member that is alone shares its view with nobody, so any id of its own will do. */
+/**
+ * Returns the member's view id. The real id cannot be read until START returns, so a bootstrapping member
+ * gets a made-up one. That is safe because no other member shares its view.
+ */
 async function viewOf(session: MemberSession, mayBeBootstrapping: boolean): Promise<string | undefined> {
   if (mayBeBootstrapping && (await isStarting(session))) return `${session.uuid}:1`;
   const [row] = await session.server.rows(session.dialect.view);
   return row?.view ? String(row.view) : undefined;
 }
 
-/** Another process of the function may have given the command. The server goes on with it when that process is gone. */
+/**
+ * True while any session runs START GROUP_REPLICATION. Another reconciler process may have sent it, and the
+ * server continues even if that process has exited.
+ */
 export async function isStarting({ server }: MemberSession): Promise<boolean> {
   const running = await server.rows(
     `SELECT 1 AS running FROM performance_schema.threads WHERE PROCESSLIST_INFO = '${START}' AND PROCESSLIST_COMMAND = 'Query'`,
@@ -121,12 +127,12 @@ export async function isStarting({ server }: MemberSession): Promise<boolean> {
   return running.length > 0;
 }
 
-/** OFFLINE when the server knows of no group. */
+/** Returns the member's own state in its group, or OFFLINE if the server knows of no group. */
 export const ownState = async (session: MemberSession): Promise<MemberState> =>
   (await peersOf(session)).find((peer) => peer.uuid === session.uuid)?.state ?? 'OFFLINE';
 
 const peersOf = async ({ server, dialect }: MemberSession): Promise<Peer[]> =>
-  // a server that was never in a group lists one member without an id
+  // A server that has never been in a group lists one member without an id.
   (await server.rows(dialect.peers)).filter((row) => row.id).map(toPeer);
 
 const STATES: readonly MemberState[] = ['ONLINE', 'RECOVERING', 'OFFLINE', 'ERROR', 'UNREACHABLE'];
@@ -139,9 +145,12 @@ const toPeer = (row: Row): Peer => ({
   role: ROLES.find((role) => role === row.role),
 });
 
-/** The server remembers only the last clone. It counts as five refusals, because a clone tries a lot before it fails. */
+/**
+ * Counts a failed clone as five failed starts. The server remembers only the last clone, and a clone makes
+ * many attempts before it fails.
+ */
 const failedClone = ({ failedAgo }: LastClone): Refusals | undefined =>
   failedAgo === undefined ? undefined : { times: 5, secondsAgo: failedAgo };
 
-/** A GTID set on one line: MySQL breaks long ones. */
+/** Removes the line breaks that MySQL puts into a long GTID set. */
 export const compact = (set: unknown): string => String(set ?? '').replace(/\s+/g, '');

@@ -1,21 +1,28 @@
-/** Finds by SQL why a write would not commit. */
+/** Queries a primary for the reason why writes cannot commit. */
 import { type Blocker, parseBlocker } from '../protocol/blocker.ts';
 import type { MemberSession } from '../sql/member.ts';
 
 const CLIENT = "NAME = 'thread/sql/one_connection'";
 
-// Expressions that aggregate performance_schema.threads, also for the agent's check
+// The following SQL aggregates over performance_schema.threads are shared with the agent's check.
 export const CLIENTS = `SUM(${CLIENT})`;
-/** An election makes a primary read-only too. */
+/**
+ * An SQL aggregate that is nonzero during an election or another group action, when a read-only primary is
+ * normal.
+ */
 export const IS_ELECTING = "SUM(NAME LIKE '%/THD_primary_election%' OR NAME LIKE '%/THD_group_action%')";
-/** Only sessions of clients count: the server's own threads stay "waiting for handler commit" when they are idle. */
+/**
+ * Returns an SQL aggregate that counts the committing client statements that are at least this old. The
+ * server's own threads are left out, because they stay in "waiting for handler commit" while idle.
+ */
 export const committing = (seconds: number): string =>
   `SUM(${CLIENT} AND PROCESSLIST_COMMAND IN ('Query', 'Execute') AND PROCESSLIST_TIME >= ${seconds}` +
   " AND PROCESSLIST_STATE IN ('waiting for handler commit', 'query end'))";
 
 /**
- * What one check of a primary shows, for when no agent tells. The times are those of whole statements, so one old statement in its commit may be
- * just a big transaction. The count of connections includes this one.
+ * Returns what blocks writes on a primary, judged from a single query. This is the fallback when the agent
+ * does not publish it. Times are those of whole statements, so a single old statement in its commit may just
+ * be a big transaction. The count of connections includes this session.
  */
 export async function readBlocker({ server, dialect }: MemberSession): Promise<Blocker | undefined> {
   const [row] =

@@ -1,4 +1,4 @@
-/** What a member says about its connections. */
+/** Reads the fields of a member report that concern client connections and their limit. */
 import { OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
 import { LACKS_ADMIN_INTERFACE } from '../group/admin-port.ts';
 import type { MemberAnswer, MemberState } from '../members.ts';
@@ -13,7 +13,7 @@ const BUSIEST_USER =
   ` AND PROCESSLIST_USER NOT IN ('', 'mysql', '${OPERATOR_USER}', '${REPLICATION_USER}') GROUP BY 1 ORDER BY COUNT(*) DESC, 1 LIMIT 1`;
 
 interface Known {
-  /** Has the CONNECTION_COLUMNS. */
+  /** The member's result row for a query that includes `CONNECTION_COLUMNS`. */
   readonly self: Row | undefined;
   readonly state: MemberState | undefined;
   readonly agent: Texts;
@@ -26,7 +26,7 @@ export async function readConnections(
 ): Promise<Pick<MemberAnswer, 'clientSettings' | 'lacksAdminInterface' | 'busiestUser'>> {
   const maxConnections = readValue(agent, 'max_connections') ?? Number(self.connections);
   const isFull = (readValue(agent, 'blocker') ?? blocker) === 'TooManyConnections';
-  // the grouping may need room on the volume
+  // Ignore errors, because the GROUP BY may need free space on the volume.
   const busiestUser = isFull && (await server.value(BUSIEST_USER).catch(() => undefined));
   return {
     ...(maxConnections > 0 && {

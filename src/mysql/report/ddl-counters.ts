@@ -1,4 +1,7 @@
-/** The server's counters of DDL. They count when a statement begins, also in routines and in the applier. performance_schema does not have them. */
+/**
+ * Reads the server's DDL counters. They increase when a statement begins, including statements in routines
+ * and in the applier. performance_schema does not have them.
+ */
 const COUNTERS = [
   'Com_create_table',
   'Com_alter_table',
@@ -10,7 +13,7 @@ const COUNTERS = [
   'Com_import',
 ];
 
-/** Rows (Variable_name, Value), also for these other status variables. */
+/** Returns a SHOW STATUS statement for the DDL counters and the status variables in `others`. */
 export const showDdlCounters = (...others: readonly string[]): string =>
   `SHOW GLOBAL STATUS WHERE Variable_name IN ('${[...COUNTERS, ...others].join("', '")}')`;
 

@@ -1,4 +1,7 @@
-/** Tables that take no writes in a group, as the agent of a primary publishes them. */
+/**
+ * Describes the tables to which Group Replication refuses writes, from the list that the primary's agent
+ * publishes.
+ */
 
 import { andMore } from '../../util/and-more.ts';
 import type { MemberAnswer } from '../members.ts';
@@ -8,11 +11,20 @@ import { shownName } from '../sql/quote.ts';
 
 export interface IncompatibleTables {
   readonly count: number;
-  /** For a sentence: `shop.shelf (no primary key), shop.log (not InnoDB) and 3 more`. '' when there are none. */
+  /**
+   * The tables as a phrase, such as `shop.shelf (no primary key), shop.log (not InnoDB) and 3 more`, or ''
+   * for none.
+   */
   readonly text: string;
 }
 
-/** Undefined while unknown: on a secondary, in a pod of an earlier release, and from DDL until the end of the next scan. */
+/**
+ * Returns the tables that are incompatible with Group Replication, or undefined if they are unknown: on a
+ * secondary, and after DDL until the agent's next scan ends.
+ *
+ * Legacy (pods of 78f6dde): Members of that release publish no list of incompatible tables, so these count as
+ * unknown.
+ */
 export function incompatibleTables(answer: MemberAnswer | undefined): IncompatibleTables | undefined {
   const published = readValue(answer?.agent, 'incompatible_tables');
   if (!published) return undefined;

@@ -1,4 +1,4 @@
-/** Tables whose rows no backup has: CLONE copies only those of InnoDB. */
+/** Identifies the tables whose rows are missing from backups, because CLONE copies only InnoDB data. */
 import { andMore } from '../../util/and-more.ts';
 import { shownTable, type TableName } from '../sql/catalog.ts';
 
@@ -6,13 +6,16 @@ export interface TableWithEngine extends TableName {
   readonly engine: string;
 }
 
-/** The others have no rows of their own, or none that outlive a restart. */
+/**
+ * True if backups lack the table's rows. MEMORY, BLACKHOLE and MERGE tables do not count, because they have
+ * no durable rows of their own.
+ */
 export const isLeftOut = ({ engine }: TableWithEngine): boolean =>
   !/^(InnoDB|MEMORY|BLACKHOLE|MRG_MYISAM)$/i.test(engine);
 
 const MOST_NAMED = 3;
 
-/** A sentence without its full stop. */
+/** Returns the warning that backups lack the rows of these tables, without a final full stop. */
 export function leftOutInWords(tables: readonly TableWithEngine[]): string {
   const named = tables.slice(0, MOST_NAMED).map((table) => `${shownTable(table)} (${table.engine})`);
   return `Backups lack the rows of ${andMore(named, tables.length)}: use ALTER TABLE … ENGINE = InnoDB`;

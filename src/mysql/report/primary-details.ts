@@ -1,4 +1,4 @@
-/** The parts of a report that only a primary gives, and only on request. */
+/** Reads the optional fields of a primary's report: the pooler's setup and the missing databases. */
 import { missingDatabases } from '../accounts/databases.ts';
 import type { MemberAnswer, ReportOptions } from '../members.ts';
 import { readSetup } from '../pooler/setup.ts';

@@ -1,4 +1,4 @@
-/** Why Group Replication has rejected writes, as the agent of a primary publishes it. */
+/** Reads why Group Replication has rejected writes, from the values that the primary's agent publishes. */
 
 import type { MemberAnswer } from '../members.ts';
 import type { Rejected } from '../protocol/tables.ts';
@@ -6,13 +6,13 @@ import { readValue } from '../protocol/values.ts';
 import { tableInWords } from './incompatible-tables.ts';
 
 export interface RejectedWrites extends Pick<Rejected, 'size'> {
-  /** Error 3098: `shelf (no primary key)`. */
+  /** The tables on which writes failed with error 3098, each like `shelf (no primary key)`. */
   readonly tables: readonly string[];
-  /** Error 3231: the limit in bytes. */
+  /** The write set limit in bytes, if a transaction has exceeded it (error 3231). */
   readonly writeSetLimit: number | undefined;
 }
 
-/** Undefined when the agent does not tell. */
+/** Returns the causes of rejected writes, or undefined if the agent does not publish them. */
 export function rejectedWrites(answer: MemberAnswer | undefined): RejectedWrites | undefined {
   const published = readValue(answer?.agent, 'rejected');
   const writeSetLimit = readValue(answer?.agent, 'rejected_write_set');

@@ -1,18 +1,25 @@
 /**
- * Full digests take no new row, but count on in those that they have. A SET that the server refuses makes such a row, and is no sign of unlogged
- * writes.
+ * Reserves rows for `SET sql_log_bin` in performance_schema's statement digest table. Once that table is full
+ * it adds no rows, but still counts in existing ones. A SET with an invalid value creates the row, and is not
+ * evidence of unlogged writes because it fails.
  */
 import { SYSTEM_SCHEMAS } from '../sql/catalog.ts';
 import { serverError } from '../sql/failure.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
 import type { Digest, readSigns, SignsReading } from './unlogged.ts';
 
-/** As myloader and mysqldump name the variable, and as people do. */
+/** The spellings of sql_log_bin in the statement digests of myloader and mysqldump. */
 const [MYLOADER, MYSQLDUMP] = ['`SQL_LOG_BIN`', '@@SESSION . `SQL_LOG_BIN`'];
-/** The row of the last one stands for all. */
+/**
+ * The common spellings of sql_log_bin, each of which gets a reserved digest row. They are reserved in order,
+ * so the row of the last one shows that all have a row.
+ */
 const SPELLINGS = [MYSQLDUMP, 'SESSION `SQL_LOG_BIN`', '`sql_log_bin`', 'SESSION `sql_log_bin`', MYLOADER];
 
-/** A digest has a row for each default database, and a dump is often loaded with one. */
+/**
+ * The maximum number of databases for which a digest row is reserved. A statement gets a separate row for
+ * each default database, and a dump is often loaded with a default database.
+ */
 const MOST_DATABASES = 20;
 const DATABASES = `SELECT SCHEMA_NAME AS name FROM information_schema.SCHEMATA
   WHERE SCHEMA_NAME NOT IN (${SYSTEM_SCHEMAS.map(quoteText)}) ORDER BY 1 LIMIT ${MOST_DATABASES}`;
@@ -22,10 +29,15 @@ type Ask = Parameters<typeof readSigns>[0];
 const rowFor = ({ digests }: SignsReading, spelling: string, database?: string): Digest | undefined =>
   digests.find((digest) => digest.text === `SET ${spelling} = ?` && digest.database === database);
 
-/** Since when the digests have the reserved rows. Undefined: there was no room. */
+/**
+ * Returns when the reserved digest rows were created, or undefined if the digest table had no room for them.
+ */
 export const reservedAt = (reading: SignsReading): string | undefined => rowFor(reading, MYLOADER)?.since;
 
-/** Resolves to whether `reading` lacked a spelling that has a row now. It changes the session's default database. */
+/**
+ * Creates the reserved digest rows that `reading` lacks, and returns true if a spelling was missing. This
+ * changes the session's default database.
+ */
 export async function reserveRows(ask: Ask, reading: SignsReading): Promise<boolean> {
   if (reading.signs.isIncomplete) return false;
   const refused = (statement: string) =>

@@ -1,15 +1,18 @@
-/** The digest of a member's table definitions, and when two of them may be compared. */
+/** Parses the digest of a member's table definitions, and compares the digests of two members. */
 import { contains, type GtidSet, isGtidSet, parseGtidSet } from '../gtid.ts';
 import type { MemberAnswer } from '../members.ts';
 import type { Tables } from '../protocol/tables.ts';
 import { readValue } from '../protocol/values.ts';
 import { shownName } from '../sql/quote.ts';
 
-/** DatedDefinitions, ready to compare and to show. */
+/**
+ * A digest of a member's table definitions: the agent's `DatedDefinitions` with parsed GTID sets and
+ * printable database names.
+ */
 export interface TableDigest extends Tables {
   readonly covers: GtidSet;
   readonly within: GtidSet;
-  /** Undefined when there are too many to list. */
+  /** The digest of each database's tables, or undefined if there are too many databases to list. */
   readonly databases: ReadonlyMap<string, Tables> | undefined;
 }
 
@@ -25,6 +28,9 @@ export function tableDigest(answer: MemberAnswer | undefined): TableDigest | und
   };
 }
 
-/** Both reflect the same logged DDL, and still differ. That takes no moment with equal GTID sets, which a busy group never has. */
+/**
+ * True if two members have different table definitions although they have applied the same logged DDL. This
+ * does not need equal GTID sets, which the members of a busy group never have.
+ */
 export const provablyDiffer = (a: TableDigest | undefined, b: TableDigest | undefined): boolean =>
   !!a && !!b && a.digest !== b.digest && contains(a.covers, b.within) && contains(b.covers, a.within);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readSigns } from './unlogged.ts';
 
-/** The texts are those of MySQL 8.4. */
+/** Returns the indicators that one statement digest yields. The tests use the digest texts of MySQL 8.4. */
 async function signsOf(text: string, db: string | null = null, done = 1): Promise<string[]> {
   const { signs } = await readSigns(async (query) =>
     query.includes('variables_by_thread')
@@ -39,7 +39,7 @@ test('it is none if it reads the variable, turns the log on, has failed or is th
     'ALTER TABLE `t` ADD `a IMPORT TABLESPACE` INTEGER',
     'SET SESSION `Sql_Log_Bin` = ?',
     'SET SESSION `sql_log_bin` = ? , `sql_mode` = ? , `sql_safe_updates` = OFF , `completion_type` = `NO_CHAIN`',
-    // where OFF is no keyword, as in 5.7
+    // This is the digest in versions where OFF is not a keyword, such as 5.7.
     'SET SESSION `sql_log_bin` = ? , `sql_mode` = ? , `sql_safe_updates` = `OFF` , `completion_type` = `NO_CHAIN`',
   ])
     assert.deepEqual(await signsOf(text), [], text);

@@ -1,28 +1,44 @@
 /**
- * Reads a server's signs of writes that have bypassed its binary log. The reconciler and the agent both do. The digests of performance_schema
- * count every statement that a client sends as text, but not those inside a prepared statement or a routine: these show only while their session lasts.
+ * Reads a server's evidence of writes that bypassed its binary log, for both the reconciler and the agent.
+ * The statement digests of performance_schema count every statement that a client sends as text. They miss
+ * prepared statements and routines, whose change of sql_log_bin is visible only while the session lasts.
  */
 import { OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
 import type { Marks, ServerSign, Signs } from '../protocol/unlogged.ts';
 
-/** A digest keeps the case of a name, so this spelling tells the operator's own statements from a user's. scripts/lib/accounts.sh has it too. */
+/**
+ * The statement with which the operator turns off binary logging. Statement digests preserve the odd letter
+ * case, which distinguishes it from a user's statement. scripts/lib/accounts.sh uses the same spelling.
+ */
 export const OWN_LOG_OFF = 'SET SESSION Sql_Log_Bin = 0';
 
-/** How the digests of those begin: that one, and the one of scripts/lib/time-zones.sh, up to the first word that versions print differently. */
+/**
+ * The digest prefixes of the operator's own statements that turn off binary logging: `OWN_LOG_OFF`, and the
+ * one in scripts/lib/time-zones.sh up to the first word that MySQL versions print differently.
+ */
 const OWN_DIGESTS = [
   'SET SESSION `Sql_Log_Bin` = ?',
   'SET SESSION `sql_log_bin` = ? , `sql_mode` = ? , `sql_safe_updates` =',
 ];
-/** Earlier releases send this without a default database, at each join and password rotation. */
+/**
+ * A statement digest that may come from either a user or the operator.
+ *
+ * Legacy (pods of 3b61ee4): That release sends `SET SESSION sql_log_bin = 0` without a default database at
+ * each join and password rotation, so this spelling is a separate indicator of unlogged writes.
+ */
 const EARLIER_DIGEST = 'SET SESSION `sql_log_bin` = ?';
-/** The variable comes before the first `=` of an assignment. After it, it is only read. */
+/**
+ * Matches a SET that may turn sql_log_bin off. The variable must come before the first `=` of an assignment,
+ * because after it the variable is only read.
+ */
 const SETS_LOG = /^SET (.*,)?[^,=]*\bsql_log_bin`? :?= (?!(ON|TRUE) ?(,|;|$))/is;
 const IMPORTS = /^ALTER TABLE .* IMPORT (PARTITION .* )?TABLESPACE\b/s;
 
 const MOST_DIGESTS = 500;
 /**
- * A scan of 10,000 digests takes up to a tenth of a second. The row without a digest counts what found no room; when rows are sorted, the server
- * shows it with the text of another one.
+ * Selects the digests of statements that set sql_log_bin or import a tablespace. A scan of 10,000 digests
+ * takes up to a tenth of a second. The row with a NULL digest counts the statements for which the table had
+ * no room. Its text is blanked, because a sorted result shows it with the text of another row.
  */
 const DIGESTS = `SELECT SCHEMA_NAME AS db, IF(DIGEST IS NULL, '', DIGEST_TEXT) AS text,
     CAST(COUNT_STAR AS SIGNED) - CAST(SUM_ERRORS AS SIGNED) AS done, CAST(UNIX_TIMESTAMP(FIRST_SEEN) AS CHAR) AS since
@@ -30,12 +46,16 @@ const DIGESTS = `SELECT SCHEMA_NAME AS db, IF(DIGEST IS NULL, '', DIGEST_TEXT) A
   WHERE DIGEST IS NULL OR DIGEST_TEXT LIKE 'SET %' AND LOWER(DIGEST_TEXT) LIKE '%sql_log_bin%' OR DIGEST_TEXT LIKE 'ALTER TABLE % IMPORT %'
   ORDER BY LAST_SEEN DESC LIMIT ${MOST_DIGESTS}`;
 
-/** An expression. */
+/** An SQL condition that is true if performance_schema records the digests of SET statements. */
 export const COUNTS_DIGESTS =
   "((SELECT COUNT(*) FROM performance_schema.setup_consumers WHERE NAME IN ('global_instrumentation', 'statements_digest') AND ENABLED = 'YES') = 2" +
   " AND EXISTS (SELECT 1 FROM performance_schema.setup_instruments WHERE NAME = 'statement/sql/set_option' AND ENABLED = 'YES'))";
 
-/** The threads of replication and clone have no connection, or one of the operator's accounts. */
+/**
+ * A query for sessions that have sql_log_bin off now. `only_local` is NULL if there are none, and 1 if all
+ * belong to the local account. Replication and clone threads are left out: they have no connection, or use
+ * one of the operator's accounts.
+ */
 const SESSIONS = `SELECT ${COUNTS_DIGESTS} AS counts, MIN(t.PROCESSLIST_USER = 'mysql') AS only_local
   FROM (SELECT DISTINCT THREAD_ID FROM performance_schema.variables_by_thread WHERE VARIABLE_NAME = 'sql_log_bin' AND VARIABLE_VALUE = 'OFF') v
   JOIN performance_schema.threads t USING (THREAD_ID)
@@ -46,20 +66,23 @@ type Row = Readonly<Record<string, unknown>>;
 export interface Digest {
   readonly database: string | undefined;
   readonly text: string;
-  /** How often it has succeeded. */
+  /** The number of times that the statement has succeeded. */
   readonly done: number;
-  /** When its row was made. */
+  /** When the digest's row was created (FIRST_SEEN), in seconds since the epoch. */
   readonly since: string;
 }
 
 export interface SignsReading {
   readonly signs: Signs;
   readonly digests: readonly Digest[];
-  /** False: the digests are switched off. */
+  /** False if statement digests are disabled in performance_schema. */
   readonly isCounting: boolean;
 }
 
-/** The digests first: a session that turns the log off in between is then still seen as open, or changes the next mark. */
+/**
+ * Reads the evidence of unlogged writes. Digests are read before sessions, so a session that turns logging
+ * off between the two queries is either seen as open, or shows in the digests of the next reading.
+ */
 export async function readSigns(rows: (query: string) => Promise<readonly Row[]>): Promise<SignsReading> {
   const digests = (await rows(DIGESTS)).map(digestOf);
   const [{ counts, only_local: onlyLocal = null } = {}] = await rows(SESSIONS);
@@ -79,7 +102,10 @@ const digestOf = ({ db, text, done, since }: Row): Digest => ({
   since: String(since),
 });
 
-/** Without what is in parentheses, and without names that could pass for syntax. */
+/**
+ * Simplifies a digest text for matching. It removes everything in parentheses, and blanks quoted names that
+ * could be mistaken for syntax.
+ */
 function outline(text: string): string {
   let depth = 0;
   return text.replace(/`[^`]*`|./gs, (token) => {
@@ -96,7 +122,10 @@ function signOf({ database, text, done }: Digest): ServerSign | undefined {
   return IMPORTS.test(outline(text)) ? 'import' : undefined;
 }
 
-/** With the time, as a count starts again with the server. */
+/**
+ * Returns a mark for each indicator: a string that changes whenever such a statement succeeds again. It has
+ * the time of the first statement as well as the count, because a restart resets the count.
+ */
 function marksOf(digests: readonly Digest[]): Marks {
   const markOf = (all: readonly Digest[]): string =>
     `${all.map(({ since }) => since).sort()[0]}/${all.reduce((sum, { done }) => sum + done, 0)}`;

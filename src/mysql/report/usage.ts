@@ -1,17 +1,25 @@
-/** How full a member's volume is, as its agent publishes it. */
+/** Reads how full a member's volume is, from the values that its agent publishes. */
 
 import type { MemberReport } from '../members.ts';
 import type { Held, VolumeUsage } from '../protocol/storage.ts';
 import { readValue } from '../protocol/values.ts';
 
-/** Percent. Below the 85 at which the agent takes room from the binary logs, so that a warning and an expansion come first. */
+/**
+ * The usage in percent from which a volume counts as nearly full. It is below the 85 at which the agent frees
+ * space from the binary logs, so that a warning and a volume expansion come first.
+ */
 export const NEARLY_FULL = 80;
 
 export interface Usage extends VolumeUsage {
   readonly held: Held | undefined;
 }
 
-/** Undefined while the agent reconnects, and in pods of releases that did not measure. */
+/**
+ * Returns the usage of the member's volume, or undefined if it is unknown, as while the agent reconnects.
+ *
+ * Legacy (pods of 78f6dde): Members of that release do not publish their volume usage, so it counts as
+ * unknown.
+ */
 export function usageIn(report: MemberReport | undefined): Usage | undefined {
   const agent = report?.answered ? report.agent : undefined;
   const usage = readValue(agent, 'storage');

@@ -4,7 +4,9 @@ import { endMatching, killSession } from './kill.ts';
 
 const NO_SUCH_TABLE = Object.assign(new Error('no such table'), { errno: 1146, sqlState: '42S02' });
 
-/** `isFull` undefined: the server has no table of its error log. */
+/**
+ * True if `killSession` sends a KILL. An undefined `isFull` simulates a server without an error log table.
+ */
 async function isKilled(commitSeconds: number | undefined, isFull: boolean | undefined): Promise<boolean> {
   const sent: string[] = [];
   await killSession(async (query) => {

@@ -3,7 +3,7 @@
  * which sessions end and when, and this file skips those whose KILL would crash mysqld.
  *
  * Code that interrupts its own session does not come here, because it knows which statement is running and
- * may lack the privileges for the guard: see sql/abandon.ts and locks/deadline.ts.
+ * may lack the privileges for the guard: see `killTagged` and `lockWithDeadline`.
  */
 import { v84 } from '../dialects/v84.ts';
 import { START, STOP } from '../group/start-stop.ts';
@@ -23,7 +23,10 @@ const NO_SUCH_THREAD = 1094;
  */
 const MAY_WRITE_LOG = `PROCESSLIST_COMMAND <> 'Sleep' AND IFNULL(PROCESSLIST_INFO, '') NOT IN ('${START}', '${STOP}')
   AND PROCESSLIST_STATE IN ('waiting for handler commit', 'query end', 'starting') AND NOT ${IS_BINLOG_READER}`;
-/** Where the error log is no table, a commit of this age is taken to wait for room. */
+/**
+ * The age from which a commit is assumed to wait for disk space, on a server whose error log cannot be
+ * queried.
+ */
 const STUCK_COMMIT_SECONDS = 2;
 
 async function mayWaitForRoom(rows: Rows, id: number): Promise<boolean> {
@@ -36,8 +39,8 @@ async function mayWaitForRoom(rows: Rows, id: number): Promise<boolean> {
 }
 
 /**
- * False: it had ended already, or its commit waits on a full volume. A KILL would fail that write to the binary
- * log, and mysqld would abort.
+ * Kills a session and returns true. Returns false if the session has already ended, or if its commit waits on
+ * a full volume: a KILL would fail that write to the binary log, and mysqld would abort.
  */
 export async function killSession(rows: Rows, id: number): Promise<boolean> {
   if (await mayWaitForRoom(rows, id)) return false;

@@ -1,47 +1,61 @@
-/** Who waits for whose lock. Locks are read from performance_schema alone, which a server allows during an election too. */
+/**
+ * Finds which sessions wait for the locks of which others. Locks are read only from performance_schema, which
+ * a server allows even during an election.
+ */
 import { isClient } from './filters.ts';
 
 type Rows = (query: string) => Promise<readonly Readonly<Record<string, unknown>>[]>;
 
 export interface LockWait {
-  /** Session ids, as KILL takes them. */
+  /** The processlist id of the waiting session. `holder` is that of the session that blocks it. */
   readonly waiter: number;
   readonly holder: number;
-  /** The holder's. */
+  /** The user name of the session that holds the lock. */
   readonly user: string;
-  /** For a person, as `table shop.orders`. */
+  /** A description of the locked object for messages, such as `table shop.orders`. */
   readonly object: string;
-  /** The holder serves a clone, for a joiner or a backup. */
+  /** True if the holder is the donor session of a clone, for a joiner or a backup. */
   readonly isClone?: true;
 }
 
-/** The rest show once these have ended. */
+/** The maximum number of lock waits to read at once. Further ones appear once these have ended. */
 const MOST = 500;
 
-/** A condition on the waiting thread `w`: it applies transactions for any channel. */
+/** An SQL condition that is true if the waiting thread `w` is a replication applier of any channel. */
 const IS_APPLIER =
   "w.NAME IN ('thread/sql/replica_worker', 'thread/sql/replica_sql', 'thread/sql/slave_worker', 'thread/sql/slave_sql')";
 
 const WRITES = "'SHARED_WRITE', 'SHARED_WRITE_LOW_PRIO'";
 const NO_WRITES = "'SHARED_NO_WRITE', 'SHARED_NO_READ_WRITE'";
 const UPGRADABLE = `'SHARED_UPGRADABLE', ${NO_WRITES}`;
-/** One half of the symmetric compatibility matrix of metadata locks (sql/mdl.cc). */
+/**
+ * Returns an SQL condition that two metadata lock types conflict. It covers one half of the symmetric matrix
+ * in MySQL's sql/mdl.cc, so callers must test both orders.
+ */
 const excludes = (one: string, other: string): string =>
   `${one} = 'EXCLUSIVE' OR ${one} = 'SHARED' AND ${other} = 'INTENTION_EXCLUSIVE'
   OR ${one} = 'SHARED_NO_READ_WRITE' AND ${other} NOT IN ('SHARED', 'SHARED_HIGH_PRIO')
   OR ${one} IN ('SHARED_READ_ONLY', ${NO_WRITES}) AND ${other} IN (${WRITES})
   OR ${one} IN (${UPGRADABLE}) AND ${other} IN (${UPGRADABLE})`;
-/** Ordinary reads and writes also queue behind a stronger request that is still pending. */
+/**
+ * An SQL condition that `held` is a stronger lock request that is still pending, behind which the ordinary
+ * read or write `wanted` must queue.
+ */
 const IS_AHEAD = `held.LOCK_STATUS = 'PENDING' AND held.LOCK_TYPE IN ('SHARED', 'EXCLUSIVE', ${NO_WRITES})
   AND wanted.LOCK_TYPE IN ('INTENTION_EXCLUSIVE', 'SHARED_READ', ${WRITES})`;
 
 const countOf = (thread: string, type: string): string =>
   `(SELECT COUNT_STAR FROM performance_schema.events_statements_summary_by_thread_by_event_name
     WHERE THREAD_ID = ${thread}.THREAD_ID AND EVENT_NAME = 'statement/sql/${type}')`;
-/** A condition on a row of performance_schema.threads, by its alias. */
+/**
+ * Returns an SQL condition that the thread with this alias has run LOCK TABLES more often than UNLOCK TABLES.
+ */
 export const hasLockedTables = (thread: string): string =>
   `${countOf(thread, 'lock_tables')} > ${countOf(thread, 'unlock_tables')}`;
-/** READ LOCAL, as mysqldump takes it, holds up writers but shows as the lock of any SELECT. */
+/**
+ * An SQL condition that a writer is blocked by LOCK TABLES … READ LOCAL, as mysqldump takes it. That lock has
+ * the same type as the lock of any SELECT.
+ */
 const IS_READ_LOCAL = `held.LOCK_TYPE = 'SHARED_READ' AND wanted.LOCK_TYPE IN (${WRITES}) AND ${hasLockedTables('h')}`;
 
 const statementStartOf = (thread: string): string =>
@@ -50,14 +64,17 @@ const statementStartOf = (thread: string): string =>
 const BEGAN_LATER = `IFNULL(${statementStartOf('h')} > ${statementStartOf('w')}, FALSE)`;
 const unquoted = (text: string): string => `LOWER(REPLACE(CONVERT(${text} USING utf8mb4), '\`', ''))`;
 const FLUSH = unquoted('w.PROCESSLIST_INFO');
-/** The server cuts off a long statement. */
+/**
+ * An SQL condition that the waiting FLUSH TABLES lists tables, but not the table of the lock `held`. It is
+ * false for a long statement, whose text the server truncates.
+ */
 const NAMES_OTHER_TABLES = `IFNULL(${FLUSH} RLIKE '^flush +tables? +[a-z0-9_]' AND LENGTH(w.PROCESSLIST_INFO) < 1000
   AND LOCATE(${unquoted('held.OBJECT_NAME')}, SUBSTRING(${FLUSH}, LENGTH('flush tables '))) = 0, FALSE)`;
 
 const select = (object: string): string =>
   `SELECT STRAIGHT_JOIN w.PROCESSLIST_ID AS waiter, h.PROCESSLIST_ID AS holder, h.PROCESSLIST_USER AS user,
     h.PROCESSLIST_COMMAND AS command, ${object} AS object`;
-/** The object of the metadata lock `held`, for a person. */
+/** An SQL expression that describes the object of the metadata lock `held` for messages. */
 export const LOCKED_OBJECT = `IF(held.OBJECT_SCHEMA IS NULL, 'the server',
   CONCAT(LOWER(held.OBJECT_TYPE), ' ', CONCAT_WS('.', held.OBJECT_SCHEMA, held.OBJECT_NAME)))`;
 
@@ -85,7 +102,7 @@ const QUERIES = {
   clone: `${select("'the data files, for a clone'")} FROM performance_schema.threads w
     JOIN performance_schema.threads h ON h.PROCESSLIST_COMMAND = 'clone'
     WHERE w.PROCESSLIST_ID IN (SELECT ID FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for clone%')`,
-  /** Since 8.0. */
+  /** Waits for InnoDB row locks. This query needs MySQL 8.0. */
   row: `${select("'rows'")} FROM performance_schema.data_lock_waits waits
     JOIN performance_schema.threads w ON w.THREAD_ID = waits.REQUESTING_THREAD_ID
     JOIN performance_schema.threads h ON h.THREAD_ID = waits.BLOCKING_THREAD_ID WHERE TRUE`,
@@ -93,7 +110,10 @@ const QUERIES = {
 
 export type LockKind = keyof typeof QUERIES;
 
-/** `waiters`: a condition on `w`, a row of performance_schema.threads. A pair of sessions may show more than once. */
+/**
+ * Returns the waits for locks of this kind that clients hold. `waiters` is an SQL condition on the waiting
+ * thread `w` in performance_schema.threads. A pair of sessions may appear more than once.
+ */
 export async function readLockWaits(
   rows: Rows,
   waiters: string,
@@ -111,7 +131,10 @@ export async function readLockWaits(
   }));
 }
 
-/** Lock tables are dear to read on a busy server, so the threads' states tell which ones are needed. */
+/**
+ * Returns the client locks for which replication appliers wait. The lock tables are expensive to read on a
+ * busy server, so only those that the threads' states point to are read.
+ */
 export async function readApplierBlockers(rows: Rows, showsRowLocks: boolean): Promise<LockWait[]> {
   const threads = await rows(
     `SELECT IF(PROCESSLIST_COMMAND = 'clone', 'clone', PROCESSLIST_STATE) AS state FROM performance_schema.threads w
@@ -128,6 +151,6 @@ function kindAwaitedIn(state: string): LockKind | undefined {
   if (/^Waiting for .* lock$/i.test(state)) return 'metadata';
   if (state === 'Waiting for table flush') return 'flush';
   if (state === 'clone') return 'clone';
-  // a wait for a row has no state of its own
+  // A wait for a row lock has no thread state of its own, so any thread that seems active may be in one.
   return /waiting/i.test(state) ? undefined : 'row';
 }

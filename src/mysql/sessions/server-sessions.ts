@@ -1,4 +1,7 @@
-/** The sessions of a real server, from performance_schema as 8.0 and later set it up by default. */
+/**
+ * Lists and kills the sessions that can hold up a switchover or a fence on a real server. It relies on the
+ * default setup of performance_schema in MySQL 8.0 and later.
+ */
 
 import type { Activity } from '../activity/activity.ts';
 import type { ServerSessions } from '../activity/ending.ts';
@@ -11,12 +14,17 @@ import { hasLockedTables, type LockWait, readApplierBlockers, readLockWaits } fr
 
 type InSession = <Value>(work: (rows: Rows) => Promise<Value>) => Promise<Value>;
 
-/** More would not fit into a report. The rest show once these have ended. */
+/**
+ * The maximum number of sessions to list, so that they fit into a member report. Further ones appear once
+ * these have ended.
+ */
 const MOST = 100;
-/** Seconds by which an applier may be behind. Under load it always is, a little. */
+/** The lag from which an applier counts as having a backlog. Under load it always lags a little. */
 const LAG = 2;
 
-/** Rows of performance_schema that belong to a thread. */
+/**
+ * A performance_schema table, its column with the thread id, and a condition that selects some of its rows.
+ */
 interface Source {
   readonly table: string;
   readonly thread: string;
@@ -28,13 +36,19 @@ const ofThread = (value: string, { table, thread, where }: Source): string =>
   `(SELECT ${value} FROM performance_schema.${table} e WHERE e.${thread} = t.THREAD_ID AND (${where}))`;
 const locks = (where: string): Source => ({ table: 'metadata_locks', thread: 'OWNER_THREAD_ID', where });
 
-/** Not the commands of a clone, or of a reader of the binary log: they last, and nothing waits for them. */
+/**
+ * Selects running SQL statements. Clone and binlog dump commands are left out, because they run for long and
+ * a planned change does not wait for them.
+ */
 const STATEMENTS: Source = {
   table: 'events_statements_current',
   thread: 'THREAD_ID',
   where: "END_EVENT_ID IS NULL AND (EVENT_NAME LIKE 'statement/s%' OR EVENT_NAME = 'statement/com/Execute')",
 };
-/** An XA transaction that was detached at its PREPARE still shows as active after its commit. */
+/**
+ * Selects open transactions without autocommit. A prepared XA transaction counts only while its thread has
+ * locks, because one that was detached at its PREPARE still shows as active after its commit.
+ */
 const TRANSACTIONS: Source = {
   table: 'events_transactions_current',
   thread: 'THREAD_ID',
@@ -45,31 +59,48 @@ const TRANSACTIONS: Source = {
 const DDL = "('alter', 'create', 'drop', 'rename', 'truncate', 'optimize', 'repair', 'import')";
 const ALSO_TEMPORARY =
   "('create_table', 'alter_table', 'drop_table', 'create_index', 'drop_index', 'truncate')";
-/** Work on a temporary table has the type of DDL, but takes no lock on the server as a whole. */
+/**
+ * An SQL condition that the thread's DDL is on a temporary table. Such DDL has the usual statement type, but
+ * takes no server-wide lock.
+ */
 const IS_TEMPORARY = `(${threadsIn(STATEMENTS, `SUBSTRING(EVENT_NAME, 15) IN ${ALSO_TEMPORARY}`)}
   AND NOT ${threadsIn(locks("OBJECT_TYPE IN ('GLOBAL', 'BACKUP LOCK') AND OWNER_THREAD_ID IS NOT NULL"))}
   AND EXISTS (SELECT 1 FROM performance_schema.setup_instruments WHERE NAME = 'wait/lock/metadata/sql/mdl' AND ENABLED = 'YES'))`;
-/** Only its locks give away DDL in a prepared statement or a routine. */
+/**
+ * An SQL condition that the thread runs DDL. In a prepared statement or a routine, only its locks reveal DDL.
+ */
 const IS_DDL = `(${threadsIn(STATEMENTS, `SUBSTRING_INDEX(SUBSTRING(EVENT_NAME, 15), '_', 1) IN ${DDL}`)} AND NOT ${IS_TEMPORARY}
   OR ${threadsIn(locks("OBJECT_TYPE = 'TABLE' AND LOCK_TYPE IN ('SHARED_UPGRADABLE', 'EXCLUSIVE')"))})`;
 const holds = (object: string, types: string): string =>
   threadsIn(locks(`LOCK_STATUS = 'GRANTED' AND OBJECT_TYPE = '${object}' AND LOCK_TYPE IN (${types})`));
-/** READ LOCAL, as mysqldump takes it, holds up writers but shows as the lock of any SELECT. */
+/**
+ * An SQL condition that the thread holds explicit table locks or the global read lock. READ LOCAL, as
+ * mysqldump takes it, needs its own test, because it blocks writers but has the lock type of any SELECT.
+ */
 const HAS_LOCKS = `(${holds('TABLE', "'SHARED_READ_ONLY', 'SHARED_NO_WRITE', 'SHARED_NO_READ_WRITE'")} OR ${holds('GLOBAL', "'SHARED'")}
   OR ${holds('TABLE', "'SHARED_READ'")} AND ${hasLockedTables('t')})`;
 const IS_OLD = `TIMER_WAIT >= ${SHORT}e12`;
 const AGE = 'MAX(TIMER_WAIT) / 1e12';
-/** A follower's transactions have the times of its source, and it has no writers that could wait. */
+/**
+ * An SQL expression for the lag of the applier worker `w` in seconds, for the group's own transactions only.
+ * A follower's transactions carry the times of its source, and a follower has no writers that lag could
+ * delay.
+ */
 const BEHIND = `IF(w.APPLYING_TRANSACTION LIKE CONCAT(@@global.group_replication_group_name, ':%'),
   UNIX_TIMESTAMP(NOW(6)) - NULLIF(UNIX_TIMESTAMP(w.APPLYING_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP), 0), NULL)`;
 
 /**
- * The `+ 0` keeps the server off the workers' index on THREAD_ID. While STOP REPLICA waits, that index reads
- * the freed sessions of the workers that have ended, and mysqld can crash (seen on 8.4.2).
+ * Joins replication workers with their threads. The `+ 0` keeps the server from using the workers' index on
+ * THREAD_ID. While STOP REPLICA waits, that index reads the freed sessions of workers that have ended, and
+ * mysqld can crash (seen on 8.4.2).
  */
 const IS_WORKER = 'w.THREAD_ID + 0 = t.THREAD_ID';
 
-/** Without a derived table: during an election the server refuses a query that names any table outside performance_schema (error 4094). */
+/**
+ * Returns the query for sessions with DDL, locks, long work or lag, and those that match `isBlocker`. It uses
+ * no derived table, because during an election the server refuses a query that names any table outside
+ * performance_schema (error 4094).
+ */
 const sessionsQuery = (
   isBlocker = 'FALSE',
 ): string => `SELECT t.PROCESSLIST_ID AS id, t.PROCESSLIST_USER AS user, t.PROCESSLIST_TIME AS unchanged, ${IS_OWN} AS own,
@@ -89,9 +120,11 @@ function kindOf(row: Row): Activity['kind'] | undefined {
   if (isSet(row.applies)) return Number(row.behind) >= LAG ? 'backlog' : undefined;
   if (isSet(row.locks)) return 'lock';
   if (Number(row.transaction_age) >= SHORT) return 'transaction';
-  // as after HANDLER OPEN or LOCK INSTANCE
+  // A blocker without a transaction or statement holds an explicit lock, as after HANDLER OPEN or LOCK
+  // INSTANCE.
   if (isSet(row.blocker) && row.transaction_age === null && row.statement_age === null) return 'lock';
-  // ours end by themselves, or are the planned change itself
+  // The operator's own statements count only if they block others. They end by themselves, or are the planned
+  // change itself.
   return Number(row.statement_age) >= SHORT && (!isSet(row.own) || isSet(row.blocker))
     ? 'statement'
     : undefined;
@@ -114,7 +147,10 @@ function activityOf(row: Row, waits: readonly LockWait[]): Activity | [] {
   };
 }
 
-/** For a client's DDL only metadata locks count: it gives up on a row lock by itself. */
+/**
+ * Returns the lock waits of the DDL sessions and lagging appliers among these sessions. For a client's DDL
+ * only metadata locks count, because its wait for a row lock times out by itself.
+ */
 async function waitsAmong(rows: Rows, sessions: readonly Row[]): Promise<LockWait[]> {
   const ids = sessions
     .filter(({ waits, ddl, applies }) => isSet(waits) && isSet(ddl) && !isSet(applies))
@@ -126,12 +162,16 @@ async function waitsAmong(rows: Rows, sessions: readonly Row[]): Promise<LockWai
   ];
 }
 
-/** A server that cannot tell, as 5.7, must not keep its primary from moving. */
+/**
+ * Returns the work that a planned change would wait for. The list is empty if the server refuses the query,
+ * as 5.7 does, so that the primary can still be moved.
+ */
 export async function readActivities(rows: Rows): Promise<Activity[]> {
   const read = (isBlocker?: string) => rows(sessionsQuery(isBlocker)).catch(noneIfRefused);
   const first = await read();
   const waits = await waitsAmong(rows, first);
-  // the sessions that queue behind DDL may have crowded its blocker out
+  // Read again with the blockers included, because the sessions queued behind DDL may have pushed its blocker
+  // past the row limit.
   const all =
     waits.length > 0 ? await read(`t.PROCESSLIST_ID IN (${waits.map(({ holder }) => holder)})`) : first;
   return all.flatMap((row) => activityOf(row, waits));

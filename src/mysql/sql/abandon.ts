@@ -1,4 +1,7 @@
-/** Ends on the server what a session has given up on. A closed socket alone does not stop a statement. */
+/**
+ * Kills a statement on the server after its session has timed out or was aborted. Closing the socket alone
+ * does not stop a statement.
+ */
 import { isQuote, tokensOf } from './lexer.ts';
 import { NEVER_WAIT_FOR_GROUP } from './preamble.ts';
 import type { Sql } from './queryable.ts';
@@ -7,18 +10,22 @@ import { quoteText } from './quote.ts';
 /** The connection attribute that holds a session's random tag. */
 export const TAG_ATTRIBUTE = 'mysql_operator_session';
 
-/** Patterns on tokens with single spaces between them, where each statement follows a semicolon. */
+/**
+ * The patterns of statements that must not be killed. They match upper-case tokens joined by single spaces,
+ * with a semicolon before each statement.
+ */
 const MUST_FINISH = [
-  // All but reads and locks. mysqld aborts when a commit that waits on a full volume is killed. The agent
-  // takes a killed START or STOP GROUP_REPLICATION as a request to restart the server
+  // Only reads and lock waits may be killed. mysqld aborts when a commit that waits on a full volume is
+  // killed, and the agent takes a killed START or STOP GROUP_REPLICATION as a request to restart the server.
   /; (?!(SELECT|WITH|SHOW|DO|SET|USE|LOCK|START TRANSACTION) )\w/,
-  // changes of a server's role or settings: a fence must still fall, and a series must reach its end
+  // Changes of a server's role or settings must finish too: a fence must still take effect, and a series of
+  // changes must not stop halfway.
   / GROUP_REPLICATION_\w+ \(/,
   /(; SET|,) GLOBAL /,
   /; SET @ @ GLOBAL /,
 ];
 
-/** True if any of the statements is meant to go on when nobody waits for it any more. */
+/** True if any of the statements must keep running after its caller has stopped waiting. */
 export function mustFinish(statements: string): boolean {
   const words = Array.from(tokensOf(statements), (token) => (isQuote(token.charAt(0)) ? '?' : token));
   const text = `; ${words.join(' ').toUpperCase()} `;
@@ -26,9 +33,10 @@ export function mustFinish(statements: string): boolean {
 }
 
 /**
- * Kills the session with this tag from another session of the same account, which needs no privilege. A
- * remembered id could be a stranger's after a restart, or when the address leads to another server by now.
- * `isLocal`: the pod's own account sees all sessions, and has another host at the administrative interface.
+ * Kills the session with this tag from another session of the same account, which needs no privilege. A saved
+ * connection id could belong to another client after a restart, or if the address now leads to another
+ * server. With `isLocal`, all sessions are searched, because the pod's own account has a different host at
+ * the administrative interface.
  */
 export async function killTagged(sql: Sql, tag: string, isLocal = false): Promise<void> {
   await sql.results(NEVER_WAIT_FOR_GROUP).catch(() => undefined);

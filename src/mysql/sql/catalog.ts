@@ -1,4 +1,4 @@
-/** The tables of a server, and what a checksum, a copy or an export needs to know of each. */
+/** Reads a server's tables, columns and keys from information_schema, for checksums, copies and exports. */
 import { groupBy } from '../../util/group-by.ts';
 import { QUERY_TIMEOUT, type Queryable } from './queryable.ts';
 import { quoteBytes, quoteName, quoteText, shownName } from './quote.ts';
@@ -10,9 +10,9 @@ export interface TableName {
 
 export interface Column {
   readonly name: string;
-  /** As in DATA_TYPE: `int`, `varchar`. */
+  /** The column's DATA_TYPE, such as `int` or `varchar`. */
   readonly type: string;
-  /** The full type, without what differs between versions. */
+  /** The full COLUMN_TYPE without integer display widths, which differ between MySQL versions. */
   readonly definition: string;
   readonly charset: string | undefined;
   readonly collation: string | undefined;
@@ -22,31 +22,34 @@ export interface Column {
 
 export const isFloat = (type: string): boolean => type === 'float' || type === 'double';
 
-/** An expression for a FLOAT with all its digits: the server prints only six, unless it is made a double. */
+/** Returns SQL that converts a FLOAT to a DOUBLE, because the server prints only six digits of a FLOAT. */
 export const exactFloat = (expression: string): string => `${expression} * 1e0`;
 
 export interface Table extends TableName {
   readonly engine: string;
   readonly columns: readonly Column[];
-  /** The index by which it is cut into ranges, with those of its first columns that can be bounds. Undefined: it is read at once. */
+  /**
+   * The unique index by which the table is split into ranges, with its leading columns that can serve as
+   * bounds. If undefined, the table is read in one piece.
+   */
   readonly key: { readonly index: string; readonly columns: readonly Column[] } | undefined;
-  /** Estimates of the server, which may be a day old. */
+  /** The server's estimate of the row count. Like `bytes`, it may be a day old. */
   readonly rows: number;
   readonly bytes: number;
 }
 
-/** MySQL's own. */
+/** The schemas that MySQL itself creates. */
 export const SERVER_SCHEMAS: readonly string[] = ['mysql', 'sys', 'information_schema', 'performance_schema'];
 
-/** Servers with the same data may differ in these. */
+/** The schemas of MySQL and of the operator. They may differ between servers that have the same user data. */
 export const SYSTEM_SCHEMAS: readonly string[] = [...SERVER_SCHEMAS, 'mysql_operator'];
 
 export interface Selection {
-  /** Only this one. */
+  /** If set, only the tables of this schema are listed. */
   readonly schema?: string | undefined;
-  /** In addition to the system schemas. */
+  /** The schemas to leave out in addition to the system schemas. */
   readonly excludedSchemas?: readonly string[] | undefined;
-  /** Instead of SYSTEM_SCHEMAS. */
+  /** The system schemas to leave out. The default is `SYSTEM_SCHEMAS`. */
   readonly systemSchemas?: readonly string[] | undefined;
 }
 
@@ -69,10 +72,13 @@ export async function listTables(
 const COLUMN_FIELDS = 'COLUMN_NAME, DATA_TYPE, COLUMN_TYPE, CHARACTER_SET_NAME, COLLATION_NAME, EXTRA';
 const withoutNulls = (fields: string): string[] => fields.split(', ').map((field) => `IFNULL(${field}, '')`);
 
-/** A name in ASCII, so that it does not matter how the session encodes a statement. */
+/** Returns a name as an SQL expression in pure ASCII, so that the session's character set does not matter. */
 const asciiName = (name: string): string => `CONVERT(${quoteBytes(name)} USING utf8mb3)`;
 
-/** The columns of many tables in one query. No `schema`: all but the system schemas. No `names`: all tables. */
+/**
+ * Reads the columns of many tables in one query. Without `schema` it covers all but the system schemas, and
+ * with empty `names` all tables.
+ */
 export async function listColumns(
   db: Queryable,
   schema: string | undefined,
@@ -93,11 +99,14 @@ export async function listColumns(
   }));
 }
 
-/** Undefined: there is no such table. */
+/** Reads one table's description, or returns undefined if the table does not exist. */
 export const describeTable = async (db: Queryable, { schema, name }: TableName): Promise<Table | undefined> =>
   (await describeTables(db, schema, [name]))[0];
 
-/** Those of `names` that exist. Only a single name may be in another letter case than the server has it. */
+/**
+ * Reads the descriptions of the named tables that exist. If there are several names, their letter case must
+ * match the server's.
+ */
 export async function describeTables(
   db: Queryable,
   schema: string,
@@ -129,14 +138,16 @@ export async function describeTables(
 
 type Fields = readonly (string | null)[];
 
-/** Servers before 8.0.30 call it utf8. */
+/**
+ * Replaces utf8, as servers before 8.0.30 call it, with utf8mb3 in the name of a character set or collation.
+ */
 const withMb3 = (name: string | null | undefined): string | undefined =>
   name?.replace(/^utf8(?=_|$)/, 'utf8mb3') || undefined;
 
 const columnOf = ([name, type, definition, charset, collation, extra]: Fields): Column => ({
   name: name ?? '',
   type: type ?? '',
-  // a table that was upgraded in place keeps the display width, and a copy of it does not
+  // Remove the display width, which a table keeps when it is upgraded in place but loses when it is copied.
   definition: (definition ?? '').replace(/^(\w*int|year)\(\d+\)/, '$1'),
   charset: withMb3(charset),
   collation: withMb3(collation),
@@ -148,7 +159,10 @@ const columnOf = ([name, type, definition, charset, collation, extra]: Fields): 
   ...(extra?.includes('INVISIBLE') && { isInvisible: true }),
 });
 
-/** An index sorts ENUM and SET by their number, and a comparison by their text. With tis620_thai_ci, a range of an index misses rows. */
+/**
+ * True if range conditions on the column are unreliable. An index sorts ENUM and SET by number, but `<`
+ * compares them as text. With tis620_thai_ci, an index range misses rows.
+ */
 const isUnfitAsBound = ({ type, collation }: Column): boolean =>
   type === 'enum' || type === 'set' || collation === 'tis620_thai_ci';
 
@@ -166,6 +180,9 @@ function keyOf(parts: readonly Fields[], columns: readonly Column[]): Table['key
   return undefined;
 }
 
-/** Equal for two tables whose rows can be compared. Indexes, defaults and options do not count. */
+/**
+ * Returns a string that is equal for two tables whose rows can be compared. It covers the columns' names,
+ * types and collations, but not indexes, defaults or options.
+ */
 export const layoutOf = ({ columns }: Table): string =>
   JSON.stringify(columns.map(({ name, definition, collation }) => [name, definition, collation]));

@@ -1,4 +1,4 @@
-/** Who gets the password. */
+/** Tests that the password is sent only to a server with a trusted certificate. */
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { describe, test } from 'node:test';

@@ -1,3 +1,5 @@
+/** Opens TLS sessions to members and poolers, with pinned certificates and a limit on the size of replies. */
+
 import { OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
 import { adminPortOf } from '../../api/names.ts';
 import type { Access, Member } from '../members.ts';
@@ -10,17 +12,20 @@ export interface Target {
   readonly port: number;
   readonly user: string;
   readonly password: string;
-  /** SHA-256 of the certificates that it may show. Undefined: any, as its server can show only one that it has made itself. */
+  /**
+   * The SHA-256 fingerprints of the trusted certificates. Undefined accepts any, for a server that can
+   * present only a certificate that it has generated itself.
+   */
   readonly certificates: readonly string[] | undefined;
-  /** Milliseconds for the connection alone. */
+  /** The timeout for connecting and logging in, in milliseconds. */
   readonly connectTimeout: number;
-  /** Bytes of all replies together, where the default is too few. */
+  /** The maximum total size of the session's replies in bytes, if the default is too small. */
   readonly replyLimit?: number;
-  /** It has no administrative interface. */
+  /** True if the target is a pooler, which has no administrative interface to fall back to. */
   readonly isPooler?: boolean;
 }
 
-/** How a member is reached, and what it has to show. */
+/** Returns a member's name and address, and the certificates to accept from it. */
 export const placeOf = (
   { name, address: host, skipCertificateCheck }: Member,
   { certificates }: Access,
@@ -31,18 +36,23 @@ export const placeOf = (
 });
 
 /**
- * Node would judge names and dates. An expired certificate proves as much as before, and must not cost the operator its members. Connections that
- * share this object share one TLS context.
+ * The TLS options. Node's check of names and dates is off, because certificates are pinned by fingerprint,
+ * and an expired one must not lock the operator out of its members. Connections that share this object share
+ * one TLS context.
  */
 const SSL = { rejectUnauthorized: false, minVersion: 'TLSv1.2' };
 
 /**
- * The author of a Mysql chooses its image, and the functions serve all namespaces. A member's report has a few
- * thousand bytes.
+ * The default limit on the total size of a session's replies. Servers are untrusted, because the author of a
+ * Mysql chooses its image, while the operator serves all namespaces. A member report takes a few thousand
+ * bytes.
  */
 const REPLY_LIMIT_BYTES = 512 * 1024;
 
-/** Statements have no timeout but their own: `signal` limits the session. */
+/**
+ * Returns the session options for a target. Statements get no default timeout, so `signal` must limit the
+ * session.
+ */
 export const sessionOptionsOf = (
   { name: _, isPooler, ...target }: Target,
   signal?: AbortSignal,

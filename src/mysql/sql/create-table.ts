@@ -1,11 +1,17 @@
-/** The parts of what SHOW CREATE TABLE prints: a line for each column, key and constraint, and then one with the options. */
+/**
+ * Parses the output of SHOW CREATE TABLE, which has a line for each column, key and constraint, and then one
+ * with the table options.
+ */
 
 import { QUOTED_NAME as NAME, QUOTED_TEXT } from './lexer.ts';
 
-/** A definition may mix character sets, so a copy of it has one character for each byte. */
+/**
+ * A string with one character for each byte. A table definition cannot be decoded, because it may mix
+ * character sets.
+ */
 type Bytes = string;
 
-/** A name or a text may hold a line break. */
+/** Matches one line of a table definition. Line breaks in quoted names and strings do not end the line. */
 const LINE = new RegExp(String.raw`(?:${NAME}|${QUOTED_TEXT}|[^\n])+`, 'gs');
 const KEY = new RegExp(`^(UNIQUE |SPATIAL )?KEY (${NAME})`);
 const FULL_TEXT_KEY = new RegExp(`^FULLTEXT KEY (${NAME})`);
@@ -13,7 +19,10 @@ const FOREIGN_KEY = new RegExp(`^CONSTRAINT (${NAME}) FOREIGN KEY`);
 const FLOAT_WITH_DEFAULT = new RegExp(`^(${NAME}) float[\\w ]* DEFAULT '(?!0')`);
 const UNNAMED_DEFAULT = new RegExp(String.raw`^(${NAME}) (?:enum|set)\(.*\?.*\).* DEFAULT 0x`, 's');
 const TIMESTAMP_COLUMN = new RegExp(`^(${NAME}) timestamp\\b`);
-/** What depends on the time zone, div_precision_increment, default_week_format, block_encryption_mode or lc_time_names. */
+/**
+ * Matches the functions and operators whose result depends on the time zone, div_precision_increment,
+ * default_week_format, block_encryption_mode or lc_time_names.
+ */
 const BY_SETTINGS = /unix_?time|convert_tz| \/ |week\(|aes_..crypt|(?:day|month)name\(|date_format/;
 const ENGINE = / ENGINE=(\w+)/;
 const COUNTER = /^(\).*? ENGINE=\w+) AUTO_INCREMENT=(\d+)/s;
@@ -32,13 +41,16 @@ export const withoutCounter = (statement: Bytes): Bytes =>
     .map((line) => line.replace(COUNTER, '$1'))
     .join('\n');
 
-/** The quoted name of its general tablespace. */
+/** Returns the quoted name of the table's general tablespace, if it is in one. */
 export const tablespaceOf = (statement: Bytes): Bytes | undefined =>
   TABLESPACE.exec(optionsOf(statement))?.[1];
 
 export const engineOf = (statement: Bytes): string | undefined => ENGINE.exec(optionsOf(statement))?.[1];
 
-/** Whether the value of a stored generated column may depend on a setting of its writer, also by way of a virtual one. */
+/**
+ * True if a stored generated column may depend on the writing session's settings, directly or through a
+ * virtual column.
+ */
 export function storesBySettings(statement: Bytes): boolean {
   const items = itemsOf(statement);
   const generated = items.filter((item) => item.includes(' GENERATED ALWAYS AS ('));
@@ -50,21 +62,27 @@ export function storesBySettings(statement: Bytes): boolean {
 
 export const hasFullText = (statement: Bytes): boolean => fullTextKeysOf(statement).length > 0;
 
-/** Their quoted names. */
+/** Returns the quoted names of the FLOAT columns that have a default other than 0. */
 export const floatsWithDefault = (statement: Bytes): Bytes[] =>
   itemsOf(statement).flatMap((item) => FLOAT_WITH_DEFAULT.exec(item)?.[1] ?? []);
 
-/** The quoted names of ENUM and SET columns whose default is printed in hexadecimal, while the member itself is printed as `?`. */
+/**
+ * Returns the quoted names of the ENUM and SET columns whose default is printed in hexadecimal, while the
+ * same value is printed as `?` in the list of allowed values.
+ */
 export const withUnnamedDefault = (statement: Bytes): Bytes[] =>
   itemsOf(statement).flatMap((item) => UNNAMED_DEFAULT.exec(item)?.[1] ?? []);
 
 export interface Item {
-  /** Quoted. */
+  /** The name of the key or constraint, in backquotes. */
   readonly name: Bytes;
   readonly definition: Bytes;
 }
 
-/** Neither the primary key nor full-text ones, the first of which rebuilds its table. */
+/**
+ * Returns the table's secondary indexes. Full-text indexes are left out, because adding the first one
+ * rebuilds the table.
+ */
 export const keysOf = (statement: Bytes): (Item & { readonly isUnique: boolean })[] =>
   itemsOf(statement).flatMap((definition) => {
     const [, kind, name] = KEY.exec(definition) ?? [];

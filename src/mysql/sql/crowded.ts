@@ -1,18 +1,24 @@
-/** How our own accounts log in to a member that has no free connection. */
+/** Lets the operator's accounts log in to a member that has reached max_connections. */
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DriverOptions } from './driver.ts';
 import { isCrowded } from './failure.ts';
 
-/** What differs in a login at the administrative interface. */
+/** The connection options that are overridden for a login at the administrative interface. */
 export interface AdminLogin extends Pick<DriverOptions, 'password' | 'ssl' | 'localAddress'> {
   readonly host: string;
   readonly port: number;
 }
 
-/** A firewall may drop the packets. The member must then count as crowded, not as silent, within a report's second. */
+/**
+ * The TCP connect timeout for the administrative port, whose packets a firewall may drop. It is well below a
+ * member report's one second, so that the member is reported as out of connections rather than unresponsive.
+ */
 const CONNECT_TIMEOUT_MS = 250;
-/** The server keeps one connection for administrators, but each client holds it until its login is refused. */
+/**
+ * The number of attempts to get the one connection that MySQL reserves for administrators. Any client
+ * occupies that connection until its login is refused.
+ */
 const SPARE_TRIES = 5;
 const SPARE_PAUSE_MS = 20;
 
@@ -25,12 +31,16 @@ function dial({ host, port, localAddress }: AdminLogin): Socket {
     ...(localAddress && { localAddress }),
   });
   const expire = () => socket.connecting && socket.destroy(new Error(`port ${port} does not answer`));
-  // from the end of the DNS lookup, and after Node has polled its sockets
+  // The timer starts after the DNS lookup, and setImmediate lets Node poll its sockets before the timeout
+  // fires.
   socket.once('connectionAttempt', () => setTimeout(() => setImmediate(expire), CONNECT_TIMEOUT_MS).unref());
   return socket;
 }
 
-/** After error 1040: the administrative interface, or else the spare connection, whose error is the one thrown. */
+/**
+ * Logs in after error 1040 (too many connections). It tries the administrative interface, and then the
+ * connection that MySQL reserves for administrators. If both fail, it throws the error of the latter.
+ */
 export async function logInCrowded<Session>(
   admin: AdminLogin | undefined,
   logIn: (changes: DriverOptions) => Promise<Session>,

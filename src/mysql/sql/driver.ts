@@ -1,4 +1,4 @@
-/** The only file that loads mysql2, connects with it, and touches the fields that its types do not tell. */
+/** Wraps mysql2. This is the only file that loads it, connects with it and uses its private fields. */
 import type { Socket } from 'node:net';
 import tls, { TLSSocket } from 'node:tls';
 import type { Connection, ConnectionOptions, QueryOptions, TypeCastField } from 'mysql2';
@@ -6,17 +6,22 @@ import { Unproven } from './failure.ts';
 import { TLS_GROUPS } from './tls-groups.ts';
 
 export interface DriverOptions extends Omit<ConnectionOptions, 'connectTimeout' | 'typeCast'> {
-  /** SHA-256 of the certificates that the server may show. It gets the password only after it has. */
+  /**
+   * The SHA-256 fingerprints of the trusted certificates. The password is sent only after the server has
+   * presented one of them.
+   */
   readonly certificates?: readonly string[] | undefined;
-  /** Bytes that the server may send over the whole connection, the handshake included. */
+  /**
+   * The maximum number of bytes that the server may send over the whole connection, including the handshake.
+   */
   readonly replyLimit?: number;
-  /** That limit is for each statement, as the session is a long one. */
+  /** True to apply `replyLimit` to each statement separately, for a long-lived session. */
   readonly isLimitPerStatement?: boolean;
 }
 
 /**
- * Options with which each character of a statement is sent as one byte, whatever character set the server is
- * told. So a statement can be in any of them, although the bundles have no tables of encodings.
+ * Driver options that send each character of a statement as one byte, whatever the session's character set
+ * is. A statement can so be in any character set, although the bundled programs have no encoding tables.
  */
 export const AS_BYTES = { charset: 'binary', flags: ['-LOCAL_FILES', '-SESSION_TRACK'] };
 
@@ -25,16 +30,16 @@ export interface PacketSink {
 }
 
 export interface Statement extends Pick<QueryOptions, 'sql' | 'rowsAsArray' | 'infileStreamFactory'> {
-  /** Each character of `sql` is one byte. No other statement may be under way. */
+  /** True to send each character of `sql` as one byte. No other statement may be in progress. */
   readonly sendsBytes?: boolean;
-  /** Each byte of a value becomes one character. */
+  /** True to return each byte of a value as one character, instead of decoding UTF-8. */
   readonly returnsBytes?: boolean;
-  /** Makes a sink that gets the reply before mysql2's parser. No other statement may be under way. */
+  /** Wraps mysql2's packet parser, to see the raw reply first. No other statement may be in progress. */
   readonly intercept?: (parser: PacketSink) => PacketSink;
 }
 
 export interface Reply<Row> {
-  /** The rows of each statement that returns any kind of table. */
+  /** The rows of each statement that returned a result set. */
   readonly tables: Row[][];
   readonly hasWarnings: boolean;
 }
@@ -51,31 +56,37 @@ interface PrivateFields {
   startTLS(done: (error?: Error) => void): void;
 }
 
-/** What each packet or value counts against a reply limit: also an empty one takes memory. */
+/**
+ * The size that each packet or value is assumed to have for the reply limit, since even an empty one takes
+ * memory.
+ */
 const ITEM_BYTES = 32;
 const BINARY_CHARSET = 63;
 
 const DEFAULTS: ConnectionOptions = {
   charset: 'utf8mb4_general_ci',
   multipleStatements: true,
-  // a server must not read our files
+  // Disable LOAD DATA LOCAL, so that a server cannot read our files.
   flags: ['-LOCAL_FILES'],
-  // the session has its own timer
+  // Session enforces the connect timeout itself.
   connectTimeout: 0,
-  // or mysql2 compiles and keeps a parser for each set of column names
+  // Otherwise mysql2 compiles and caches a parser for each set of column names.
   disableEval: true,
-  // We prepare none. Their cache is allocated with each connection: half a megabyte by default
+  // We prepare no statements, and their cache takes half a megabyte for each connection by default.
   maxPreparedStatements: 1,
-  // or it captures a stack for each query
+  // Otherwise mysql2 captures a stack trace for each query.
   trace: false,
 };
 
 export type Mysql2 = Pick<typeof import('mysql2'), 'createConnection'>;
 
-/** On demand: a reconcile without members does not need mysql2, and every millisecond counts in a cold start. */
+/**
+ * Loads mysql2 on demand. A reconcile without members does not need it, and every millisecond counts in a
+ * cold start.
+ */
 export const loadDriver = (): Promise<Mysql2> => import('mysql2');
 
-/** One connection. It has no timeouts: see Session. */
+/** One mysql2 connection. It has no timeouts, which `Session` adds. */
 export class Driver {
   readonly #connection: Connection;
   readonly #fields: PrivateFields;
@@ -88,8 +99,9 @@ export class Driver {
     this.#fields = this.#connection as unknown as PrivateFields;
     this.#connection.on('error', onError).once('connect', () => {
       this.#isLoggedIn = true;
-      // mysql2 decodes OK packets in the server's default character set, not in the session's. It throws at
-      // one without a table, and the bundles have none (src/tools/build/substitutes/iconv-tables.cjs)
+      // mysql2 decodes OK packets in the server's default character set, not in the session's. It throws if
+      // it lacks the encoding table, and the bundles have none
+      // (src/tools/build/substitutes/iconv-tables.cjs).
       this.#fields.serverEncoding = 'utf8';
     });
     if (replyLimit) this.#countItem = limitReplies(this.#fields, replyLimit, isLimitPerStatement);
@@ -98,7 +110,7 @@ export class Driver {
     if (certificates) demandProof(this.#fields, certificates);
   }
 
-  /** The encrypted socket, once TLS has started. */
+  /** The connection's socket, which is the TLS socket once TLS has started. */
   get socket(): Socket {
     return this.#fields.stream;
   }
@@ -111,7 +123,7 @@ export class Driver {
     this.#connection.connect((error) => done(error));
   }
 
-  /** Values come as the server prints them. */
+  /** Sends a statement. Values are returned as the server's text, without conversion to other types. */
   send<Row>({ sendsBytes, returnsBytes, intercept, ...query }: Statement, done: Done<Reply<Row>>): void {
     const { config, packetParser } = this.#fields;
     const { charsetNumber } = config;
@@ -120,12 +132,13 @@ export class Driver {
       return field.buffer()?.toString(returnsBytes ? 'latin1' : 'utf8') ?? null;
     };
     if (intercept) this.#fields.packetParser = intercept(packetParser);
-    // an idle connection encodes the statement at once
+    // An idle connection encodes the statement synchronously, so the character set can be restored right
+    // after the call.
     if (sendsBytes) config.charsetNumber = BINARY_CHARSET;
     this.#connection.query({ ...query, typeCast }, (error, result, columns) => {
       if (intercept) this.#fields.packetParser = packetParser;
       if (error) return done(error);
-      // mysql2 nests the results only when there are several
+      // mysql2 nests the results only when there are several.
       const isOne = !columns?.some((column) => column === undefined || Array.isArray(column));
       const tables = ((isOne ? [result] : result) as unknown[]).filter(Array.isArray);
       done(null, { tables, hasWarnings: 'warningStatus' in result && result.warningStatus > 0 });
@@ -133,12 +146,15 @@ export class Driver {
     config.charsetNumber = charsetNumber;
   }
 
-  /** Without a goodbye, the server counts and logs an aborted connection. */
+  /** Sends COM_QUIT. Without it, the server counts and logs an aborted connection. */
   sayGoodbye(): void {
     if (this.socket.writable) this.#connection.end(() => undefined);
   }
 
-  /** mysql2 would close only its own half, and a server that hangs never closes the other. */
+  /**
+   * Closes the socket completely. mysql2 would only half-close it, and a hung server never closes the other
+   * half.
+   */
   disconnect(): void {
     const { socket } = this;
     if (!this.#isLoggedIn) return void socket.destroy();
@@ -147,7 +163,10 @@ export class Driver {
   }
 }
 
-/** Fails the connection beyond `limit` bytes of replies. Returns the function that counts a value. */
+/**
+ * Makes the connection fail once its replies exceed `limit` bytes. Returns a function to call for each
+ * received value, because their number is limited too.
+ */
 function limitReplies(fields: PrivateFields, limit: number, isPerStatement: boolean): () => void {
   const { packetParser, handlePacket, addCommand } = fields;
   const mostItems = limit / ITEM_BYTES;
@@ -179,7 +198,10 @@ function limitReplies(fields: PrivateFields, limit: number, isPerStatement: bool
   return countItem;
 }
 
-/** mysql2 would keep TLS sessions beside a shared context. In a resumed one, a server shows no certificate. */
+/**
+ * Disables TLS session resumption, which mysql2 would use with a shared context. In a resumed session the
+ * server presents no certificate to check.
+ */
 function neverResume(fields: PrivateFields): void {
   const start = fields.startTLS;
   if (typeof start !== 'function') throw new Error('this version of mysql2 starts TLS elsewhere');
@@ -189,7 +211,10 @@ function neverResume(fields: PrivateFields): void {
   };
 }
 
-/** mysql2 has no option for them. Node's default is changed only while it makes the context, so that HTTPS keeps its own. */
+/**
+ * Makes the connection offer the key exchange groups of `TLS_GROUPS`, for which mysql2 has no option. Node's
+ * default is changed only while the TLS context is created, so that HTTPS is not affected.
+ */
 function offerOwnGroups(fields: PrivateFields): void {
   const start = fields.startTLS;
   fields.startTLS = (done) => {
@@ -203,7 +228,10 @@ function offerOwnGroups(fields: PrivateFields): void {
   };
 }
 
-/** mysql2 goes on with the password only when TLS has started without an error. */
+/**
+ * Fails the start of TLS unless the server presents one of these certificates. mysql2 then never sends the
+ * password.
+ */
 function demandProof(fields: PrivateFields, certificates: readonly string[]): void {
   const start = fields.startTLS;
   fields.startTLS = (done) =>

@@ -1,11 +1,14 @@
-/** What a failed call to a member means: whether the reconcile should try again, and in words for a person. */
+/** Classifies the errors of calls to a member as retryable or permanent, and describes them for messages. */
 
 import { Disconnected, type Failure, Permanent, Retryable } from '../../errors.ts';
 import { messageOf } from '../../util/message-of.ts';
 import { shorten } from '../../util/shorten.ts';
 import type { MemberSilence } from '../members.ts';
 
-/** Whoever answers may be a member that does not have the certificate yet, or a stranger. */
+/**
+ * Thrown when a server presents an unknown certificate. It may be a member that does not have the current
+ * certificate yet, or an impostor.
+ */
 export class Unproven extends Error {
   override readonly name = 'Unproven';
   constructor() {
@@ -14,23 +17,29 @@ export class Unproven extends Error {
 }
 
 /**
- * Errors of the server that stay when we try again (MySQL manual, server error reference): syntax, access denied, unknown variable, wrong
- * value, a password for replication of more than 32 characters.
+ * The server errors that a retry cannot fix (MySQL manual, server error reference): bad syntax, denied
+ * access, an unknown variable, a wrong value, and a replication password of more than 32 characters.
  */
 const PERMANENT: ReadonlySet<number> = new Set([1064, 1142, 1193, 1227, 1231, 3056]);
 
-/** The server's own error number. Undefined when the connection failed, not the server. */
+/**
+ * Returns the MySQL error number, or undefined if the error is not from the server, as with a lost
+ * connection.
+ */
 export const serverError = (error: unknown): number | undefined =>
-  // error numbers of the operating system are negative
+  // The operating system's error numbers are negative.
   error instanceof Error && 'errno' in error && Number(error.errno) > 0 ? Number(error.errno) : undefined;
 
-/** Handles the error of a query whose rows are optional. A refusal gives no rows, and a lost connection throws. */
+/**
+ * An error handler for a query whose rows are optional. It returns no rows for a server error, and rethrows
+ * others, such as a lost connection.
+ */
 export const noneIfRefused = (error: unknown): [] => {
   if (serverError(error) === undefined) throw error;
   return [];
 };
 
-/** Characters of an error. MySQL's own have at most 512. */
+/** The length to which error messages are truncated. MySQL's own have at most 512 characters. */
 const MOST_ERROR_CHARS = 1_000;
 
 export function toFailure(member: string, error: unknown): Failure {
@@ -41,10 +50,10 @@ export function toFailure(member: string, error: unknown): Failure {
   return new (PERMANENT.has(code) ? Permanent : Retryable)(text, { cause: error, code });
 }
 
-/** ER_CON_COUNT_ERROR. */
+/** True for "Too many connections" (ER_CON_COUNT_ERROR). */
 export const isCrowded = (error: unknown): boolean => serverError(error) === 1040;
 
-/** ER_LOCK_WAIT_TIMEOUT. */
+/** True for ER_LOCK_WAIT_TIMEOUT. */
 export const isLockTimeout = (error: unknown): boolean => serverError(error) === 1205;
 
 /** The name that Node or the driver has for an error, such as ECONNREFUSED. */
@@ -53,12 +62,13 @@ export function codeOf(error: unknown): string | undefined {
   return origin instanceof Error && 'code' in origin ? String(origin.code) : undefined;
 }
 
-/** The report about a member that gave none. */
+/** Builds the report for a member that could not be queried because of this error. */
 export function silenceOf(name: string, error: unknown): MemberSilence {
-  // A server that waits for a lock has let us in, and is only slow.
+  // A lock timeout means that the login succeeded, so the server is only slow.
   if (isLockTimeout(error))
     return { answered: false, name, why: whySilent(error), lockedOut: false, slow: true };
-  // A server that answers with an error (wrong password, too many connections) is running. So may be one that does not prove who it is
+  // A server that returns an error, such as a wrong password or too many connections, is running. One with an
+  // unknown certificate may be running too.
   const lockedOut = serverError(error) !== undefined || error instanceof Unproven;
   const crowded = isCrowded(error);
   if (codeOf(error) === 'ECONNREFUSED')

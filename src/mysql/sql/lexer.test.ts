@@ -6,7 +6,7 @@ import { endOfQuoted, QUOTED_NAME, QUOTED_TEXT, tokensOf, unquoted } from './lex
 import { quoteName, quoteText } from './quote.ts';
 
 const HARD = '\'"`;\n-- /* # \\';
-/** Each is one token. */
+/** Quoted texts, each of which must be read as a single token. */
 const CASES: readonly (readonly [quoted: string, backslashEscapes: boolean])[] = [
   ["''", true],
   ["'a'';'''", true],

@@ -1,6 +1,7 @@
 /**
- * Where quotes and comments begin and end in MySQL's SQL. `backslashEscapes` is false under the sql_mode
- * NO_BACKSLASH_ESCAPES. Patterns are sources of regular expressions, without groups that capture.
+ * Finds quotes, comments and tokens in MySQL's SQL. `backslashEscapes` is false under the sql_mode
+ * NO_BACKSLASH_ESCAPES. The patterns are the source text of regular expressions, and have no capturing
+ * groups.
  */
 
 export const isQuote = (char: string): boolean => char === "'" || char === '"' || char === '`';
@@ -23,12 +24,15 @@ export const QUOTED_NAME = '`(?:[^`]|``)*`';
 /** A pattern for the start of a comment that ends with its line. */
 export const LINE_COMMENT = String.raw`(?:#|--(?=[ \t-\r]))`;
 
-/** A pattern for the start of a block comment. The server runs `/*!` and `/*+`, except for MariaDB's versions. */
+/**
+ * A pattern for the start of a block comment that the server ignores. It does not ignore `/*+` or `/*!`,
+ * unless the latter has one of MariaDB's version numbers.
+ */
 export const PLAIN_COMMENT = String.raw`/\*(?:(?![!+])|!(?:999999|1\d{5}))`;
 
 /**
- * The index after the closing `quote`, or -1 if `text` ends first. `from` is inside the quotes. Unlike a
- * pattern, it can go on in the next line, and takes no memory for a long string.
+ * Returns the index after the closing `quote`, or -1 if `text` ends first. `from` is inside the quotes.
+ * Unlike a regular expression, this scan can resume on the next line, and takes no memory for a long string.
  */
 export function endOfQuoted(text: string, from: number, quote: string, backslashEscapes: boolean): number {
   const escapes = hasEscapes(quote, backslashEscapes);
@@ -46,13 +50,19 @@ function isEscaped(text: string, from: number, at: number): boolean {
   return (at - first) % 2 === 1;
 }
 
-/** What is in `/*!` counts as run: a binary log has a comment for a later version as a plain one. */
+/**
+ * The pattern for what the tokenizer skips: comments, and the delimiters of `/*!` comments. The content of
+ * the latter counts as executed, because the binary log turns those for later versions into plain comments.
+ */
 const SKIPPED = String.raw`/\*!\d*|/\*[^]*?(?:\*/|$)|${LINE_COMMENT}[^\n]*|\*/(?!\*)`;
 const tokenPattern = (backslashEscapes: boolean): RegExp =>
   new RegExp(String.raw`${SKIPPED}|(${quotedPattern(backslashEscapes)}|[\w$\x80-\uffff]+|\S)`, 'g');
 const [WITH_ESCAPES, WITHOUT_ESCAPES] = [tokenPattern(true), tokenPattern(false)];
 
-/** The words, names, strings and signs of a text, without its comments. Quoted ones keep their quotes. */
+/**
+ * Yields the words, names, strings and punctuation of SQL text, without comments. Quoted tokens keep their
+ * quotes.
+ */
 export function* tokensOf(text: string, backslashEscapes = true): Generator<string, undefined> {
   for (const [, token] of text.matchAll(backslashEscapes ? WITH_ESCAPES : WITHOUT_ESCAPES))
     if (token) yield token;

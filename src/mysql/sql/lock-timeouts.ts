@@ -8,26 +8,41 @@ export const LOCK_TIMEOUT_SECONDS = 1;
 
 const UNLIMITED_SECONDS = 31_536_000;
 
-/** All work that waits longer for a metadata lock, in seconds. test/repo/sql-layer.test.ts allows no other. */
+/**
+ * The metadata lock timeouts, in seconds, of the operations that wait longer than the default.
+ * test/repo/sql-layer.test.ts ensures that no other file sets such a timeout.
+ */
 const LONGER_TIMEOUTS = {
   /**
-   * Making a primary read-only. Writers wait behind this, but they are about to be refused. A statement in
-   * its way is ended after one second, and needs time to roll back.
+   * The timeout for making a primary read-only. Writers wait meanwhile, but they are about to be refused
+   * anyway. A blocking statement is killed after one second, and needs time to roll back.
    */
   fencePrimary: 2,
-  /** Locking all tables for a snapshot, which a busy server must get too. locks/deadline.ts ends it sooner. */
+  /**
+   * The timeout for each table when all are locked for a snapshot, which must succeed on a busy server too.
+   * locks/deadline.ts limits the total wait to less.
+   */
   lockTables: 2,
-  /** Bootstrapping or joining a group. No Service leads to the member yet, and a failure delays its return. */
+  /**
+   * The timeout for a bootstrap or join. No Service routes to the member yet, and a failure delays its
+   * return.
+   */
   startMember: 5,
-  /** Reading tables for a comparison or a copy. A waiting read blocks nobody, and a failure wastes the scan. */
+  /**
+   * The timeout for reading tables in a comparison or a copy. A waiting read blocks no other session, and a
+   * failure wastes the scan.
+   */
   readTables: 60,
-  /** Reading tables for an export. It blocks nobody either, and its user can interrupt it. */
+  /** An export waits without limit, because it blocks no other session and its user can interrupt it. */
   exportTables: UNLIMITED_SECONDS,
-  /** Leaving a group, or replacing the data by a clone. The member no longer serves, and must not stop halfway. */
+  /**
+   * Leaving a group and cloning wait without limit. The member no longer serves, and must not stop halfway.
+   */
   stopMember: UNLIMITED_SECONDS,
   /**
-   * Turning super_read_only on for a member that must take no writes. Readers do not wait behind this, and a
-   * failure would leave the member open to root. scripts/lib/accounts.sh waits for the same reason.
+   * Turning super_read_only on for a member that must take no writes waits without limit. Readers are not
+   * blocked, and a failure would leave the member writable for root. scripts/lib/accounts.sh waits for the
+   * same reason.
    */
   restoreReadOnly: UNLIMITED_SECONDS,
 } as const;

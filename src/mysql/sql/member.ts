@@ -1,3 +1,5 @@
+/** Runs work in a time-limited session on a member, whose version and SQL dialect are detected first. */
+
 import { Retryable } from '../../errors.ts';
 import { dialectFor } from '../dialect.ts';
 import type { Dialect } from '../dialects/dialect.ts';
@@ -7,21 +9,24 @@ import type { Session } from './session.ts';
 
 export interface MemberSession {
   readonly server: Session;
-  /** `SELECT @@version`. */
+  /** The server's `@@version`. */
   readonly version: string;
   readonly dialect: Dialect;
-  /** server_uuid. */
+  /** The server's `@@server_uuid`. */
   readonly uuid: string;
 }
 
-/** Connects, works, and always disconnects. Throws Retryable when `timeLimit` (ms) or `signal` ends first. */
+/**
+ * Connects, runs `work` and always disconnects. Throws Retryable if `timeLimit` (ms) passes or `signal`
+ * aborts first.
+ */
 export async function onMember<T>(
   target: Target,
   timeLimit: number,
   signal: AbortSignal | undefined,
   work: (session: MemberSession) => Promise<T>,
 ): Promise<T> {
-  // loading the driver is not part of the time limit
+  // Load the driver first, so that loading does not count towards the timeout.
   await loadDriver();
   const limits = AbortSignal.any([AbortSignal.timeout(timeLimit), ...(signal ? [signal] : [])]);
   const late = () => new Retryable(`${target.name}: no answer in time`);

@@ -1,17 +1,23 @@
 /**
- * A named lock that no tenant can hold up. GET_LOCK needs no privilege, so the real lock has a name that only
- * those know who can read mysql.user. Earlier releases take the plain name. That is taken too, and also bridges a
- * change of the password, but it counts only in the hands of an administrator.
+ * Named locks that no tenant can block. GET_LOCK needs no privilege, so the real lock has a secret name,
+ * derived from the operator's password hash in mysql.user. A second lock with the plain name keeps sessions
+ * apart while that password changes. It is ignored unless an administrator holds it.
+ *
+ * Legacy (pods of ab5f151): Programs of that release take named locks only by their plain names, so the plain
+ * name is locked as well as the secret one.
  */
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { IS_LOCAL_ACCOUNT } from './local-account.ts';
 
 const SECRET = `(SELECT MIN(HEX(authentication_string)) FROM mysql.user WHERE Host = '%' AND User = '${OPERATOR_USER}')`;
 
-/** An expression. `name` is a literal. */
+/** Returns an SQL expression for a lock's secret name. `name` is its plain name as a quoted SQL string. */
 export const secretLockName = (name: string): string => `SHA2(CONCAT_WS(' ', ${name}, ${SECRET}), 224)`;
 
-/** SQL that is 1 if the session has the lock. `name` is a literal. A part may be held after a 0, too. */
+/**
+ * Returns an SQL expression that takes the lock under its secret and its plain name, and is 1 on success.
+ * After a failure, the first of the two locks may still be held. `name` is a quoted SQL string.
+ */
 export function getLock(name: string, waitSeconds: number): string {
   const counts =
     `EXISTS (SELECT 1 FROM performance_schema.threads t WHERE t.PROCESSLIST_ID = IS_USED_LOCK(${name})` +

@@ -1,31 +1,34 @@
-/** What code that sends SQL needs of a session. Timeouts are in milliseconds. */
+/** The session interfaces on which code that sends SQL depends. Timeouts are in milliseconds. */
 
-/** Values by column name, each as the server prints it. */
+/** A result row: the values by column name, each as the server's text. */
 export type Row = Readonly<Record<string, string | null>>;
 
-/** Values by position. Code that the plugin shares selects no NULL: the mysql client prints it like a text. */
+/**
+ * Result rows as arrays of values. Code that is shared with the kubectl plugin must not select NULL, because
+ * the mysql client prints it like a string.
+ */
 export type Rows = readonly (readonly (string | null)[])[];
 
-/** A session with the driver or the mysql client behind it. */
+/** A session that is backed by either the mysql2 driver or the mysql command-line client. */
 export interface Queryable {
   /** Runs one statement. An error of the server has its number in `errno`. */
   query(sql: string, timeout: number): Promise<Rows>;
 }
 
 /**
- * Each method takes one or more statements. It rejects with the server's error (see `serverError`), or with
- * Disconnected; the session is then over.
+ * A session whose methods each run one or more statements. They reject with the server's error (see
+ * `serverError`), or with Disconnected, after which the session is unusable.
  */
 export interface Sql {
-  /** The rows of each statement that returns any kind of table. */
+  /** Returns the rows of each statement that has a result set. */
   results(statements: string, timeout?: number): Promise<Row[][]>;
-  /** The last of those. */
+  /** Returns the rows of the last result set. */
   rows(statements: string, timeout?: number): Promise<Row[]>;
-  /** The first value in them. Undefined: there is no row, or it is NULL. */
+  /** Returns the first value of the last result set, or undefined if there is no row or the value is NULL. */
   value(statements: string, timeout?: number): Promise<string | undefined>;
 }
 
-/** Milliseconds. information_schema is slow with many tables. */
+/** The usual timeout of a query. It is long because information_schema is slow with many tables. */
 export const QUERY_TIMEOUT = 120_000;
 
 /** Parses a column of type JSON. Undefined when it is NULL. */

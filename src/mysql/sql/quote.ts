@@ -1,8 +1,8 @@
-/** Names and values as SQL. */
+/** Quotes identifiers and values for SQL. */
 
 export const quoteName = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
 
-/** A string literal, for a session without NO_BACKSLASH_ESCAPES, as the preamble leaves it. */
+/** Returns a string literal. It needs a session without NO_BACKSLASH_ESCAPES, which the preamble ensures. */
 export const quoteText = (text: string): string => `'${text.replace(/[\\']/g, '\\$&')}'`;
 
 /** A binary literal, which means the same under every sql_mode and character set. */

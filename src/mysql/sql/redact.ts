@@ -1,12 +1,15 @@
 /**
- * MySQL's messages quote statements and values, which may hold passwords, hashes and rows. Whoever may read a
- * status, an Event or a log need not be allowed to read those.
+ * Removes quoted statements and values from MySQL's messages. They may hold passwords, hashes and rows, which
+ * the readers of a status, an Event or a log may not be allowed to see.
  */
 
-/** As regular expressions. */
+/** The regular expressions for the text before and after a part of a message that must be removed. */
 type Quotation = readonly [opening: string, closing?: string];
 
-/** A value may hold quotes, and a message may be cut off. So all goes up to the last closing, or to the end. */
+/**
+ * Returns a function that replaces the quoted parts of a message with `...`. It removes everything up to the
+ * last closing pattern, or to the end, because a value may contain quotes and a message may be truncated.
+ */
 const without =
   (quotations: readonly Quotation[]) =>
   (message: string): string =>
@@ -26,16 +29,19 @@ const IN_ERRORS: readonly Quotation[] = [
   ['no partition for value '],
 ];
 
-/** For the error of a statement. */
+/** Removes quoted SQL and values from the error message of a statement. */
 export const redacted = without(IN_ERRORS);
 
-/** Of a user's statement that has failed in the error log, not even the error's text stays. */
+/**
+ * Removes the known forms of user data from an entry of the error log. For a user's failed statement, the
+ * error's text is removed too.
+ */
 const withoutKnown = without([
   ["\\bError '", "', Error_code: "],
   ['Could not execute \\w+ event on table [^;]*; ', ', Error_code: '],
-  // a scheduled event, after its definer and its name
+  // This matches a scheduled event's error, which follows its definer and its name.
   ['\\[[^\\]]*@.*?\\]\\.?\\[.*?\\] '],
-  // InnoDB's dumps of transactions, records and pages
+  // This matches InnoDB's dumps of transactions, records and pages.
   ['\\bquery(?: id \\d+|:) |(?:TUPLE|RECORD) ?\\(|len \\d+; hex '],
   ...IN_ERRORS,
 ]);
@@ -44,19 +50,22 @@ const NAMED =
   'channel|column|database|engine|file|host|index|for key|master|option|plugin|server on|source|table|tablespace' +
   '|address|socket|transaction|user|variable|version|group_replication_\\w+';
 
-/** The quotes that are known to hold no statement and no value. */
+/** The patterns of quoted text that is known to hold no statement and no user data. */
 const HARMLESS = [
   `\\b(?:${NAMED}):? '[^'\\s]*'(?:@'[^'\\s]*')?`,
   "'(?:\\.\\.\\.|group_replication\\w*)'",
-  // a setting for which a group refuses a member
+  // This matches the value of a setting for which a group refuses a member.
   "option value '\\w+',? different from the group '\\w+'",
-  // around the message of a plugin or a donor
+  // This matches the quotes around the message of a plugin or a donor.
   "(?:^|\\] )Plugin \\w+ reported: '|from binary log: '|'\\.?$",
   "(?<=[a-z]{2})'[st] ",
 ];
 const QUOTES = new RegExp(`${HARMLESS.join('|')}|(['"]|\\b0x(?=[\\da-f]{17}))`, 'gi');
 
-/** An applier tells where it has stopped, and then the cause, which may have values without quotes. */
+/**
+ * Matches an applier's error message. Such a message gives the position and then the cause, which may contain
+ * unquoted values.
+ */
 const OF_APPLIER = /MY-010584|Error_code|[\da-f-]{36}(?::\w+)?:\d+'/;
 const UNKNOWN_CAUSE = /; (?!(?:Error ')?\.\.\.|Could not execute \w+ event on table [^;]*; \.\.\.)/;
 
@@ -66,7 +75,10 @@ function harmlessLength(text: string): number {
   return Math.min(text.length, ...[quote, cause].flatMap((one) => (one ? one.index + one[0].length : [])));
 }
 
-/** For a message of the server. In unknown wording, it ends where data may begin, and keeps its error number. */
+/**
+ * Redacts a message from the server's error log. A message of unknown form is cut where user data may begin,
+ * but keeps its error number.
+ */
 export function redactedEntry(message: string): string {
   const text = withoutKnown(message);
   const length = harmlessLength(text);
@@ -75,6 +87,6 @@ export function redactedEntry(message: string): string {
   return `${text.slice(0, length)}...${code}`;
 }
 
-/** For a text that may end in a line of the error log. */
+/** Redacts a text that may end with a line of the server's error log. */
 export const redactedLog = (text: string): string =>
   withoutKnown(text).replace(/\[(?:MY-\d+|System|ERROR|Warning|Note)\] .*/s, redactedEntry);

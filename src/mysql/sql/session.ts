@@ -19,36 +19,42 @@ import type { Queryable, Row, Rows, Sql } from './queryable.ts';
 import { redacted } from './redact.ts';
 
 export interface SessionOptions extends DriverOptions {
-  /** Milliseconds for each statement without a timeout of its own. */
+  /** The default timeout of each statement, in milliseconds. */
   readonly timeout: number;
-  /** Milliseconds for the login. Default: `timeout`. */
+  /** The timeout of the login, in milliseconds. The default is `timeout`. */
   readonly connectTimeout?: number;
-  /** For our own accounts on a member: where else to log in when it has no free connection. */
+  /**
+   * Returns the administrative interface to try when a member has no free connection. Only the operator's
+   * accounts set this.
+   */
   readonly admin?: () => AdminLogin | undefined;
-  /** Closes the session. */
+  /** Aborting this signal closes the session. */
   readonly signal?: AbortSignal | undefined;
 }
 
 export const NO_TIMEOUT = Number.POSITIVE_INFINITY;
-/** For the whole session that sends a KILL. */
+/** The total time limit of the extra session that kills an abandoned statement. */
 const KILL_TIMEOUT_MS = 5_000;
 const ER_SPECIFIC_ACCESS_DENIED = 1227;
 
 const kills = new Set<Promise<unknown>>();
 
-/** For a process that is about to exit. Resolves when each KILL under way is sent or has timed out. */
+/**
+ * Resolves when every pending KILL of an abandoned statement has been sent or has timed out. A process calls
+ * this before it exits.
+ */
 export async function killsSettled(): Promise<void> {
-  // sessions that the same abort ends may not have closed yet
+  // Yield first, because sessions that share the caller's abort signal may not have closed yet.
   await new Promise((resolve) => setImmediate(resolve));
   await Promise.all(kills);
 }
 
 export class Session implements Sql, Queryable, Disposable {
-  /** For the adapters that read the socket themselves. */
+  /** The underlying connection, exposed for code that reads the socket directly. */
   readonly driver: Driver;
   readonly #options: SessionOptions;
   readonly #tag = randomUUID();
-  /** The statements without an answer, by their callbacks. The server has received only the first. */
+  /** The statements that await a response, by their callbacks. The server has received only the first. */
   readonly #waiting = new Map<(error: Error) => void, string>();
   readonly #abort = (): void => this.close();
   #killsAbandoned = false;
@@ -63,7 +69,7 @@ export class Session implements Sql, Queryable, Disposable {
     signal?.addEventListener('abort', this.#abort);
   }
 
-  /** Logs in, and does nothing else. */
+  /** Logs in without sending the preamble, and without a fallback to the administrative interface. */
   static async login(options: SessionOptions): Promise<Session> {
     const session = new Session(await loadDriver(), options);
     try {
@@ -72,7 +78,7 @@ export class Session implements Sql, Queryable, Disposable {
       );
     } catch (error) {
       session.close();
-      // the driver reports a refusal as the end of the connection
+      // The driver reports a refused login as a lost connection, so throw the underlying cause.
       const { cause } = error as Error;
       throw cause instanceof Unproven || serverError(cause) !== undefined ? cause : error;
     }
@@ -87,7 +93,7 @@ export class Session implements Sql, Queryable, Disposable {
     try {
       await session.results(preambleFor(options.user)).catch((error: unknown) => {
         if (serverError(error) !== ER_SPECIFIC_ACCESS_DENIED) throw error;
-        // on a source, a user's account may have the name of one of ours
+        // On a follower's source, an unprivileged account may have the same name as one of the operator's.
         return session.results(UNPRIVILEGED_PREAMBLE);
       });
     } catch (error) {
@@ -123,7 +129,10 @@ export class Session implements Sql, Queryable, Disposable {
     return (await this.send<Rows[number]>({ sql, rowsAsArray: true }, timeout)).tables[0] ?? [];
   }
 
-  /** Returns at once. A statement that is under way is killed in the background, unless it `mustFinish`. */
+  /**
+   * Closes the session without waiting. A running statement is killed in the background, unless it
+   * `mustFinish`.
+   */
   close(): void {
     if (this.isOpen && this.#waiting.size === 0) this.driver.sayGoodbye();
     this.#giveUp('the session was closed');
@@ -139,7 +148,8 @@ export class Session implements Sql, Queryable, Disposable {
       const expire = (): void => {
         if (this.#waiting.has(done)) this.#giveUp(`no answer within ${timeout / 1_000} s`);
       };
-      // Node runs timers before it reads sockets, and under a CPU limit the answer may have been there for long
+      // Node runs timers before it reads sockets, and under a CPU limit the response may have arrived long
+      // ago. setImmediate lets it be read first.
       const timer = timeout === NO_TIMEOUT ? undefined : setTimeout(() => setImmediate(expire), timeout);
       const done: Done<Value> = (error, value) => {
         if (!this.#waiting.has(done)) return;
@@ -159,7 +169,7 @@ export class Session implements Sql, Queryable, Disposable {
     const [running] = this.#waiting.values();
     this.#end(why);
     if (!this.#killsAbandoned || !running || mustFinish(running)) return;
-    // the caller does not wait for the KILL: the server may be lost, and a failover due
+    // The caller does not wait for the KILL, because the server may be down and a failover may be due.
     const kill: Promise<unknown> = this.#kill()
       .catch(() => undefined)
       .finally(() => kills.delete(kill));
@@ -187,7 +197,10 @@ export class Session implements Sql, Queryable, Disposable {
   }
 }
 
-/** Errors end up in logs and statuses, and the driver attaches the statement, with any password in it. */
+/**
+ * Removes the statement and quoted values from a server error. The driver attaches the statement, which may
+ * hold a password, and errors end up in logs and statuses.
+ */
 function withoutStatement(error: Error): Error {
   if (serverError(error) === undefined) return error;
   const message = redacted(error.message);
@@ -195,7 +208,7 @@ function withoutStatement(error: Error): Error {
   return Object.assign(error, { message, stack, sqlMessage: message, sql: undefined });
 }
 
-/** Opens a session, works, and always closes it. */
+/** Opens a session, runs `work`, and always closes the session. */
 export async function inSession<Value>(
   options: SessionOptions,
   work: (sql: Sql & Queryable) => Promise<Value>,

@@ -1,4 +1,4 @@
-/** The adapter of the `Tenants` port for real servers. */
+/** Implements the `Tenants` interface for real MySQL servers. */
 
 import { SQL_PORT } from '../../api/names.ts';
 import { ACCOUNTS_LIMIT } from '../accounts/users.ts';
@@ -17,15 +17,24 @@ import { endStaleSessions } from './sessions.ts';
 import { readState } from './state.ts';
 import { carryOut } from './steps.ts';
 
-/** Milliseconds after which no further request is begun, and after which the session is given up. A failover may be waiting for the reconcile. */
+/**
+ * The budget is the time after which no further tenant request is begun, and the timeout ends the whole
+ * session. Both are short, because a failover may be waiting for the reconcile.
+ */
 const [BUDGET, TIMEOUT] = [3_000, 8_000];
-/** Two functions must not give away the same name. */
+/**
+ * A query that returns 1 if the server is writable and this session gets the tenants' lock. The lock keeps
+ * two reconciler processes from assigning the same name.
+ */
 const MAY_WRITE = `SELECT NOT @@global.read_only AND ${getLock("'mysql_operator.tenants'", 0)} AS value`;
 
 const value = async ({ server }: MemberSession, query: string): Promise<unknown> =>
   (await server.rows(query))[0]?.value;
 
-/** `reach`: for servers that are not at their pod's address and port. */
+/**
+ * Creates the `Tenants` client. `reach` overrides the address of servers that do not listen at their pod's IP
+ * and the default port.
+ */
 export function mysqlTenants(reach?: (member: Member) => Pick<Target, 'host' | 'port'>): Tenants {
   function on<T>(
     member: Member,
@@ -49,7 +58,7 @@ export function mysqlTenants(reach?: (member: Member) => Pick<Target, 'host' | '
           Number(await value(session, MAY_WRITE)) === 1;
         const state = await readState(session, access.groupName, wanted);
         const plan = planTenants(wanted, state);
-        // awaitRoom needs the table, which comes with the first tenant
+        // The check for free space writes to the owners table, which exists only after the first tenant.
         const lacksTable = isShort && state.owners.length === 0;
         const end = performance.now() + BUDGET;
         const result = await runPlan(

@@ -1,4 +1,7 @@
-/** What a tenant learns of its own tables. No query opens a table, so none waits for a tenant's locks. */
+/**
+ * Reads the size and the non-InnoDB tables of each tenant's database for its status. No query opens a
+ * tenant's table, so none waits for a tenant's locks.
+ */
 import { isLeftOut, leftOutInWords } from '../report/left-out.ts';
 import { serverError } from '../sql/failure.ts';
 import type { Sql } from '../sql/queryable.ts';
@@ -7,14 +10,20 @@ import type { TenantOutcome, TenantRequest } from './port.ts';
 const SELECT = 'SELECT /*+ MAX_EXECUTION_TIME(1000) */';
 const SIZES = `${SELECT} database_name AS db, SUM(clustered_index_size + sum_of_other_index_sizes) * @@innodb_page_size AS bytes
   FROM mysql.innodb_table_stats GROUP BY 1`;
-/** The limit keeps the reply small. Each database has its first table before any has a second. */
+/**
+ * Selects the tables of engines that backups may not cover. The limit keeps the reply small, and the order
+ * lists one table of each database before a second of any.
+ */
 const OTHER_ENGINES = `${SELECT} TABLE_SCHEMA AS db, TABLE_NAME AS name, ENGINE AS engine FROM information_schema.TABLES
   WHERE ENGINE NOT IN ('InnoDB', 'MEMORY', 'PERFORMANCE_SCHEMA')
   ORDER BY ROW_NUMBER() OVER (PARTITION BY TABLE_SCHEMA ORDER BY TABLE_NAME), TABLE_SCHEMA LIMIT 2000`;
 
 type Outcomes = ReadonlyMap<string, TenantOutcome>;
 
-/** Adds sizes and notes. After an error of the server, such as a timeout, the outcomes stay as they are. */
+/**
+ * Adds each database's size, and a warning about tables that backups lack, to the outcomes. After a server
+ * error, such as a timeout, it returns them unchanged.
+ */
 export async function withContents(
   server: Pick<Sql, 'rows'>,
   requests: readonly TenantRequest[],
@@ -27,7 +36,8 @@ export async function withContents(
     const described = new Map(outcomes);
     for (const { id, database } of requests) {
       const outcome = outcomes.get(id);
-      // without a login, the database of that name may be another team's
+      // Skip a request without a working user, because the database of that name may belong to another
+      // tenant.
       if (!outcome?.users.length) continue;
       const schema = settings?.folds === '1' ? database.toLowerCase() : database;
       const leftOut = (others.get(schema) ?? [])

@@ -1,11 +1,14 @@
-/** What a MysqlDatabase says when its `ensure: absent` is refused. */
+/** The status messages of a MysqlDatabase whose `ensure: absent` is refused. */
 import type { TenantProblem } from './port.ts';
 
 const NOT_ITS_OWN =
   "Nothing was dropped: the database was not this object's, or another object asked for it. If the request is an old one, delete this object." +
   ' To ask again, set spec.confirmDrop to any new value: if this object may drop the database, the answer gives the right one.';
 
-/** `dropId` names the present database. It is undefined if the object may not drop that at all. */
+/**
+ * Describes a refused drop. `dropId` is the value of `confirmDrop` that would allow the drop, or undefined if
+ * the object may not drop the database at all.
+ */
 export function dropRefusal(dropId?: string): TenantProblem {
   if (!dropId) return { reason: 'DropRefused', message: NOT_ITS_OWN };
   const message =

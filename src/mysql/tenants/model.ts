@@ -1,22 +1,25 @@
-/** What a plan is made from, and what it consists of. */
+/** The input and output types of the tenant planner: the server's state, and the steps of a plan. */
 import type { StoredObjects } from '../accounts/definers.ts';
 import type { Owner, ServerAccount } from '../accounts/owners.ts';
 import type { WantedUser } from '../members.ts';
 import type { TenantOutcome } from './port.ts';
 
 export interface PlannedAccount extends ServerAccount {
-  /** Its record comes from another group. `outdated`: it differs from that, or is missing, as after a promotion. */
+  /**
+   * Set if the account's record was copied from another group. The account is `outdated` if it differs from
+   * the record or is missing, as after a follower's promotion.
+   */
   readonly copy?: 'exact' | 'outdated' | undefined;
-  /** Its limit of connections, or 0 if it has none. */
+  /** The account's connection limit, or 0 if it has none. */
   readonly limit?: number;
-  /** Its open sessions on the primary. They are counted only if there is a connection quota. */
+  /** The account's open sessions on the primary. They are counted only if there is a connection quota. */
   readonly sessions?: number;
 }
 
 export interface ServerState {
   readonly owners: readonly Owner[];
   readonly databases: readonly string[];
-  /** The incarnations of the databases that are not the first of their name, by that name in lower case. */
+  /** The incarnation number of each database whose name has been used before, by name in lower case. */
   readonly incarnations?: ReadonlyMap<string, number>;
   readonly accounts: readonly PlannedAccount[];
   readonly stored?: readonly StoredObjects[];
@@ -37,21 +40,21 @@ export type Step =
       readonly namespace: string;
       readonly database: string;
       readonly retainsOld: boolean;
-      /** The same was set before, so most likely only its login is left. */
+      /** True if the same settings were applied before, so that most likely only the test login remains. */
       readonly isRetry: boolean;
     };
 
 export const each = (act: OnName, all: readonly { readonly name: string }[]): Step[] =>
   all.map(({ name }) => ({ do: act, name }));
 
-/** With the outcome if all steps pass. */
+/** The steps for one MysqlDatabase, with the outcome that it has if they all succeed. */
 export interface RequestPlan extends TenantOutcome {
   readonly id: string;
   readonly steps: readonly Step[];
 }
 
 export interface Plan {
-  /** Rights are taken away before any are given. */
+  /** The steps that run before those of any request, so that access is revoked before any is granted. */
   readonly first: readonly Step[];
   readonly requests: readonly RequestPlan[];
 }

@@ -1,4 +1,7 @@
-/** Who has which name on the server, as a plan goes on (docs/adr/0041). No I/O. */
+/**
+ * Tracks which namespace owns each database and user name while a plan is built (docs/adr/0041). It does no
+ * I/O.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { OWNERS_SCHEMA } from '../../api/accounts.ts';
 import { type Claim, type Owner, ownerKey, ownersByKey } from '../accounts/owners.ts';
@@ -13,7 +16,7 @@ export const SYSTEM: Readonly<Record<Owner['kind'], RegExp>> = {
   user: /^(root|mysql.*|event_scheduler)$/i,
 };
 
-/** The same text whoever has it. */
+/** Returns the problem for a name that is not available. The message does not reveal who owns the name. */
 export const taken = (field: string, name: string): TenantProblem => ({
   reason: 'NameTaken',
   message: `${field}: the name ${name} is not available on this Mysql: choose another one.`,
@@ -51,7 +54,10 @@ export class Names {
     };
   }
 
-  /** Whether an object listed this account when the data were copied, and has not followed them here yet. */
+  /**
+   * True if a MysqlDatabase listed this account on the Mysql from which the data was copied, and has not
+   * moved to this Mysql yet.
+   */
   awaitsObject({ name, databases = [] }: PlannedAccount): boolean {
     const listedBy = Object.entries(this.ownerOf('user', name)?.claim?.objects ?? {});
     return databases.some(({ database }) => {
@@ -61,7 +67,10 @@ export class Names {
     });
   }
 
-  /** Only the object that had it on this Mysql, by a later edit. */
+  /**
+   * True if the request may drop the name, because an earlier generation of the same object claimed it on
+   * this Mysql.
+   */
   mayDrop(kind: Owner['kind'], name: string, { id, generation }: TenantRequest): boolean {
     const claim = this.ownerOf(kind, name)?.claim;
     return claim?.mysql === this.#mysql && (claim.objects[id] ?? generation) < generation;

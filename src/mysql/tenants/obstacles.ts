@@ -1,4 +1,7 @@
-/** What a step would wait for. A statement that waits holds locks, behind which other tenants would queue. */
+/**
+ * Keeps the steps for tenants from blocking on a lock or a full volume. A blocked statement holds locks,
+ * behind which other tenants would queue.
+ */
 
 import { DatabaseLocked, dropDatabase } from '../accounts/databases.ts';
 import { OWNERS } from '../accounts/owners.ts';
@@ -7,7 +10,10 @@ import { readLastingLocks } from '../locks/lasting.ts';
 import { committing } from '../report/blocker.ts';
 import type { MemberSession } from '../sql/member.ts';
 
-/** A drop cannot go on until somebody else releases a lock. The message is for the tenant. */
+/**
+ * Thrown when a drop must wait for another session to release a lock. The message goes into the tenant's
+ * status.
+ */
 export class InUse extends Error {}
 
 export async function dropUnlessInUse(session: MemberSession, database: string): Promise<void> {
@@ -35,8 +41,9 @@ export async function hasStuckCommit({ server }: MemberSession): Promise<boolean
 }
 
 /**
- * Logs a transaction that changes nothing and needs a new block of the volume. It may wait for room, but an account
- * statement would do so with the lock that every login needs.
+ * Waits until the volume has free space, by committing a transaction that changes nothing but needs a new
+ * disk block in the binary log. An account statement would wait too, but while it holds the lock that every
+ * login needs.
  */
 export async function awaitRoom({ server }: MemberSession): Promise<void> {
   const filler = `JSON_QUOTE(HEX(CONCAT(${Array(3).fill('RANDOM_BYTES(1024)')})))`;

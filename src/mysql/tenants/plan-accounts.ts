@@ -1,4 +1,7 @@
-/** The steps for tenants' accounts. Several objects of a namespace may list one user. No I/O. */
+/**
+ * Plans the steps for tenants' accounts, without I/O. Several MysqlDatabases of a namespace may list the same
+ * user.
+ */
 import { fieldOf } from '../../api/users.ts';
 import { endangered, inWords, isIn, mayRun, REDEFINE, type StoredObjects } from '../accounts/definers.ts';
 import { FORMER_OWNER, type Owner, ownerKey } from '../accounts/owners.ts';
@@ -10,7 +13,9 @@ import { ConnectionQuota } from './quota.ts';
 
 type Part = Partial<RequestPlan>;
 
-/** Root, and the account of the plugin's sessions. */
+/**
+ * Matches the definers that have all privileges: root, and the local account that the kubectl plugin uses.
+ */
 const ADMINISTRATOR = /^(root|mysql)@/;
 
 const accessTo = (database: string, account: PlannedAccount | undefined) =>
@@ -22,18 +27,21 @@ export class AccountPlanner {
   readonly #tenants: readonly PlannedAccount[];
   readonly #accounts: ReadonlyMap<string, readonly PlannedAccount[]>;
   readonly #byDefiner: ReadonlyMap<string, readonly StoredObjects[]>;
-  /** By definer. */
+  /** The stored objects that refer to a database other than their own, by definer. */
   readonly #mentions: ReadonlyMap<string, readonly StoredObjects[]>;
   readonly #byDatabase: ReadonlyMap<string, readonly StoredObjects[]>;
-  /** By the users that may log in: the requests that list each, oldest first. */
+  /** For each user that may log in, the requests that list the user, oldest first. */
   readonly #listing = new Map<string, readonly TenantRequest[]>();
-  /** Access that no object lists any more, and that stored objects need. */
+  /** The access that no MysqlDatabase lists any more, but that is kept because stored objects need it. */
   readonly #kept: { name: string; database: string; objects: readonly StoredObjects[] }[] = [];
   readonly #revoked: Step[] = [];
-  /** By user. Each of its requests has the same step, as any may fail: an account without a row is nobody's. */
+  /**
+   * The steps that record each user's owner. All requests that list the user share them, because any request
+   * may fail, and an account without a row in the owners table would belong to no tenant.
+   */
   readonly #owning = new Map<string, readonly Step[]>();
 
-  /** `served`: the requests that have their database, oldest first. */
+  /** `served` lists the requests that were given their database, oldest first. */
   constructor(
     served: readonly TenantRequest[],
     { accounts, stored = [], mentions = [] }: ServerState,
@@ -55,7 +63,10 @@ export class AccountPlanner {
     for (const account of this.#tenants) if (this.#mayLogIn(account)) this.#dropUnlistedAccess(account);
   }
 
-  /** A locked account keeps its privileges, so what it has defined goes on working. */
+  /**
+   * Returns the steps that take access away: they lock, drop or recreate accounts, and revoke grants. A
+   * locked account keeps its privileges, so the stored objects that it has defined keep working.
+   */
   restrictions(): Step[] {
     const unwanted = this.#tenants.filter(
       (one) => !one.isLocked && (!this.#mayLogIn(one) || one.copy === 'outdated'),
@@ -111,7 +122,11 @@ export class AccountPlanner {
     return this.#names.ownerOf('database', database)?.namespace === namespace;
   }
 
-  /** Not beside an account of that name at another host or in another case. Nor the definer of others' objects, which could read them. */
+  /**
+   * True if the namespace may use this user name. It may not if the name is owned or reserved elsewhere, or
+   * exists with another host or letter case. Nor may it take the name of a definer of others' stored objects,
+   * because that account could read them.
+   */
   #mayHave(name: string, namespace: string): boolean {
     const holder = this.#names.ownerOf('user', name) ?? this.#requestsFor(name)[0];
     const isAvailable = holder
@@ -126,14 +141,18 @@ export class AccountPlanner {
 
   #endangered(name: string, database: string, after: readonly Grant[]): StoredObjects[] {
     const before = accessTo(database, this.#accountOf(name))?.grants ?? [];
-    // What the user has left in a database that was handed over fails already, and its team cannot drop it.
+    // Ignore the user's objects in a database that was handed over to another namespace. They already fail,
+    // and the user's namespace cannot drop them.
     const elsewhere = (this.#mentions.get(`${name}@%`) ?? []).filter(
       (one) => this.#isOfTeam(name, one) || !one.lacks,
     );
     return endangered([...this.#definedBy(name), ...elsewhere], before, after);
   }
 
-  /** Whether the objects are in a database of this user's namespace. No others are named to it. */
+  /**
+   * True if the objects are in a database of this user's namespace. Messages to a tenant name only such
+   * objects.
+   */
   #isOfTeam(name: string, objects: StoredObjects): boolean {
     const owner = this.#names.ownerOf('database', objects.database);
     return (
@@ -159,7 +178,10 @@ export class AccountPlanner {
     }
   }
 
-  /** The database's own object may be gone, so those that list the user tell of it too. */
+  /**
+   * Reports the privileges that were kept for stored objects. The MysqlDatabase of the affected database may
+   * be gone, so the others that list the user get a warning too.
+   */
   #keptAccess(request: TenantRequest): Part[] {
     return this.#kept.map(({ name, database, objects }): Part => {
       const trouble = this.#keptFor(objects, name);
@@ -193,7 +215,8 @@ export class AccountPlanner {
     const user = isKept ? { ...asked, grants: access?.grants ?? [], digest: `${asked.digest} kept` } : asked;
     const claim = this.#names.claimOf(this.#requestsFor(name));
     const owner: Owner = { kind: 'user', name, namespace, claim };
-    // the password of a restored account may have been rotated away since
+    // Retain the old password only if this Mysql set it. A restored account's password may have been rotated
+    // since.
     const before = this.#names.ownerOf('user', name)?.claim;
     const retainsOld = before ? before.mysql === claim.mysql : !account?.copy;
     const owning = this.#owning.get(name) ?? this.#names.own(owner);
@@ -235,7 +258,13 @@ export class AccountPlanner {
     return all.filter((one) => isIn(database, one) && one.runsAsDefiner);
   }
 
-  /** An import cannot change the definer of what a script creates indirectly, and earlier releases chose root. */
+  /**
+   * Warns about stored objects in the tenant's database that run as an administrator. An import cannot change
+   * the definer of objects that a script creates indirectly.
+   *
+   * Legacy (data of ab5f151): Imports of that release made root the definer of stored objects, so a tenant's
+   * status warns about such objects.
+   */
   #runAsRoot(request: TenantRequest): Part {
     const objects = this.#runAsDefiner(request).filter(({ definer }) => ADMINISTRATOR.test(definer));
     return objects.length > 0
@@ -247,7 +276,10 @@ export class AccountPlanner {
       : {};
   }
 
-  /** After a hand-over, or a drop by SQL. Tenants' accounts are judged as the plan leaves them. */
+  /**
+   * Reports the stored objects whose definer is missing or lacks privileges, as after a hand-over of the
+   * database or a manual DROP USER. Tenants' accounts are judged as they will be after the plan.
+   */
   #brokenObjects(request: TenantRequest): TenantProblem | undefined {
     const isBroken = (objects: StoredObjects): boolean => {
       const name = objects.definer.replace(/@%$/, '');

@@ -1,4 +1,4 @@
-/** Which request gets its database, and the steps for all of them. No I/O. */
+/** Decides which MysqlDatabase gets which database, and plans the steps for all tenants. It does no I/O. */
 
 import { dropIdOf } from '../accounts/incarnations.ts';
 import { type Owner, ownerKey, ownersByKey } from '../accounts/owners.ts';
@@ -16,7 +16,7 @@ class Planner {
   /** The rows of the owners' table before this plan, including those of dropped names. */
   readonly #rows: ReadonlyMap<string, Owner>;
   readonly #incarnations: Map<string, number>;
-  /** The databases that earlier requests have got. */
+  /** The databases that this plan has already assigned to a request. */
   readonly #used = new Set<string>();
 
   constructor(wanted: WantedTenants, state: ServerState) {
@@ -41,7 +41,7 @@ class Planner {
       (database, namespace) => this.#names.ownerOf('database', database)?.namespace !== namespace,
     );
     const lapsed = this.#lapsedClaims();
-    // drops come last, so that nothing is dropped which another object still asks for
+    // Drops come last, so that no database is dropped that another object still requests.
     const rank = (one: TenantRequest) => (one.absent ? 2 : Number(!this.#hasClaim(one)));
     const databases = new Map(
       requests.toSorted((a, b) => rank(a) - rank(b)).map((one) => [one, this.#planDatabase(one)]),
@@ -66,7 +66,10 @@ class Planner {
     };
   }
 
-  /** A request that leaves the working accounts as they are, because a refused rollback must be no outage. */
+  /**
+   * Turns a refused drop into a request that leaves the working accounts as they are. Rolling back to a
+   * manifest with an old drop must not cause an outage.
+   */
   #keepingUsers(request: TenantRequest): TenantRequest {
     const untouched = this.#state.accounts
       .filter(({ name, isLocked }) => !isLocked && request.keptUsers?.includes(name))
@@ -80,8 +83,10 @@ class Planner {
   }
 
   /**
-   * An object that has left for another Mysql must not bring its `ensure: absent` back from there. Claims that
-   * came with copied data stay: they allow no drop here, and tell which objects are still to come.
+   * Returns the steps that clear the claims of MysqlDatabases that no longer use this Mysql. An object that
+   * has moved to another Mysql must not be able to return with `ensure: absent` and drop the database here.
+   * Claims that came with copied data stay: they allow no drop here, and show which objects are still to
+   * come.
    */
   #lapsedClaims(): Step[] {
     const ids = new Set(this.#wanted.requests.filter(({ isRefused }) => !isRefused).map(({ id }) => id));
@@ -134,8 +139,11 @@ class Planner {
   }
 
   /**
-   * Begins the next incarnation of a name that was released, or whose database is gone. That happens when the
-   * name is taken again, so it also counts drops that were cut short, or made by an earlier release.
+   * Returns the step that raises a database's incarnation number if its name was released or the database is
+   * gone. This happens when the name is taken again, so it also counts interrupted drops.
+   *
+   * Legacy (data of 7254da1): That release recorded no incarnation when it dropped a tenant's database, so
+   * the drop is counted when the name is taken again.
    */
   #markIfSuccessor(name: string): Step[] {
     const key = ownerKey('database', name);
@@ -159,13 +167,17 @@ class Planner {
     return { reason: 'QuotaExceeded', message };
   }
 
-  /** The owner first: after a crash in between, a database without one would be nobody's for good. */
+  /**
+   * Returns the steps that create a database. The owner is recorded first, or a crash could leave a database
+   * that no tenant can ever claim.
+   */
   #createDatabase(request: TenantRequest): Step[] {
     const { namespace, database: name } = request;
     const key = ownerKey('database', name);
     const owner: Owner = { kind: 'database', name, namespace, claim: this.#names.claimOf([request]) };
     this.#used.add(key);
-    // An owned name is counted only once its database is back, or a creation that keeps failing would keep writing.
+    // For a name that is already owned, the incarnation is raised only after the database is created.
+    // Otherwise a creation that keeps failing would write on every retry.
     const row = this.#rows.get(key);
     const isNewlyHandedOver = !row?.claim && this.#wanted.handOver.some(({ database }) => database === name);
     return [
@@ -177,7 +189,11 @@ class Planner {
     ];
   }
 
-  /** Privileges outlive their database, and would open the next one of this name. If the drop fails, definers still need them. */
+  /**
+   * Returns the steps that drop a database and revoke the privileges on it, which would otherwise apply to
+   * the next database of this name. They are revoked after the drop, because definers still need them if it
+   * fails.
+   */
   #dropDatabase(request: TenantRequest): Step[] {
     const { database: name } = request;
     if (!this.#hasConsent(request) && !this.#names.mayDrop('database', name, request)) return [];

@@ -1,40 +1,53 @@
-/** The `Tenants` port: the databases and accounts of MysqlDatabases on the servers. Its adapter for real ones is client.ts. */
+/**
+ * The `Tenants` interface, which manages the databases and accounts of MysqlDatabases on the servers.
+ * client.ts implements it for real servers.
+ */
 import type { DatabaseReason } from '../../api/reasons.ts';
 import type { Access, Member, WantedUser } from '../members.ts';
 
-/** One MysqlDatabase. */
+/** The database and users that one MysqlDatabase requests. */
 export interface TenantRequest {
-  /** Its uid. */
+  /** The uid of the MysqlDatabase. */
   readonly id: string;
   readonly generation: number;
   readonly namespace: string;
   readonly database: string;
   readonly absent: boolean;
-  /** The id of the database that is to be dropped, from a refusal. */
+  /**
+   * The id that confirms the drop of this database. The user copies it from the message of a refused drop.
+   */
   readonly confirmDrop?: string | undefined;
-  /** An earlier `ensure: absent` of this object was answered, perhaps on another Mysql. */
+  /**
+   * True if an earlier `ensure: absent` of this object was carried out or refused, perhaps on another Mysql.
+   */
   readonly wasAbsent?: boolean | undefined;
-  /** The users that are absent only because the database is. They keep their access if its drop needs an id. */
+  /**
+   * The users that are to be dropped only because the database is. They keep their access while the drop
+   * lacks its `confirmDrop`.
+   */
   readonly keptUsers?: readonly string[];
-  /** The drop has been refused for good. The request remains only for `keptUsers`. */
+  /**
+   * True if the drop has been refused permanently. The request remains only so that `keptUsers` keep their
+   * access.
+   */
   readonly isRefused?: boolean;
   readonly users: readonly WantedUser[];
   /** Users whose password cannot be read now. Their accounts stay as they are. */
   readonly untouched: readonly string[];
 }
 
-/** All of a Mysql's tenants. An account that no request names is locked. */
+/** The desired state of all tenants of a Mysql. A tenant account that no request lists is locked. */
 export interface WantedTenants {
-  /** Its uid. */
+  /** The uid of the Mysql. */
   readonly mysql: string;
-  /** Oldest first: that one gets a free name. */
+  /** The requests, oldest first. If several want the same free name, the oldest gets it. */
   readonly requests: readonly TenantRequest[];
-  /** The names in the Mysql's own spec. */
+  /** The names in the Mysql's own spec, which tenants may not take. */
   readonly reserved: Readonly<Record<'database' | 'user', readonly string[]>>;
   readonly handOver: readonly { readonly database: string; readonly namespace: string }[];
-  /** For each namespace. */
+  /** The maximum number of databases for each namespace. */
   readonly maxDatabases: number | undefined;
-  /** The connections that the users of each namespace share. */
+  /** The connection quota of each namespace, which its users share. */
   readonly maxConnections?: number | undefined;
 }
 
@@ -46,39 +59,47 @@ export interface TenantProblem {
 }
 
 export interface TenantOutcome {
-  /** Those whose login has worked, and whose account has not changed since. */
+  /** The users whose test login has succeeded, and whose account has not changed since. */
   readonly users: readonly string[];
   readonly trouble?: TenantProblem | undefined;
-  /** Sentences for the status, about what does not keep it from being Ready. */
+  /** Warnings for the status, which do not keep the MysqlDatabase from being Ready. */
   readonly notes?: readonly string[];
-  /** Of its tables and indexes, by InnoDB's statistics. Absent: not measured. */
+  /** The size of the database's tables and indexes by InnoDB's statistics, if it was measured. */
   readonly bytes?: number;
 }
 
 export interface TenantsResult {
-  /** By id. A request with work that was not begun has none. */
+  /** The outcome of each request, by its id. A request whose steps were not begun has none. */
   readonly outcomes: ReadonlyMap<string, TenantOutcome>;
   readonly hasWritten: boolean;
   readonly isComplete: boolean;
-  /** Users that are to be locked, and are not yet. */
+  /** The users that should be locked but are not locked yet. */
   readonly unwanted: readonly string[];
-  /** gtid_executed afterwards. */
+  /** The primary's gtid_executed after the changes. */
   readonly executed: string;
 }
 
-/** `ifRoom`: the volume is almost full. */
+/**
+ * Whether changes may be written. `ifRoom` is for an almost full volume, and checks for space before each
+ * step.
+ */
 export type MayWrite = boolean | 'ifRoom';
 
-/** Further sessions to end, while the primary is in trouble. */
+/** Selects additional tenant sessions to kill while the primary cannot take writes or connections. */
 export interface Relief {
   readonly unwanted?: readonly string[];
-  /** Those beyond their account's limit, which the server checks only at a login. */
+  /**
+   * True to kill the sessions beyond their account's connection limit, which the server checks only at login.
+   */
   readonly surplus?: boolean;
 }
 
-/** Both throw Retryable or Permanent. */
+/** Manages tenants on the servers. Both methods throw Retryable or Permanent. */
 export interface Tenants {
-  /** Compares, and with `mayWrite` works on the differences for a few seconds. */
+  /**
+   * Compares the primary with the wanted tenants. If `mayWrite` allows it, applies changes for up to a few
+   * seconds.
+   */
   apply(
     primary: Member,
     access: Access,
@@ -86,7 +107,10 @@ export interface Tenants {
     mayWrite: MayWrite,
     signal: AbortSignal,
   ): Promise<TenantsResult>;
-  /** Ends the sessions that have outlived their rights. False: the member has not executed `after` yet. */
+  /**
+   * Kills the tenant sessions whose account or privileges have been taken away. Returns false if the member
+   * has not executed the GTID set `after` yet.
+   */
   endSessions(
     member: Member,
     access: Access,

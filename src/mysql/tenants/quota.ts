@@ -1,4 +1,7 @@
-/** Applies `spec.sharing.perNamespace.maxConnections` to the users of a plan, and explains it. No I/O. */
+/**
+ * Applies `spec.sharing.perNamespace.maxConnections` to the users of a plan, and explains their limits in
+ * status messages. It does no I/O.
+ */
 import { fieldOf } from '../../api/users.ts';
 import { andMore } from '../../util/and-more.ts';
 import type { WantedUser } from '../members.ts';
@@ -7,11 +10,14 @@ import type { Names } from './names.ts';
 import type { TenantProblem, TenantRequest } from './port.ts';
 import { DEFAULT_CONNECTIONS, type Demand, divideQuota } from './shares.ts';
 
-/** The requests that list each user, by the user's name. Both are in the order of the objects' age. */
+/**
+ * The requests that list each user, by user name. Users and requests are ordered by the age of their
+ * MysqlDatabase, oldest first.
+ */
 type Listing = ReadonlyMap<string, readonly TenantRequest[]>;
 
 interface Limited {
-  /** The user with the limit that it gets. It is absent if nothing is left for the user. */
+  /** The user with its assigned connection limit, or undefined if the quota has nothing left for it. */
   readonly user?: WantedUser;
   readonly trouble?: TenantProblem | undefined;
   readonly notes?: readonly string[];
@@ -40,7 +46,8 @@ export class ConnectionQuota {
     const usersIn = Map.groupBy(listing.keys(), (name) => listing.get(name)?.[0]?.namespace ?? '');
     for (const [namespace, users] of usersIn) {
       const own = new Map(accountsIn.get(namespace)?.map((one) => [one.name, one]));
-      // Objects move to a restore one by one, and the first must not take the shares of the others.
+      // MysqlDatabases move to a restored Mysql one by one, and the first must not take the others' share of
+      // the quota.
       const awaited = [...own.values()]
         .filter((one) => !listing.has(one.name) && names.awaitsObject(one))
         .map(({ name, limit }) => [name, limit || DEFAULT_CONNECTIONS] as const);
@@ -71,7 +78,7 @@ export class ConnectionQuota {
 
   #demandOf(name: string, found: PlannedAccount | undefined): Demand | undefined {
     const account = this.#stateOf(found);
-    // An outdated account has the limit from the time of the standby's seed.
+    // Ignore the limit of an outdated account, because it dates from the standby's seed.
     const limit = found?.copy === 'outdated' ? 0 : (found?.limit ?? 0);
     const users = this.#listing.get(name)?.flatMap((request) => request.users);
     const user = users?.find((one) => one.name === name);

@@ -15,7 +15,7 @@ const aRequest = (database: string, name = database, digest = 'new'): TenantRequ
   untouched: [],
 });
 
-/** With a database and an account of each name, and no claims. */
+/** Builds a server state with a database and an account for each name, and no claims. */
 const aServer = (names: string[], access: object = {}): ServerState => ({
   owners: names.flatMap((name) =>
     (['database', 'user'] as const).map((kind) => ({ kind, name, namespace: 'a' })),

@@ -1,4 +1,4 @@
-/** Carries out a plan, so that no request's failure holds up another. */
+/** Executes a tenant plan, in such a way that one request's failure does not hold up the others. */
 import { shorten } from '../../util/shorten.ts';
 import { TRANSIENT_ERRORS } from '../accounts/users.ts';
 import { serverError } from '../sql/failure.ts';
@@ -6,17 +6,26 @@ import type { Plan, RequestPlan, Step } from './model.ts';
 import { InUse } from './obstacles.ts';
 import type { TenantOutcome, TenantProblem, TenantsResult } from './port.ts';
 
-/** Claims matter only to a later drop, so an object is Ready without them while the server takes no writes. */
+/**
+ * Returns the plan without the steps that record claims. Claims matter only to a later drop, so a
+ * MysqlDatabase can be Ready without them while the server takes no writes.
+ */
 export function withoutClaims({ first, requests }: Plan): Plan {
   const without = (steps: readonly Step[]) => steps.filter((step) => step.do !== 'claim');
   return { first: without(first), requests: requests.map((one) => ({ ...one, steps: without(one.steps) })) };
 }
 
-/** These come last. Logins that fail for lack of connections would leave no time for the limit that frees some. */
+/**
+ * True if a request only records claims or retries logins, and so runs last. Otherwise logins that fail for
+ * lack of connections would leave no time to apply the limit that frees some.
+ */
 const canWait = ({ steps }: RequestPlan): boolean =>
   steps.every((step) => step.do === 'claim' || (step.do === 'setUser' && step.isRetry));
 
-/** `mayGoOn` is asked before each piece of work. */
+/**
+ * Executes the plan and returns the outcomes. `mayGoOn` is called before each initial step and each request,
+ * which is skipped if it returns false.
+ */
 export async function runPlan(
   { first, requests }: Plan,
   carryOut: (step: Step) => Promise<void>,
@@ -45,14 +54,18 @@ export async function runPlan(
   };
 }
 
-/** `mayLast`: it must keep neither the function nor a sleeping Mysql awake. */
+/**
+ * A request's outcome, with flags for the retry. `mayLast` marks a wait that may be long, and so must not
+ * keep the reconciler or the Mysql awake. `lacksClaim` means that a claim is still to be written.
+ */
 type Outcome = TenantOutcome & { readonly mayLast?: boolean; readonly lacksClaim?: boolean };
 
 async function runRequest(plan: RequestPlan, run: (step: Step) => Promise<void>): Promise<Outcome> {
   let { users, trouble } = plan;
   let lacksClaim = false;
   for (const step of plan.steps) {
-    // with the claim, the next try would take a copy's password for this Mysql's own, and retain it
+    // Do not claim a user whose setup failed. With the claim, the retry would take a password from copied
+    // data for this Mysql's own, and retain it.
     if (step.do === 'claim' && step.owner.kind === 'user' && !users.includes(step.owner.name)) continue;
     try {
       await run(step);

@@ -1,4 +1,7 @@
-/** A session outlives the lock and the drop of its account, and keeps the privileges on its current database after a REVOKE. */
+/**
+ * Counts tenants' sessions, and kills those that have lost their access. MySQL keeps a session open when its
+ * account is locked or dropped, and the session keeps its privileges on the current database after a REVOKE.
+ */
 
 import { ownerKey, ownersByKey, readAccounts, readOwners } from '../accounts/owners.ts';
 import { USER_SESSIONS } from '../sessions/filters.ts';
@@ -7,7 +10,9 @@ import type { MemberSession } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
 import type { Relief } from './port.ts';
 
-/** The Mysql's owner may have given a tenant more by SQL. */
+/**
+ * Selects the databases on which each user has grants, including any that the Mysql's owner has added by SQL.
+ */
 const GRANTS = 'SELECT User AS user, Db AS db FROM mysql.db UNION SELECT User, Db FROM mysql.tables_priv';
 
 const IDLE_LAST = "ORDER BY PROCESSLIST_COMMAND = 'Sleep', PROCESSLIST_TIME";
@@ -27,7 +32,7 @@ export async function endStaleSessions(
   { unwanted = [], surplus }: Relief = {},
 ): Promise<void> {
   const ask = (query: string) => session.server.rows(query);
-  // first, so that no session is newer than what it is judged by
+  // Read the sessions first, so that none is newer than the accounts and grants by which it is judged.
   const sessions = await ask(`${USER_SESSIONS} ${IDLE_LAST}`);
   const rows = await readOwners(session);
   const owners = ownersByKey(rows);

@@ -1,4 +1,7 @@
-/** Divides one namespace's connection quota among its users, starting from what they have now. No I/O. */
+/**
+ * Divides one namespace's connection quota among its users, starting from their current limits. It does no
+ * I/O.
+ */
 
 /** The limit of a new user without `maxConnections`, in a namespace that has a quota. */
 export const DEFAULT_CONNECTIONS = 10;
@@ -10,7 +13,9 @@ export interface Demand {
   readonly name: string;
   /** The user's `maxConnections`. */
   readonly asked: number | undefined;
-  /** `copied` is an account that is locked only because it came with a restore or a standby. */
+  /**
+   * The state of the user's account. `copied` means locked only because it came with a restore or a standby.
+   */
   readonly account: 'live' | 'copied' | 'locked' | 'none';
   /** The account's limit on the server, or 0 if it has none. */
   readonly limit: number;
@@ -18,11 +23,11 @@ export interface Demand {
   readonly sessions: number;
 }
 
-/** The limit that a user gets if the quota has room for everybody. */
+/** Returns the connection limit that a user gets if the quota suffices for all users. */
 const fullShare = ({ asked, limit, sessions }: Demand): number =>
   asked ?? Math.max(DEFAULT_CONNECTIONS, limit || sessions);
 
-/** The part of its full share that an account has already. */
+/** Returns the user's full share, capped at the limit that the account has now. */
 const heldShare = (demand: Demand): number => Math.min(fullShare(demand), demand.limit || Infinity);
 
 /**
@@ -32,12 +37,12 @@ const heldShare = (demand: Demand): number => Math.min(fullShare(demand), demand
  */
 export function divideQuota(quota: number, demands: readonly Demand[], reserved = 0): Map<string, number> {
   const working = demands.filter(({ account }) => account === 'live' || account === 'copied');
-  // A working account keeps one connection even beyond the quota, because anything less is a lock.
+  // A working account keeps one connection even beyond the quota, because less would lock it out.
   const shares = new Map(demands.map((one) => [one.name, working.includes(one) ? 1 : 0]));
   const shareOf = ({ name }: Demand): number => shares.get(name) ?? 0;
   let left = quota - working.length;
 
-  /** Raises the users towards their targets, in equal parts if there is not enough for all. */
+  /** Raises the users' shares towards their targets, in equal parts if the quota does not suffice for all. */
   function raise(users: readonly Demand[], target: (user: Demand) => number): void {
     const lack = (user: Demand): number => target(user) - shareOf(user);
     for (const [index, user] of users.toSorted((a, b) => lack(a) - lack(b)).entries()) {

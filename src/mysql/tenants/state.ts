@@ -1,4 +1,4 @@
-/** Reads what a plan is made from. */
+/** Reads the server state that the tenant planner needs: owners, accounts, databases and stored objects. */
 import { readStoredObjects, type StoredObjects } from '../accounts/definers.ts';
 import { readIncarnations } from '../accounts/incarnations.ts';
 import { type GrantChange, readMentions } from '../accounts/mentions.ts';
@@ -21,7 +21,8 @@ export async function readState(
     if (!one.record || one.record.group === group) return one;
     return { ...one, copy: one.record.fingerprint === one.fingerprint ? 'exact' : 'outdated' };
   });
-  // a follower replicates the records, but not the accounts
+  // Add the accounts that exist only as records. A follower replicates the owners table, but not the
+  // accounts.
   const existing = new Set(live.flatMap(({ name, record }) => (record ? name : [])));
   for (const { name, namespace, record } of owners)
     if (record && record.group !== group && !existing.has(name))
@@ -56,7 +57,8 @@ function grantChanges(
     if (!own.some((one) => userIn(one) || one.untouched.includes(name))) return [];
     const after = databases.flatMap(({ database, grants }) => {
       const [request, rival] = own.filter((one) => one.database === database);
-      // Only the plan decides which of two objects gets the database, so the account may lose all of it.
+      // Only the plan decides which of two objects gets the database, so assume that the account loses all
+      // grants on it.
       if (!request || rival) return [];
       return request.untouched.includes(name) ? grants : (userIn(request)?.grants ?? []);
     });

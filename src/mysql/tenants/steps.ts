@@ -1,4 +1,4 @@
-/** The steps of a plan as statements. Each can be cut short and repeated. */
+/** Executes the steps of a tenant plan as SQL. Each step can safely be interrupted and repeated. */
 
 import { createIfMissing } from '../accounts/databases.ts';
 import { grantsWith, schemaPattern, setGrants, setLimit, unlessGone } from '../accounts/grants.ts';
@@ -26,7 +26,7 @@ import { endSessionsOf } from './sessions.ts';
 
 export interface Primary {
   readonly session: MemberSession;
-  /** The same server, for logins. */
+  /** The primary's connection details, for test logins as tenant users. */
   readonly target: Target;
   readonly group: string;
 }
@@ -57,13 +57,19 @@ export async function carryOut(step: Step, primary: Primary): Promise<void> {
   }
 }
 
-/** Its sessions would pass for those of the next account of this name. */
+/**
+ * Drops an account and kills its sessions, which could be mistaken for those of a later account of this name.
+ */
 async function dropUser(session: MemberSession, name: string): Promise<void> {
   await session.server.query(`DROP USER IF EXISTS ${quoteText(name)}@'%'`);
   await endSessionsOf(session, name);
 }
 
-/** A follower's account is as old as its seed, when the name may have been somebody else's. Stored objects need it even if nobody logs in. */
+/**
+ * Replaces an account with a locked one that has the recorded grants and a random password. A follower's
+ * accounts date from its seed, when the name may have belonged to another tenant. Stored objects need their
+ * definer's account even if it never logs in.
+ */
 async function recreate(name: string, { session, group }: Primary): Promise<void> {
   const [owner] = await readOwners(session, name);
   const account = { session, name: quoteText(name), grantSchema: await schemaPattern(session) };
@@ -104,7 +110,7 @@ async function setAndLogIn(step: SetUser, primary: Primary): Promise<void> {
   const { name, password = '', digest } = step.user;
   const login = { ...target, user: name, password };
   const live = await readAccount(session, name);
-  // so a login that keeps failing causes no writes
+  // Skip the update if the account is already as wanted, so that a login that keeps failing causes no writes.
   const record =
     live?.record && isAsRecorded(live) && accessTo(step.database, live.record)?.digest === digest
       ? live.record
@@ -125,7 +131,7 @@ async function setAccount(
   { session, group }: Primary,
 ): Promise<AccountRecord> {
   const account = { session, name: quoteText(user.name), grantSchema: await schemaPattern(session) };
-  // this fails if somebody has made such an account since the plan
+  // This fails if an account of this name was created since the plan, so that it is not taken over.
   if (!live?.namespace)
     await session.server.query(
       `CREATE USER ${account.name}@'%' IDENTIFIED BY ${quoteText(login.password)} ${MARK}`,
@@ -136,7 +142,8 @@ async function setAccount(
   const access = { database, pattern: account.grantSchema(database), grants: user.grants };
   const before = accessTo(database, live?.record);
   if (before && before.pattern !== access.pattern) await revokeAll(session, user.name, before);
-  // the new fingerprint must not vouch for what was proven of another state of the account
+  // If the account has changed, forget the digests and test logins of its other databases. The new
+  // fingerprint would otherwise make them look current.
   const others = (live?.record?.databases ?? [])
     .filter((one) => one !== before)
     .map((one) =>
