@@ -165,7 +165,7 @@ export interface MemberAnswer {
   /**
    * The values that the member's agent publishes, by name. There are none while the agent reconnects.
    *
-   * Legacy (pods of 78f6dde): Agents of that release publish no values, so all published values are optional
+   * Legacy (pods of 78f6dde): Members of that release publish no values, so all published values are optional
    * in a member report.
    */
   readonly agent?: Readonly<Record<string, string>>;

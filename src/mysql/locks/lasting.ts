@@ -11,8 +11,9 @@ import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
 
 /**
  * True if the metadata lock `held`, left-joined with its thread `h`, is that of a prepared XA transaction.
- * After a restart the main thread has such locks. Otherwise the server has copied them, in sql/mdl.cc, and
- * they still name the thread that prepared the transaction, which may have ended or gone on to other work.
+ * After a restart the main thread has such locks. Otherwise the server has copied them, in MySQL's
+ * sql/mdl.cc, and they still name the thread that prepared the transaction, which may have ended or gone on
+ * to other work.
  */
 export const IS_XA_LOCK = `(h.THREAD_ID IS NULL OR h.NAME = 'thread/sql/main'
   OR held.SOURCE LIKE 'mdl.cc:%' AND held.LOCK_DURATION = 'TRANSACTION' AND held.LOCK_TYPE = 'SHARED_WRITE')`;

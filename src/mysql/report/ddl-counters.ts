@@ -2,6 +2,7 @@
  * Reads the server's DDL counters. They increase when a statement begins, including statements in routines
  * and in the applier. performance_schema does not have them.
  */
+
 const COUNTERS = [
   'Com_create_table',
   'Com_alter_table',

@@ -262,8 +262,8 @@ export class AccountPlanner {
    * Warns about stored objects in the tenant's database that run as an administrator. An import cannot change
    * the definer of objects that a script creates indirectly.
    *
-   * Legacy (data of ab5f151): Imports of that release made root the definer of stored objects, so a tenant's
-   * status warns about such objects.
+   * Legacy (data of ab5f151): Imports of that release could make root the definer of stored objects, so a
+   * tenant's status warns about such objects.
    */
   #runAsRoot(request: TenantRequest): Part {
     const objects = this.#runAsDefiner(request).filter(({ definer }) => ADMINISTRATOR.test(definer));
