@@ -31,10 +31,11 @@ import { parseSetUsers, readAppliedOptions, storedDigests } from './users-record
 export const ACCOUNTS_LIMIT: number = 8 * 1024 * 1024;
 
 const OLD_REQUEST =
-  'it is not dropped, as this request was answered before, or came with the object or before its data';
+  'it is not dropped, because its ensure: absent was already handled once, or was in the spec before this Mysql had its data';
 const DATABASE_IN_USE =
   'the change waits for a moment without open transactions in that database, and is tried again';
-const TABLE_LOCKED = 'the change has met a lock, as of DDL on a table in its grants, and is tried again';
+const TABLE_LOCKED =
+  'the change was blocked by a lock, for example by DDL on a table in its grants, and is tried again';
 
 export async function setUsers(session: MemberSession, wanted: WantedUsers, admits: Admits): Promise<void> {
   const { server, dialect } = session;

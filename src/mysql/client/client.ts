@@ -181,7 +181,7 @@ export class MysqlMembers implements Members {
       const executed = await executedOn(session);
       if (executed !== expected) {
         throw new Retryable(
-          `${member.name} has ${executed || 'nothing'} by now, not ${expected || 'nothing'}: not starting the group`,
+          `gtid_executed of ${member.name} has changed from ${expected || 'empty'} to ${executed || 'empty'}: not starting the group`,
         );
       }
       // Log in as each user to fill the server's authentication cache. A failed login must not prevent the
@@ -294,7 +294,7 @@ export class MysqlMembers implements Members {
       const { server, dialect } = session;
       if (!dialect.setPrimary) {
         throw new Permanent(
-          `MySQL ${dialect.versions} cannot switch its primary by an order: restart the primary instead`,
+          `MySQL ${dialect.versions} cannot switch its primary on request: restart the primary instead`,
         );
       }
       if (isFollowerGroup(access.groupName)) await holdChannel((statement) => server.query(statement));
@@ -376,7 +376,7 @@ export class MysqlMembers implements Members {
       })),
     );
     const first = await Promise.any(answers).catch((cause: unknown) => {
-      throw new Retryable('no member of the group tells how to reach it', { cause });
+      throw new Retryable('cannot join the group, because none of its members could be queried', { cause });
     });
     const all = await Promise.all(answers.map((answer) => answer.catch(() => undefined)));
     return { ...first, adminEndpoints: all.flatMap((answer) => answer?.adminEndpoint ?? []) };

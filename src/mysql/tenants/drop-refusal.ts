@@ -3,7 +3,7 @@ import type { TenantProblem } from './port.ts';
 
 const NOT_ITS_OWN =
   "Nothing was dropped: the database was not this object's, or another object asked for it. If the request is an old one, delete this object." +
-  ' To ask again, set spec.confirmDrop to any new value: if this object may drop the database, the answer gives the right one.';
+  ' To ask again, set spec.confirmDrop to any new value: if this object may drop the database, its status then shows the value to use.';
 
 /**
  * Describes a refused drop. `dropId` is the value of `confirmDrop` that would allow the drop, or undefined if

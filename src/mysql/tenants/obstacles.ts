@@ -22,7 +22,7 @@ export async function dropUnlessInUse(session: MemberSession, database: string):
   } catch (error) {
     if (!(error instanceof DatabaseLocked)) throw error;
     const holder = holderIn(database, await readLastingLocks(session.server));
-    if (!holder) throw new InUse(`The drop has met a lock in ${database}, and is tried again.`);
+    if (!holder) throw new InUse(`The drop was blocked by a lock in ${database}, and is tried again.`);
     throw new InUse(
       holder === 'xa'
         ? `The drop waits for a prepared XA transaction that has a lock in ${database}: the Mysql's owner finds it with XA RECOVER, and ends it with XA ROLLBACK.`

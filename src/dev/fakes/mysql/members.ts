@@ -62,7 +62,7 @@ export class ModelMembers implements Members {
     const executed = formatGtidSet(server.volume.executed);
     if (executed !== expected) {
       throw new Retryable(
-        `${member.name} has ${executed || 'nothing'} by now, not ${expected || 'nothing'}: not starting the group`,
+        `gtid_executed of ${member.name} has changed from ${expected || 'empty'} to ${executed || 'empty'}: not starting the group`,
       );
     }
     if (timeline) this.#model.mark(server, timeline);
@@ -113,7 +113,7 @@ export class ModelMembers implements Members {
     const { setPrimary, versions } = dialectFor(server.version);
     if (!setPrimary) {
       throw new Permanent(
-        `MySQL ${versions} cannot switch its primary by an order: restart the primary instead`,
+        `MySQL ${versions} cannot switch its primary on request: restart the primary instead`,
       );
     }
     if (!this.#model.setPrimary(server, target)) {
