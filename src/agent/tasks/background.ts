@@ -2,6 +2,7 @@
  * Runs work in the background, one piece at a time. A task starts the work in one tick and collects the
  * result in a later one.
  */
+
 export type Result<Value> =
   | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly error: unknown };

@@ -1,3 +1,5 @@
+/** Tracks which binary logs are archived, so that purging can wait for the archiver. */
+
 /**
  * The state that the `archive` and `storage` tasks share. Each value is the sequence number of a binary log.
  * Zero means none or unknown, which is how a new agent starts.

@@ -1,4 +1,5 @@
 /** Describes one measurement of a member's volume and its binary logs. All sizes are in bytes. */
+
 export const MIB = 2 ** 20;
 
 export interface BinaryLog {

@@ -1,3 +1,5 @@
+/** Holds the latest results of the table scanner. */
+
 /**
  * Shares the observations of the `tables` task with other tasks, so that they need no queries of their own.
  */

@@ -3,6 +3,7 @@
  * tables on one member, and each member converts its own rows, so the members can diverge. Rows that
  * disappear from a MEMORY table therefore count as evidence of unlogged writes.
  */
+
 export interface MemoryTable {
   /** The table's name with its database, such as `shop.lookup`. */
   readonly name: string;
