@@ -74,7 +74,7 @@ export function routingPort(pod: Pod): RoutingPort {
 class QuickAgent extends Agent {
   override createConnection(...args: Parameters<Agent['createConnection']>): Duplex | null | undefined {
     const socket = super.createConnection(...args);
-    const timer = setTimeout(() => socket?.destroy(new Error('no connection in time')), CONNECT_TIMEOUT);
+    const timer = setTimeout(() => socket?.destroy(new Error('the connection timed out')), CONNECT_TIMEOUT);
     for (const event of ['secureConnect', 'close']) socket?.once(event, () => clearTimeout(timer));
     return socket;
   }

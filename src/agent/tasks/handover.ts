@@ -131,7 +131,10 @@ export function handingOver(
         ],
         { gracePeriod: port.gracePeriod(), waited, isFinal: waited >= LONGEST_BEFORE_STOP },
         (pause) => clock.sleep(pause),
-      ).catch((error: unknown) => void log(`the sessions cannot be waited for: ${messageOf(error)}`));
+      ).catch(
+        (error: unknown) =>
+          void log(`could not check for sessions that block the switchover: ${messageOf(error)}`),
+      );
       for (const note of ending?.ended.map(describeEnded) ?? []) {
         log(note);
         ended.push(note);

@@ -41,7 +41,8 @@ export class DryRuns {
       args: [join(this.#folder, 'help')],
       input: textOf(entries),
     });
-    if (exitCode !== 0) throw new Error(`respell has ended with ${exitCode}: ${errors}`);
+    if (exitCode !== 0)
+      throw new Error(`rewriting the options of spec.config failed with exit code ${exitCode}: ${errors}`);
     return output.toString().split('\n').filter(Boolean);
   }
 

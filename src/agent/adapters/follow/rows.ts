@@ -76,7 +76,7 @@ export const rowsPort = ({ server }: Pod, login: SourceLogin): RowsPort => ({
     } catch (cause) {
       // Report only the error number, because the server's message may quote a row's key.
       const number = serverError(cause);
-      throw number === undefined ? cause : new Error(`a server answers with error ${number}`, { cause });
+      throw number === undefined ? cause : new Error(`a query failed with MySQL error ${number}`, { cause });
     }
   },
   ddlCount: () => server.inSession(undefined, async (sql) => ddlCountIn(await sql.rows(showDdlCounters()))),

@@ -61,7 +61,7 @@ function scanOf([before, summaries, locks = [], after]: readonly Row[][], durati
   const summary = summaries?.[0];
   const found = definitions.read(summary?.definitions ?? '');
   const faults = incompatible.read(summary?.incompatible ?? '');
-  if (!found || !faults) throw new Error('the result is unreadable');
+  if (!found || !faults) throw new Error('the result of the table scan cannot be parsed');
   const allFaulty = `${summary?.all_faulty ?? ''},`;
   return {
     executedBefore: executedIn(before),

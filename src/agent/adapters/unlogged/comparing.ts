@@ -75,7 +75,8 @@ export const comparingPort = ({ server, folders, pod }: Pod): ComparingPort => (
   request: () => readLine(folders.config, 'member-comparison'),
   executed: async () => (await server.value('SELECT @@global.gtid_executed')) ?? '',
   async compare(uuids, signal, onProgress) {
-    if (!server.dialect.showPair) throw new Error(`MySQL ${server.version} has no certificate to log in by`);
+    if (!server.dialect.showPair)
+      throw new Error(`MySQL ${server.version} has no certificate that the agent can verify`);
     const members = await server.inSession(signal, (sql) => findMembers(sql, uuids));
     const ended = new AbortController();
     const session = { timeout: LOGIN_TIMEOUT, signal: AbortSignal.any([signal, ended.signal]) };

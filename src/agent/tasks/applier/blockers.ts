@@ -95,7 +95,7 @@ export class Blockers {
 
   #report(sessions: string): void {
     const { clock, log, publish, published } = this.#context;
-    log(`ended what blocked replication: ${sessions}`);
+    log(`ended the sessions that blocked replication: ${sessions}`);
     const before: EndedBlockers['ended'] = published('ended_blockers')?.ended ?? [];
     publish(
       'ended_blockers',

@@ -34,7 +34,7 @@ export async function claimEvents(
       log(`event ${name} ${await claim(primary, event)}`);
     } catch (error) {
       signal.throwIfAborted();
-      log(`event ${name} could not be altered, which is tried again: ${messageOf(error)}`);
+      log(`event ${name} could not be altered, and will be retried: ${messageOf(error)}`);
       isDone = false;
     }
   }
@@ -45,5 +45,5 @@ async function claim(primary: PrimaryEvents, event: ScheduledEvent): Promise<str
   const action = actionFor(event);
   if ((await primary.alter(event, action)) === 'unspellable')
     return `is left as it is: it has just changed, or ${event.charset} cannot spell its name or definer`;
-  return action === 'ENABLE' ? 'is enabled on the primary' : 'is disabled: its time is over';
+  return action === 'ENABLE' ? 'is enabled on the primary' : 'is disabled: its schedule has passed';
 }

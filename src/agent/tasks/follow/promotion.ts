@@ -72,7 +72,7 @@ export class Promotion {
       if (start === 'started' || start === 'held') return 'applying';
     }
     const lost = formatGtidSet(subtract(status.channel.received, status.executed));
-    this.#context.log(`discarding what was received and cannot be applied: ${lost}`);
+    this.#context.log(`discarding received transactions that cannot be applied: ${lost}`);
     return undefined;
   }
 

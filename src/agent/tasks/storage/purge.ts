@@ -78,7 +78,11 @@ async function carryOut(
   // reconnect by themselves.
   if (answer === 'in use' && numberAt(volume, 0) < numberAt(before, urgent)) {
     log('the volume is nearly full: disconnecting the readers of the binary log');
-    await port.disconnectReaders().catch((error: unknown) => log(`readers stay: ${messageOf(error)}`));
+    await port
+      .disconnectReaders()
+      .catch((error: unknown) =>
+        log(`could not disconnect the readers of the binary log: ${messageOf(error)}`),
+      );
     await clock.sleep(READERS_END);
     ({ answer, volume } = await attempt());
   }

@@ -77,7 +77,8 @@ async function manageVolume(
     const sizes = sizesToSet(volume, settings, await port.fileSizes());
     if (Object.keys(sizes).length > 0 && volume.free >= ROOM_TO_WRITE) await port.setFileSizes(sizes);
   } catch (error) {
-    if (!(error instanceof Disconnected)) context.log(`file sizes are not set: ${messageOf(error)}`);
+    if (!(error instanceof Disconnected))
+      context.log(`could not set the size limits of binary and undo logs: ${messageOf(error)}`);
   }
   const used = Math.max(volume.size - volume.free, volume.isShared ? await port.sizeOfFiles() : 0);
   const percent = (bytes: number): number => Math.floor((bytes * 100) / volume.size);
@@ -144,7 +145,7 @@ export function managingStorage(
     if (!result.ok) {
       progress.newest = progress.wantedBefore = 0;
       if (!(result.error instanceof Disconnected))
-        context.log(`the volume is not measured: ${messageOf(result.error)}`);
+        context.log(`could not measure the volume: ${messageOf(result.error)}`);
     } else if (result.value) {
       if (isCurrent)
         [progress.newest, progress.wantedBefore] = [result.value.newest, result.value.wantedBefore];

@@ -152,7 +152,7 @@ export class Scanner {
 
   #fail(error: unknown): void {
     if (!(error instanceof Disconnected))
-      this.#context.log(`the tables are not scanned: ${messageOf(error)}`);
+      this.#context.log(`could not scan the table definitions: ${messageOf(error)}`);
     this.#known.digest = this.#known.incompatible = undefined;
     this.#pauseTicks = ticksIn(this.#backoff);
     this.#backoff = doubled(this.#backoff);
