@@ -1,4 +1,7 @@
-/** A member whose agent fails keeps serving, and its pod is not replaced for that. The status names the cause and the way out. */
+/**
+ * Reports failing agents in the status, with the cause and the remedy. A member whose agent fails keeps
+ * serving, and its pod is not replaced for that reason.
+ */
 
 import type { Conclusion, Rule } from '../../decide/conclusion.ts';
 import type { Facts } from '../../facts/facts.ts';
@@ -6,7 +9,9 @@ import type { MemberView } from '../../facts/member-view.ts';
 
 export const failingAgents: Rule = (facts) => agentFailing(facts.staying);
 
-/** Undefined: none of these members has an agent that fails. */
+/**
+ * Returns the state AgentFailing if the agent of any of these members is failing, and undefined otherwise.
+ */
 export function agentFailing(members: readonly MemberView[]): Conclusion | undefined {
   const causes = causesOf(members);
   const first = members.find(({ agent }) => agent?.failure);
@@ -20,7 +25,10 @@ export function agentFailing(members: readonly MemberView[]): Conclusion | undef
   };
 }
 
-/** For states that would hide it. */
+/**
+ * Returns one sentence for each failing agent, for the messages of states that take precedence over
+ * AgentFailing.
+ */
 export const agentSentences = ({ staying }: Facts): readonly string[] => causesOf(staying);
 
 const causesOf = (members: readonly MemberView[]): readonly string[] =>

@@ -1,6 +1,7 @@
 /**
- * After an upgrade of the operator, running members get its agent in place (docs/adr/0026). No server restarts, so this is no state of its own:
- * it goes on beside the state that the rules have found.
+ * Replaces the agent containers of running members in place after an operator upgrade (docs/adr/0026). No
+ * server restarts, so this rollout has no state of its own and runs alongside the state that the rules
+ * choose.
  */
 import { agentContainerOf } from '../../../api/agent-container.ts';
 import { agentStatusOf, type Replacement } from '../../../api/agent-image.ts';
@@ -16,7 +17,7 @@ import type { MemberView } from '../../facts/member-view.ts';
 import { cannotCompare } from '../follow/facts-promotion-proof.ts';
 
 export interface AgentRollout {
-  /** For the condition Progressing. Undefined: nothing is under way. */
+  /** The message for the Progressing condition, or undefined if no rollout is in progress. */
   readonly progress: string | undefined;
   readonly actions: readonly Action[];
 }
@@ -26,10 +27,11 @@ export function agentRollout(facts: Facts, conclusion: Conclusion): AgentRollout
   const { members, agentRelease } = facts;
   const wasPublishing = publishesUnready(facts);
   const step = repair(facts) ?? nextStep(facts, conclusion);
-  // until its agent is up again, the probe may still take a pod for unready
+  // The readiness probe may fail until a pod's agent is up again, so unready addresses stay published until
+  // then.
   const awaited = members.filter(({ agent, steady }) => wasPublishing && steady && agent?.isUp === false);
   const starting = awaited.filter(({ agent }) => !agent?.failure);
-  // another version of the operator may be about to replace the next agent
+  // Another version of the operator may be in charge of the rollout, and about to replace the next agent.
   const isOfAnother =
     wasPublishing &&
     !agentRelease.image &&
@@ -44,34 +46,44 @@ export function agentRollout(facts: Facts, conclusion: Conclusion): AgentRollout
 const outdatedOf = ({ staying, agentRelease: { image } }: Facts): readonly MemberView[] =>
   staying.filter(({ agent, deleting }) => image && agent && agent.image !== image && !deleting);
 
-/** An agent that fails has nothing to lose, and the state may be waiting for it. So it gets the new image whatever else goes on. */
+/**
+ * Replaces all outdated agents that are failing, regardless of other work. Replacing a failing agent cannot
+ * make things worse, and the current state may be waiting for that agent.
+ */
 function repair(facts: Facts): AgentRollout | undefined {
   const failing = outdatedOf(facts).filter(({ agent }) => agent?.failure);
   if (failing.length === 0) return undefined;
   return { progress: replacing(failing), actions: failing.flatMap((member) => replaceAgent(facts, member)) };
 }
 
-/** One member at a time: the secondaries from the highest ordinal down, and the primary last. */
+/**
+ * Returns the next step of the rollout, which replaces one agent at a time: the secondaries from the highest
+ * ordinal down, then the primary.
+ */
 function nextStep(facts: Facts, conclusion: Conclusion): AgentRollout | undefined {
   const outdated = outdatedOf(facts);
   if (outdated.length === 0 || !isQuiet(facts, conclusion)) return undefined;
   const unproven = facts.staying.filter(
     (member) => member.agent && !outdated.includes(member) && !member.agent.isUp,
   );
-  // the same image would break the next member, too
+  // Halt if an updated agent is failing, because the same image would break the next agent too.
   if (unproven.some(({ agent }) => agent?.failure)) return undefined;
   if (unproven.length > 0) return { progress: waitingFor(unproven), actions: [] };
   const next =
     outdated.find(({ agent }) => agent?.isAway) ??
     outdated.findLast((member) => member !== facts.primary) ??
     outdated[0];
-  // Only the live Service counts: the endpoints must not learn of the unready pod first
+  // Replace the agent only once the live Service publishes unready addresses. Otherwise the pod could be
+  // removed from the endpoints while its agent restarts.
   return (
     next && { progress: replacing([next]), actions: publishesUnready(facts) ? replaceAgent(facts, next) : [] }
   );
 }
 
-/** Every member serves, and none needs its agent for a handover, a promotion, a file of spec.initSql or to report what blocks its writes. */
+/**
+ * True if an agent can be restarted safely: every member serves, and no agent is needed for a switchover, a
+ * promotion or spec.initSql, or to report why writes are blocked.
+ */
 const isQuiet = (
   { staying, primary, initSql, follow, observed }: Facts,
   { state, transitional }: Conclusion,
@@ -79,7 +91,7 @@ const isQuiet = (
   primary !== undefined &&
   staying.every(({ steady, blocker }) => steady && !blocker) &&
   !transitional &&
-  // a promotion that waits for proof needs the new agent
+  // A promotion whose comparison cannot start with the old agent needs the replacement to proceed.
   (state !== 'Promoting' || (cannotCompare(primary) && follow?.comparison?.state === 'Pending')) &&
   initSql?.step !== 'running' &&
   observed.sleepNote === undefined;

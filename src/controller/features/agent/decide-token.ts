@@ -1,4 +1,7 @@
-/** Renews the members' token when the API server refuses it, as after a change of the cluster's signing key. */
+/**
+ * Renews the agents' ServiceAccount token when the API server rejects it, for example after a rotation of the
+ * signing key.
+ */
 import { withGeneration } from '../../../api/generation.ts';
 import { ANNOTATION } from '../../../api/names.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
@@ -10,10 +13,16 @@ import { isHeldBy, withDigest } from '../../desired/digest.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { agentToken } from './desired.ts';
 
-/** Members report the old token until the kubelet has mounted the new one, and they have tried it. */
+/**
+ * The minimum time between renewals. Agents keep reporting the rejection until the kubelet has mounted the
+ * new token and they have tried it.
+ */
 const RENEWAL_PAUSE_MS = 900_000;
 
-/** A non-disruptive step. Kubernetes fills in a token only where there is none. */
+/**
+ * Clears the token in its Secret if an agent reports a 401 response. Kubernetes issues a token only for a
+ * Secret that has none. This step is non-disruptive.
+ */
 export function renewToken({ staying, at, observed: { mysql, children } }: Facts): readonly Action[] {
   const live = children.agentToken;
   const isRefused = staying.some(({ answer }) => readValue(answer?.agent, 'routing') === refusedWith(401));
@@ -21,7 +30,7 @@ export function renewToken({ staying, at, observed: { mysql, children } }: Facts
   const renewedAt = millisOf(live.metadata.annotations?.[ANNOTATION.tokenRenewed]);
   if (at.getTime() - renewedAt < RENEWAL_PAUSE_MS) return [];
   const wanted = withDigest(agentToken(mysql));
-  // the Secret is somebody else's, or this reconcile mends it first
+  // Skip a Secret that has another owner, or whose drift this reconcile repairs first.
   if (!isHeldBy(wanted, live)) return [];
   const { metadata } = withGeneration(wanted, mysql);
   const annotations = { ...metadata.annotations, [ANNOTATION.tokenRenewed]: timestamp(at) };

@@ -1,4 +1,7 @@
-/** A value of an agent that does not parse counts as unknown everywhere else. Here it is named, as nothing else would show it. */
+/**
+ * Warns about values that an agent publishes and the reconciler cannot parse. All other code treats such a
+ * value as unknown, so the problem would otherwise go unnoticed.
+ */
 import { unreadableIn } from '../../../mysql/protocol/values.ts';
 import type { Facts } from '../../facts/facts.ts';
 

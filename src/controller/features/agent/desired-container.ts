@@ -1,11 +1,14 @@
-/** The container of the member agent (src/agent). Of a running pod only its image can change, so all else must suit every later agent. */
+/**
+ * Builds the container of the member agent (src/agent). Only the image can be changed in a running pod, so
+ * all other fields must also suit future versions of the agent.
+ */
 import type { Container } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../../api/mysql.ts';
 import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME } from '../../../api/names.ts';
 import { memberResources } from '../../desired/member-resources.ts';
 import { restricted } from '../../desired/pod-security.ts';
 
-/** It is mostly idle, so memory counts and speed does not. */
+/** Node.js flags that save memory at the cost of speed, because the agent is mostly idle. */
 export const AGENT_NODE_FLAGS: readonly string[] = [
   '--jitless',
   '--max-semi-space-size=1',
@@ -13,7 +16,10 @@ export const AGENT_NODE_FLAGS: readonly string[] = [
   '--v8-pool-size=1',
 ];
 
-/** It has the server's variables and mounts, without the user's additions. */
+/**
+ * Builds the agent's container. It gets the environment variables and mounts of the mysqld container, without
+ * those that the user has added.
+ */
 export function agentContainer(
   spec: MysqlSpec,
   image: string,
@@ -28,7 +34,7 @@ export function agentContainer(
     env,
     ...(resources && { resources }),
     securityContext: restricted,
-    // the status of the Mysql can then tell why it crashes
+    // The log's last lines then appear in the pod's status and show why the agent crashed.
     terminationMessagePolicy: 'FallbackToLogsOnError',
     volumeMounts: [
       ...volumeMounts,
@@ -37,7 +43,10 @@ export function agentContainer(
   };
 }
 
-/** A user's container keeps its name. */
+/**
+ * Returns the name for the agent's container, with a numeric suffix if a user's container has the default
+ * name.
+ */
 function freeName({ podTemplate: { containers = [], initContainers = [] } = {} }: MysqlSpec): string {
   const taken = new Set([...containers, ...initContainers].map(({ name }) => name));
   let name = AGENT_CONTAINER;

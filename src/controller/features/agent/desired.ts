@@ -1,4 +1,8 @@
-/** The identity with which an elected primary moves the role labels (docs/adr/0027). No pod runs as it, so a user's serviceAccountName gains nothing. */
+/**
+ * Builds the ServiceAccount, RBAC objects and token with which the agent of a newly elected primary moves the
+ * role labels (docs/adr/0027). No pod runs as this account, so a user's serviceAccountName gains no
+ * permissions.
+ */
 import type { Secret, ServiceAccount } from 'kubernetes-types/core/v1.d.ts';
 import type { Role, RoleBinding } from 'kubernetes-types/rbac/v1.d.ts';
 import type { Named } from '../../../api/live.ts';
@@ -18,7 +22,10 @@ export const agentAccount = (mysql: Mysql): Named<ServiceAccount> => ({
   automountServiceAccountToken: false,
 });
 
-/** An agent that may not read its own pod moves no label, in any release. So the Role leaves out the members that were declared lost. */
+/**
+ * Builds the Role that lets agents relabel the members' pods. It omits members that were declared lost, which
+ * stops them from relabeling: in every release, an agent that cannot read its own pod moves no label.
+ */
 export function agentRole(
   mysql: Mysql,
   { replicas }: Membership,
@@ -32,11 +39,11 @@ export function agentRole(
     kind: 'Role',
     metadata: metadataOf(mysql),
     rules: [
-      // a rule without names covers all pods
+      // Omit the rule if no pod is left, because empty resourceNames would match all pods.
       ...(pods.length > 0
         ? [{ apiGroups: [''], resources: ['pods'], resourceNames: pods, verbs: ['get', 'patch'] }]
         : []),
-      // for spec.paused
+      // The agent reads the Mysql to check spec.paused.
       { apiGroups: [GROUP], resources: [PLURAL], resourceNames: [name], verbs: ['get'] },
     ],
   };
@@ -54,7 +61,10 @@ export function agentRoleBinding(mysql: Mysql): Named<RoleBinding> {
   };
 }
 
-/** Kubernetes fills it in. A projected token can only be that of the pod's own account. */
+/**
+ * Builds the Secret into which Kubernetes writes the agent's token. A projected token would not work, because
+ * it always belongs to the pod's own ServiceAccount.
+ */
 export function agentToken(mysql: Mysql): Named<Secret> {
   const name = agentName(mysql.metadata.name);
   return {

@@ -1,19 +1,26 @@
 /**
- * Which image the agents are to run. The status records it before any agent is replaced. While two versions of the operator overlap, that record
- * keeps them from replacing each other's agents: the process that started later wins.
+ * Determines the image that the agents should run. The status records the image before any agent is replaced.
+ * While two operator versions overlap, this record keeps them from replacing each other's agents: the process
+ * that started later wins.
  */
 import type { MysqlStatus } from '../../../api/mysql.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import type { Observed } from '../../observe/observed.ts';
 
 export interface AgentRelease {
-  /** What the status is to say. */
+  /** The value to write to status.agent. */
   readonly record: MysqlStatus['agent'];
-  /** The image that this process may give to agents. Undefined: the status does not name its own yet. */
+  /**
+   * The image that this process may roll out to agents. Undefined until status.agent records this process's
+   * image.
+   */
   readonly image: string | undefined;
 }
 
-/** Milliseconds. Knative has ended the pod of an earlier revision by then, so a process that still runs is the installed operator. */
+/**
+ * How long a reconciler process defers to one that started later. By then Knative has stopped the pod of a
+ * superseded revision, so a process that still runs must be the installed version.
+ */
 const OVERLAP = 300_000;
 
 export function agentReleaseOf({ mysql, jobs: { image }, operator, at }: Observed): AgentRelease {

@@ -1,4 +1,7 @@
-/** How the agent of one member is, by its container's status and by what it publishes on its server. */
+/**
+ * Assesses the health of a member's agent from its container status and from the values that it publishes on
+ * its MySQL server.
+ */
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { agentContainerOf } from '../../../api/agent-container.ts';
 import { agentImageOn, agentStatusOf, type Replacement, replacementOn } from '../../../api/agent-image.ts';
@@ -9,33 +12,53 @@ import { STARTING } from '../../facts/pod-trouble.ts';
 
 export interface MemberAgent {
   readonly container: string;
-  /** The one that the operator has asked for. */
+  /** The agent image that the operator requested for this pod. */
   readonly image: string;
-  /** It has run that image for a while, publishes, and keeps the readiness probe fed. */
+  /**
+   * True if the agent has run the requested image for a minimum time, publishes its values, and the server's
+   * readiness probe passes.
+   */
   readonly isUp: boolean;
-  /** It does not run, fails, or has only just been replaced: its silence says nothing, and its pod may be unready. */
+  /**
+   * True if the agent is not running, is failing, or was just replaced. Missing published values then mean
+   * nothing, and the pod may be unready.
+   */
   readonly isAway: boolean;
-  /** Why it will not come up by itself. Follows "the agent of db-1". It holds nothing that changes with each attempt. */
+  /**
+   * Why the agent will not recover by itself, worded to follow "The agent of db-1". The text stays the same
+   * across restart attempts.
+   */
   readonly failure: string | undefined;
-  /** It has crashed and runs again. No event tells when it has run for long enough. */
+  /**
+   * True if the agent runs again after a crash, but not yet for long enough to count as stable. No event
+   * marks that moment, so the reconciler must requeue.
+   */
   readonly isRecovering?: true;
 }
 
-/** Milliseconds that an agent must have run to be up. Most that crash do so in their first ticks. */
+/** How long an agent must run before it counts as up. Most crashes happen right after the start. */
 const MIN_UPTIME = 10_000;
-/** Milliseconds. A shorter run that ends is part of a crash loop, and only a longer one ends the loop. */
+/**
+ * How long an agent must run before it counts as stable. An exit after a shorter run counts as a crash loop.
+ */
 const STABLE_UPTIME = 60_000;
-/** Milliseconds after a replacement in which the pod's status may still be about the previous image. */
+/** How long after an image change the pod's status may still describe the previous image. */
 const KUBELET_LAG = 5_000;
-/** Milliseconds for pulling the image, and again for the first published value. */
+/**
+ * The time allowed for pulling the agent's image. The agent then has the same time to publish its first
+ * value.
+ */
 const START_TIMEOUT = 120_000;
 
 export const hasPublished = (answer: MemberAnswer | undefined): boolean =>
   Object.keys(answer?.agent ?? {}).length > 0;
 
 /**
- * Undefined: the pod is of a release whose agent runs in the server's container. `anyPublishes`: false if no member shows a published value, as
- * when performance_schema is off.
+ * Returns the health of a pod's agent. `anyPublishes` is false if no member shows any published value, for
+ * example because performance_schema is off.
+ *
+ * Legacy (pods of 3b61ee4): Pods of that release have no separate agent container, so the health of their
+ * agent is undefined.
  */
 export function agentOf(
   pod: Pod,
@@ -53,12 +76,13 @@ export function agentOf(
   const running = isOfImage(status, container.image, replacement) ? status?.state?.running : undefined;
   const uptime = running ? age(running.startedAt) : 0;
   const publishes = hasPublished(answer);
-  // by then the probe, which runs every 30 s, has judged this agent and not the one before it
+  // Without published values, wait longer, until the readiness probe (every 30 s) has tested this agent
+  // rather than its predecessor.
   const isProven = publishes ? uptime >= MIN_UPTIME : !anyPublishes && uptime >= STABLE_UPTIME;
   const isMute = answer?.state === 'ONLINE' && !publishes && !server?.ready;
 
   const failureOf = (): string | undefined => {
-    // an agent ends with its pod, and is not missed before there is a server
+    // A stopped agent is no failure while the pod terminates or mysqld is not running.
     if (pod.metadata?.deletionTimestamp || !server?.state?.running) return undefined;
     if (age(replacement?.at) < KUBELET_LAG) return undefined;
     const cause =
@@ -86,7 +110,11 @@ export function agentOf(
   };
 }
 
-/** The runtime may report an image under another name, so a new container counts too. A webhook may have mapped both images to one. */
+/**
+ * True if the container status describes the requested image rather than the replaced one. The runtime may
+ * report an image under another name, so a new container ID also counts. A webhook may also have rewritten
+ * both images to the same one.
+ */
 const isOfImage = (
   status: ContainerStatus | undefined,
   image: string | undefined,
@@ -97,21 +125,28 @@ const isOfImage = (
   status?.image === image ||
   replacement.previousImage === image;
 
-/** The kubelet alternates between ErrImagePull and ImagePullBackOff. */
+/**
+ * Returns why the container cannot start, if it cannot. All image errors get the same text, because the
+ * kubelet alternates between ErrImagePull and ImagePullBackOff.
+ */
 function cannotStart(status: ContainerStatus | undefined, image: string): string | undefined {
   const reason = status?.state?.waiting?.reason;
   if (!reason || STARTING.has(reason) || reason === 'CrashLoopBackOff') return undefined;
   return reason.includes('Image') ? `cannot pull the image ${image}` : `cannot be started (${reason})`;
 }
 
-/** The end of the container that was replaced is no crash, nor is a single end after a long run. */
+/**
+ * Describes the agent's crash loop, or returns undefined if there is none. Neither the exit of a replaced
+ * container nor a single exit after a long run counts.
+ */
 function crashOf(
   status: ContainerStatus | undefined,
   replacement: Replacement | undefined,
 ): string | undefined {
   const end = status?.state?.terminated ?? status?.lastState?.terminated;
   if (!end || (replacement && end.containerID === replacement.previousContainer)) return undefined;
-  // in a crash loop, the pod's status may have been a container behind
+  // Ignore any container that started before the replacement. During a crash loop, the recorded container ID
+  // may have been one restart out of date.
   if (millisOf(end.startedAt) < millisOf(replacement?.at)) return undefined;
   const isLoop =
     status?.state?.waiting?.reason === 'CrashLoopBackOff' ||

@@ -12,7 +12,7 @@ import { restoredClaim, restoredFrom, restoreId, restoreJob } from './desired-re
 const restore = { name: 'shop' };
 const request = { restore, backup: { store: { bucket: 'backups' } } };
 
-/** A Mysql that is to be restored: nothing of it is there yet but what the test adds. */
+/** Returns a new Mysql with spec.restore that has no StatefulSet or volume claims yet. */
 const fresh = (): Observed => aCluster(request).replicas(undefined).claims(0).observed();
 
 function judged(observed: Observed) {
@@ -135,7 +135,7 @@ test('the seed of an earlier release may finish, and is replaced when its pod ha
   assert.deepEqual(doneWith(withJob(claimed, { spec }), failed, running), []);
   assert.deepEqual(doneWith(withJob(claimed, { spec }), failed), ['delete']);
   assert.deepEqual(doneWith(withJob(claimed), failed), []);
-  // An edit, as of the bucket's prefix, replaces any seed that is between two tries.
+  // Any spec edit, such as a new bucket prefix, replaces a seed Job that is between two attempts.
   const edited = {
     ...withJob(claimed),
     mysql: { ...claimed.mysql, metadata: { ...claimed.mysql.metadata, generation: 9 } },

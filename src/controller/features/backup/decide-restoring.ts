@@ -1,6 +1,7 @@
 /**
- * The first data come from a backup or from another server. The volume of member 0 is made and filled before there is a StatefulSet, so nothing can
- * write to it. After that the group starts as it does after an outage, and the other members clone member 0.
+ * The rule for the state Restoring, in which the initial data comes from a backup or another server. The
+ * volume of member 0 is created and filled before the StatefulSet exists, so no member can write to it. The
+ * group then starts as it does after an outage, and the other members clone member 0.
  */
 
 import { ANNOTATION, claimName, restoreName } from '../../../api/names.ts';
@@ -59,7 +60,8 @@ export const restoring: Rule = (facts) => {
       );
     }
     case 'pending':
-      // Kubernetes keeps trying, and a node or room in the quota may come without a person
+      // The state is transitional, because Kubernetes keeps retrying and a node or quota may become available
+      // without intervention.
       return says(restore.why);
     case 'failed':
       return stuck(

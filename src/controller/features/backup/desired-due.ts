@@ -1,4 +1,4 @@
-/** Until when the schedule wants the next good backup. */
+/** Computes the deadline by which the next scheduled backup must succeed. */
 import { conditionOf, type Mysql, type MysqlStatus, mayBeProtected } from '../../../api/mysql.ts';
 import type { SleepNote } from '../../../api/sleep.ts';
 import { millisOf } from '../../../api/timestamp.ts';
@@ -8,27 +8,37 @@ import { contains, isGtidSet, parseGtidSet } from '../../../mysql/gtid.ts';
 
 export type Good = NonNullable<MysqlStatus['backup']>['lastSuccessfulBackup'];
 
-/** In milliseconds since 1970. */
+/** Returns the start time that a backup's name encodes, in milliseconds since the epoch. */
 export const startedAt = ({ name }: NonNullable<Good>): number | undefined => startOf(name)?.getTime();
 
-/** Milliseconds that a backup may be late without anybody being told: a node may have to be started for it. */
+/**
+ * How late a backup may be before it is reported as overdue. A node may first have to be provisioned for its
+ * Job.
+ */
 export const SLACK = 3_600_000;
 
-/** The run after the last good backup, or after the CronJob was made (`since`), and the time that such a run may take. */
+/**
+ * Returns the deadline for the next backup: the next scheduled run, plus the grace period and twice the last
+ * backup's duration. The next run is counted from the last successful backup, or from the CronJob's creation
+ * (`since`) if that is later.
+ */
 export function dueBy(schedule: string | undefined, good: Good, since: number): Date | undefined {
   if (!schedule) return undefined;
   const next = nextRun(schedule, new Date(Math.max(since, millisOf(good?.time))));
   return next && new Date(next.getTime() + SLACK + 2_000 * (good?.seconds ?? 0));
 }
 
-/** Whether the last backup is known to hold all that the stopped members have. */
+/** True if the last backup is known to contain every transaction that the members had when they stopped. */
 export function isBackedUp({ status }: Mysql, good: Good = status?.backup?.lastSuccessfulBackup): boolean {
   const [held, written] = [good?.gtidExecuted, status?.shutdown?.executed];
   if (held === undefined || written === undefined || ![held, written].every(isGtidSet)) return false;
   return contains(parseGtidSet(held), parseGtidSet(written));
 }
 
-/** With spec.sleep, no backup is due for a Mysql that sleeps with nothing new. One that was left out starts at the wake, and has its time then. */
+/**
+ * Adjusts the backup deadline for spec.sleep. A sleeping Mysql whose writes are all backed up has no
+ * deadline. A skipped backup starts when the Mysql wakes, and its grace period runs from then.
+ */
 export function despiteSleep(
   mysql: Mysql,
   note: SleepNote | undefined,

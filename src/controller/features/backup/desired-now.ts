@@ -1,7 +1,10 @@
 /**
- * A backup that cannot wait for the schedule. The first one is made at once. So is one after each gap in the archive of the binary log, and in each new
- * timeline: without it, no restore could reach a later moment. And one that was missed is made up for, as when the cluster was hibernated at that time.
- * So is one after an upgrade to another series, when the last one is gone, and when the log has outgrown the data.
+ * Decides when to take a backup outside the schedule.
+ *
+ * The first backup is taken immediately. So is a backup after a gap in the binlog archive or in a new
+ * timeline, because no restore could reach a later point without it. A backup is also taken after a missed
+ * scheduled run (as during hibernation), after an upgrade to another MySQL series, when the last backup is
+ * missing or outdated, and when the binary log has outgrown the data.
  */
 
 import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
@@ -21,48 +24,70 @@ import { outdatedBy } from './desired-outdated.ts';
 import { differsAfter } from './desired-restore-differs.ts';
 
 /**
- * Milliseconds that the first backup waits for the archive to begin: one that is under way by then may lack something, and would have to be made again.
- * The members hear of a new spec.backup within about a minute.
+ * How long the first backup waits for binlog archiving to begin. A backup that starts earlier may leave a gap
+ * before the archive, and would have to be repeated. Members see a new spec.backup within about a minute.
  */
 const ARCHIVE_BEGINS_WITHIN = 120_000;
-/** Seconds. By then, what made it fail may be mended, and the next one needs the name. */
+/**
+ * How long a finished unscheduled Job is kept. A retry needs the same name, so this is also the retry delay,
+ * after which the cause of a failure may be fixed.
+ */
 const KEPT = 3_600;
 
-/** Nothing can be missing from before: there was no group, or nobody wanted backups. In milliseconds since 1970. */
+/**
+ * Returns the time from which archiving is expected, in milliseconds since the epoch. Before it, either the
+ * group was not running or backups were not configured.
+ */
 export const archiveBeganBy = ({ status }: Mysql, cronJob: Live<CronJob> | undefined): number =>
   Math.max(millisOf(status?.bootstrap?.at), millisOf(cronJob?.metadata.creationTimestamp));
 
-/** Milliseconds. The archive begins up to two seconds before the time that it notes, and the name of a backup tells the second of its start. */
+/**
+ * How much earlier than the archive's recorded start a backup may start and still connect to the archive. The
+ * archive really begins up to two seconds before that time, and a backup's name gives its start only to the
+ * second.
+ */
 const BEGINS_BEFORE = 1_000;
 
 /**
- * Whether a restore of this backup can go on with the binary log: the archive begins with this very backup, or before it was started. One that was under
- * way when the archive began may lack something.
+ * True if a restore of this backup can continue with the archived binary log, because the archive begins with
+ * this backup or began before the backup started. A backup that was already running when the archive began
+ * may leave a gap.
  */
 export const reachesArchive = (good: NonNullable<Good>, { since }: ArchiverStatus): boolean =>
   millisOf(good.time) === millisOf(since) || (startedAt(good) ?? 0) >= millisOf(since) - BEGINS_BEFORE;
 
 export interface DueBackup {
-  /** Of its Job. It follows from the cause, so that there is one Job for it. */
+  /** The name of the backup's Job. It is derived from the cause, so that each cause creates only one Job. */
   readonly name: string;
-  /** When it became due, in milliseconds since 1970. */
+  /** When the backup became due, in milliseconds since the epoch. */
   readonly since: number;
 }
 
-/** Milliseconds. An archive that begins further ahead has a wrong clock, and no backup waits for that. */
+/**
+ * The longest time that a backup waits for the archive's recorded start. A start further in the future means
+ * a wrong clock, and is not waited for.
+ */
 const LONGEST_WAIT = 5_000;
 
-/** Started now, it would not count for the archive, and its Job would keep the next one away for an hour. */
+/**
+ * True if a due backup must wait a few seconds for the archive's recorded start. If it started now, it would
+ * not connect to the archive, and its finished Job would block the next attempt for an hour.
+ */
 export function isPremature(due: DueBackup | undefined, now: Date): boolean {
   const wait = (due?.since ?? 0) - BEGINS_BEFORE - now.getTime();
   return wait > 0 && wait <= LONGEST_WAIT;
 }
 
-/** Whether something was done with the store and the key that spec.backup names now. Runs of earlier versions do not tell. */
+/**
+ * True if a backup or verification used the store and encryption Secret that spec.backup names now.
+ *
+ * Legacy (data of 256a944): Backup results of that release do not record their store, so they count as
+ * results for the current one.
+ */
 export const isOfThisPlace = ({ spec }: Mysql, done: { readonly place?: string } | undefined): boolean =>
   done?.place === undefined || done.place === placeOf(spec.backup ?? {});
 
-/** Undefined: none is due. */
+/** Returns the unscheduled backup that should start now, or undefined if none is due. */
 export function backupDueNow(
   mysql: Mysql,
   cronJob: Live<CronJob> | undefined,
@@ -73,7 +98,8 @@ export function backupDueNow(
   if (!mysql.spec.backup || mysql.spec.size === 0 || !hasGroup) return undefined;
   if (!cronJob || !isOurs(mysql, cronJob)) return undefined;
   const place = placeOf(mysql.spec.backup);
-  // until the next reconcile, the CronJob still names the earlier place
+  // After a change of the store or key, wait for the next reconcile, because the observed CronJob still has
+  // the old settings.
   if (cronJob.spec?.jobTemplate.spec?.template.metadata?.annotations?.[ANNOTATION.place] !== place)
     return undefined;
   const good = isOfThisPlace(mysql, last) ? last : undefined;
@@ -109,12 +135,16 @@ interface Cause {
 function missed({ spec, status }: Mysql, good: Good, cronJob: Live<CronJob>, now: Date): Cause | undefined {
   const due = dueBy(spec.backup?.schedule, good, millisOf(cronJob.metadata.creationTimestamp));
   if (due === undefined || now <= due) return undefined;
-  // a cluster that has just woken gets its members first
+  // Count from the time when the Mysql became available, so that after a wake its members have time to join
+  // before the backup.
   const upSince = millisOf(conditionOf(status, 'Available')?.lastTransitionTime);
   return { what: `missed ${due.toISOString()}`, since: Math.max(due.getTime(), upSince) };
 }
 
-/** Not while a donor of the old series is left: a clone needs the same on both sides. */
+/**
+ * Returns a cause for a backup if the members run another MySQL series than the last backup. It waits until
+ * all ONLINE members are upgraded, because a clone needs the same series on donor and recipient.
+ */
 function upgraded({ status }: Mysql, { name, version }: NonNullable<Good>): Cause | undefined {
   const online = status?.members?.filter(({ state }) => state === 'ONLINE') ?? [];
   const [series, ...others] = new Set(online.map((member) => seriesOf(member.version ?? '')));
@@ -161,7 +191,7 @@ function outgrown(
   return since !== undefined && now.getTime() >= since ? { what: `log ${since}`, since } : undefined;
 }
 
-/** The same as `kubectl create job NAME --from=cronjob/…`. */
+/** Builds a Job from the CronJob's template, as `kubectl create job NAME --from=cronjob/…` does. */
 export function backupNow(mysql: Mysql, { spec }: CronJob, name: string): Named<Job> | undefined {
   const template = spec?.jobTemplate;
   return (

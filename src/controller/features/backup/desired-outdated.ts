@@ -1,4 +1,7 @@
-/** What has happened since the last backup that a replay of the binary log would not reproduce. Only another backup helps, so one is due at once. */
+/**
+ * Detects changes since the last backup that a replay of the binary log would not reproduce. Only a new
+ * backup captures such a change, so one is due immediately.
+ */
 
 import type { Mysql } from '../../../api/mysql.ts';
 import type { ArchiverStatus } from '../../../backup/status/archiver-status.ts';
@@ -9,13 +12,20 @@ import type { Good } from './desired-due.ts';
 import { settingsChanged } from './desired-settings-changed.ts';
 
 export interface Outdated {
-  /** Names the Job, together with the backup. It must stay the same from one reconcile to the next. */
+  /**
+   * A key for the cause. The new Job's name is derived from this key and the last backup's name, so the key
+   * must be stable across reconciles.
+   */
   readonly what: string;
   /** One sentence for the condition Protected. */
   readonly message: string;
 }
 
-/** `archiverStatus`: undefined without the archive. Must return undefined for a backup that was started after the change, or backups never end. */
+/**
+ * A check for one kind of change that makes the last backup outdated. It must return undefined for a backup
+ * that started after the change, or backups would repeat forever. `archiverStatus` is undefined without
+ * binlog archiving.
+ */
 type Cause = (
   mysql: Mysql,
   good: NonNullable<Good>,

@@ -1,6 +1,7 @@
 /**
- * What follows when a restore differs from the live data: one backup, and one verification after each new backup. A further difference causes no
- * further backup, so the two cannot call each other for ever.
+ * Schedules the follow-up when a verification finds that restored rows differ from the live data: one new
+ * backup, and one verification after each new backup. A repeated difference causes no further backup, so the
+ * two cannot trigger each other forever.
  */
 import type { Mysql, MysqlStatus } from '../../../api/mysql.ts';
 import { verifyName } from '../../../api/names.ts';
@@ -10,17 +11,20 @@ import { type Good, startedAt } from './desired-due.ts';
 
 export type BackupStatus = NonNullable<MysqlStatus['backup']>;
 
-/** The checksums that first differed, if this backup began before them. */
+/**
+ * Returns the time when a restore was first found to differ from the live data, if this backup started before
+ * then.
+ */
 export function differsAfter(status: BackupStatus | undefined, good: NonNullable<Good>): string | undefined {
   const since = status?.difference?.since;
   return since && (startedAt(good) ?? millisOf(good.time)) < millisOf(since) ? since : undefined;
 }
 
-/** Of the Job that verifies this backup. */
+/** Returns the name of the Job that verifies this backup after a difference was found. */
 export const recheckName = ({ metadata }: Mysql, { name }: NonNullable<Good>): string =>
   `${verifyName(metadata.name)}-${digest(name).slice(0, 6)}`;
 
-/** The name of its Job. Undefined: none is due. */
+/** Returns the Job name of the follow-up verification that is due, or undefined if none is. */
 export function verificationDue(mysql: Mysql, status: BackupStatus | undefined): string | undefined {
   const { difference, lastSuccessfulBackup: good } = status ?? {};
   if (!difference || !good || differsAfter(status, good)) return undefined;

@@ -1,4 +1,7 @@
-/** A restore, or the seed of a follower: the volume claim of member 0, made before the StatefulSet would make it, and the Job that fills it. */
+/**
+ * Builds the objects for a restore or a follower's seed: the volume claim of member 0, which is created ahead
+ * of the StatefulSet, and the Job that fills it.
+ */
 import type { Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { EnvVar, PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
 import type { Named } from '../../../api/live.ts';
@@ -17,7 +20,10 @@ import { followParts, sourceLine } from '../follow/desired.ts';
 
 type Restore = NonNullable<MysqlSpec['restore']>;
 
-/** Which run a Job is. When the user changes anything that may have kept it from its end, it is another one. */
+/**
+ * Returns a digest of the spec fields whose change restarts a restore, because any of them may have kept it
+ * from succeeding.
+ */
 export const restoreId = ({
   spec: { restore, follow, backup, image, config, podTemplate, jobPodTemplate },
 }: Mysql): string =>
@@ -28,11 +34,17 @@ export const restoreId = ({
     ...{ image, config, podTemplate, jobPodTemplate },
   });
 
-/** Whose data a claim holds. The store of new backups may change later, and the data are the same. */
+/**
+ * Returns a digest that identifies the source of a restored volume's data. It excludes spec.backup.store,
+ * which may change later without affecting that data.
+ */
 export const restoredFrom = ({ spec: { restore, follow } }: Mysql): string =>
   digest(follow ? { host: follow.host, port: follow.port } : restore);
 
-/** No volume holds data of this follower yet, so its group name is still free. */
+/**
+ * True if the Mysql is a follower whose first copy is not complete on any volume, so that its group name can
+ * still be chosen.
+ */
 export const isSeeding = ({ spec, status }: Mysql, claims: readonly PersistentVolumeClaim[]): boolean =>
   spec.follow !== undefined &&
   !status?.bootstrap &&
@@ -81,19 +93,28 @@ export function restoreJob(
         [ANNOTATION.generation]: `${mysql.metadata.generation}`,
       },
     }),
-    // what was wrong may lie outside of the spec, as in a Secret: a failed restore is tried anew after an hour
+    // The Job's deletion after an hour retries a failed restore. The cause may lie outside the spec, for
+    // example in a Secret.
     spec: { ...spec, ttlSecondsAfterFinished: 3_600 },
   };
 }
 
-/** Earlier releases seeded by a script. A pod that runs has its own copy and can finish, but the ConfigMap has none for the next one. */
+/**
+ * True if the Job seeds a follower with a shell script.
+ *
+ * Legacy (pods of 3b61ee4): Seed Jobs of that release run a script that the ConfigMap no longer has, so a
+ * running pod can finish, but a retry needs a new Job.
+ */
 export const isScriptedSeed = ({ spec }: Job): boolean =>
   spec?.template.spec?.initContainers?.some(({ name }) => name === 'seed') ?? false;
 
-/** The first step after the data are copied. */
+/** The name of the first container that runs after a restore Job has copied the data. */
 export const ADOPT_CONTAINER = 'adopt';
 
-/** One after the other, so that the pod needs no more resources than a member. */
+/**
+ * The steps that turn the copied data into a member's data directory. They run in sequence, so that the pod
+ * needs no more resources than a member.
+ */
 const ADOPTION: readonly Step[] = [
   {
     name: ADOPT_CONTAINER,
@@ -123,7 +144,8 @@ function seed(mysql: Mysql, follow: NonNullable<MysqlSpec['follow']>): Work {
   ];
   return {
     steps: [{ name: 'seed', of: 'operator', run: 'seed.cjs', withServer: true, growsWithTables: true, env }],
-    // A seed that gets a store first checks it for later data than the source's (src/seed/later-history.ts).
+    // Given a store, the seed first checks that the bucket has no newer data from an earlier promotion
+    // (src/seed/later-history.ts).
     store: follow.promote ? mysql.spec.backup?.store : undefined,
     encryptionSecret: undefined,
     mounted: followParts(mysql.spec),
@@ -133,7 +155,7 @@ function seed(mysql: Mysql, follow: NonNullable<MysqlSpec['follow']>): Work {
 function stepsFromStore(restore: Restore): readonly [Step, ...Step[]] {
   const { store, name, namespace, backup, targetTime, beforeGtid, allowMissingRows } = restore;
   const env = Object.entries({
-    // the field that a refusal of the store names
+    // Error messages about the store name this spec field.
     STORE_FIELD: store && 'spec.restore.store',
     CLUSTER_NAMESPACE: namespace,
     CLUSTER_NAME: name,

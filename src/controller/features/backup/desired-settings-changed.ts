@@ -1,4 +1,8 @@
-/** A backup records one set of settings for the replay of its log (src/mysql/config/replay-settings.ts). What the primary writes with another set needs a new one. */
+/**
+ * Requests a new backup when the primary's replay settings change. A backup records a single set of settings
+ * with which the later binary log is replayed (src/mysql/config/replay-settings.ts), so it cannot cover
+ * writes made with other settings.
+ */
 import { isArchived, type Mysql } from '../../../api/mysql.ts';
 import { millisOf } from '../../../api/timestamp.ts';
 import { type Good, startedAt } from './desired-due.ts';
@@ -7,7 +11,7 @@ export function settingsChanged(mysql: Mysql, good: NonNullable<Good>) {
   const now = mysql.status?.backup?.settings;
   if (!now || !isArchived(mysql)) return undefined;
   const differs = good.settings !== undefined && good.settings !== now.digest;
-  // also when they were changed back, and when the backup records none
+  // Any change after the backup's start counts, even if it was reverted or the backup records no settings.
   const isLater = millisOf(now.changedAt) > (startedAt(good) ?? 0);
   if (!differs && !isLater) return undefined;
   return {

@@ -1,6 +1,7 @@
 /**
- * The CronJobs `<name>-backup` and `<name>-verify`. They run while the operator is away. Without a schedule they are suspended and still there, so that
- * `kubectl create job shop-backup-now --from=cronjob/shop-backup` always works.
+ * Builds the CronJobs `<name>-backup` and `<name>-verify`, which run even while the reconciler is down.
+ * Without a schedule they exist but are suspended, so that `kubectl create job shop-backup-now
+ * --from=cronjob/shop-backup` always works.
  */
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { Volume } from 'kubernetes-types/core/v1.d.ts';
@@ -17,7 +18,7 @@ import { withinSpec } from '../../desired/volume-size.ts';
 
 type Backup = NonNullable<MysqlSpec['backup']>;
 
-/** A CronJob must have a schedule, also when it is suspended. */
+/** A placeholder schedule, because Kubernetes requires one even for a suspended CronJob. */
 const SOME_SCHEDULE = '0 3 * * *';
 
 export const backupJob = (
@@ -48,7 +49,7 @@ export const backupJob = (
   });
 };
 
-/** The container of a verification that reads the members. */
+/** The name of the container in a verification Job that takes checksums of the live tables. */
 export const CHECKSUM_STEP = 'checksum';
 
 const env = [{ name: 'ADOPT', value: 'verify' }];
@@ -109,20 +110,20 @@ function cronJob(
     spec: {
       schedule: schedule ?? SOME_SCHEDULE,
       timeZone: 'Etc/UTC',
-      // nobody writes to a hibernated cluster, and nobody could be asked
+      // A hibernated Mysql has no new writes, and no running member to copy.
       suspend: schedule === undefined || mysql.spec.size === 0,
       concurrencyPolicy: 'Forbid',
-      // without it, a CronJob that missed 100 runs would never run again
+      // Without this deadline, a CronJob that has missed 100 runs would never run again.
       startingDeadlineSeconds: 3_600,
       successfulJobsHistoryLimit: 1,
-      // a pod keeps its scratch volume for as long as it is there
+      // Keep only one failed Job, because each retained pod also retains its scratch volume.
       failedJobsHistoryLimit: 1,
       jobTemplate: verifiesMembers ? withTrust(mysql.metadata.name, job) : job,
     },
   };
 }
 
-/** A volume that comes and goes with the run's pod. */
+/** Builds the ephemeral scratch volume that is created and deleted with a Job's pod. */
 function scratch(mysql: Mysql, { storage }: Backup): Volume {
   const { spec, status } = mysql;
   const storageClassName = scratchClassOf(spec);

@@ -9,7 +9,7 @@ const MINUTE = 60;
 const HOUR = 60 * MINUTE;
 const store = { bucket: 'backups' };
 
-/** What the archive function has noted: all that the group had executed so many seconds ago. */
+/** Returns an archiver status which says that the archive was complete `seconds` ago. */
 const archived = (seconds: number, more: Partial<ArchiverStatus> = {}): ArchiverStatus => ({
   history: TIMELINE,
   since: secondsAgo(24 * HOUR),
@@ -24,7 +24,10 @@ const good = (started: number) => {
   return { name: `${time.replace(/[-:]/g, '')}-ab12`, time, bytes: 1_000, seconds: 60 };
 };
 
-/** A group that runs since yesterday and has executed `executed`, with a good backup of an hour ago. */
+/**
+ * Returns the facts of a group that started yesterday, has the GTID set `executed`, and was backed up an hour
+ * ago.
+ */
 function facts(
   archiverStatus: ArchiverStatus | undefined,
   executed = gtids('1-10'),
@@ -63,7 +66,7 @@ describe('an archive that follows its clients', () => {
 
 describe('an archive that stands still', () => {
   test('is late some minutes after the first reconcile that missed something', () => {
-    // nobody has written for hours, and then somebody has, perhaps a second ago
+    // Writes have resumed after a long pause, perhaps only a second ago, so the archive is not late yet.
     const first = facts(archived(11 * MINUTE), NEWER).protection;
     assert.deepEqual([first.reason, first.status?.behindSince], ['Fresh', secondsAgo(0)]);
     const later = (seconds: number) =>

@@ -1,6 +1,7 @@
 /**
- * How far the archive of the binary log has come. The archive function notes that on the CronJob of the backups, which each reconcile reads anyway. The
- * archive follows the clients by about a minute, so it nearly always lacks something while they write. That alone is no trouble.
+ * Assesses the progress of binlog archiving. The archiver records its progress on the backup CronJob, which
+ * every reconcile reads anyway. The archive trails writes by about a minute, so missing transactions alone do
+ * not indicate a problem.
  */
 
 import { conditionOf, isArchived, type MysqlStatus } from '../../../api/mysql.ts';
@@ -19,38 +20,48 @@ import { archiveBeganBy, reachesArchive } from './desired-now.ts';
 type BackupStatus = NonNullable<MysqlStatus['backup']>;
 
 export interface Archive {
-  /** Undefined before the archive function has seen this cluster. */
+  /** The progress that the archiver has recorded. Undefined until it has first run for this Mysql. */
   readonly archiverStatus: ArchiverStatus | undefined;
-  /** When a reconcile first missed something in it. Undefined: it lacks nothing, or only what may be younger than the last success. */
+  /**
+   * When a reconcile first found transactions missing from the archive. Undefined if none are missing, or if
+   * the archive was complete so recently that the delay is normal.
+   */
   readonly behindSince: Date | undefined;
-  /** It lacks something that is no longer on its way. */
+  /** True if transactions have been missing from the archive for longer than the normal delay. */
   readonly isLate: boolean;
-  /** The agent of the primary fails, so only the resync calls the archiver. */
+  /** True if the primary's agent is failing, so that only the periodic resync triggers the archiver. */
   readonly isUnattended: boolean;
-  /** Why nothing is archived, when the archive function could tell. */
+  /** The archiver's last error, if it is permanent or has persisted. */
   readonly failure: ArchiverStatus['failed'];
-  /** When the members began a timeline that is newer than that of the archiver status. From the archiver's next upload on, a restore needs a new backup. */
+  /**
+   * When the members began a timeline that the archiver has not recorded yet. After the archiver's next
+   * upload, a restore needs a new backup.
+   */
   readonly newTimelineSince: Date | undefined;
 }
 
-/** Milliseconds since everything was archived. If something is missing then, either the archive stands still, or somebody writes after a long rest. */
+/**
+ * How long after the archive was last complete the reconciler starts to track missing transactions. They then
+ * mean either that archiving has stalled, or that writes have resumed after a long pause.
+ */
 const SUSPICIOUS = 600_000;
-/** Milliseconds after which a person should know that something is missing. */
+/** How long transactions may be missing from the archive before the status reports a problem. */
 export const LATE = 240_000;
 
-/** Undefined: nothing is to be archived. */
+/** Returns the state of the binlog archive, or undefined if archiving is disabled. */
 export function archiveOf(observed: Observed, written: Written, isUnattended = false): Archive | undefined {
   const { mysql, children, reports, at } = observed;
   if (!isArchived(mysql)) return undefined;
   const age = (time: number): number => at.getTime() - time;
   const archiverStatus = archiverStatusOn(children.backupJob);
   const { failed } = archiverStatus ?? {};
-  // what is refused stays refused. Other failures may pass by themselves
+  // A rejection by the store is permanent and is reported at once. Other failures may be transient, and are
+  // reported only if they persist.
   const failure = failed?.reason === 'StoreRefused' || age(millisOf(failed?.at)) > LATE ? failed : undefined;
 
   const wholeAt = millisOf(archiverStatus?.at) || archiveBeganBy(mysql, children.backupJob);
-  // The reconciler cannot tell how old the missing transactions are, so the time runs from the reconcile that misses them first. Those that an earlier
-  // look has missed have arrived if everything was archived since
+  // The age of missing transactions is unknown, so it is counted from the reconcile that first found them
+  // missing. That time is obsolete if the archive has been complete since.
   const missedAt = millisOf(mysql.status?.backup?.behindSince);
   const isKnown = missedAt > wholeAt;
   const lacks =
@@ -75,19 +86,22 @@ export function archiveOf(observed: Observed, written: Written, isUnattended = f
   };
 }
 
-/** A restart of the members changes nothing about these. */
+/**
+ * The reasons of the Protected condition that report overdue writes. Those writes stay overdue when the
+ * members restart.
+ */
 const UNARCHIVED: ReadonlySet<string | undefined> = new Set<ProtectionReason>([
   'ArchiveLate',
   'WritesMissing',
 ]);
 
 /**
- * Milliseconds. While clients write, the archive moves on every minute. If the status followed each time, its change would wake the function, which would
- * find another one.
+ * The minimum age of lastRecoverabilityPoint before it is updated. Under writes, the archive advances every
+ * minute. Each status update would trigger a reconcile, which could find the next advance.
  */
 const FOLLOWS_AFTER = 600_000;
 
-/** What the status tells of the archive. */
+/** Returns the fields of status.backup that describe the binlog archive. */
 export function archiveStatus(
   { archiverStatus, behindSince }: Archive,
   reported: BackupStatus,
@@ -103,7 +117,10 @@ export function archiveStatus(
   };
 }
 
-/** Why no restore reaches the last minutes; undefined: it does. `status`: what will be told now. */
+/**
+ * Returns why a restore could not reach the latest writes, or undefined if it could. The second argument is
+ * the status that this reconcile is about to write.
+ */
 export function troubleWith(
   { archiverStatus, failure, isLate, newTimelineSince }: Archive,
   { lastSuccessfulBackup: good, lastRecoverabilityPoint: last }: BackupStatus,

@@ -1,4 +1,7 @@
-/** What the status tells of the comparisons of a restore with the live data. A difference stays until later checksums are equal. */
+/**
+ * Records in the status the results of comparing a restored backup with the live data. A difference stays
+ * recorded until a later comparison finds equal checksums.
+ */
 import type { Mysql } from '../../../api/mysql.ts';
 import { verifyName } from '../../../api/names.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
@@ -12,7 +15,8 @@ import { type BackupStatus, differsAfter, recheckName, verificationDue } from '.
 export function withComparison(mysql: Mysql, status: BackupStatus, run: Run): BackupStatus {
   const next = withResult(status, run);
   const { difference, lastSuccessfulBackup: good } = next;
-  // whatever has come of it, and also when its Job is gone: it is not run again
+  // Record the follow-up verification whatever its outcome, so that it is not repeated after its Job is
+  // deleted.
   const isRecheck = good !== undefined && run.owner === recheckName(mysql, good);
   return difference && isRecheck ? { ...next, difference: { ...difference, rechecked: good.name } } : next;
 }
@@ -31,7 +35,8 @@ function withResult(status: BackupStatus, { outcome, endedAt, place }: Run): Bac
     return { ...status, notCompared: { time: timestamp(new Date(endedAt)), message: notCompared } };
   if (!equal) return status;
   const { time, tables, leftOut } = equal;
-  // two verifications may overlap, and one of an earlier store may still run
+  // Only newer checksums for the same store clear a difference. Verifications may overlap, and one for a
+  // previous store may still be running.
   const isCured = millisOf(time) > millisOf(earlier?.time) && earlier?.place === place;
   return {
     ...rest,
@@ -40,14 +45,20 @@ function withResult(status: BackupStatus, { outcome, endedAt, place }: Run): Bac
   };
 }
 
-/** No comparison could clear a difference without the option, or one that another store has. */
+/**
+ * Removes comparison results that no later verification could clear: all failures if compareRows is off, and
+ * a difference that was found in a previous store.
+ */
 export function withoutObsolete(mysql: Mysql, status: BackupStatus): BackupStatus {
   const { difference, notCompared, ...rest } = status;
   if (!mysql.spec.backup?.compareRows) return rest;
   return isOfThisPlace(mysql, difference) ? status : { ...rest, ...(notCompared && { notCompared }) };
 }
 
-/** The message of Protected. Undefined: no difference is known. */
+/**
+ * Returns the Protected message for a restore that differed from the live data, or undefined if no difference
+ * is recorded.
+ */
 export function differenceIn(mysql: Mysql, status: BackupStatus, good: Good): string | undefined {
   const { difference } = status;
   return difference && `${differenceInWords(difference)} ${wayOut(mysql, status, good)}`;
@@ -69,7 +80,10 @@ function whyNot({ notCompared, lastFailedVerification: failed }: BackupStatus): 
   return last?.message ?? 'its verification gave no result';
 }
 
-/** The message of Protected. Undefined: the last verification has compared, or none was to. */
+/**
+ * Returns the Protected message for a verification that could not compare rows. Returns undefined if the last
+ * one did compare, or if no comparison is configured.
+ */
 export function notComparedIn(
   { metadata }: Mysql,
   { notCompared, lastCompared }: BackupStatus,

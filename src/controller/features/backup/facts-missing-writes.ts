@@ -1,4 +1,7 @@
-/** Compares what was written with what the bucket restores, where no schedule and no archiver is about to close the difference. */
+/**
+ * Detects writes that are missing from the bucket and that neither a scheduled backup nor the archiver is
+ * about to upload.
+ */
 import { conditionOf } from '../../../api/mysql.ts';
 import type { ProtectionReason } from '../../../api/reasons.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
@@ -11,7 +14,7 @@ import { reachesArchive } from './desired-now.ts';
 import { type Archive, LATE } from './facts-archive.ts';
 
 export interface Shortfall {
-  /** Undefined: unknown. */
+  /** The status of the Protected condition. Undefined means Unknown. */
   readonly holds: false | undefined;
   readonly reason: ProtectionReason;
   readonly message: string;
@@ -39,7 +42,8 @@ export function shortfallOf(
     reason: 'NotCompared',
     message: `The bucket has the writes up to ${upTo}, and later ones may be only on the volumes: ${why}. ${wayOut}`,
   });
-  // while members run, the archive has its own deadline
+  // Skip this check while running members are archived, because facts-archive.ts applies its own deadline
+  // then.
   if (!archive || written.isStopped) {
     if (!transactions) return unknown('the last backup has not reported its transactions');
     if (!contains(transactions, written.transactions))
@@ -62,7 +66,7 @@ export function shortfallOf(
 }
 
 interface Restorable {
-  /** Undefined: unknown. */
+  /** The transactions that a restore from the bucket would contain, or undefined if they are unknown. */
   readonly transactions: GtidSet | undefined;
   readonly upTo: string;
 }
@@ -79,7 +83,10 @@ function restorableFrom(good: NonNullable<Good>, record: ArchiverStatus | undefi
   };
 }
 
-/** A restart or a failover is over before the archive would be late. */
+/**
+ * True if the Mysql has been unavailable for longer than archiving may be delayed. An ordinary restart or
+ * failover ends sooner.
+ */
 function isLongSilent({ mysql, at }: Observed): boolean {
   const available = conditionOf(mysql.status, 'Available');
   return (

@@ -12,7 +12,7 @@ const NIGHTLY = { store, schedule: '0 3 * * *' };
 const HOUR = 3_600;
 const DAY = 24 * HOUR;
 
-/** A healthy cluster with the pods of these runs, and what its status has told of backups so far. */
+/** Computes the protection of a healthy Mysql from the given Job runs and its previous backup status. */
 function protection(
   backup: MysqlSpec['backup'],
   runs: Parameters<typeof aRun>[0][] = [],

@@ -1,6 +1,7 @@
 /**
- * Whether the data could be brought back: the status of the backups, and the condition Protected. What the status tells stays when the pods that told it
- * are gone. Silence counts as trouble: every schedule has a moment by which the next backup must have succeeded.
+ * Computes status.backup and the Protected condition, which says whether the data could be restored. Results
+ * stay in the status after the Job pods that reported them are deleted. A missing result is a failure too:
+ * every schedule implies a deadline for the next successful backup.
  */
 
 import type { Mysql } from '../../../api/mysql.ts';
@@ -24,7 +25,7 @@ import { withVersion } from './legacy/facts-version.ts';
 
 export interface Protection {
   readonly status: BackupStatus | undefined;
-  /** Undefined: unknown. */
+  /** The status of the Protected condition. Undefined means Unknown. */
   readonly holds: boolean | undefined;
   readonly reason: ProtectionReason;
   readonly message: string;
@@ -42,7 +43,7 @@ export function protectionOf(observed: Observed, written: Written, archive: Arch
     );
   const ofRuns = withoutObsolete(mysql, withoutAssessment(reported));
   if (!backup) {
-    // until the CronJobs are gone, the next reconcile must ask for them
+    // The reason stays Removing until the CronJobs are gone, so that the next reconcile still reads them.
     const isOver = !children.backupJob && !children.verifyJob;
     return {
       status: isEmpty(ofRuns) ? undefined : ofRuns,
@@ -68,7 +69,10 @@ export function protectionOf(observed: Observed, written: Written, archive: Arch
   };
 }
 
-/** What an earlier store has, or refused, says nothing about the one that spec.backup names now. */
+/**
+ * Returns the status without the results from a previous store or key, which say nothing about the current
+ * ones.
+ */
 function ofThisPlace(mysql: Mysql, status: BackupStatus): BackupStatus {
   const {
     lastSuccessfulBackup: good,
@@ -102,7 +106,8 @@ function judged(
   });
   const last = good ? `The last good backup is of ${good.time}.` : 'There is no good backup yet.';
   const shortfall = good && shortfallOf(observed, written, good, archive);
-  // first, as whoever reads this may be about to delete the volumes
+  // Writes that exist only on stopped members are reported first, because the user may be about to delete the
+  // volumes.
   if (shortfall?.holds === false && written.isStopped) return shortfall;
   if (bad && (!good || isLater(bad.time, good.time)))
     return fails(reasonOf(bad), `${sentence(bad.message)} ${last}`);
@@ -148,7 +153,10 @@ function laterWritesInWords(
   return due && !archive ? ' Later writes reach the bucket with the next scheduled backup.' : '';
 }
 
-/** Why a backup failed. The status may have a word of another version of this operator. */
+/**
+ * Returns the Protected reason for a failed backup. Unknown reasons, which another operator version may have
+ * written, become BackupFailed.
+ */
 export const reasonOf = ({ reason }: NonNullable<BackupStatus['lastFailedBackup']>): ProtectionReason =>
   reason === 'StoreRefused' ? reason : 'BackupFailed';
 
@@ -190,13 +198,16 @@ function withRun(status: BackupStatus, { outcome, endedAt, place }: Run): Backup
     : { ...seen, lastFailedBackup: failure };
 }
 
-/** Characters of a failure that the status keeps. */
+/** The maximum length of a Job's error or warning in the status. */
 const MAX_MESSAGE_CHARS = 1_000;
 
 const isLater = (a: string, b: string): boolean => Date.parse(a) > Date.parse(b);
 const isEmpty = (status: BackupStatus): boolean => Object.keys(status).length === 0;
 
-/** What the runs have told. The rest is judged anew in each reconcile. */
+/**
+ * Returns the status without the fields that each reconcile recomputes, which leaves the recorded results of
+ * Jobs.
+ */
 function withoutAssessment(status: BackupStatus): BackupStatus {
   const {
     due: _due,

@@ -10,7 +10,9 @@ import { obstacleToRestore } from './facts-restorable.ts';
 
 type Known = NonNullable<MysqlStatus['backup']>['settings'];
 
-/** `reported`: by each member that calls itself the primary. */
+/**
+ * Builds an observation in which each digest in `reported` comes from a member that claims to be the primary.
+ */
 function seeing(settings: Known, reported: readonly string[], continuous = true): Observed {
   const observed = aCluster({ backup: { store: { bucket: 'b' }, continuous } }).observed();
   return {

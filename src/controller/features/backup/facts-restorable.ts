@@ -1,4 +1,7 @@
-/** Whether this Mysql's own manifest would restore its last backup. The backup Job checked it then; bucket, image and size may have changed since. */
+/**
+ * Checks that the last backup could still be restored with this Mysql's current spec. The backup Job checked
+ * this when it ran, but the bucket, image or volume size may have changed since.
+ */
 import { specSize } from '../../../api/mysql.ts';
 import type { ProtectionReason } from '../../../api/reasons.ts';
 import type { ArchiverStatus } from '../../../backup/status/archiver-status.ts';
@@ -12,7 +15,10 @@ import { settingsStatus } from './facts-replay-settings.ts';
 
 export type Backup = NonNullable<Good>;
 
-/** Oldest first. Those in the status count too, so that a member keeps its version while it restarts. */
+/**
+ * Returns the members' MySQL versions, oldest first. Versions in the status are included, so that a
+ * restarting member still counts.
+ */
 export const versionsIn = ({ mysql, reports }: Observed): readonly string[] =>
   [
     ...reports.flatMap((report) => (report.answered ? report.version : [])),

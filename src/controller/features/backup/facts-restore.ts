@@ -1,4 +1,7 @@
-/** How far a restore has come. Only a Mysql without data is restored: one volume claim that the restore did not make is enough to stop it. */
+/**
+ * Determines the phase of a restore. Only a Mysql without data is restored, so any volume claim that the
+ * restore did not create blocks it.
+ */
 
 import { containersOf } from '../../../api/ended.ts';
 import { controllerOf } from '../../../api/live.ts';
@@ -12,25 +15,34 @@ import type { Observed } from '../../observe/observed.ts';
 import { ADOPT_CONTAINER, isScriptedSeed, restoredFrom, restoreId } from './desired-restore.ts';
 
 export type Restore =
-  /** Volume claims with data that nobody gave up. `leaving`: they are being deleted. */
+  /**
+   * Existing volume claims may hold data, and block the restore. `leaving` is true if all of them are being
+   * deleted.
+   */
   | { readonly is: 'blocked'; readonly claims: readonly string[]; readonly leaving: boolean }
   | { readonly is: 'unclaimed' }
   | { readonly is: 'unstarted' }
-  /** The Job of another spec.restore or of a release whose scripts are gone, or one that somebody deletes. */
+  /**
+   * The Job must be replaced: it was created for another spec, needs scripts that no longer exist, or is
+   * being deleted.
+   */
   | { readonly is: 'outdated'; readonly job: Identity }
   | {
       readonly is: 'running';
       readonly percent: number | undefined;
-      /** All is copied, and a server tries it. */
+      /** True once the data is copied and the Job has gone on to start a server on it. */
       readonly isCopied: boolean;
       readonly trouble: string | undefined;
     }
   | { readonly is: 'pending'; readonly why: string }
   | { readonly is: 'failed'; readonly why: string }
-  /** The volume holds the data. It is to be noted on the claim before the StatefulSet is made. */
+  /**
+   * The volume holds the restored data. The claim must be annotated as restored before the StatefulSet is
+   * created.
+   */
   | { readonly is: 'filled'; readonly claim: Identity };
 
-/** Undefined: no restore is asked for, or it is done. */
+/** Returns the phase of the restore, or undefined if none is requested or it is complete. */
 export function restoreOf(
   { mysql, claims, jobs }: Observed,
   pendingJobs: readonly PendingJob[],
@@ -55,7 +67,7 @@ export function restoreOf(
   const pods = jobs.pods.filter((pod) => controllerOf(pod)?.uid === job.metadata.uid);
   const holds = (wanted: string) =>
     job.status?.conditions?.find(({ type, status }) => type === wanted && status === 'True');
-  // a pod that has ended may be gone before anybody has looked
+  // Check the Job's condition too, because a finished pod may be deleted before a reconcile sees it.
   if (holds('Complete') || pods.some(({ status }) => status?.phase === 'Succeeded'))
     return { is: 'filled', claim: identityOf('PersistentVolumeClaim', claim) };
   const failures = pods.flatMap((pod) => runOf(pod) ?? []).sort((a, b) => a.endedAt - b.endedAt);
@@ -64,7 +76,8 @@ export function restoreOf(
   const end = holds('Failed');
   const running = pods.find(({ status }) => status?.phase === 'Pending' || status?.phase === 'Running');
   const pending = pendingJobs.find(({ name }) => name === job.metadata.name);
-  // Any other change, as of spec.resources, may be the cure. It replaces only a Job that has no work to lose
+  // Any spec change, such as one of spec.resources, may fix a failing Job. A change outside `restoreId`
+  // replaces the Job only if no progress would be lost.
   const isSeedBetweenTries = mysql.spec.follow && failures.length > 0 && !running;
   const hasNoWork = end || isSeedBetweenTries || (pending && !(running && hasNode(running)));
   const madeFrom = Number(job.metadata.annotations?.[ANNOTATION.generation] ?? 0);

@@ -30,7 +30,10 @@ export const backupResync: ResyncFragment = ({ status }) => {
   };
 };
 
-/** A run that failed is told each time, as the next one may succeed before anybody looks. */
+/**
+ * Returns the Events about backups. Every failed run gets one, because the next run may succeed before a user
+ * sees the condition.
+ */
 export function ofBackups({ observed: { mysql }, protection }: Facts): readonly Announcement[] {
   const about = (type: Announcement['type'], reason: Announcement['reason'], note: string): Announcement => ({
     regarding: mysql,
@@ -59,7 +62,10 @@ export function ofBackups({ observed: { mysql }, protection }: Facts): readonly 
   return failures.length === 0 && UNTOLD.has(reason) ? [about('Warning', reason, message)] : failures;
 }
 
-/** What no run of a backup tells: that none has run, and all about the archive of the binary log. */
+/**
+ * The reasons of the Protected condition that can arise without a failed Job, such as a late backup or an
+ * archiving problem. A change to one of them gets its own warning Event.
+ */
 const UNTOLD: ReadonlySet<ProtectionReason> = new Set([
   'BackupLate',
   'ArchiveLate',
@@ -75,8 +81,9 @@ const UNTOLD: ReadonlySet<ProtectionReason> = new Set([
 ]);
 
 /**
- * Which data a restore has brought: that may be less than was asked for. It is told when the cluster goes on to its next state, which happens once, and
- * the pod that knows it is still there.
+ * Returns the Event that names the point that a restore reached, which may be earlier than requested. It is
+ * emitted when the Mysql leaves the state Restoring, which happens once and while the Job's pod with the
+ * result still exists.
  */
 export function ofRestore({ observed: { mysql, jobs } }: Facts, next: State): readonly Announcement[] {
   if (conditionOf(mysql.status, 'Ready')?.reason !== 'Restoring' || next === 'Restoring') return [];

@@ -1,11 +1,14 @@
-/** Why a follower does not replicate, and the way out. Errors are given by number: MySQL's text may hold values of rows, and password hashes. */
+/**
+ * Builds the message that explains why a follower's replication has stopped and how to fix it. Errors appear
+ * only by number, because MySQL's error text may contain row values and password hashes.
+ */
 import type { MysqlSpec } from '../../../api/mysql.ts';
 import type { Channel } from '../../../mysql/protocol/follow.ts';
 
 const SEED =
   'delete this Mysql and its volume claims, which discards its copy of the data, and apply it again';
 const SEED_AGAIN = `check that the source still has all data, ${SEED}`;
-/** The source has lost transactions. */
+/** The advice for a follower whose source has lost transactions. */
 const SAVE_AND_SEED = `this Mysql may have the only copy of them, so export it or promote it. To follow again after an export, ${SEED}`;
 
 const OF_CONNECTION: Readonly<Record<string, string>> = {

@@ -1,10 +1,13 @@
-/** What a follower's spec may not ask for. Each would lose transactions of the source without an error. */
+/** Validates a follower's spec. It rejects settings that would silently lose transactions of the source. */
 
 import { isFromVelero } from '../../../api/velero.ts';
 import { optionLines } from '../../../mysql/config/options.ts';
 import type { Facts } from '../../facts/facts.ts';
 
-/** They skip or redirect transactions, or start the channel outside the group. Without the prefix `skip_`. */
+/**
+ * The mysqld options that skip or redirect replicated transactions, or start the channel outside the group.
+ * They are listed without a leading `skip_`.
+ */
 const LOSSY: readonly string[] = [
   ...['replica', 'slave'].flatMap((word) => [`${word}_skip_errors`, `${word}_exec_mode`, `${word}_start`]),
   ...['do_db', 'do_table', 'wild_do_table', 'ignore_db', 'ignore_table', 'rewrite_db'].map(
@@ -20,7 +23,9 @@ export function refusedFollow({ spec, follow, bootstrapRecord, observed }: Facts
   if (spec.restore) return ['spec.follow and spec.restore both bring the first data: remove one'];
   if (!follow && bootstrapRecord && observed.access)
     return ['spec.follow is for a new Mysql, and this one has data: remove it'];
-  // The manifest of a finished cutover starts with its data. A promotion that is asked for later is meant for the source's data of today
+  // A Mysql that is created from the manifest of a finished cutover may start with its promoted volumes. If
+  // the promotion is requested by a later edit, the user expects the source's current data, so those volumes
+  // are refused.
   const isFinished = spec.follow.promote === true || isFromVelero(observed.mysql);
   const wasCreatedPromoted = isFinished && observed.mysql.metadata.generation === 1;
   if (follow?.isPromoted && !bootstrapRecord && !wasCreatedPromoted)

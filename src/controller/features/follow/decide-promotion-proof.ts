@@ -1,4 +1,6 @@
-/** What a promotion says while it has no proof that the follower equals its source. */
+/**
+ * Builds the status messages of a promotion that waits for the comparison of the follower with its source.
+ */
 import type { Mysql } from '../../../api/mysql.ts';
 import { ANNOTATION, NOT_COMPARED } from '../../../api/names.ts';
 import { acceptedDifferences, findingsIn, type ReportedComparison } from '../../../api/promotion.ts';
@@ -8,15 +10,24 @@ import { type ComparisonStatus, cannotCompare } from './facts-promotion-proof.ts
 
 const TO_SKIP = `To promote without a comparison, annotate with ${ANNOTATION.acceptDifferences}: ${NOT_COMPARED}.`;
 
-/** The remedy comes first, as an Event is cut short. */
+/**
+ * Returns the message for a promotion that differences block. The remedy comes first, because Event messages
+ * are truncated.
+ */
 export const whyHeld = (comparison: ReportedComparison): string =>
   `The promotion is held. Fix what status.follow.comparison describes, and it is compared again by itself; or accept it with the annotation ${ANNOTATION.acceptDifferences}: ${comparison.id}.${findingsIn(comparison)}`;
 
-/** The user has accepted it, and the agent has yet to learn that. */
+/**
+ * True if the user's annotation accepts the differences that this comparison found. The agent may not have
+ * seen the annotation yet.
+ */
 export const isBeingAccepted = ({ id }: ReportedComparison, mysql: Mysql): boolean =>
   id === acceptedDifferences(mysql);
 
-/** Undefined: the promotion does not wait for proof. */
+/**
+ * Returns the message for a promotion that waits for the comparison, and whether the wait ends without
+ * intervention. Returns undefined if the comparison does not block the promotion.
+ */
 export function awaitedProof(
   { primary, observed: { mysql } }: Facts,
   comparison: ComparisonStatus,
@@ -52,7 +63,10 @@ export function awaitedProof(
   }
 }
 
-/** For the message of a promotion that waits for something else, after a space. */
+/**
+ * Returns a sentence on the comparison's result, with a leading space, for the message of a promotion that
+ * waits for something else.
+ */
 export function remarkOnProof({ state, validUntil }: ComparisonStatus): string {
   if (state === 'Skipped') return ' Nothing is compared.';
   return ` ${state === 'Equal' ? 'Nothing differs' : 'The differences are accepted'}, and the comparison is valid until ${validUntil}.`;

@@ -20,7 +20,9 @@ const aFollower = (spec: Partial<MysqlSpec> = {}, executed?: string) =>
     .online(0, executed)
     .bootstrapped();
 
-/** Its members are fenced, and the primary's agent publishes this line. */
+/**
+ * Returns the decision for a follower whose members are read-only and whose primary's agent publishes `line`.
+ */
 function judged(cluster: ReturnType<typeof aCluster>, line: string, more: Partial<MemberAnswer> = {}) {
   const observed = cluster.observed();
   const reports = observed.reports.map((report) =>
@@ -45,7 +47,7 @@ describe('a follower', () => {
     assert.equal(conditionOf(status, 'Available')?.reason, 'ReadOnly');
     assert.ok(holds('Ready') && !holds('Degraded'));
     assert.ok(actions.every((action) => action.do === 'annotate'));
-    // its agent may be promoting it in this moment
+    // A writable primary is not fenced again, because its agent may be promoting it right now.
     const lifted = judged(aFollower(spec), 'running 0 - moving -', { superReadOnly: false });
     assert.ok(lifted.actions.every((action) => action.do === 'annotate'));
   });
@@ -153,7 +155,7 @@ describe('a follower', () => {
       sort_buffer_size: 1,
     };
     const { message } = judged(aFollower({ config }), 'running 0 - - -');
-    // most are refused afterwards too, as unsafe
+    // Most of these options are also refused after the promotion, as unsafe settings.
     assert.equal(message.match(/miss transactions: remove it[;.]/g)?.length, 3);
     assert.notEqual(judged(aFollower({ config }, PROMOTED), '').state, 'Invalid');
   });
@@ -233,7 +235,7 @@ describe('a promotion', () => {
         assert.doesNotMatch(says(`${trouble}:${gtids('11')}`), /Applying/);
       }
       assert.match(says('applier:13121:'), /discards all that was received and is not applied/);
-      // an agent of an earlier release tells only of the source
+      // An agent of an earlier release reports only the source's error, and not the applier's.
       assert.match(says('source:2003:'), /discards any received transaction that fails/);
     }
   });

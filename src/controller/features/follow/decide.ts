@@ -1,4 +1,7 @@
-/** The states of a follower. The agent of its primary runs the channel and the promotion, and wakes the function when either changes. */
+/**
+ * The rule for the states of a follower. The primary's agent runs the replication channel and the promotion,
+ * and notifies the reconciler when either changes.
+ */
 import { conditionOf, isPromoted, type MysqlSpec } from '../../../api/mysql.ts';
 import { ANNOTATION, LOST_SOURCE } from '../../../api/names.ts';
 import { isSourceDeclaredLost, isToBePromoted } from '../../../api/promotion.ts';
@@ -44,11 +47,13 @@ export const following: Rule = (facts) => {
       transitional: false,
     };
   }
-  // the comparison names the accounts that count
+  // A comparison reports the relevant account differences itself, so the channel's list is used only without
+  // one.
   const accounts = comparison && comparison.state !== 'Skipped' ? [] : channel.differingAccounts;
   const remarks =
     remarkOnBlockers(facts) + remarksOn(channel, accounts, incompatibleTables(primary.answer)?.text);
-  // beside a read-only source nothing is awaited, and only the comparison shows that the agent may still promote
+  // If the source is already read-only, the channel reports no wait. An active comparison is then the only
+  // indication that the agent may still promote.
   const isComparing = (readValue(primary.answer?.agent, 'comparison')?.state ?? 'idle') !== 'idle';
   if (!isAsked && !channel.awaited && !isComparing)
     return {
@@ -69,7 +74,10 @@ export const following: Rule = (facts) => {
   return promoting(`${awaited}.${remarkOnProof(comparison)}${remarks}`, isUnderWay);
 };
 
-/** The channel runs on without the agent, which only reports it. So what the status says of it stands, for the same primary and spec. */
+/**
+ * Keeps the previous state while the primary's agent is unavailable, provided that the primary and the spec
+ * are unchanged. Replication continues without the agent.
+ */
 function whileAgentIsAway({ primary, observed: { mysql } }: Facts): Conclusion | undefined {
   const { reason, message = '' } = conditionOf(mysql.status, 'Ready') ?? {};
   const isSame =
@@ -85,7 +93,10 @@ const promoting = (message: string, transitional: boolean): Conclusion => ({
   transitional,
 });
 
-/** What a forced promotion drops with the relay log. The applier may have stopped without that being known here. */
+/**
+ * Returns a sentence on the relay log transactions that a forced promotion would discard. It always includes
+ * a warning, because the applier may have stopped without the agent reporting it.
+ */
 function discarded(channel: Channel | undefined): string {
   if (channel?.gtid)
     return ` That discards ${channel.gtid} and all that was received after it, as the applier has stopped there.`;
@@ -151,7 +162,10 @@ const remarksOn = ({ lagSeconds }: Channel, accounts: readonly string[], tables 
     .filter(Boolean)
     .join('');
 
-/** A changed annotation makes the kubelet refresh the pod's ConfigMap now, and not within a minute or two. */
+/**
+ * Annotates the members' pods when the follower settings in the ConfigMap have changed. A changed annotation
+ * makes the kubelet refresh the mounted ConfigMap immediately, instead of within a minute or two.
+ */
 export function noteFollow({ staying, observed: { mysql, children } }: Facts): readonly Action[] {
   const keys = followKeys(mysql);
   const live = children.configMap?.data;

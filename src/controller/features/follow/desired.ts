@@ -1,4 +1,7 @@
-/** What the seed Job and the members need for spec.follow. Only these pods read the source's Secrets and connect to it, never the operator. */
+/**
+ * Builds the volumes and ConfigMap entries that the seed Job and the members need for spec.follow. Only these
+ * pods read the source's Secrets and connect to the source; the reconciler never does.
+ */
 import type { Volume, VolumeMount } from 'kubernetes-types/core/v1.d.ts';
 import { isPromoted, type Mysql, type MysqlSpec } from '../../../api/mysql.ts';
 import { NOT_COMPARED } from '../../../api/names.ts';
@@ -18,7 +21,8 @@ export interface Mounted {
 
 export function followParts({ follow }: MysqlSpec): Mounted {
   if (!follow) return { volumes: [], mounts: [] };
-  // optional: the scripts can say what is missing, and members must still start when the Secrets are deleted after the promotion
+  // The Secrets are optional, so that the pod can start and report a missing key, and so that members still
+  // start if the Secrets are deleted after the promotion.
   const keysOf = (name: string, ...keys: string[]) => ({
     secret: { name, items: keys.map((key) => ({ key, path: key })), optional: true },
   });
@@ -35,7 +39,10 @@ export function followParts({ follow }: MysqlSpec): Mounted {
 export const sourceLine = (mode: FollowSettings['mode'], { host, port = 3306, caSecret }: Follow): string =>
   formatFollowSettings({ mode, host, port, verifies: Boolean(caSecret) });
 
-/** The keys of the ConfigMap. Undefined: there is nothing to follow. */
+/**
+ * Returns the ConfigMap entries that instruct the agent to follow or promote. Returns undefined if the Mysql
+ * is not a follower or is already promoted.
+ */
 export function followKeys(
   mysql: Mysql,
 ): { readonly follow: string; readonly promotion?: string } | undefined {
@@ -50,7 +57,8 @@ export function followKeys(
     ...(needsProof && { proof: { accepted, declaredUsers: users.map(({ name }) => name) } }),
     ...(writersStoppedSeconds && { writersStoppedSeconds }),
   };
-  // any agent promotes on the word `promote`, and compares nothing
+  // In the mode `promote`, agents of every release promote without comparing. A promotion that needs a
+  // comparison therefore keeps the mode `follow`.
   return {
     follow: sourceLine(needsProof ? 'follow' : 'promote', follow),
     promotion: JSON.stringify(request),

@@ -1,4 +1,7 @@
-/** What is known of the comparison that a promotion waits for. */
+/**
+ * Derives the status of the comparison between a follower and its source, which must succeed before a
+ * promotion.
+ */
 import type { Mysql } from '../../../api/mysql.ts';
 import { NOT_COMPARED } from '../../../api/names.ts';
 import {
@@ -22,16 +25,25 @@ const STATES: Readonly<Record<Comparison['state'], ComparisonState>> = {
   accepted: 'Accepted',
 };
 
-/** Its agent runs the channel, and is of a release that compares nothing. */
+/**
+ * True if the primary's agent runs the replication channel but does not support comparisons.
+ *
+ * Legacy (pods of 3b61ee4): Agents of that release cannot compare a follower with its source and ignore
+ * `writersStoppedSeconds`, so a promotion waits for a restart unless the user skips the comparison.
+ */
 export const cannotCompare = (primary: MemberView | undefined): boolean =>
   Boolean(primary?.answer?.agent?.follow && !primary.answer.agent.comparison);
 
-/** Undefined: no promotion is asked for. Nothing is taken from the last status, as a new primary or agent may have begun anew. */
+/**
+ * Returns the current state of the comparison, or undefined if no promotion is requested. The previous status
+ * is not used, because a new primary or agent may have restarted the comparison.
+ */
 export function comparisonOf(mysql: Mysql, primary: MemberView | undefined): ComparisonStatus | undefined {
   if (isSourceDeclaredLost(mysql)) return { state: 'Skipped' };
   if (!mysql.spec.follow?.promote) return undefined;
   if (acceptedDifferences(mysql) === NOT_COMPARED) return { state: 'Skipped' };
-  // an agent with a container of its own is about to be replaced
+  // An outdated agent in its own container is about to be replaced in place, so the comparison is only
+  // pending.
   if (cannotCompare(primary)) return { state: primary?.agent ? 'Pending' : 'Unsupported' };
   const comparison = readValue(primary?.answer?.agent, 'comparison');
   if (!comparison || comparison.state === 'idle') return { state: 'Pending' };
@@ -46,13 +58,16 @@ export function comparisonOf(mysql: Mysql, primary: MemberView | undefined): Com
   };
 }
 
-/** What the status keeps of it after the promotion: what was accepted, or that nothing was compared. */
+/**
+ * Returns the comparison result that the status keeps after the promotion: the accepted differences, or the
+ * fact that the comparison was skipped.
+ */
 export function comparisonAtPromotion(
   now: ComparisonStatus | undefined,
   mysql: Mysql,
 ): ReportedComparison | undefined {
   if (now?.state === 'Skipped') return now;
-  // the agent promotes before it publishes again
+  // The agent promotes before it publishes its next result, so fall back on the comparison in the status.
   const last = now?.state === 'Pending' ? mysql.status?.follow?.comparison : now;
   if (!last?.id || (last.state !== 'Accepted' && last.id !== acceptedDifferences(mysql))) return undefined;
   const { percent, validUntil, ...kept } = last;

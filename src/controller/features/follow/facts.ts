@@ -1,4 +1,7 @@
-/** Whether a Mysql follows another server, and how that goes. The data decide: a follower is promoted once it has the transaction that says so. */
+/**
+ * Determines whether a Mysql follows another server, and the state of that replication. The data is
+ * authoritative: a follower counts as promoted once a member has the transaction that marks the promotion.
+ */
 import { isPromoted, type Mysql, type MysqlStatus } from '../../../api/mysql.ts';
 import type { Recovery } from '../../../api/promotion.ts';
 import { timestamp } from '../../../api/timestamp.ts';
@@ -17,15 +20,21 @@ import {
 export interface Follow {
   readonly isPromoted: boolean;
   readonly channel: Channel | undefined;
-  /** Undefined: no promotion is asked for. */
+  /** The comparison with the source, or undefined if no promotion is requested. */
   readonly comparison: ComparisonStatus | undefined;
-  /** The agent of the primary fails, so nobody knows how the channel is. */
+  /** True if the primary's agent is failing, so that the state of the replication channel is unknown. */
   readonly isUnreported: boolean;
-  /** No member is to join until the primary applies with one worker. Agents of earlier releases always do, and one that is away holds nothing. */
+  /**
+   * True if members must not join until the primary has switched to a single applier worker. An unavailable
+   * agent does not delay joins.
+   *
+   * Legacy (pods of 3b61ee4): Agents of that release publish no `holds_joins` and always use one applier
+   * worker where parallel workers could deadlock, so a missing value allows joins.
+   */
   readonly holdsJoins: boolean;
 }
 
-/** Undefined: it was not created with spec.follow. */
+/** Returns the facts about a follower, or undefined if the Mysql was not created with spec.follow. */
 export function followOf(
   { mysql, access }: Observed,
   memberViews: readonly MemberView[],
@@ -39,7 +48,8 @@ export function followOf(
   return {
     isPromoted: isOver,
     channel: readValue(primary?.answer?.agent, 'follow'),
-    // an agent of an earlier release may promote before the operator's upgrade has reached its ConfigMap
+    // Legacy (pods of 3b61ee4): An agent of that release may promote before the upgraded operator has updated
+    // its ConfigMap, so the comparison is then reported as Skipped.
     comparison: isOver && cannotCompare(primary) ? { state: 'Skipped' } : comparisonOf(mysql, primary),
     holdsJoins: readValue(primary?.answer?.agent, 'holds_joins') !== undefined,
     isUnreported: primary?.agent?.failure !== undefined,
@@ -54,7 +64,8 @@ export function followProgress(
   const groupName = access?.groupName ?? status?.groupName ?? '';
   return {
     ...(isFollowerGroup(groupName) && { groupName }),
-    // retained volumes may hold the promotion of an earlier Mysql
+    // Report no progress before the bootstrap, because retained volumes may hold the promotion of an earlier
+    // Mysql.
     ...(follow && { follow: status?.bootstrap ? progressOf(follow, mysql, at) : {} }),
   };
 }
@@ -68,7 +79,10 @@ function progressOf(follow: Follow, mysql: Mysql, now: Date): Progress {
   return { ...channelOf(follow, before, now), ...(comparison && { comparison }) };
 }
 
-/** What was seen last stands while there is no primary to tell. */
+/**
+ * Returns the fields of status.follow that describe the replication channel. The previous values are kept
+ * while there is no primary to report new ones.
+ */
 function channelOf(
   { isPromoted: isOver, channel, isUnreported }: Follow,
   before: Progress,
@@ -90,9 +104,15 @@ function channelOf(
   };
 }
 
-/** The source has answered, and refuses the login, a privilege, TLS or replication. */
+/**
+ * The MySQL errors which mean that the source is reachable, but rejects the login, a privilege, TLS or
+ * replication.
+ */
 const REFUSALS: readonly string[] = ['1045', '1142', '1227', '2026', '13117'];
-/** The log holds a change of a table that a group cannot have. */
+/**
+ * The MySQL errors which mean that the source's binary log changes a table that Group Replication does not
+ * support.
+ */
 const UNFIT_TABLES: readonly string[] = ['3098', '3161', '3635'];
 
 function recoveryOf({ state, error }: Channel): Recovery {

@@ -51,7 +51,9 @@ test('the loss of a member that is only busy is never offered', () => {
   }
 });
 
-/** The facts of a healthy group in which only these pods are ready, and the primary has these further labels. */
+/**
+ * The facts of a healthy group in which only these pods are ready, and the primary has these further labels.
+ */
 function withReady(ready: string[], ofPrimary = {}) {
   const observed = aCluster().online().observed();
   const pods = observed.pods.map((pod, ordinal) => {

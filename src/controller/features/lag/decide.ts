@@ -1,4 +1,7 @@
-/** Members that are behind: they are the last choice for reads and for a primary, and the status names them. */
+/**
+ * Handles replica lag. Lagging members are the last choice for reads and for a new primary, and the status
+ * names them.
+ */
 
 import { DEFAULT_REPLICATION } from '../../../mysql/protocol/applier.ts';
 import type { Rule } from '../../decide/conclusion.ts';
@@ -10,28 +13,30 @@ import type { MemberView } from '../../facts/member-view.ts';
 import { backlogOf } from './facts.ts';
 
 /**
- * The members behind the read Service. A label decides, and not readiness, so lag never holds up a drain. Lag
- * never adds the primary, because the readers would take the writers' connections and block their DDL.
+ * Returns the members that the read Service should select. A label selects them rather than readiness, so
+ * that lag never blocks a node drain. Lag never sends reads to the primary, because readers would use up the
+ * writers' connections and block their DDL.
  */
 export function readersOf(facts: Facts): readonly MemberView[] {
   const { online, primary } = facts;
   const secondaries = online.filter((view) => view !== primary);
   const fresh = secondaries.filter((view) => !view.lag.isLagging);
-  // The Service leaves out a pod that is not ready, as for some seconds after its member has rejoined.
+  // The Service normally excludes unready pods, and a pod stays unready for some seconds after its member
+  // rejoins.
   const canServe = (view: MemberView): boolean =>
     !isUnready(view) || publishesUnready(facts) || needsUnreadyReaders(facts);
   if (fresh.some((view) => canServe(view) && !view.deleting)) return fresh;
   return secondaries.some(canServe) || !primary ? secondaries : [...secondaries, primary];
 }
 
-/** Of equally fresh ones, the first. */
+/** Returns the member with the least replica lag, or the first of them in a tie. */
 export const freshestOf = (all: readonly MemberView[]): MemberView | undefined =>
   all.toSorted(
     ({ lag: one }, { lag: other }) =>
       Number(one.isLagging ?? false) - Number(other.isLagging ?? false) || one.seconds - other.seconds,
   )[0];
 
-/** Empty while no member lags. */
+/** Returns the status message about lagging members, or an empty string if none lags. */
 export function lagMessage(facts: Facts): string {
   const { online, spec, preferredPrimary } = facts;
   const lagging = online.filter(({ lag }) => lag.isLagging);
@@ -53,17 +58,23 @@ export function lagMessage(facts: Facts): string {
     .join(' ');
 }
 
-/** The agents wake the function when it ends. */
+/**
+ * The rule for the state ReplicaLagging. It needs no requeue, because the agents notify the reconciler when
+ * the lag ends.
+ */
 export const replicaLagging: Rule = (facts) => {
   const message = lagMessage(facts);
   return message ? { state: 'ReplicaLagging', message, transitional: false } : undefined;
 };
 
-/** No planned change may begin, and what this primary tells of its data is out of date. */
+/**
+ * The rule for a new primary that is still applying its backlog. No planned change may begin meanwhile, and
+ * the primary's report about its data is out of date.
+ */
 export const applyingBacklog: Rule = ({ primary }) => {
-  // a full volume is the better explanation, and has its own ways out
+  // If something such as a full volume blocks the primary, a later rule reports that cause and its remedy.
   if (!primary?.answer || primary.blocker || !isTakingOver(primary.answer)) return undefined;
-  // one digit, so that the status is not written at each requeue
+  // Round to one significant digit, so that the status is not rewritten on every requeue.
   const left = Number(backlogOf(primary.answer).toPrecision(1));
   return {
     state: 'ApplyingBacklog',

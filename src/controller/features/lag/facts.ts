@@ -1,15 +1,21 @@
-/** How far a secondary is behind. Its agent measures and judges that, as only it sees the time pass. */
+/**
+ * Determines a secondary's replica lag. The member's agent measures the lag and compares it with the limit,
+ * because only the agent observes the member continuously.
+ */
 import type { MemberStatus } from '../../../api/mysql.ts';
 import { count, parseGtidSet, subtract } from '../../../mysql/gtid.ts';
 import type { MemberAnswer, Peer } from '../../../mysql/members.ts';
 import type { Lag } from '../../../mysql/protocol/applier.ts';
 import { readValue } from '../../../mysql/protocol/values.ts';
 
-/** The transactions that it has received and not applied. */
+/** Returns the number of transactions that a member has received but not yet applied. */
 export const backlogOf = ({ received, executed }: MemberAnswer): number =>
   count(subtract(parseGtidSet(received), parseGtidSet(executed)));
 
-/** Without word from the agent, the last verdict stands until the server shows that it has caught up. */
+/**
+ * Returns a member's replica lag as its agent publishes it. Without a published value, a member that was
+ * lagging counts as lagging until its backlog is empty.
+ */
 export function lagOf(
   peer: Peer | undefined,
   answer: MemberAnswer | undefined,

@@ -1,4 +1,7 @@
-/** A member's lag in the status, and Events for the sessions that its agent has ended. */
+/**
+ * Reports each member's replica lag in the status, and emits Events for sessions that its agent killed for
+ * blocking replication.
+ */
 import type { MemberStatus } from '../../../api/mysql.ts';
 import { millisOf } from '../../../api/timestamp.ts';
 import type { Announcement } from '../../../kubernetes/cluster.ts';
@@ -7,7 +10,10 @@ import { readValue } from '../../../mysql/protocol/values.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 
-/** The Mysql's author chooses the image, and so what is published. */
+/**
+ * The maximum number of Events for one member in one reconcile. The published list is untrusted, because the
+ * Mysql's author chooses the image.
+ */
 const MOST_EVENTS = 5;
 
 const announcedUntil = ({ name }: MemberView, { observed }: Facts): string | undefined =>

@@ -1,4 +1,7 @@
-/** What the members do for spec.pooler. */
+/**
+ * Decides the member commands that spec.pooler needs: the setup on the primary, and the announcement of a
+ * switchover.
+ */
 import type { Member } from '../../../mysql/members.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Facts } from '../../facts/facts.ts';
@@ -10,6 +13,9 @@ export function setUpPooler({ pooler: { request }, primary }: Facts): readonly A
     : [];
 }
 
-/** For the member that gets a command by which the primary loses its role. */
+/**
+ * Prepares the target of a command that changes the primary. With spec.pooler, the command first announces
+ * the change to the poolers through the current primary.
+ */
 export const announcing = ({ spec, primary }: Facts, member: Member): Member =>
   spec.pooler && primary?.member ? { ...member, announceOn: primary.member } : member;

@@ -1,4 +1,4 @@
-/** The pod of a pooler (src/pooler). */
+/** Builds the pod template of the connection pooler (src/pooler). */
 import type { Affinity, Container, PodSpec, PodTemplateSpec, Volume } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../../api/mysql.ts';
 import {
@@ -25,18 +25,23 @@ import { nodeFlagsWithin, poolerResources } from './desired-resources.ts';
 const GRACE_SECONDS = 300;
 
 export interface PodSettings {
-  /** The operator's own. */
+  /** The operator's own image, which contains the pooler. */
   readonly image: string;
   readonly notifyUrl: string;
-  /** For each pod. */
+  /** The maximum number of server connections for each pod. */
   readonly serverConnections: number;
 }
 
 const SHARE_VARIABLE = 'SERVER_CONNECTIONS';
-/** A pod of an earlier release runs MySQL Router, and has its share in this annotation. */
+/**
+ * The annotation with the connection limit of a MySQL Router pod.
+ *
+ * Legacy (pods of ab5f151): Pooler pods of that release run MySQL Router, so their connection limit is read
+ * from an annotation.
+ */
 const ROUTER_LIMITS = `${DOMAIN}/limiter-config`;
 
-/** The share that a pod has started with. */
+/** Returns the limit of server connections with which a pooler pod was started. */
 export function serverConnectionsOf({ metadata, spec }: PodTemplateSpec): number {
   const env = spec?.containers.find(({ name }) => name === POOLER_CONTAINER)?.env;
   return Number(
@@ -55,7 +60,7 @@ export function poolerPod(mysql: Mysql, settings: PodSettings, defaults: PodDefa
         ...poolerSelector(mysql.metadata.name),
         [LABEL.managedBy]: FIELD_MANAGER,
       },
-      // not the members': a change of those is how people restart them
+      // The members' annotations are not inherited, because users change them to restart the members.
       annotations: {
         ...NATIVE_SIDECARS,
         ...withoutOwn(annotations),
@@ -85,13 +90,17 @@ function podSpec(mysql: Mysql, settings: PodSettings, defaults: PodDefaults): Po
     containers: [container(mysql, settings, graceSeconds)],
     volumes: [
       secretVolume('tls', certificateName(name), Object.values(PAIR_KEY)),
-      // the pooler serves without its own account, and the kubelet adds a key that comes later
+      // The key is optional, because the pooler can serve without its own account, and the kubelet mounts the
+      // key once it exists.
       secretVolume('credentials', secretName(name), [POOLER_KEY], { optional: true }),
     ],
   };
 }
 
-/** Both Secrets have more than a pooler may know: the key of the CA, and root's password. */
+/**
+ * Builds a volume with only the given keys of a Secret. The Secrets also hold the CA's private key and root's
+ * password, which the pooler must not see.
+ */
 const secretVolume = (
   name: string,
   secret: string,
@@ -107,7 +116,11 @@ const secretVolume = (
   },
 });
 
-/** By revision, or the pods that a rollout replaces would decide where the new ones go. Not by zone: nodes without that label would not be scored. */
+/**
+ * Spreads the pooler pods over nodes. Each revision is spread separately, or the old pods of a rollout would
+ * determine where the new ones go. Zones are not used, because the scheduler would not score nodes without a
+ * zone label.
+ */
 const spread = (cluster: string): NonNullable<PodSpec['topologySpreadConstraints']> => [
   {
     topologyKey: NODE,
@@ -128,12 +141,12 @@ function container(
     DATABASE: `${namespace}/${name}`,
     PRIMARY: `${primaryServiceName(name)}.${namespace}.svc:${SQL_PORT}`,
     [SHARE_VARIABLE]: serverConnections,
-    // as when it is awake, so that hibernation leaves the template alone
+    // Use the replica count of a running Mysql, so that hibernation does not change the template.
     PODS: poolerReplicas({ ...spec, size: 1 }),
     GRACE_SECONDS: graceSeconds,
     NUDGE_URL: notifyUrl,
   };
-  // it reaches no server, so a probe wakes nothing
+  // The status endpoint does not contact MySQL, so a probe never wakes a sleeping Mysql.
   const report = { httpGet: { port: POOLER_STATUS_PORT }, timeoutSeconds: 5 };
   return {
     name: POOLER_CONTAINER,
@@ -141,7 +154,7 @@ function container(
     imagePullPolicy: 'IfNotPresent',
     command: ['node', ...nodeFlagsWithin(resources), '/app/pooler.cjs'],
     env: Object.entries(variables).map(([variable, value]) => ({ name: variable, value: `${value}` })),
-    // neither `mysql` nor `metrics`: PodMonitors take a pod with such a port for a member
+    // The ports must not be named `mysql` or `metrics`, or PodMonitors would treat the pod as a member.
     ports: [
       { name: 'sql', containerPort: SQL_PORT, protocol: 'TCP' },
       { name: 'status', containerPort: POOLER_STATUS_PORT, protocol: 'TCP' },

@@ -1,4 +1,4 @@
-/** The resources of a pooler's container, and the heap that fits into them. */
+/** Computes the resources of the pooler's container, and the Node.js heap limits that fit them. */
 import type { ResourceRequirements } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../../api/mysql.ts';
 import { quantity } from '../../../kubernetes/quantity.ts';
@@ -6,7 +6,12 @@ import { isEnough } from '../../desired/memory.ts';
 import { quotaLimits } from '../../desired/quota-limits.ts';
 
 const MIB = 2 ** 20;
-/** Node needs half of it to start. A smaller limit was right for each of the two containers of an earlier release. */
+/**
+ * The minimum memory limit of the pooler. Node.js needs half of it to start.
+ *
+ * Legacy (data of ab5f151): Specs for that release may have a pooler memory limit below 128Mi, which suited
+ * each of its two containers, so such a limit is raised.
+ */
 const LEAST_MEMORY = '128Mi';
 
 export function poolerResources(spec: MysqlSpec): ResourceRequirements {
@@ -18,7 +23,7 @@ export function poolerResources(spec: MysqlSpec): ResourceRequirements {
     };
   const { requests, limits } = given;
   if (limits?.memory === undefined || isEnough(limits.memory, LEAST_MEMORY)) return given;
-  // so that the pod keeps its QoS class
+  // A request that equals the limit is raised with it, so that the pod keeps its QoS class.
   const reservesAll = requests?.memory !== undefined && isEnough(requests.memory, limits.memory);
   return {
     ...given,
@@ -27,14 +32,18 @@ export function poolerResources(spec: MysqlSpec): ResourceRequirements {
   };
 }
 
-/** The heap gets half of the limit, because TLS and packets are outside of it. */
+/**
+ * Returns the Node.js flags for the container's memory limit. The heap gets half of the limit, because TLS
+ * state and packet buffers live outside the heap.
+ */
 export function nodeFlagsWithin({ limits }: ResourceRequirements): readonly string[] {
   const limitBytes = quantity(limits?.memory ?? 0);
   return [
-    // one size, or V8 shrinks and regrows the young generation by several MiB under a steady load
+    // Fix the size of the young generation, or V8 shrinks and regrows it by several MiB under a steady load.
     '--min-semi-space-size=4',
     '--max-semi-space-size=4',
-    // V8 collects relayed buffers when they reach a multiple of this. By default large rows leave tens of MiB of them
+    // V8 frees relayed buffers when their total reaches a multiple of this value. With the default, large
+    // rows leave tens of MiB of garbage.
     '--scavenger-max-new-space-capacity-mb=1',
     '--no-concurrent-array-buffer-sweeping',
     ...(limitBytes ? [`--max-old-space-size=${Math.floor(limitBytes / 2 / MIB)}`] : []),

@@ -11,7 +11,9 @@ import { service } from '../../desired/services.ts';
 import type { DesiredSettings, PodDefaults } from '../../desired/settings.ts';
 import { poolerPod } from './desired-pod.ts';
 
-/** Undefined until the status has the primary's settings. */
+/**
+ * Builds the pooler's Deployment. Returns undefined until status.pooler has the primary's max_connections.
+ */
 export function poolerDeployment(
   mysql: Mysql,
   image: string,
@@ -35,7 +37,12 @@ export function poolerDeployment(
   };
 }
 
-/** A sentence for the condition PoolerReady. Undefined: nobody names an image. */
+/**
+ * Returns a warning for the PoolerReady condition if a pooler image is configured.
+ *
+ * Legacy (data of ab5f151): Specs and installations of that release may name a pooler image, which is now
+ * ignored with a warning.
+ */
 export function unusedImageNote({ spec }: Mysql, { poolerImage }: PodDefaults = {}): string | undefined {
   const unused = [
     ...(spec.pooler?.image ? ['spec.pooler.image'] : []),

@@ -1,4 +1,7 @@
-/** What the primary lacks for a pooler: the request that mends it, or why it stays missing. */
+/**
+ * Determines what the pooler still needs on the primary, such as its account and grants. The result is a
+ * request to create the missing objects, or the reason why they cannot be created.
+ */
 import { POOLER_KEY, SECRET_KEY, valueIn } from '../../../api/secrets.ts';
 import { describeHolder } from '../../../mysql/activity/lock-holders.ts';
 import { dialectFor } from '../../../mysql/dialect.ts';
@@ -10,11 +13,11 @@ import type { Observed } from '../../observe/observed.ts';
 
 export interface PoolerServer {
   readonly primary: MemberView | undefined;
-  /** By spec.readOnly, or as a follower. */
+  /** True if the Mysql accepts no writes, because of spec.readOnly or because it is a follower. */
   readonly readOnly: boolean;
-  /** The members may have different accounts. */
+  /** True if unlogged writes may have left the members with different accounts. */
   readonly mayDiffer: boolean;
-  /** The lock that holds up all statements about accounts, if there is one. */
+  /** The lock that currently blocks all account management statements, if there is one. */
   readonly accountsLock?: MemberLock | undefined;
 }
 
@@ -22,7 +25,10 @@ export interface SetupNeed {
   readonly request?: PoolerRequest;
   /** True if the request is held back, because its statements would wait for a lock. */
   readonly awaitsLock?: boolean;
-  /** Sentences. What a request is about to mend is not among them. */
+  /**
+   * Warnings about an incomplete setup, for the PoolerReady message. They omit what the request is about to
+   * fix.
+   */
   readonly notes: readonly string[];
 }
 
@@ -47,11 +53,12 @@ export function setupNeedOf(
   const because = (cause: string): SetupNeed => ({ notes: effectsOf(setup, lacksGate, cause) });
   if (readOnly) return because(mysql.spec.readOnly ? 'spec.readOnly is set' : 'a follower takes no writes');
 
-  // a GRANT to an account that only the primary has would stop the appliers of the others
+  // A GRANT to an account that exists only on the primary would stop replication on the other members.
   const grantTo = mayDiffer ? [] : setup.ungranted;
   if (setup.probe === 'proven' && !lacksGate && grantTo.length === 0)
     return because('writes may have bypassed the binary log');
-  // after a refusal, only a change gives reason to ask again
+  // The request's ID covers these inputs, so that a rejected request is retried only after one of them
+  // changes.
   const lacks = [setup.probe, setup.hasGate, account?.digest, grantTo];
   const id = keyedDigest(key, [lacks, mysql.metadata.generation, answer.version, primary?.pod?.metadata.uid]);
   if (setup.refusal?.requestId === id) return because(`the server refuses: ${setup.refusal.why}`);

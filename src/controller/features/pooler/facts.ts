@@ -1,4 +1,7 @@
-/** Whether spec.pooler serves. Nothing about the members depends on it. */
+/**
+ * Computes status.pooler and the PoolerReady condition. The pooler's health affects no decision about the
+ * members.
+ */
 import { conditionOf, type MysqlStatus } from '../../../api/mysql.ts';
 import { poolerName } from '../../../api/names.ts';
 import { poolerReplicas } from '../../../api/pooler.ts';
@@ -16,7 +19,7 @@ import { serverConnectionsOf } from './desired-pod.ts';
 import { type PoolerServer, setupNeedOf } from './facts-setup.ts';
 
 interface Verdict {
-  /** Undefined: unknown. */
+  /** The status of the PoolerReady condition. Undefined means Unknown. */
   readonly holds: boolean | undefined;
   readonly reason: PoolerReason;
   readonly message: string;
@@ -24,15 +27,21 @@ interface Verdict {
 
 export interface Pooler {
   readonly status: MysqlStatus['pooler'];
-  /** Undefined without spec.pooler. */
+  /** The PoolerReady condition, or undefined without spec.pooler. */
   readonly verdict?: Verdict;
-  /** It may be about to serve, and no event would tell. */
+  /** True if the pooler may become ready shortly without causing an event, so the reconciler must requeue. */
   readonly isSettling?: boolean;
-  /** What the primary lacks and has not refused. */
+  /**
+   * The setup to run on the primary. Undefined if nothing is missing, or if the setup cannot run or was
+   * rejected.
+   */
   readonly request?: PoolerRequest | undefined;
 }
 
-/** Milliseconds for kube-proxy and DNS to catch up, and for a Deployment to say why it has no pods. */
+/**
+ * How long the reconciler keeps checking a pooler that does not serve after a change. It allows kube-proxy
+ * and DNS to catch up, and the Deployment to report why it has no pods.
+ */
 const SETTLING = 30_000;
 
 export function poolerOf(observed: Observed, server: PoolerServer): Pooler {
@@ -41,7 +50,8 @@ export function poolerOf(observed: Observed, server: PoolerServer): Pooler {
   const recorded = mysql.status?.pooler;
   if (!mysql.spec.pooler)
     return { status: children.pooler && isOurs(mysql, children.pooler) ? recorded : undefined };
-  // only the agent knows whether it has raised max_connections, and a change replaces the pooler's pods
+  // Keep the recorded settings while the agent is unavailable. Only the agent knows whether it has raised
+  // max_connections, and a changed value would replace the pooler's pods.
   const kept = primary?.agent?.isAway ? recorded : undefined;
   const status = kept ?? primary?.answer?.clientSettings ?? recorded;
   const { request, notes, awaitsLock } = setupNeedOf(observed, server);
@@ -83,7 +93,8 @@ function verdictOf(observed: Observed, server: MysqlStatus['pooler'], hasPrimary
     return no('NameConflict', `${foreign} belongs to somebody else: remove that object, or spec.pooler.`);
   if (mysql.spec.size === 0 && poolers.length === 0)
     return no('Hibernated', 'No pod runs while spec.size is 0.');
-  // a restore or a seed may take hours, and must not set off the pooler's alert
+  // Report Unknown before the first primary, because a restore or seed may take hours and must not trigger
+  // the pooler's alert.
   if (!server) return { ...NOT_CHECKED, message: 'It starts once there is a primary.' };
   const ready = poolers.filter(({ pod }) => isReady(pod));
   if (ready.length === 0) return no('NoReadyPod', ['No pod is ready.', ...troubles(observed)].join(' '));
@@ -96,7 +107,8 @@ function verdictOf(observed: Observed, server: MysqlStatus['pooler'], hasPrimary
   if (ready.some(({ login }) => login?.is === 'unanswered')) return NO_ANSWER;
   if (!ready.every(({ login }) => login)) {
     const last = hasPrimary || sleepNote ? conditionOf(mysql.status, 'PoolerReady') : undefined;
-    // a pooler that fails lets its Mysql fall asleep, which must not clear the alert
+    // Keep the last failure when no login was tried. A failing pooler lets its Mysql fall asleep, which must
+    // not clear the alert.
     if (last?.reason === 'LoginFailed') return no(last.reason, last.message);
     if (last?.reason === 'NoAnswer') return NO_ANSWER;
     if (last?.reason !== 'Serving') return NOT_CHECKED;
@@ -113,7 +125,10 @@ function verdictOf(observed: Observed, server: MysqlStatus['pooler'], hasPrimary
   return { holds: true, reason: 'Serving', message };
 }
 
-/** The first one only: the pods of a Deployment fail alike. */
+/**
+ * Returns at most one reason why pooler pods are unready or missing. The pods of a Deployment usually fail in
+ * the same way.
+ */
 function troubles({ children, poolers = [] }: Observed): readonly string[] {
   const refusal = children.pooler?.status?.conditions?.find(({ type }) => type === 'ReplicaFailure');
   const ofPods = poolers.flatMap(({ pod }) => {

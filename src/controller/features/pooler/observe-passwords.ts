@@ -1,6 +1,7 @@
 /**
- * A client with neither TLS nor the public key sends only a proof of its password, which a pooler cannot pass on.
- * So the operator logs in as that user first, as it does to fill a server's cache.
+ * Gives pooler pods the passwords that they lack. A client with neither TLS nor the server's public key sends
+ * only a scrambled password, which the pooler cannot use to log in to the server. The operator therefore
+ * first logs in to the pod as that user, as it does to fill a server's authentication cache.
  */
 import { POOLER_STATUS_PORT, SQL_PORT } from '../../../api/names.ts';
 import { sendPassword } from '../../../mysql/accounts/pooler-login.ts';
@@ -18,7 +19,10 @@ interface Ports {
 const REPORT_TIMEOUT_MS = 500;
 const MOST_REPORT_BYTES = 32_768;
 
-/** `reach`: for pods that are not at their address and ports. */
+/**
+ * Creates the client that reads which passwords a pooler pod lacks, and sends them. `reach` maps a pod's IP
+ * to its real host and ports, for pods that run as local processes.
+ */
 export const poolerPasswords = (
   reach = (host: string): Ports => ({ host, sql: SQL_PORT, status: POOLER_STATUS_PORT }),
 ): PoolerPasswords => ({
@@ -34,7 +38,10 @@ export const poolerPasswords = (
   },
 });
 
-/** `users`: only those whose password the server has taken. */
+/**
+ * Logs in to each pooler pod as the users whose password it lacks. `users` must contain only users whose
+ * password is already set on the server.
+ */
 export function sendPasswords(
   { mysql, poolers = [], access }: Observed,
   users: readonly Pick<WantedUser, 'name' | 'password'>[],

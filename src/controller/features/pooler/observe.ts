@@ -1,4 +1,4 @@
-/** The pods of spec.pooler, and whether a login through each reaches the primary. */
+/** Lists the pooler's pods, and tests whether a login through each of them reaches the primary. */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { conditionOf, type Mysql } from '../../../api/mysql.ts';
 import { poolerSelector, SQL_PORT } from '../../../api/names.ts';
@@ -7,6 +7,12 @@ import type { Cluster, Live } from '../../../kubernetes/cluster.ts';
 import { type Login, logInThrough, type PoolerLogin } from '../../../mysql/accounts/pooler-login.ts';
 import type { Access, MemberReport } from '../../../mysql/members.ts';
 
+/**
+ * Tests a login through one pooler pod.
+ *
+ * Legacy (pods of ab5f151): Pooler pods of that release run MySQL Router and serve no report, so a test login
+ * through a pod without a report is flagged `mayBeRouter`.
+ */
 export type AskPooler = (
   address: string,
   access: Access,
@@ -17,17 +23,23 @@ export type AskPooler = (
 export const askPooler: AskPooler = (address, ...rest) => logInThrough(address, SQL_PORT, ...rest);
 
 export interface PoolerPasswords {
-  /** `lacksPassword` of the pod's report. Undefined: it gives none. */
+  /** Returns the users whose password the pod lacks, or undefined if the pod returns no report. */
   lacking(address: string, signal: AbortSignal): Promise<readonly string[] | undefined>;
-  /** Returns at once: the login may wait for a wake, which takes further reconciles. */
+  /**
+   * Starts a login that gives the pod a password, and does not wait for it. The login may block until the
+   * Mysql wakes, which takes further reconciles.
+   */
   send(address: string, login: Login, access: Access): void;
 }
 
 export interface SeenPooler {
   readonly pod: Live<Pod>;
-  /** Undefined: it was not tried. */
+  /** The result of a test login through the pod, or undefined if none was tried. */
   readonly login: PoolerLogin | undefined;
-  /** User names that unauthenticated clients have sent. Undefined: it was not asked, or gave no report. */
+  /**
+   * The users whose password the pod lacks. The names come from unauthenticated clients. Undefined if the pod
+   * was not queried or returned no report.
+   */
   readonly lacksPassword?: readonly string[] | undefined;
 }
 
@@ -50,11 +62,17 @@ interface Seen {
   readonly sleepNote: object | undefined;
 }
 
-/** While the primary changes, a pod's timeout would delay that. */
+/**
+ * True if the primary in the status still reports that role. Pooler pods are not queried during a change of
+ * the primary, because a timeout would delay the change.
+ */
 const keepsPrimary = ({ mysql: { status }, reports }: Seen): boolean =>
   reports.some((one) => one.answered && one.role === 'PRIMARY' && one.name === status?.primary);
 
-/** Only at rest: a login would wake a sleeping Mysql, and wait for a planned change. */
+/**
+ * True if the Mysql is awake and no change is in progress. A test login is tried only then, because it would
+ * wake a sleeping Mysql or block during a planned change.
+ */
 const isAtRest = ({ mysql: { metadata, status }, sleepNote }: Seen): boolean =>
   !sleepNote &&
   status?.observedGeneration === metadata.generation &&

@@ -1,4 +1,7 @@
-/** Writes of the sleep note, and the objects that must stay as they are while there is one. */
+/**
+ * Writes the sleep record on the StatefulSet, and decides which objects must not be updated while that record
+ * exists.
+ */
 import { ANNOTATION } from '../../../api/names.ts';
 import type { SleepNote } from '../../../api/sleep.ts';
 import { identityOf } from '../../../kubernetes/cluster.ts';
@@ -8,7 +11,11 @@ import type { Facts } from '../../facts/facts.ts';
 import { route } from './decide-routes.ts';
 import { isWaking } from './facts.ts';
 
-/** By compare-and-swap, so of two functions that stop and wake, one wins. Not an apply: that would bring the template of a changed spec. */
+/**
+ * Returns the action that writes or removes the sleep record, and optionally sets the replicas. It is a
+ * compare-and-swap, so only one of a concurrent stop and wake succeeds. It is a patch, because an apply would
+ * also bring the pod template of a changed spec.
+ */
 export function writeNote(
   { observed }: Facts,
   note: SleepNote | undefined,
@@ -23,7 +30,10 @@ export function writeNote(
   return [{ do: replicas === 0 ? 'stop' : 'patchSpec', target: identityOf('StatefulSet', set), patch }];
 }
 
-/** A non-disruptive step. Hibernation takes over once the StatefulSet records the members in its way. */
+/**
+ * Removes the sleep record when the Mysql hibernates. It waits until the StatefulSet holds the member count
+ * in its replicas or in the hibernation annotation. This step is non-disruptive.
+ */
 export function dropNote(facts: Facts): readonly Action[] {
   const {
     size,
@@ -35,7 +45,10 @@ export function dropNote(facts: Facts): readonly Action[] {
   return sleepNote && size === 0 && isRecorded ? writeNote(facts, undefined) : [];
 }
 
-/** Members wake with the template and the ConfigMap that they fell asleep with. Otherwise a bad image would hit all of them at once. */
+/**
+ * True if an update of an owned object must be postponed because of sleep. Members wake with the template and
+ * ConfigMap with which they fell asleep; otherwise a bad image would break all of them at once.
+ */
 export function isHeldBack(facts: Facts, { kind, object, live }: Change): boolean {
   const { size, observed } = facts;
   if (!live) return false;

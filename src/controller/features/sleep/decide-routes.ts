@@ -1,4 +1,7 @@
-/** Where the Services lead: to the doorbell for as long as the StatefulSet has a sleep note. Only the live note counts, never one that is about to be written. */
+/**
+ * Points the client Services at the doorbell while the StatefulSet has a sleep record, and at the members
+ * otherwise. Only the stored record counts, never one that this reconcile is about to write.
+ */
 
 import type { Service } from 'kubernetes-types/core/v1.d.ts';
 import { doorbellSelector, LABEL } from '../../../api/names.ts';
@@ -12,7 +15,10 @@ import { awakeSelector } from './desired-doorbell.ts';
 
 type Route = Pick<NonNullable<Service['spec']>, 'selector' | 'publishNotReadyAddresses'>;
 
-/** A non-disruptive step. It patches and does not apply, so that it also works while the spec cannot be applied. */
+/**
+ * Returns the patches that switch the Services' selectors between the members and the doorbell. Unlike an
+ * apply, a patch also works while the spec cannot be applied. This step is non-disruptive.
+ */
 export function route(facts: Facts): readonly Action[] {
   const { name } = facts;
   const { mysql, children, sleepNote: note } = facts.observed;

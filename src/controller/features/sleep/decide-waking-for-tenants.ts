@@ -1,6 +1,7 @@
 /**
- * A change of a MysqlDatabase wakes a Mysql only for as long as it takes. Meanwhile the doorbell relays nobody, so the members need not count
- * their idle time again: a client rings, and makes it an ordinary wake.
+ * Wakes a sleeping Mysql just long enough to apply a changed MysqlDatabase. The doorbell relays no clients
+ * meanwhile, so the Mysql can sleep again without another idle period. If a client connects to the doorbell,
+ * the wake becomes an ordinary one.
  */
 import { isReady } from '../../../api/ready.ts';
 import { timestamp } from '../../../api/timestamp.ts';

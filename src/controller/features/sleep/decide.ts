@@ -1,6 +1,7 @@
 /**
- * spec.sleep (docs/adr/0032). To fall asleep: route the clients to the doorbell, requeue, and only then stop. To wake: start the members,
- * and let the rules of a full outage bootstrap the group.
+ * The rules for spec.sleep (docs/adr/0032). To fall asleep, they route new connections to the doorbell, wait,
+ * and only then stop the members. To wake, they start the members and let the rules for a full outage
+ * bootstrap the group.
  */
 import { isReady } from '../../../api/ready.ts';
 import type { SleepNote } from '../../../api/sleep.ts';
@@ -14,13 +15,16 @@ import { writeNote } from './decide-note.ts';
 import { route } from './decide-routes.ts';
 import { causeToWake, isWaking, keptAwakeBy } from './facts.ts';
 
-/** Milliseconds for every node's kube-proxy to follow the Services, and for the agents to notice a client that came before that. */
+/**
+ * The wait between routing the Services to the doorbell and stopping the members. It lets kube-proxy update
+ * every node, and lets the agents notice a client that connected in the meantime.
+ */
 const ROUTE_LAG = 10_000;
 
 const isWhole = ({ members, primary }: Facts): boolean =>
   primary !== undefined && members.every(({ steady }) => steady);
 
-/** The last rule before Healthy. */
+/** Starts to put an idle, healthy Mysql to sleep. This is the last rule before Healthy. */
 export const startingToSleep: Rule = (facts) => {
   const { spec, size, replicas, at, observed } = facts;
   if (
@@ -62,7 +66,8 @@ export const fallingAsleep: Rule = (facts) => {
     ? [causeToWake(facts) ?? [], keptAwakeBy(facts)].flat()
     : ['a member is not ONLINE'];
   if (obstacle) {
-    // without the note, the doorbell relays its clients to the primary
+    // Keep the sleep record until the primary is writable again, because without the record the doorbell
+    // relays its clients to the primary.
     const isReadOnly = facts.primary?.answer?.superReadOnly && resumeWrites(facts).length > 0;
     return step(`Staying awake after all: ${obstacle}.`, isReadOnly ? [] : writeNote(facts, undefined));
   }
@@ -86,7 +91,10 @@ export const fallingAsleep: Rule = (facts) => {
   };
 };
 
-/** The archive was complete after the clients had left. So the archiver works, and the primary will not be read-only for long. */
+/**
+ * True if archiving is off, or if the archive has been complete since the Mysql began to fall asleep. The
+ * archiver then works, so the primary will be read-only only briefly before it stops.
+ */
 const isArchived = ({ archive, primary }: Facts, { since }: SleepNote): boolean =>
   !archive ||
   millisOf(archive.archiverStatus?.at) > millisOf(since) ||
@@ -103,10 +111,10 @@ export const asleep: Rule = (facts) => {
       : memberViews.some(({ stuck }) => stuck)
         ? 'a pod does not end'
         : causeToWake(facts);
-  // nobody has judged a changed spec yet
+  // A spec that changed during sleep has not been validated yet, so no objects are written from it.
   const allowedWork =
     note.generation === mysql.metadata.generation && foreign.length === 0 ? 'all' : 'noObjects';
-  // a member that starts while the others leave would find the rest of a group
+  // Wait for all old pods to terminate, or a starting member would find the remains of the old group.
   const ending = replicas > 0 ? [] : memberViews.filter(({ stuck }) => !stuck);
   if (ending.length > 0)
     return {
@@ -135,7 +143,11 @@ export const asleep: Rule = (facts) => {
   };
 };
 
-/** The Services go back only when the read Service has its members: until then the doorbell relays to the primary. */
+/**
+ * Completes a wake by removing the sleep record, which routes the Services back to the members. It first
+ * waits for ready pods, so that the read Service has endpoints. Until then the doorbell relays clients to the
+ * primary.
+ */
 export const awake: Rule = (facts) => {
   const { primary, members, observed } = facts;
   if (
@@ -155,7 +167,10 @@ export const awake: Rule = (facts) => {
   };
 };
 
-/** Planned changes wait for the end of the wake. */
+/**
+ * Keeps the state Waking while the primary already serves, so that planned changes wait until the wake is
+ * complete.
+ */
 export const waking: Rule = ({ observed, primary }) =>
   primary && observed.sleepNote?.phase === 'Waking'
     ? {

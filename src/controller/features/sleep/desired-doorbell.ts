@@ -1,4 +1,7 @@
-/** What a Mysql with spec.sleep has besides its members: the doorbell (src/doorbell), and the Service by which that finds the primary. */
+/**
+ * Builds the objects for spec.sleep: the Deployment of the doorbell (src/doorbell), which holds connections
+ * while the Mysql wakes, and the Service through which the doorbell reaches the primary.
+ */
 import type { Deployment } from 'kubernetes-types/apps/v1.d.ts';
 import type { Affinity, PodSpec, Service, Toleration } from 'kubernetes-types/core/v1.d.ts';
 import type { Live, Named } from '../../../api/live.ts';
@@ -23,10 +26,13 @@ import type { DesiredSettings } from '../../desired/settings.ts';
 
 export const hasDoorbell = ({ spec }: Mysql): boolean => spec.sleep !== undefined && spec.size > 0;
 
-/** It copies bytes and is mostly idle, so memory counts and speed does not. */
+/** Node.js flags that save memory at the cost of speed. The doorbell only relays bytes and is mostly idle. */
 const NODE_FLAGS = ['--jitless', '--max-semi-space-size=1', '--max-old-space-size=48', '--v8-pool-size=1'];
 
-/** While its node is lost, nobody can wake the database. It has no volume that would keep it there. */
+/**
+ * Tolerations that evict the doorbell from a lost node after ten seconds. No client can wake the Mysql while
+ * the doorbell is down, and no volume ties it to its node.
+ */
 const LOST_NODE: readonly Toleration[] = ['not-ready', 'unreachable'].map((taint) => ({
   key: `node.kubernetes.io/${taint}`,
   operator: 'Exists',
@@ -36,7 +42,7 @@ const LOST_NODE: readonly Toleration[] = ['not-ready', 'unreachable'].map((taint
 
 export function doorbell(mysql: Mysql, image: string, settings: DesiredSettings): Named<Deployment> {
   const { name } = mysql.metadata;
-  // the members' labels, so that the same NetworkPolicies select it
+  // The doorbell gets the members' labels, so that the same NetworkPolicies select it.
   const labels = {
     ...withoutOwn(mysql.spec.podTemplate?.labels),
     ...ownedLabels(name),
@@ -87,7 +93,7 @@ function pod(mysql: Mysql, image: string, { notifyUrl, podDefaults = {} }: Desir
           { name: 'PRIMARY', value: `${awakeServiceName(name)}.${namespace}.svc:${SQL_PORT}` },
           { name: 'NUDGE_URL', value: notifyUrl },
         ],
-        // not `mysql`: PodMonitors take a pod with that port for a member
+        // The port must not be named `mysql`, or PodMonitors would treat the pod as a member.
         ports: [
           { name: 'sql', containerPort: SQL_PORT, protocol: 'TCP' },
           { name: 'status', containerPort: DOORBELL_PORT, protocol: 'TCP' },
@@ -104,7 +110,11 @@ function pod(mysql: Mysql, image: string, { notifyUrl, podDefaults = {} }: Desir
   };
 }
 
-/** Nobody from the start of falling asleep: whatever reaches the doorbell then rings it, and reaches no server that is about to stop. */
+/**
+ * Returns the selector of the Service through which the doorbell reaches the primary. It matches no pod once
+ * the Mysql begins to fall asleep, so that a new client triggers a wake instead of reaching a server that is
+ * about to stop.
+ */
 export const awakeSelector = (cluster: string, note: SleepNote | undefined): Record<string, string> => ({
   ...selectorLabels(cluster),
   [LABEL.role]: note && (note.phase !== 'Waking' || note.forTenants) ? 'none' : 'primary',

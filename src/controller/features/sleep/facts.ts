@@ -1,4 +1,4 @@
-/** How far a Mysql is with its sleep, and what keeps it awake or wakes it. */
+/** Determines a Mysql's sleep phase, and the reasons that keep it awake or wake it. */
 
 import { containersOf } from '../../../api/ended.ts';
 import type { MysqlStatus } from '../../../api/mysql.ts';
@@ -19,22 +19,31 @@ import { CHECKSUM_STEP } from '../backup/desired.ts';
 import { verificationDue } from '../backup/desired-restore-differs.ts';
 import { idleSettings } from './desired-idle.ts';
 
-/** Milliseconds: as long as the doorbell holds a client. */
+/** The time allowed for a wake. It equals the time for which the doorbell holds a client's connection. */
 const WAKE_TIMEOUT = 120_000;
 const MOST_NAMED = 10;
 
-/** Milliseconds in the present phase. */
+/** Returns the milliseconds since the current sleep phase began. */
 const timeInPhase = ({ sleepNote, at }: Observed): number => at.getTime() - millisOf(sleepNote?.since);
 
-/** A wake that is still within its time. After that, the status shows what it waits for, and the spec applies again. */
+/**
+ * True if the Mysql is waking and the wake has not timed out. After the timeout, the status shows the
+ * underlying state, and spec changes are applied again.
+ */
 export const isWaking = (observed: Observed): boolean =>
   observed.sleepNote?.phase === 'Waking' && timeInPhase(observed) < WAKE_TIMEOUT;
 
-/** Nearly every wake has its primary by then. */
+/**
+ * True during the first 30 seconds of a wake while there is no primary. Nearly every wake has a primary by
+ * then.
+ */
 export const isClientWaiting = ({ observed, primary }: Facts): boolean =>
   observed.sleepNote?.phase === 'Waking' && !primary && timeInPhase(observed) < 30_000;
 
-/** No member has had a client for spec.sleep.afterIdle, by the settings that the spec has now. */
+/**
+ * True if every agent has the current sleep settings and reports that no client has connected for
+ * spec.sleep.afterIdle.
+ */
 export const isIdle = ({ spec, members }: Facts): boolean =>
   spec.sleep !== undefined &&
   members.length > 0 &&
@@ -43,7 +52,7 @@ export const isIdle = ({ spec, members }: Facts): boolean =>
       readValue(answer?.agent, 'idle') && readValue(answer?.agent, 'sleep') === idleSettings(spec),
   );
 
-/** Why the members must run, whatever they say themselves. Undefined: they need not. */
+/** Returns a reason why the members must run even if they are idle, or undefined if there is none. */
 export function causeToWake({ observed, protection }: Facts): string | undefined {
   const { mysql, sleepNote: note, doorbells, jobs, at } = observed;
   if (doorbells.some(({ answer }) => answer?.ringing)) return 'a client is waiting';
@@ -60,7 +69,10 @@ export function causeToWake({ observed, protection }: Facts): string | undefined
   return doorbellTrouble(observed);
 }
 
-/** Without a doorbell, nobody could wake it. */
+/**
+ * Returns why the doorbell does not work, or undefined if it does. A Mysql must not sleep without a doorbell,
+ * because no client could wake it.
+ */
 function doorbellTrouble({ mysql, doorbells, sleepNote, at }: Observed): string | undefined {
   const ready = doorbells.filter(({ pod }) => isReady(pod));
   const name = doorbellName(mysql.metadata.name);
@@ -78,7 +90,10 @@ function doorbellTrouble({ mysql, doorbells, sleepNote, at }: Observed): string 
     : undefined;
 }
 
-/** Accounts and reasons, for a person. Empty: a healthy Mysql may fall asleep. */
+/**
+ * Returns the active users or other reasons that keep the Mysql awake, worded for the status. If the list is
+ * empty, a healthy Mysql may fall asleep.
+ */
 export function keptAwakeBy(facts: Facts): readonly string[] {
   if (!isIdle(facts) && !facts.observed.sleepNote?.forTenants) return usersOfMembers(facts);
   const { spec, members, protection, users, unlogged, observed } = facts;
@@ -94,7 +109,10 @@ export function keptAwakeBy(facts: Facts): readonly string[] {
   ].filter((reason) => typeof reason === 'string');
 }
 
-/** These say that nothing may come by itself, so waiting would not help. */
+/**
+ * True if sleep should wait for the Protected condition to become True. The excluded reasons may never clear
+ * by themselves, so waiting would not help.
+ */
 const isProtectionAwaited = ({ holds, reason }: Facts['protection']): boolean =>
   !holds &&
   reason !== 'WritesMissing' &&
@@ -102,7 +120,10 @@ const isProtectionAwaited = ({ holds, reason }: Facts['protection']): boolean =>
   reason !== 'RestoreDiffers' &&
   reason !== 'TablesLeftOut';
 
-/** Until the checksums of the live data are taken. A verification never wakes a Mysql. */
+/**
+ * True if a due or running verification has yet to take checksums of the live data. That keeps a Mysql awake,
+ * but never wakes it.
+ */
 const isComparisonAwaited = ({ observed: { mysql, jobs }, protection }: Facts): boolean =>
   mysql.spec.backup?.compareRows === true &&
   (verificationDue(mysql, protection.status) !== undefined ||
@@ -110,13 +131,19 @@ const isComparisonAwaited = ({ observed: { mysql, jobs }, protection }: Facts): 
       (pod) => !containersOf(pod).some(({ name, state }) => name === CHECKSUM_STEP && state?.terminated),
     ));
 
-/** Milliseconds. An older record is of an earlier request. */
+/**
+ * The maximum age at which status.sleep.wakeRequestedAt refers to the current wake annotation. An older value
+ * belongs to an earlier request.
+ */
 const JUST_RECORDED = 10_000;
 
 const sinceWakeRequest = ({ mysql, at }: Observed): number =>
   at.getTime() - millisOf(mysql.status?.sleep?.wakeRequestedAt);
 
-/** The annotation goes only once the status has its time: the members know nothing of it, and still say that they are idle. */
+/**
+ * True if the wake annotation is set but the status does not have its time yet. The annotation must stay
+ * until then, because the members do not see the request and still report that they are idle.
+ */
 export const isWakeUnrecorded = ({ spec, group, observed }: Facts): boolean =>
   ANNOTATION.wake in (observed.mysql.metadata.annotations ?? {}) &&
   spec.sleep !== undefined &&
@@ -125,7 +152,7 @@ export const isWakeUnrecorded = ({ spec, group, observed }: Facts): boolean =>
   group !== undefined &&
   sinceWakeRequest(observed) > JUST_RECORDED;
 
-/** Undefined: there was none within spec.sleep.afterIdle. */
+/** Returns the time of the last wake request, or undefined if there was none within spec.sleep.afterIdle. */
 function wakeRequestedAt(facts: Facts): string | undefined {
   const { spec, at, observed } = facts;
   if (isWakeUnrecorded(facts)) return timestamp(at);
@@ -148,7 +175,10 @@ const NAMELESS: Readonly<Record<Extract<Use, string>, string>> = {
 const inWords = (use: Use): string =>
   typeof use === 'string' ? NAMELESS[use] : `user ${use.user.slice(0, 128)}`;
 
-/** It stays until the doorbell is gone: the next reconcile must ask for that. */
+/**
+ * Returns status.sleep. After spec.sleep is removed, the field stays until the doorbell is deleted, so that
+ * the next reconcile still reads the doorbell's objects.
+ */
 export function sleepProgress(facts: Facts, state: State): MysqlStatus['sleep'] {
   const {
     spec,

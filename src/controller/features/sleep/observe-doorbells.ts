@@ -1,4 +1,7 @@
-/** The doorbells of a Mysql, and what they say. A notification is only a hint that one of them rings. */
+/**
+ * Queries a Mysql's doorbell pods for waiting clients. An event from a doorbell is only a hint, so the
+ * reconciler checks for itself.
+ */
 
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { DOORBELL_PORT, LABEL } from '../../../api/names.ts';
@@ -8,7 +11,10 @@ import type { MemberReport } from '../../../mysql/members.ts';
 import { readValue } from '../../../mysql/protocol/values.ts';
 import { askPod } from '../../observe/ask-pod.ts';
 
-/** `check`: it also tries to reach the primary and the function. Undefined: no answer. */
+/**
+ * Requests a doorbell's status, and resolves to undefined if it does not respond. With `check`, the doorbell
+ * also tests its connections to the primary and the reconciler.
+ */
 export type AskDoorbell = (
   address: string,
   check: boolean,
@@ -17,11 +23,11 @@ export type AskDoorbell = (
 
 export interface SeenDoorbell {
   readonly pod: Live<Pod>;
-  /** Undefined also when there was no need to ask. */
+  /** The doorbell's status, or undefined if it did not respond or was not queried. */
   readonly answer: DoorbellAnswer | undefined;
 }
 
-/** Milliseconds. */
+/** The timeout of a status request to a doorbell. */
 const TIMEOUT = 1_500;
 
 export async function askDoorbellAt(
@@ -49,7 +55,10 @@ interface Seen {
   readonly reports: readonly MemberReport[];
 }
 
-/** They are asked only when a decision depends on it. One that is being deleted may still hold a client. */
+/**
+ * Returns the doorbell pods, and queries their status only if a decision depends on it. Terminating pods are
+ * included, because they may still hold a client.
+ */
 export function readDoorbells(
   { pods, note, reports }: Seen,
   ask: AskDoorbell | undefined,

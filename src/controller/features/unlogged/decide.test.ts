@@ -14,9 +14,12 @@ import { factsOf } from '../../facts/facts.ts';
 import { statusOf } from '../../report/status.ts';
 
 interface Says {
-  /** What the reconciler reads itself. */
+  /** The evidence that the reconciler reads directly from the server. */
   readonly read?: MemberAnswer['unlogged'];
-  /** Null: its agent is of an earlier release. */
+  /**
+   * The evidence that the agent publishes. Null stands for an agent of an earlier release, which publishes
+   * none.
+   */
   readonly agent?: AgentSigns | null;
   readonly report?: { readonly id: string | undefined; readonly verdict: ComparisonVerdict };
   readonly skips?: boolean;
@@ -143,7 +146,10 @@ describe('a sign of unlogged writes', () => {
 
 describe('a client that keeps setting sql_log_bin', () => {
   const setAt = (minutes: number) => ({ read: { marks: { set: `${minutes}` } } });
-  /** The reconciles of signs at these minutes. Each comparison that is asked for finds the members equal. */
+  /**
+   * Reconciles with a new indicator at each of these minutes. Every requested comparison finds the members
+   * equal.
+   */
   const signsAt = (cluster: ClusterBuilder, minutes: readonly number[]) =>
     minutes.map((minute) => {
       const { id } = reconcileAt(minute, cluster, setAt(minute));

@@ -1,4 +1,7 @@
-/** After a sign of writes that bypassed the binary log, another primary may show clients other rows. So it stays until the members are known to agree. */
+/**
+ * The rules for evidence of writes that bypassed the binary log. After such writes, another primary could
+ * serve different rows, so planned changes of the primary wait until the members are known to agree.
+ */
 import { ANNOTATION } from '../../../api/names.ts';
 import { readValue } from '../../../mysql/protocol/values.ts';
 import { type Conclusion, firstOf, type Rule } from '../../decide/conclusion.ts';
@@ -18,7 +21,10 @@ import { type Sign, type Suspicion, signsOn } from './facts-signs.ts';
 
 const OVERRIDE = `annotate with ${ANNOTATION.acceptUnloggedWrites}: "true"`;
 
-/** Switchovers, rollouts and scaling wait, as their rules come later, unless `spec.size` leaves out every member that differs. */
+/**
+ * Reports suspected unlogged writes, and thereby blocks switchovers, rollouts and scaling, whose rules come
+ * later. It does not block a scale-down that removes every differing member.
+ */
 export const keepingUncompared: Rule = (facts) => {
   const { unlogged, settings, staying, primary } = facts;
   if (!unlogged.isSuspected || settings.isAccepted || !primary) return undefined;
@@ -29,11 +35,18 @@ export const keepingUncompared: Rule = (facts) => {
   return gettingAgent(facts) ?? concluding(facts, 'Switchovers, rollouts and scaling wait.');
 };
 
-/** The user has let the primary move. */
+/**
+ * Reports suspected unlogged writes without blocking planned changes, after the user has accepted the risk.
+ */
 export const uncompared: Rule = (facts) =>
   facts.primary && facts.unlogged.isSuspected ? concluding(facts) : undefined;
 
-/** The rollout begins with a secondary, whose new agent can then compare. */
+/**
+ * Lets a rollout replace a secondary although the members are not compared yet.
+ *
+ * Legacy (pods of 3b61ee4): Agents of that release cannot compare members, so a rollout may replace one
+ * secondary, whose new agent then compares.
+ */
 const gettingAgent: Rule = (facts) => {
   const { unlogged, staying, primary } = facts;
   const isPossible = staying.some((view) => view.outdated && view !== primary) && !joining(facts);
@@ -42,7 +55,10 @@ const gettingAgent: Rule = (facts) => {
     : undefined;
 };
 
-/** What keeps clients from their data comes first. */
+/**
+ * Returns the state and message for suspected unlogged writes. States that affect clients more directly, such
+ * as NotWritable, take precedence.
+ */
 function concluding(facts: Facts, ...hold: readonly string[]): Conclusion {
   const absent = joining(facts);
   const other = firstOf(absent ? [notWritable] : [notWritable, storageDegraded, following], facts);
@@ -57,7 +73,10 @@ function concluding(facts: Facts, ...hold: readonly string[]): Conclusion {
   return { ...step, message: [...suspicion, step.message].join(' ') };
 }
 
-/** The way out of such a state may be a switchover or a new spec. */
+/**
+ * Appends to another state's message that planned changes are blocked, because the remedy for that state may
+ * be a switchover or a spec change.
+ */
 const despiteHold = (other: Conclusion): Conclusion => ({
   ...other,
   message: `${other.message} Writes may have bypassed the binary log, so switchovers, rollouts and scaling wait; to go on, ${OVERRIDE}.`,
@@ -97,7 +116,8 @@ function nextStep({ name, unlogged, members, agentRelease }: Facts): Conclusion 
     );
   const soFar = progress ? `: ${progress.done} of ${progress.tables} tables are done` : '';
   if (comparer) return comparing(`The agent of ${comparer.name} compares the members${soFar}.`, true);
-  // an agent of an earlier release is replaced only while nothing is under way
+  // The state is transitional only if a current agent is starting. Outdated agents are replaced only outside
+  // transitional states.
   const isStarting = members.some(({ agent }) => agent && agent.image === agentRelease.image);
   return comparing(
     `Waiting for an agent that can compare the members; to go on without that, ${OVERRIDE}.`,
@@ -127,7 +147,10 @@ function differ(facts: Facts, hold: readonly string[], absent: Conclusion | unde
   };
 }
 
-/** No rebuild is advised of a member on which the writes were made: after a failover, it alone has them. */
+/**
+ * Returns the advice for members whose rows differ, and the member to rebuild. A member that received the
+ * unlogged writes is never the rebuild candidate, because after a failover it has the only copy of them.
+ */
 function cure({ unlogged: { differing, signs }, primary }: Facts): {
   sentence: string;
   rebuildCandidate?: string;
@@ -172,7 +195,10 @@ const inWords = (signs: readonly Suspicion[]): string =>
     })
     .join('; ');
 
-/** The agent's word is some seconds old, so no planned change disturbs a group on that alone. */
+/**
+ * Wraps the rule of a planned change, so that it acts only once this reconcile has read each member's
+ * evidence of unlogged writes directly. The agent's published evidence is some seconds old and is not enough.
+ */
 export const onceSignsAreRead =
   (rule: Rule): Rule =>
   (facts) => {

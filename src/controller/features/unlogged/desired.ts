@@ -1,4 +1,7 @@
-/** A backup from the time when a setting or a session kept writes out of the binary log lacks some of them, and no replay brings them. */
+/**
+ * Marks the last backup as outdated if a setting or session kept writes out of the binary log after it
+ * started. Neither that backup nor a binlog replay would restore those writes.
+ */
 import type { Mysql } from '../../../api/mysql.ts';
 import { millisOf } from '../../../api/timestamp.ts';
 import { type Good, startedAt } from '../backup/desired-due.ts';

@@ -1,4 +1,4 @@
-/** The comparison of the members' rows that follows a sign of unlogged writes. */
+/** Tracks the comparison of the members' rows that follows evidence of unlogged writes. */
 import {
   type ComparisonRequest,
   type ComparisonVerdict,
@@ -19,18 +19,22 @@ export type Difference = NonNullable<UnloggedStatus['differences']>[number];
 export const NO_AGENT = 'the pods are of a release whose agent cannot compare';
 
 /**
- * - needless: there is no sign and no difference, or only one member
- * - waiting: for a session to end, for a member, or for an agent that can compare
- * - running: an agent is asked, and has no verdict on this request yet
- * - equal: all tables agree, and no member can have an unread sign
- * - different: all tables were compared, and some differ
- * - incomplete: some tables or signs were not read, so only a difference counts
+ * The state of the comparison of the members' rows:
+ * - needless: there is no evidence and no known difference, or only one member.
+ * - waiting: a session must end, a member must join, or no agent can compare yet.
+ * - running: an agent has the request and has not published a verdict for it.
+ * - equal: all tables agree, and the evidence of every member was read.
+ * - different: all tables were compared, and some differ.
+ * - incomplete: some tables or evidence could not be read, so only a difference is conclusive.
  */
 type ComparisonState = 'needless' | 'waiting' | 'running' | 'equal' | 'different' | 'incomplete';
 
 export interface MemberComparison {
   readonly state: ComparisonState;
-  /** All known differences. That of a member that was scaled away stays: it may return with its volume. */
+  /**
+   * All known differences. The entry of a member that was removed by a scale-down is kept, because the member
+   * may return with its volume.
+   */
   readonly recorded: Difference[];
   readonly request?: ComparisonRequest;
   readonly compared?: readonly Answering[];
@@ -96,7 +100,10 @@ export const unreadMembers = ({ members }: Input): MemberView[] =>
 const missingAgents = ({ members, primary }: Input): string | undefined =>
   !primary || members.some(({ agent }) => agent && !agent.failure) ? undefined : NO_AGENT;
 
-/** Picks the member that compares: the one already asked, else the primary, else any whose agent can. */
+/**
+ * Chooses the member whose agent runs the comparison: the one that already has the request, else the primary,
+ * else any whose agent supports comparisons.
+ */
 export function comparerOf(
   { members, primary }: Input,
   { request = '' }: UnloggedStatus,
@@ -106,13 +113,19 @@ export function comparerOf(
   return able.find(({ name }) => name === asked) ?? able.find((member) => member === primary) ?? able[0];
 }
 
-/** The primary first. None while a member that stays is away: it may be the one with the rows. */
+/**
+ * Returns the members to compare, with the primary first. Returns none while a member within spec.size is
+ * unavailable, because that member may have the unlogged rows.
+ */
 function comparedMembers({ members, staying, primary }: Input): Answering[] {
   if (!primary?.steady || !staying.every(({ steady }) => steady)) return [];
   return [...new Set([primary, ...members])].filter(isAnswering).filter(({ steady }) => steady);
 }
 
-/** A verdict is about one round, and one copy of the data on each member. */
+/**
+ * Builds the comparison request. Its ID covers the evidence version and each member's copy of the data, so
+ * that new evidence or a clone invalidates the verdict.
+ */
 function requestFor(
   { mysql }: Observed,
   round: number,

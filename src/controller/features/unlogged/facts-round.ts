@@ -1,4 +1,7 @@
-/** Gathers the signs of unlogged writes into rounds. A new round voids the comparison and the backup. */
+/**
+ * Merges new indicators of unlogged writes with the recorded ones, and gives the result a version
+ * (status.unloggedWrites.round). A new version requires a new comparison of the members and a new backup.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { Claim } from '../../facts/claims.ts';
 import type { MemberView } from '../../facts/member-view.ts';
@@ -15,7 +18,7 @@ export interface Input {
   readonly members: readonly MemberView[];
   readonly staying: readonly MemberView[];
   readonly primary: MemberView | undefined;
-  /** Of the membership, also while it hibernates. */
+  /** The number of members in the group, which hibernation does not reduce. */
   readonly size: number;
   readonly claims: readonly Claim[];
   readonly tables: Tables;
@@ -23,18 +26,22 @@ export interface Input {
 }
 
 /**
- * - quiet: nothing bypasses the binary log now, so a comparison can disprove the signs
- * - open: a session has the binary log off, so a comparison would prove nothing
- * - deferred: signs keep coming; a comparison can find a difference, but disproves no sign
+ * Whether unlogged writes may still be going on:
+ * - quiet: nothing bypasses the binary log now, so a comparison can clear the evidence.
+ * - open: a session has the binary log off, so a comparison would prove nothing.
+ * - deferred: indicators keep recurring, so a comparison can find a difference but cannot clear the evidence.
  */
 type RoundState = 'quiet' | 'open' | 'deferred';
 
 export interface Round {
   readonly state: RoundState;
-  /** 0 before the first sign. */
+  /**
+   * The version of the evidence, which increases when the evidence changes. It is 0 before the first
+   * indicator.
+   */
   readonly number: number;
   readonly isNew: boolean;
-  /** The recorded signs and the new ones. */
+  /** The indicators of unlogged writes: those in the status and those that this reconcile has found. */
   readonly signs: Suspicion[];
   readonly marks: NewSigns['marks'];
   readonly openOn: readonly string[];
@@ -71,7 +78,10 @@ function leftOutBefore(
   return { away, returned: away.length < kept.length ? [{ sign: 'returned' }] : [] };
 }
 
-/** Signs for troubles that have just ended, as the rows may still differ. Other rules name lasting ones. */
+/**
+ * Returns indicators for problems that have just ended, such as differing table definitions or an unsafe
+ * setting, because the rows may still differ. Other rules report such problems while they last.
+ */
 function endedTroubles({ observed: { mysql }, tables, settings }: Input): Suspicion[] {
   const skips = (all: readonly { name: string }[] = []) => all.some((one) => harmOf(one) === 'skipped');
   const hasStoppedSkipping = skips(mysql.status?.settings?.unsafe) && !skips(settings.status?.unsafe);

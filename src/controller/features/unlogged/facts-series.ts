@@ -1,6 +1,7 @@
 /**
- * Signs that keep coming, as from a pool that sets sql_log_bin in each connection. The digests hide the value, so each may be a write, and each
- * would void the comparison and the backup that the one before has caused. After a few, the next of those wait until the signs have ended.
+ * Detects recurring indicators of unlogged writes, as from a connection pool that sets sql_log_bin in every
+ * connection. Statement digests hide the value, so each occurrence may mean a write and would require another
+ * comparison and backup. After a few occurrences, both are deferred until the series ends.
  */
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import type { UnloggedStatus } from './facts-signs.ts';
@@ -8,17 +9,29 @@ import type { UnloggedStatus } from './facts-signs.ts';
 export type Series = NonNullable<UnloggedStatus['series']>;
 
 const MINUTE = 60_000;
-/** Signs within this time count once, as those of the threads of one load. */
+/**
+ * Indicators of unlogged writes within this interval count as one, such as those from the threads of a
+ * parallel import.
+ */
 const SPACING = MINUTE;
-/** A sign after a longer gap begins a new series, unless it voids a comparison. */
+/**
+ * The longest gap between two indicators of one series. A later indicator begins a new series, unless it
+ * invalidates a pending comparison.
+ */
 const LONGEST_GAP = 120 * MINUTE;
 const DEFERS_AT = 5;
-/** The time without a sign after which they have ended is twice their last gap, within these bounds. */
+/**
+ * The bounds of the quiet period after which a series of indicators counts as ended. The period is twice the
+ * gap between the last two indicators.
+ */
 const [SHORTEST_QUIET, LONGEST_QUIET] = [10 * MINUTE, 24 * 60 * MINUTE];
 
 const gapAt = (series: Series | undefined, at: Date): number => at.getTime() - millisOf(series?.lastAt);
 
-/** While they are deferred, such a sign is recorded later, or each reconcile would write the status. */
+/**
+ * True if comparisons are deferred and the last indicator was counted less than a minute ago. A new indicator
+ * is then recorded later, or every reconcile would write the status.
+ */
 export const isTooSoon = (series: Series | undefined, at: Date): boolean =>
   series?.deferredUntil !== undefined && gapAt(series, at) < SPACING;
 
@@ -39,7 +52,10 @@ export function seriesAfter(before: UnloggedStatus, hasNewSign: boolean, at: Dat
   return { ...next, deferredUntil: timestamp(new Date(until)) };
 }
 
-/** For Ready and Protected. */
+/**
+ * Returns the text for the Ready and Protected conditions that explains why the comparison and backup are
+ * deferred.
+ */
 export const deferralInWords = (until: string): string =>
   'Such signs keep coming, and MySQL does not tell whether sql_log_bin was set to 0 or to 1. ' +
   `Stop the client that sets it, or have it write ON. If no further sign comes, they count as ended at ${until}.`;

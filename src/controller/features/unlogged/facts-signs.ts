@@ -1,4 +1,7 @@
-/** Which signs of unlogged writes are new. The status records the marks that were dealt with, as a server shows its own until it restarts. */
+/**
+ * Finds the indicators of unlogged writes that are new. A server keeps showing an indicator until it
+ * restarts, so the status records a mark for the last occurrence that was handled.
+ */
 import type { MysqlStatus } from '../../../api/mysql.ts';
 import { SERVER_SIGNS, type ServerSign, type Signs } from '../../../mysql/protocol/unlogged.ts';
 import { readValue } from '../../../mysql/protocol/values.ts';
@@ -9,14 +12,18 @@ type Mark = NonNullable<UnloggedStatus['marks']>[number];
 export type Suspicion = NonNullable<UnloggedStatus['signs']>[number];
 
 /**
- * - definitions: the members' tables have differed
- * - skipped: a setting has let a member skip writes
- * - filtered: a setting has kept writes out of the binary log
- * - returned: a member is back that a comparison has left out
+ * The kinds of indicator of unlogged writes. The reconciler adds these to the ones that a server shows:
+ * - definitions: the members' table definitions differed.
+ * - skipped: a setting let a member skip writes.
+ * - filtered: a setting kept writes out of the binary log.
+ * - returned: a member that a comparison left out has returned.
  */
 export type Sign = ServerSign | 'definitions' | 'skipped' | 'filtered' | 'returned';
 
-/** What the reconciler has just read, and what the agent has seen before: that may be some seconds old, or of an earlier start. */
+/**
+ * Returns a member's evidence of unlogged writes. It merges what the reconciler has just read with what the
+ * agent has published, which may be some seconds old or date from before a server restart.
+ */
 export function signsOn({ answer }: MemberView): Signs | undefined {
   const published = readValue(answer?.agent, 'unlogged');
   if (!answer?.unlogged || answer.unlogged === 'late') return published;
@@ -45,7 +52,8 @@ export function newSigns(members: readonly MemberView[], before: UnloggedStatus)
     .filter((one) => recorded.find((other) => isSameSign(one, other))?.mark !== one.mark);
   const isSuspect = (name: string) =>
     [...changed, ...(before.signs ?? [])].some(({ member }) => member === name);
-  // the scripts' own sessions are local too, so such a one is no sign by itself
+  // The operator's scripts also use local sessions with the binary log off, so a local session counts only if
+  // its member has other evidence.
   const openOn = seen
     .filter(({ member, signs }) => signs?.open === 'client' || (signs?.open && isSuspect(member)))
     .map(({ member }) => member);

@@ -1,6 +1,7 @@
 /**
- * Whether writes may have bypassed the binary log, and what the comparison of the members says. A sign and a difference stay in the status until
- * a comparison disproves them that was asked for after the last such write.
+ * Determines whether writes may have bypassed the binary log, and whether the members' rows differ. Evidence
+ * and differences stay in the status until they are cleared by a comparison that was requested after the last
+ * such write.
  */
 import { timestamp } from '../../../api/timestamp.ts';
 import { type ComparisonRequest, comparisonRequest } from '../../../mysql/protocol/unlogged.ts';
@@ -21,22 +22,25 @@ import type { Suspicion, UnloggedStatus } from './facts-signs.ts';
 
 export interface Unlogged {
   readonly status: UnloggedStatus | undefined;
-  /** The members of a group may have different rows, or are known to. */
+  /** True if the members of a group may have different rows, or are known to. */
   readonly isSuspected: boolean;
   readonly signs: readonly Suspicion[];
   readonly openOn: readonly string[];
-  /** Signs keep coming. Until then they void no comparison and no backup, and none disproves them. */
+  /**
+   * Set while indicators keep recurring. Until this time, new indicators cause no further comparison or
+   * backup, and no comparison clears them.
+   */
   readonly deferredUntil: string | undefined;
-  /** Of the present members. */
+  /** The recorded row differences of the members that currently exist. */
   readonly differences: readonly Difference[];
-  /** Members that are known to have other rows than the present primary. */
+  /** The members whose rows are known to differ from those of the current primary. */
   readonly differing: readonly MemberView[];
-  /** The member whose agent compares, or would. */
+  /** The member whose agent runs the comparison, or would run it if one were needed. */
   readonly comparer: MemberView | undefined;
   readonly progress: MemberComparison['progress'];
-  /** Why the comparison gives no answer. */
+  /** Why the members cannot be compared, if they cannot. */
   readonly obstacle: string | undefined;
-  /** Members whose signs were not read in time. */
+  /** The members on which the query for evidence of unlogged writes timed out. */
   readonly unread: readonly MemberView[];
 }
 
@@ -76,7 +80,10 @@ export function unloggedOf(input: Input): Unlogged {
   };
 }
 
-/** The time from which a backup counts: no more is written, and it is known which member has the rows. */
+/**
+ * Returns the time after which a backup must start to contain the unlogged writes. It is set once those
+ * writes have stopped and it is known which member has the rows.
+ */
 function backupAfterOf(
   before: UnloggedStatus,
   round: Round,
@@ -115,14 +122,20 @@ function statusOf(
   return Object.keys(status).length > 0 ? status : undefined;
 }
 
-/** The volume of a member that was scaled away may lack the rows on which the others agree, and no GTID would tell. */
+/**
+ * Returns the members that have a volume but were not compared. After a scale-down, such a volume may lack
+ * rows on which the other members agree, and GTIDs would not reveal that.
+ */
 const volumesBesides = ({ compared = [] }: MemberComparison, { claims }: Input): string[] =>
   claims
     .map(({ name }) => name)
     .filter((name) => !compared.some((member) => member.name === name))
     .sort();
 
-/** The binary log and its archive lack such writes, so only a later backup has them. */
+/**
+ * Sets the Protected condition to False after suspected unlogged writes. The binlog archive lacks such
+ * writes, so only a later backup contains them.
+ */
 export function protectionDespite(
   { status, isSuspected, openOn, deferredUntil }: Unlogged,
   protection: Protection,
