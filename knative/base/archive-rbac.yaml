@@ -1,4 +1,5 @@
-# Only what the archive function uses. It reads where the log of a Mysql belongs, and notes on a CronJob how far it is. It changes nothing else.
+# Only the permissions that the archiver uses. It reads each Mysql's store settings, and records its progress
+# on the backup CronJob. It changes nothing else.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,4 +1,5 @@
-# Brings the binary logs of all Mysqls to their buckets. A function of its own, so that a flood of writes never competes with a failover.
+# The archiver copies the binary logs of all Mysqls to their buckets.
+# It is separate from the reconciler, so that a flood of writes never competes with a failover.
 apiVersion: serving.knative.dev/v1
 kind: Service
 metadata:
@@ -23,9 +24,9 @@ spec:
         autoscaling.knative.dev/window: 60s
     spec:
       serviceAccountName: mysql-operator-archive
-      # 0 is no limit: the function has a queue of its own
+      # 0 is no limit: the archiver has a queue of its own
       containerConcurrency: 0
-      # more than the function takes for an answer, with a cold start
+      # longer than the archiver takes to respond, including a cold start
       timeoutSeconds: 60
       enableServiceLinks: false
       containers:

@@ -1,4 +1,4 @@
-# Only the permissions that the function uses. It never deletes a volume claim, StatefulSet, Service or Secret: the garbage collection of
+# Only the permissions that the reconciler uses. It never deletes a volume claim, StatefulSet, Service or Secret: the garbage collection of
 # Kubernetes does that.
 apiVersion: v1
 kind: ServiceAccount

@@ -37,7 +37,7 @@ spec:
             # below the memory limit, because V8 lets its heap grow until an option stops it
             - name: NODE_OPTIONS
               value: --max-old-space-size=160 --max-semi-space-size=8
-            # an elected primary moves the role labels itself, so that a failover does not wait for this function
+            # an elected primary moves the role labels itself, so that a failover does not wait for the reconciler
             - name: MEMBER_ROUTING
               value: 'true'
           resources:

@@ -1,4 +1,5 @@
-# What the function needs in all namespaces: to find missed changes, and to answer MysqlDatabases. A role of its own, because an install may bind the function's
+# The permissions that the reconciler needs in all namespaces, to find missed changes and to write the status
+# of MysqlDatabases. This is a separate role, because an installation may bind the reconciler's
 # other permissions in chosen namespaces only.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -1,5 +1,5 @@
-# All events reach the pods of both functions through Knative's activator and ingress, also the nudges from members' pods. Nobody else needs to
-# talk to these pods.
+# All events reach the reconciler and the archiver through Knative's activator and ingress, including those
+# from members' pods. Nothing else needs to connect to these pods.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

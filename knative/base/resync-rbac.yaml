@@ -1,4 +1,4 @@
-# The resync only reads: these lists, and what versions-rbac.yaml allows. All changes are left to the function.
+# The resync only reads: these lists, and what versions-rbac.yaml allows. All changes are left to the reconciler.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

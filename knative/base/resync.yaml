@@ -44,7 +44,7 @@ spec:
                 # as often as the schedule says
                 - name: RESYNC_PERIOD_MINUTES
                   value: '5'
-                # the function's address, in any cluster domain. A SinkBinding would set the same, but needs a webhook that has to be up
+                # the reconciler's address, in any cluster domain. A SinkBinding would set the same, but needs a webhook that has to be up
                 - name: K_SINK
                   value: http://mysql-operator.mysql-operator.svc/
                 - name: ARCHIVE_SINK

@@ -7,7 +7,7 @@ metadata:
     app.kubernetes.io/name: mysql-operator
 spec:
   serviceAccountName: mysql-operator-source
-  # the events carry only names: the function reads everything else live
+  # the events carry only names: the reconciler reads everything else live
   mode: Reference
   # an empty selector means all namespaces. Knative still writes their list into the adapter's Deployment: when a namespace comes or goes,
   # the adapter's pod is replaced
@@ -51,7 +51,7 @@ spec:
       selector:
         matchLabels:
           app.kubernetes.io/managed-by: mysql-operator
-    # the adapter's own pods: when one is replaced, the function looks for the changes that neither of the two has reported
+    # the adapter's own pods: when one is replaced, the reconciler looks for the changes that neither of the two has reported
     - apiVersion: v1
       kind: Pod
       selector:

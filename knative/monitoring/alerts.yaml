@@ -119,7 +119,8 @@ spec:
             description: For ten minutes, a follower has been at least a minute behind its source
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlfollowerlagging
         - alert: MysqlResyncFailing
-          # Knative calls a function ready that can start no more. Only this tells. A resync that has never succeeded has no time but that of its CronJob
+          # Knative reports the reconciler as ready even if it can no longer start, so only this alert detects that.
+          # If the resync has never succeeded, the time counts from the creation of its CronJob.
           expr: time() - max(kube_cronjob_status_last_successful_time{cronjob="mysql-operator-resync"} or kube_cronjob_created{cronjob="mysql-operator-resync"}) > 900
           for: 1m
           labels: { severity: critical }

@@ -1,4 +1,4 @@
-# The function finds its own image here
+# The reconciler finds its own image here
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:

@@ -1,5 +1,6 @@
-# Both functions get their rights in the namespaces of bindings.yaml alone, and no others. The source and the resync still list Mysqls and pods everywhere,
-# and the function Mysqls. All list MysqlDatabases. They read no Secret there, and change only the status of MysqlDatabases.
+# The reconciler and the archiver get their permissions only in the namespaces of bindings.yaml.
+# The source and the resync still list Mysqls and pods everywhere, and the reconciler lists Mysqls.
+# All list MysqlDatabases. They read no Secret there, and change only the status of MysqlDatabases.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

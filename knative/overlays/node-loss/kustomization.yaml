@@ -1,4 +1,4 @@
-# Both functions leave a lost node 10 s after Kubernetes has noticed, instead of 300 s. Knative accepts this only with
+# The reconciler and the archiver leave a lost node 10 s after Kubernetes has noticed, instead of 300 s. Knative accepts this only with
 # kubernetes.podspec-tolerations: enabled in its ConfigMap config-features (docs/user/high-availability.md).
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
