@@ -182,7 +182,7 @@ spec:
                       x-kubernetes-int-or-string: true
                       anyOf: [{ type: integer }, { type: string }]
                       maxLength: 4096
-                      description: Fixed at initialization.
+                      description: This mysqld option is fixed when the data directory is initialized.
                     innodb_page_size: *fixed
                     innodb_undo_tablespaces: *fixed
                     lower_case_table_names: *fixed
@@ -221,9 +221,9 @@ spec:
                   properties:
                     primary: &service
                       type: object
-                      description: The Service NAME.
+                      description: Settings of the Service NAME, which routes to the primary.
                       properties:
-                        type: { type: string, enum: [ClusterIP, NodePort, LoadBalancer], description: 'As in a Service. Default: ClusterIP.' }
+                        type: { type: string, enum: [ClusterIP, NodePort, LoadBalancer], description: "The Service type. Default: ClusterIP." }
                         labels: &labels
                           type: object
                           description: Additional labels.
@@ -239,15 +239,15 @@ spec:
                           maxItems: 1000
                           description: The only clients that the load balancer admits, as CIDR ranges.
                           items: { type: string, maxLength: 49, pattern: '^[0-9A-Fa-f:.]+/[0-9]{1,3}$' }
-                        loadBalancerClass: { type: string, maxLength: 317, description: As in a Service. }
-                        externalTrafficPolicy: { type: string, enum: [Cluster, Local], description: As in a Service. }
-                        nodePort: { type: integer, format: int32, minimum: 1, maximum: 65535, description: As in a Service's port. }
+                        loadBalancerClass: { type: string, maxLength: 317, description: "The load balancer implementation, as in a Service." }
+                        externalTrafficPolicy: { type: string, enum: [Cluster, Local], description: "How external traffic is routed to nodes, as in a Service." }
+                        nodePort: { type: integer, format: int32, minimum: 1, maximum: 65535, description: "The port on each node, as in a Service." }
                       x-kubernetes-validations:
                         - rule: "!(has(self.loadBalancerSourceRanges) || has(self.loadBalancerClass)) || (has(self.type) && self.type == 'LoadBalancer')"
                           message: "loadBalancerSourceRanges and loadBalancerClass need type: LoadBalancer"
                         - rule: "!(has(self.externalTrafficPolicy) || has(self.nodePort)) || (has(self.type) && self.type != 'ClusterIP')"
                           message: "externalTrafficPolicy and nodePort need type: NodePort or LoadBalancer"
-                    read: { <<: *service, description: The Service NAME-read. }
+                    read: { <<: *service, description: "Settings of the Service NAME-read, which serves reads." }
                 commonMetadata:
                   type: object
                   description: >-
@@ -263,8 +263,8 @@ spec:
                     resources:
                       type: object
                       description: >-
-                        Of the agent's container, in addition to spec.resources. By default it takes 64Mi and a tenth of the CPU, at most
-                        200m, out of spec.resources.
+                        Resources of the agent's container, in addition to spec.resources. By default the agent takes 64Mi and a tenth of
+                        the CPU, at most 200m, out of spec.resources.
                       properties:
                         requests: *quantities
                         limits: *quantities
@@ -282,7 +282,7 @@ spec:
                       items: { type: string, maxLength: 4096 }
                     resources:
                       type: object
-                      description: Of the exporter's container. By default it may use 64Mi.
+                      description: Resources of the exporter's container. By default it may use 64Mi.
                       properties:
                         requests: *quantities
                         limits: *quantities
@@ -302,27 +302,29 @@ spec:
                       description: "Connections to the primary, divided among the pods. At most 80% of its max_connections. Default: 40%."
                     resources:
                       type: object
-                      description: Of each pod. By default it requests 100m and 96Mi, and may use 512Mi. A memory limit below 128Mi is raised to that.
+                      description: >-
+                        Resources of each pooler pod. By default it requests 100m and 96Mi, and may use 512Mi. A memory limit below 128Mi is
+                        raised to 128Mi.
                       properties:
                         requests: *quantities
                         limits: *quantities
-                    service: { <<: *service, description: The Service NAME-pooler. }
+                    service: { <<: *service, description: Settings of the Service NAME-pooler. }
                     podTemplate:
                       type: object
-                      description: Metadata and scheduling of its pods.
+                      description: Metadata and scheduling of the pooler's pods.
                       properties:
                         labels: { <<: *labels, description: Merged over spec.podTemplate.labels. }
                         annotations: *annotations
-                        nodeSelector: { <<: *labels, description: "As in a pod. Default: the members'." }
-                        affinity: { type: object, x-kubernetes-preserve-unknown-fields: true, description: "As in a pod. Default: the members' node affinity." }
+                        nodeSelector: { <<: *labels, description: Node selector of the pooler's pods. Defaults to that of the members. }
+                        affinity: { type: object, x-kubernetes-preserve-unknown-fields: true, description: Affinity of the pooler's pods. Defaults to the node affinity of the members. }
                         tolerations: &openList
                           type: array
                           maxItems: 1000
-                          description: "As in a pod. Default: the members'."
+                          description: Tolerations of the pooler's pods. Defaults to those of the members.
                           items: { type: object, x-kubernetes-preserve-unknown-fields: true }
-                        topologySpreadConstraints: { <<: *openList, description: "As in a pod. Default: over nodes where possible." }
-                        priorityClassName: { type: string, maxLength: 253, description: "As in a pod. Default: the members'." }
-                        securityContext: { type: object, x-kubernetes-preserve-unknown-fields: true, description: "As in a pod. Default: the members'." }
+                        topologySpreadConstraints: { <<: *openList, description: Topology spread constraints of the pooler's pods. By default they spread over nodes where possible. }
+                        priorityClassName: { type: string, maxLength: 253, description: Priority class of the pooler's pods. Defaults to that of the members. }
+                        securityContext: { type: object, x-kubernetes-preserve-unknown-fields: true, description: Security context of the pooler's pods. Defaults to that of the members. }
                         terminationGracePeriodSeconds:
                           type: integer
                           format: int32
@@ -339,14 +341,16 @@ spec:
                     afterIdle:
                       type: string
                       maxLength: 10
-                      description: How long no client must have been connected to any member.
+                      description: How long all members must be without client connections before the Mysql falls asleep.
                       x-kubernetes-validations:
                         - rule: self.matches('^([0-9]+h)?([0-9]+m)?$') && self.matches('[1-9]')
                           message: "afterIdle is in hours and minutes, at least 1m, for example 30m, 6h or 1h30m"
                     ignoreUsers:
                       type: array
                       maxItems: 100
-                      description: Names of users whose connections do not keep it awake, such as that of a monitoring agent. The operator's own never do.
+                      description: >-
+                        Users whose connections do not keep the Mysql awake, such as a monitoring account. The operator's own accounts are
+                        always ignored.
                       items:
                         type: string
                         minLength: 1
@@ -373,7 +377,9 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 86400
-                      description: 'A secondary that is further behind leaves the read Service while another secondary serves, and the Mysql is Degraded. 0: no bound. Default: 60.'
+                      description: >-
+                        The maximum replica lag. A secondary that exceeds it leaves the read Service if another secondary can serve, and the
+                        Mysql is Degraded. 0 means no limit. Default: 60.
                     applierGracePeriodSeconds:
                       type: integer
                       format: int32
@@ -386,8 +392,9 @@ spec:
                   minimum: 0
                   maximum: 86400
                   description: >-
-                    The age up to which a transaction, statement or table lock delays a planned change of the primary, while all others go on
-                    writing. Then its session is ended. DDL that has begun by then is waited for. A terminating pod waits 30 s at most. Default: 30.
+                    How old a transaction, statement or table lock may get while it delays a planned change of the primary. Its session is
+                    then ended. Other sessions keep writing meanwhile, and DDL that has begun by then may finish. A terminating pod waits 30
+                    s at most. Default: 30.
                 databases:
                   type: array
                   maxItems: 500
@@ -408,14 +415,16 @@ spec:
                             message: 'a database has a name of letters, digits, "_", "-" and "$"'
                           - rule: "!self.matches('^(?i:mysql|sys|information_schema|performance_schema)$')"
                             message: "mysql, sys, information_schema and performance_schema belong to the server"
-                      characterSet: { type: string, maxLength: 64, pattern: '^[a-z0-9]+$', description: 'For new tables, for example utf8mb4. Default: that of the server.' }
-                      collation: { type: string, maxLength: 64, pattern: '^[a-z0-9_]+$', description: 'For new tables, for example utf8mb4_0900_ai_ci. Default: that of the character set.' }
+                      characterSet: { type: string, maxLength: 64, pattern: '^[a-z0-9]+$', description: "Character set of new tables, for example utf8mb4. Defaults to that of the server." }
+                      collation: { type: string, maxLength: 64, pattern: '^[a-z0-9_]+$', description: "Collation of new tables, for example utf8mb4_0900_ai_ci. Defaults to that of the character set." }
                       ensure: &ensure
                         type: string
                         enum: [present, absent]
                         default: present
-                        description: 'absent drops the database and everything in it. While a user in spec.users still names it, it stays.'
-                      confirmDrop: { type: string, maxLength: 64, description: 'With `ensure: absent`, the id of the database to drop. A first drop needs none. Any other is refused, and the Degraded condition gives the id.' }
+                        description: >-
+                          The value absent drops the database and everything in it. The database is kept while a user in spec.users still
+                          names it.
+                      confirmDrop: { type: string, maxLength: 64, description: "With `ensure: absent`, the id of the database to drop. The first drop needs no id. A later drop is refused without it, and the Degraded condition then gives the id." }
                 users:
                   type: array
                   maxItems: 500
@@ -456,14 +465,16 @@ spec:
                         description: 'A Secret with the password. Default: a generated one.'
                         required: [name]
                         properties:
-                          name: { type: string, maxLength: 253, pattern: '^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$', description: Its name. }
-                          key: { type: string, maxLength: 253, pattern: '^[-._a-zA-Z0-9]+$', description: 'Default: password.' }
+                          name: { type: string, maxLength: 253, pattern: '^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$', description: Name of the Secret. }
+                          key: { type: string, maxLength: 253, pattern: '^[-._a-zA-Z0-9]+$', description: "The key that holds the password. Default: password." }
                       maxConnections:
                         type: integer
                         format: int32
                         minimum: 1
                         maximum: 100000
-                        description: The most connections that it may have to one member, those of the pooler included. Further ones get error 1226.
+                        description: >-
+                          The maximum number of connections of this user to one member, including those through the pooler. Further
+                          connections get error 1226.
                       grants:
                         type: array
                         maxItems: 10
@@ -498,29 +509,31 @@ spec:
                         description: absent drops the user. Its Secret remains until the Mysql is deleted.
                 sharing:
                   type: object
-                  description: Which namespaces may have MysqlDatabases here, besides its own. Withdrawing consent locks their users, and drops nothing.
+                  description: >-
+                    The namespaces, besides the Mysql's own, whose MysqlDatabases may use this Mysql. Removing a namespace locks its users,
+                    and drops nothing.
                   properties:
                     namespaces:
                       type: array
                       maxItems: 1000
-                      description: By name.
+                      description: Names of the allowed namespaces.
                       items: &namespace { type: string, maxLength: 63, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$' }
                     namespaceSelector: &selector
                       type: object
-                      description: Further ones, by their labels. An empty selector admits all.
+                      description: Selects further allowed namespaces by their labels. An empty selector allows all.
                       properties:
-                        matchLabels: { <<: *labels, description: As in a label selector. }
+                        matchLabels: { <<: *labels, description: "Labels that must all match, as in a label selector." }
                         matchExpressions:
                           type: array
                           maxItems: 50
-                          description: As in a label selector.
+                          description: Requirements that must all be met, as in a label selector.
                           items:
                             type: object
                             required: [key, operator]
                             properties:
-                              key: { type: string, maxLength: 317, description: The label. }
-                              operator: { type: string, enum: [In, NotIn, Exists, DoesNotExist], description: How it is compared. }
-                              values: { type: array, minItems: 1, maxItems: 200, items: { type: string, maxLength: 63 }, description: For In and NotIn. }
+                              key: { type: string, maxLength: 317, description: The label key. }
+                              operator: { type: string, enum: [In, NotIn, Exists, DoesNotExist], description: How the label is compared with the values. }
+                              values: { type: array, minItems: 1, maxItems: 200, items: { type: string, maxLength: 63 }, description: The label values for In and NotIn. }
                             x-kubernetes-validations:
                               - rule: has(self.values) == (self.operator == 'In' || self.operator == 'NotIn')
                                 message: "In and NotIn need values, and the other operators take none"
@@ -528,8 +541,8 @@ spec:
                       type: object
                       description: Limits for the MysqlDatabases of each namespace.
                       properties:
-                        maxDatabases: { type: integer, format: int32, minimum: 0, description: 'Those of deleted objects count until they are dropped. Existing ones stay.' }
-                        maxConnections: { type: integer, format: int32, minimum: 1, description: "The sum of its users' maxConnections. Lowering it lowers their limits, and locks no account." }
+                        maxDatabases: { type: integer, format: int32, minimum: 0, description: The maximum number of databases. Databases of deleted MysqlDatabases count until they are dropped. Lowering the limit removes no database. }
+                        maxConnections: { type: integer, format: int32, minimum: 1, description: "The maximum sum of maxConnections over the namespace's users. Lowering it lowers their limits, and locks no account." }
                     handOver:
                       type: array
                       maxItems: 500
@@ -541,10 +554,12 @@ spec:
                         required: [database, namespace]
                         properties:
                           database: *database
-                          namespace: { <<: *namespace, description: Its new owner. }
+                          namespace: { <<: *namespace, description: The namespace that becomes the owner of the database. }
                 networkPolicy:
                   type: object
-                  description: Creates NetworkPolicies for its pods, which then take connections only from these peers, the operator and each other. A change restarts no member.
+                  description: >-
+                    Creates NetworkPolicies for the pods of this Mysql, which then accept connections only from these peers, the operator
+                    and each other. A change restarts no member.
                   properties:
                     clients: &peers
                       type: array
@@ -553,15 +568,15 @@ spec:
                       items:
                         type: object
                         properties:
-                          podSelector: { <<: *selector, description: As in a NetworkPolicy. }
-                          namespaceSelector: { <<: *selector, description: As in a NetworkPolicy. }
+                          podSelector: { <<: *selector, description: "Selects the allowed pods, as in a NetworkPolicy." }
+                          namespaceSelector: { <<: *selector, description: "Selects the allowed namespaces, as in a NetworkPolicy." }
                           ipBlock:
                             type: object
-                            description: As in a NetworkPolicy.
+                            description: The allowed IP addresses, as in a NetworkPolicy.
                             required: [cidr]
                             properties:
                               cidr: &cidr { type: string, maxLength: 49, pattern: '^[0-9A-Fa-f:.]+/[0-9]{1,3}$', description: A range of addresses. }
-                              except: { type: array, maxItems: 100, items: *cidr, description: Ranges within it that are left out. }
+                              except: { type: array, maxItems: 100, items: *cidr, description: Ranges within cidr that are not allowed. }
                         x-kubernetes-validations:
                           - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                             message: "a peer has either an ipBlock, or one or both of podSelector and namespaceSelector"
@@ -581,7 +596,8 @@ spec:
                       type: string
                       maxLength: 253
                       pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'
-                      description: Name of a Secret with such keys. Errors are reported without their text.
+                      description: >-
+                        Name of a Secret whose keys end in .sql or .sql.gz. Errors in these files are reported without their text.
                   x-kubernetes-validations:
                     - rule: has(self.configMap) != has(self.secret)
                       message: "spec.initSql needs either configMap or secret: put all files into one of them"
@@ -671,11 +687,11 @@ spec:
                         Bounds restore time: takes a backup when the binary log since the last one is larger than the data, or when both near
                         spec.storage.size.
                       properties:
-                        enabled: { type: boolean, description: 'Default: true.' }
+                        enabled: { type: boolean, description: "Whether growth of the binary log triggers backups. Default: true." }
                         minInterval:
                           type: string
                           maxLength: 10
-                          description: 'Least time since the last backup, successful or not. Default: 1h.'
+                          description: "The minimum time since the last backup, successful or not. Default: 1h."
                           x-kubernetes-validations:
                             - rule: self.matches('^([0-9]+h)?([0-9]+m)?$') && self.matches('[1-9]')
                               message: "minInterval is in hours and minutes, at least 1m, for example 30m, 6h or 1h30m"
@@ -703,7 +719,7 @@ spec:
                       properties:
                         size:
                           x-kubernetes-int-or-string: true
-                          description: Must hold all data.
+                          description: Size of the scratch volume, which must hold all data.
                           anyOf: [{ type: integer }, { type: string }]
                           maxLength: 64
                           pattern: '^[0-9]+(\.[0-9]+)?(Ki|Mi|Gi|Ti|Pi|k|M|G|T|P)?$'
@@ -721,8 +737,8 @@ spec:
                     store:
                       <<: *store
                       description: 'The bucket. Default: that of spec.backup.'
-                    name: { type: string, maxLength: 40, description: 'Whose backups: name of the Mysql that made them (default: this one''s name).' }
-                    namespace: { type: string, maxLength: 63, description: 'Its namespace (default: this one''s).' }
+                    name: { type: string, maxLength: 40, description: Name of the Mysql whose backups are restored. Defaults to the name of this Mysql. }
+                    namespace: { type: string, maxLength: 63, description: Namespace of the Mysql whose backups are restored. Defaults to the namespace of this Mysql. }
                     backup:
                       type: string
                       maxLength: 100
@@ -753,8 +769,8 @@ spec:
                       description: Migrates from a running MySQL server of the same series by cloning it once. Stop writes to it first.
                       required: [host, credentialsSecret]
                       properties:
-                        host: { type: string, minLength: 1, maxLength: 253, pattern: '^\s*[A-Za-z0-9_.:%\[\]-]+$', description: Its name or address. }
-                        port: { type: integer, format: int32, minimum: 1, maximum: 65535, default: 3306, description: Its port. }
+                        host: { type: string, minLength: 1, maxLength: 253, pattern: '^\s*[A-Za-z0-9_.:%\[\]-]+$', description: Host name or address of the server. }
+                        port: { type: integer, format: int32, minimum: 1, maximum: 65535, default: 3306, description: Port of the server. }
                         credentialsSecret:
                           type: string
                           maxLength: 253
@@ -772,7 +788,7 @@ spec:
                   required: [host, credentialsSecret]
                   properties:
                     host: { type: string, maxLength: 253, pattern: '^[A-Za-z0-9][A-Za-z0-9_.-]*$', description: DNS name or IPv4 address of the source. }
-                    port: { type: integer, format: int32, minimum: 1, maximum: 65535, description: Its port; 3306 by default. }
+                    port: { type: integer, format: int32, minimum: 1, maximum: 65535, description: "Port of the source. Default: 3306." }
                     credentialsSecret:
                       type: string
                       maxLength: 253
@@ -797,11 +813,13 @@ spec:
                       minimum: 1
                       maximum: 3600
                       description: >-
-                        For a source that cannot be made read-only, and whose writers you have stopped. The promotion goes on once it has
-                        logged no write for so long. A later write there is lost.
+                        For a source that cannot be made read-only, and whose writers you have stopped. The promotion proceeds once the
+                        source has logged no write for this many seconds. Any later write on the source is lost.
                 readOnly:
                   type: boolean
-                  description: Refuses all writes, also root's and across failovers, as before a follower is promoted. Needs MySQL 8.0.26 or later.
+                  description: >-
+                    Makes the Mysql refuse all writes, even from root and after a failover. Set it on a source before you promote its
+                    follower. Needs MySQL 8.0.26 or later.
                 jobPodTemplate:
                   type: object
                   description: Overrides for the pods of backup, verification and restore Jobs. A change restarts a running restore, but no member.
@@ -813,12 +831,12 @@ spec:
                       additionalProperties: { type: string, maxLength: 63 }
                     annotations:
                       type: object
-                      description: Merged over podTemplate.annotations and those that ask for native sidecars.
+                      description: Merged over podTemplate.annotations and over the operator's annotations that request native sidecars.
                       maxProperties: 200
                       additionalProperties: { type: string, maxLength: 65536 }
                     resources:
                       type: object
-                      description: Of each container, in place of those derived from spec.resources.
+                      description: Resources of each Job container, instead of those derived from spec.resources.
                       properties:
                         requests: *quantities
                         limits: *quantities
@@ -843,22 +861,22 @@ spec:
                       additionalProperties: { type: string, maxLength: 253 }
                     affinity:
                       type: object
-                      description: As in a pod; by default members avoid each other's nodes where possible.
+                      description: Affinity, as in a pod. By default members avoid each other's nodes where possible.
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
                       type: array
                       maxItems: 1000
-                      description: As in a pod.
+                      description: Tolerations, as in a pod.
                       items: { type: object, x-kubernetes-preserve-unknown-fields: true }
                     topologySpreadConstraints:
                       type: array
                       maxItems: 1000
-                      description: As in a pod.
+                      description: Topology spread constraints, as in a pod.
                       items: { type: object, x-kubernetes-preserve-unknown-fields: true }
                     priorityClassName:
                       type: string
                       maxLength: 253
-                      description: As in a pod.
+                      description: Name of the pods' PriorityClass.
                     imagePullSecrets:
                       type: array
                       maxItems: 1000
@@ -870,7 +888,7 @@ spec:
                     serviceAccountName:
                       type: string
                       maxLength: 253
-                      description: As in a pod. The pods need no RBAC permissions.
+                      description: The ServiceAccount that the pods run as. It needs no RBAC permissions.
                     securityContext:
                       type: object
                       description: >-
@@ -888,13 +906,13 @@ spec:
                         required: [name, image]
                         x-kubernetes-preserve-unknown-fields: true
                         properties:
-                          name: &podName { type: string, maxLength: 63, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$', description: Its name. }
-                          image: { type: string, minLength: 1, maxLength: 1024, description: Its image. }
+                          name: &podName { type: string, maxLength: 63, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$', description: A name that is unique within the pod. }
+                          image: { type: string, minLength: 1, maxLength: 1024, description: The container's image. }
                     initContainers: { <<: *containers, description: 'Init containers of each member, as in a pod.' }
                     env:
                       type: array
                       maxItems: 200
-                      description: Variables of the members' container mysqld, as in a pod.
+                      description: Environment variables of each member's mysqld container, as in a pod.
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys: [name]
                       items:
@@ -902,8 +920,8 @@ spec:
                         required: [name]
                         x-kubernetes-preserve-unknown-fields: true
                         properties:
-                          name: { type: string, minLength: 1, maxLength: 253, description: Its name. }
-                          value: { type: string, maxLength: 65536, description: 'Its value, unless it has valueFrom.' }
+                          name: { type: string, minLength: 1, maxLength: 253, description: Name of the environment variable. }
+                          value: { type: string, maxLength: 65536, description: "Value of the variable, unless valueFrom is set." }
                     volumes:
                       type: array
                       maxItems: 100
@@ -982,16 +1000,18 @@ spec:
                       version: { type: string, description: Version of the server. }
                       message: { type: string, description: What keeps this member from serving. }
                       lagSeconds: { type: integer, format: int64, description: 'For how long the oldest transaction that this secondary has not applied has been waiting. Rounded down to 5, 10, 30, 60, 120, 300, 600, 1800 or whole hours. Absent below 5.' }
-                      lagging: { type: boolean, description: 'It has passed `spec.replication.maxLagSeconds`. It is out of the read Service while another secondary serves.' }
-                      blockersEndedAt: { type: string, format: date-time, description: 'When its agent last ended sessions that blocked replication. An Event names them.' }
-                      agentFailure: { type: string, description: 'Why its agent does not come up. Its server may serve all the same.' }
+                      lagging: { type: boolean, description: True if the member's lag exceeds `spec.replication.maxLagSeconds`. It is then out of the read Service while another secondary serves. }
+                      blockersEndedAt: { type: string, format: date-time, description: When the member's agent last ended sessions that blocked replication. An Event names them. }
+                      agentFailure: { type: string, description: Why the member's agent is failing. The MySQL server may still be serving. }
                       awaitsRestart:
                         type: array
-                        description: 'What it lacks until its pod restarts (MemorySettings, AdminInterface) or its whole group does (PreemptiveGarbageCollection).'
+                        description: >-
+                          Features that the member lacks until its pod restarts (MemorySettings, AdminInterface) or the whole group restarts
+                          (PreemptiveGarbageCollection).
                         items: { type: string }
-                      lacksAdminInterface: { type: boolean, description: 'Clients that take all connections can keep the operator or other members out. Its pod is from an earlier release, or port 33062 was closed when it joined. Never set before MySQL 8.0.27.' }
-                      crashed: { type: boolean, description: 'Internal. Its server has started and exited, so its log has the cause.' }
-                      silentSince: { type: string, format: date-time, description: 'Internal. When it stopped answering, if that was during an outage. For 30 s from then, the status does not offer to give it up.' }
+                      lacksAdminInterface: { type: boolean, description: "True if clients that use up all connections can lock the operator or other members out of this member. Either its pod is from an earlier release, or port 33062 was closed when it joined. Never set before MySQL 8.0.27." }
+                      crashed: { type: boolean, description: "Internal. True if the member's server started and then exited, so its log has the cause." }
+                      silentSince: { type: string, format: date-time, description: "Internal. When the member stopped responding, if that was during an outage. For the next 30 s, the status does not suggest declaring it lost." }
                 rebuilds:
                   type: array
                   description: The last clone of each member that could not apply a transaction.
@@ -1002,29 +1022,29 @@ spec:
                       name: { type: string, description: Pod name. }
                       cause: { type: string, description: The GTID and the error number. }
                       time: { type: string, format: date-time, description: When the clone was decided. }
-                      count: { type: integer, format: int32, description: 'Clones in a row, each within two days of the one before. The pause before the next one grows with it.' }
-                      requested: { type: boolean, description: Internal. The present annotation `mysql.example.com/rebuild` has asked for it. }
-                      uuid: { type: string, description: Internal. Its server_uuid. }
-                      clonedAt: { type: integer, format: int64, description: 'Internal. Its clone before this one, in milliseconds since the epoch.' }
+                      count: { type: integer, format: int32, description: "The number of consecutive clones, each within two days of the previous one. The delay before the next clone grows with this count." }
+                      requested: { type: boolean, description: Internal. True if the current `mysql.example.com/rebuild` annotation requested this clone. }
+                      uuid: { type: string, description: Internal. The member's server_uuid. }
+                      clonedAt: { type: integer, format: int64, description: "Internal. When the member was last cloned before this rebuild, in milliseconds since the epoch." }
                 requests:
                   type: object
-                  description: The annotations that consent to a loss. Each value holds once.
+                  description: Tracks the annotations by which you consent to a possible loss of data. Each value takes effect only once.
                   required: [present, used]
                   properties:
                     present:
                       type: array
-                      description: Those that the Mysql has now.
+                      description: The consent annotations that are on the Mysql now.
                       items:
                         type: object
                         required: [annotation, id, state, since]
                         properties:
-                          annotation: { type: string, description: Its key. }
-                          id: { type: string, description: Internal. A digest of its key and value. }
-                          state: { type: string, enum: [Open, Done, Ignored], description: 'Only Open has an effect. Done is about to be removed. Ignored was used before, or came with the object.' }
-                          since: { type: string, format: date-time, description: When it was first seen. }
+                          annotation: { type: string, description: The annotation's key. }
+                          id: { type: string, description: Internal. A digest of the annotation's key and value. }
+                          state: { type: string, enum: [Open, Done, Ignored], description: "Only an Open request has an effect. A Done request is about to be removed. An Ignored request was used before, or was already there when the Mysql was created." }
+                          since: { type: string, format: date-time, description: When the operator first saw the annotation. }
                     used:
                       type: array
-                      description: Internal. The ids of the last 100. The volume claims keep a copy.
+                      description: Internal. The ids of the last 100 requests, which cannot be used again. The volume claims keep a copy.
                       items: { type: string }
                 rebuildCandidate:
                   type: string
@@ -1046,8 +1066,8 @@ spec:
                   required: [member, executed, at]
                   properties:
                     member: { type: string, description: Internal. Pod name. }
-                    executed: { type: string, description: Internal. gtid_executed of that member when it was chosen. }
-                    at: { type: string, format: date-time, description: Internal. When it was chosen. }
+                    executed: { type: string, description: Internal. gtid_executed of the bootstrap member when it was chosen. }
+                    at: { type: string, format: date-time, description: Internal. When the bootstrap member was chosen. }
                     history:
                       type: string
                       description: Internal. The timeline that this bootstrap begins. Absent if the previous timeline continues, and once the group runs.
@@ -1059,29 +1079,33 @@ spec:
                       description: The last attempt of a standalone member to start its group. Absent once the group runs.
                       required: [generation, at, failures]
                       properties:
-                        generation: { type: integer, format: int64, description: "Internal. Of the Mysql when the attempt began. Another one ends the wait." }
+                        generation: { type: integer, format: int64, description: Internal. The generation of the Mysql when the attempt began. A new generation ends the wait for a retry. }
                         at: { type: string, format: date-time, description: When the attempt began. }
-                        failures: { type: integer, description: Failed attempts of that generation. }
-                        message: { type: string, description: Why it failed. }
+                        failures: { type: integer, description: The number of failed attempts with this generation of the spec. }
+                        message: { type: string, description: Why the last attempt failed. }
                         retryAt: { type: string, format: date-time, description: The earliest time of the next attempt. }
                     done:
                       type: boolean
-                      description: Internal. This bootstrap is over, so the member in spec.primary may make the next one. Set only with spec.primary.
+                      description: >-
+                        Internal. True once this bootstrap is complete, so that the member in spec.primary may perform the next one. Set
+                        only with spec.primary.
                 starting:
                   type: boolean
                   description: Internal. True during a planned start with existing data, until the group runs or the start has failed.
                 shutdown:
                   type: object
-                  description: Internal. With spec.backup, from the start of a hibernation or sleep until the members serve again.
+                  description: >-
+                    Internal. Records a planned stop of a Mysql with spec.backup, from the start of a hibernation or sleep until the members
+                    serve again.
                   required: [since, generation]
                   properties:
-                    since: { type: string, format: date-time, description: When it began. }
-                    generation: { type: integer, format: int64, description: Of the Mysql at that time. }
+                    since: { type: string, format: date-time, description: When the shutdown began. }
+                    generation: { type: integer, format: int64, description: The generation of the Mysql when the shutdown began. }
                     executed: { type: string, description: The GTID set with which the members stop. Absent if it is not known. }
                 awaitingSessionsSince:
                   type: string
                   format: date-time
-                  description: Internal. Since when a planned change waits for sessions. The message of Ready names them.
+                  description: Internal. When a planned change began to wait for client sessions. The message of Ready names them.
                 pendingJobs:
                   type: array
                   description: Backup, verification and restore Jobs that cannot run; at most three.
@@ -1090,7 +1114,7 @@ spec:
                     required: [name, message]
                     properties:
                       name: { type: string, description: Name of the Job. }
-                      message: { type: string, description: What it waits for. }
+                      message: { type: string, description: Why the Job cannot run. }
                 resync:
                   type: object
                   description: Internal. When the resync has to trigger the next reconcile.
@@ -1101,11 +1125,11 @@ spec:
                       required: [reason]
                       properties:
                         reason: { type: string, description: Why the reconcile is needed. }
-                        time: { type: string, description: When it is due. Absent if it is due now. }
+                        time: { type: string, description: When the reconcile is due. Absent if it is due now. }
                     expected:
                       type: object
                       additionalProperties: { type: string }
-                      description: Properties that the StatefulSet and the pods have at rest. Any other value triggers a reconcile.
+                      description: Properties that the StatefulSet and the pods have in a steady state. Any other value triggers a reconcile.
                     seenUntil:
                       type: object
                       additionalProperties: { type: string }
@@ -1117,43 +1141,50 @@ spec:
                 volumes:
                   type: object
                   additionalProperties: { type: string }
-                  description: Internal. Members that were ONLINE together last, and the uids of their PersistentVolumeClaims. Half of them hold every acknowledged write.
+                  description: >-
+                    Internal. The members that were last ONLINE together, with the uids of their PersistentVolumeClaims. Any half of them
+                    together hold every acknowledged write.
                 initSql:
                   type: string
                   enum: [Completed, Skipped]
                   description: The result of spec.initSql; Skipped if the data was not new. Until there is one, see the Ready condition.
                 sleep:
                   type: object
-                  description: With spec.sleep.
+                  description: The sleep status of a Mysql with spec.sleep.
                   properties:
-                    phase: { type: string, description: 'FallingAsleep, Asleep or Waking. Absent while it is awake.' }
-                    since: { type: string, format: date-time, description: When that phase began. }
+                    phase: { type: string, description: "FallingAsleep, Asleep or Waking. Absent while the Mysql is awake." }
+                    since: { type: string, format: date-time, description: When the current phase began. }
                     idle: { type: boolean, description: Internal. No client has been connected for spec.sleep.afterIdle. }
-                    wakeRequestedAt: { type: string, format: date-time, description: Internal. The last wake request. It counts like a connection. }
+                    wakeRequestedAt: { type: string, format: date-time, description: "Internal. When a wake was last requested by annotation. A request restarts the idle time, as a connection does." }
                     keptAwakeBy:
                       type: array
-                      description: Up to ten users that were connected within spec.sleep.afterIdle, or other reasons.
+                      description: >-
+                        What keeps the Mysql awake: up to ten users that were connected within spec.sleep.afterIdle, or other reasons.
                       items: { type: string }
                 follow:
                   type: object
-                  description: For a Mysql that was created with spec.follow.
+                  description: The replication status of a Mysql that was created with spec.follow.
                   properties:
-                    channel: { type: string, description: 'Starting, Running or Broken. Absent after the promotion.' }
+                    channel: { type: string, description: "State of the replication channel: Starting, Running or Broken. Absent after the promotion." }
                     lagSeconds:
                       type: integer
                       format: int32
-                      description: How far it is behind the source, rounded down to 0, 10, 30, 60, 300, 900, 3600, 21600 or 86400.
-                    caughtUpAt: { type: string, format: date-time, description: 'While the channel does not run: it has all that the source had at this time.' }
+                      description: How far the follower is behind its source, rounded down to 0, 10, 30, 60, 300, 900, 3600, 21600 or 86400.
+                    caughtUpAt: { type: string, format: date-time, description: The follower has every transaction that the source had at this time. Set while the channel is not running. }
                     differingAccounts:
                       type: array
-                      description: Up to five accounts that are not as on the source, in existence, password, lock, grants or otherwise.
+                      description: Up to five accounts that differ from the source, for example in existence, password, lock or grants.
                       items: { type: string }
                     recovery:
                       type: string
-                      description: 'While the channel is Broken. Automatic: it resumes when the source is back. Manual: remove the cause. NewCopy: it cannot resume.'
+                      description: >-
+                        How a Broken channel recovers. Automatic: it resumes when the source is back. Manual: you must remove the cause.
+                        NewCopy: it cannot resume, and the data must be copied again.
                     comparison:
                       type: object
-                      description: The comparison with the source that a promotion waits for. Afterwards, what was accepted.
+                      description: >-
+                        The comparison with the source that a promotion waits for. After the promotion, it lists the differences that were
+                        accepted.
                       required: [state]
                       properties:
                         state:
@@ -1161,9 +1192,9 @@ spec:
                           description: >-
                             Pending, Comparing, Equal, Different (holds the promotion), Accepted, Skipped (by an annotation), or Unsupported
                             (the primary's pod is of an earlier release).
-                        percent: { type: integer, format: int32, description: 'An estimate of the rows that are compared, rounded down to tens.' }
-                        validUntil: { type: string, format: date-time, description: When all rows are compared anew. }
-                        id: { type: string, description: 'Names all that differs or was not compared, for the annotation accept-differences.' }
+                        percent: { type: integer, format: int32, description: "The estimated percentage of rows compared so far, rounded down to tens." }
+                        validUntil: { type: string, format: date-time, description: When the result expires and all rows are compared again. }
+                        id: { type: string, description: Identifies this set of differences and uncompared objects. Use it as the value of the annotation accept-differences. }
                         differenceCount: { type: integer, format: int32, description: How many differences there are. }
                         differences:
                           type: array
@@ -1173,12 +1204,12 @@ spec:
                             required: [kind, name, detail]
                             properties:
                               kind: { type: string, description: 'table, account, setting or event.' }
-                              name: { type: string, description: Its name on the source. }
-                              detail: { type: string, description: 'What differs, or why that is unknown.' }
-                        notComparedCount: { type: integer, format: int32, description: How many things could not be compared. }
+                              name: { type: string, description: The object's name on the source. }
+                              detail: { type: string, description: "What differs, or why the object could not be compared." }
+                        notComparedCount: { type: integer, format: int32, description: How many objects could not be compared. }
                         notCompared:
                           type: array
-                          description: The first ten of those. They hold the promotion as differences do.
+                          description: The first ten objects that could not be compared. Like differences, they block the promotion.
                           items: *finding
                     promotedAt: { type: string, format: date-time, description: When the promotion was first seen. }
                 groupName:
@@ -1186,30 +1217,32 @@ spec:
                   description: Internal. The group name of a Mysql that was created with spec.follow, so that it outlives the Secret.
                 agent:
                   type: object
-                  description: The agent that running members get in place after an upgrade of the operator.
+                  description: The agent version that is rolled out to running members, without a restart, after an upgrade of the operator.
                   required: [image, since, operatorStartedAt]
                   properties:
                     image: { type: string, description: The operator's image. }
                     build: { type: string, description: 'Internal. A digest of the agent in that image, by which the resync notices an upgrade.' }
                     since: { type: string, format: date-time, description: Internal. When the operator first reconciled this Mysql with that image. }
-                    operatorStartedAt: { type: string, format: date-time, description: 'Internal. When that process started. While two versions overlap, the later one wins.' }
+                    operatorStartedAt: { type: string, format: date-time, description: "Internal. When the reconciler process that wrote this record started. While two versions overlap, the later process wins." }
                 pooler:
                   type: object
                   description: Internal. The primary's settings that matter to spec.pooler. The condition PoolerReady says whether it serves.
                   required: [maxConnections, requireSecureTransport]
                   properties:
-                    maxConnections: { type: integer, description: max_connections. }
-                    requireSecureTransport: { type: boolean, description: require_secure_transport. }
+                    maxConnections: { type: integer, description: The primary's max_connections. }
+                    requireSecureTransport: { type: boolean, description: The primary's require_secure_transport. }
                 sharing:
                   type: object
-                  description: Once it has had a MysqlDatabase.
+                  description: The status of the tenants. Present once the Mysql has had a MysqlDatabase.
                   properties:
-                    databases: { type: integer, description: How many it admits. }
-                    observed: { type: string, description: Internal. A digest of these objects. Absent while they are being reconciled. }
-                    applied: { type: string, description: "A keyed digest of what they ask for. Absent while the members lack a part of it, such as a lock." }
+                    databases: { type: integer, description: The number of MysqlDatabases that this Mysql admits. }
+                    observed: { type: string, description: Internal. A digest of the MysqlDatabases that were last reconciled. Absent while they are being reconciled. }
+                    applied: { type: string, description: "A keyed digest of the desired state of the MysqlDatabases. Absent while a part of it, such as an account lock, is not applied on the members." }
                 drops:
                   type: object
-                  description: 'Internal. For each entry with `ensure: absent`: the id of that request. Empty for one that drops nothing, as it is older than the data or the object.'
+                  description: >-
+                    Internal. The id of the drop request of each entry with `ensure: absent`. The id is empty, and nothing is dropped, if
+                    the entry is older than the data or the Mysql object.
                   additionalProperties: { type: string }
                 networkPolicy: { type: boolean, description: 'Internal. True with spec.networkPolicy, and until its policies are deleted.' }
                 routing:
@@ -1217,7 +1250,7 @@ spec:
                   description: Who moves the role labels, and with them the Services, after a failover. Absent with fewer than two members.
                   required: [mode]
                   properties:
-                    mode: { type: string, description: 'Member: the elected primary does, also while Knative is down. Function: a failover may need the function.' }
+                    mode: { type: string, description: "Member: the elected primary moves the labels, even while Knative is down. Function: a failover may need the reconciler." }
                     message: { type: string, description: Why the mode is Function. }
                 storage:
                   type: object
@@ -1232,27 +1265,27 @@ spec:
                         required: [name, usedPercent, binlogPercent]
                         properties:
                           name: { type: string, description: Pod name. }
-                          usedPercent: { type: integer, format: int32, description: How full its volume is. }
-                          binlogPercent: { type: integer, format: int32, description: How much of its volume the binary logs take. }
+                          usedPercent: { type: integer, format: int32, description: How full the member's volume is. }
+                          binlogPercent: { type: integer, format: int32, description: The share of the member's volume that binary logs take. }
                           message: { type: string, description: Why binary logs are kept although the volume is nearly full. }
                     expandingSince: { type: string, format: date-time, description: When a pending expansion was first seen. }
                     warning: { type: string, description: 'A volume is nearly full or its expansion has failed, and what to do.' }
                 settings:
                   type: object
-                  description: Settings that can lose writes, and what they may have left behind.
+                  description: Server settings that can lose writes, and their possible effects on the members and backups.
                   properties:
                     unsafe:
                       type: array
-                      description: As each member has reported last.
+                      description: The unsafe settings that each member last reported.
                       items:
                         type: object
                         required: [name, value]
                         properties:
                           member: { type: string, description: Pod name. Absent for an entry of spec.config that no member has reported. }
                           name: { type: string, description: The variable or option. }
-                          value: { type: string, description: The beginning of its value. }
-                          persisted: { type: boolean, description: It comes from SET PERSIST. }
-                    membersMayDiffer: { type: string, description: 'The setting that may have kept writes from other members, until that is accepted.' }
+                          value: { type: string, description: "The setting's value, truncated if it is long." }
+                          persisted: { type: boolean, description: True if the value comes from SET PERSIST. }
+                    membersMayDiffer: { type: string, description: The setting that may have kept writes from reaching other members. It stays here until you accept that risk. }
                     unloggedUntil: { type: string, format: date-time, description: A restore of a backup from before this time may lack writes. }
                 crashes:
                   type: array
@@ -1262,49 +1295,53 @@ spec:
                     required: [name, count, lastTime, lastReason]
                     properties:
                       name: { type: string, description: Pod name. }
-                      count: { type: integer, description: Its crashes so far. }
-                      lastTime: { type: string, format: date-time, description: 'When it last crashed, or restarted after that.' }
+                      count: { type: integer, description: How often the member has crashed. }
+                      lastTime: { type: string, format: date-time, description: "When the member last crashed, or restarted after that crash." }
                       lastReason: { type: string, description: 'OOMKilled, or Crashed for another or an unknown cause.' }
                 unloggedWrites:
                   type: object
-                  description: Signs of writes that have bypassed the binary log, and what the comparison of the members has found.
+                  description: Evidence of writes that bypassed the binary log, and the result of comparing the members.
                   properties:
                     signs:
                       type: array
-                      description: Those that no comparison has disproved. A single member keeps them until it has others to compare with.
+                      description: >-
+                        The indicators of unlogged writes that no comparison has cleared. A single member keeps them until it has others to
+                        compare with.
                       items:
                         type: object
                         required: [sign]
                         properties:
                           member: { type: string, description: Pod name. }
-                          sign: { type: string, description: 'set, setSession, session, import, uncounted, converted, definitions, skipped, filtered or returned.' }
+                          sign: { type: string, description: "The kind of indicator: set, setSession, session, import, uncounted, converted, definitions, skipped, filtered or returned." }
                     marks:
                       type: array
-                      description: Internal. The last occurrence of each sign, so that it counts once.
+                      description: Internal. The last occurrence of each indicator of unlogged writes, so that it is counted only once.
                       items:
                         type: object
                         required: [member, sign, mark]
                         properties:
                           member: { type: string, description: Pod name. }
-                          sign: { type: string, description: As above. }
-                          mark: { type: string, description: Changes when the sign appears again. }
+                          sign: { type: string, description: "The kind of indicator, as in status.unloggedWrites.signs." }
+                          mark: { type: string, description: A value that changes when the indicator occurs again. }
                     openOn:
                       type: array
                       description: Members on which a session has sql_log_bin off.
                       items: { type: string }
-                    round: { type: integer, format: int64, description: Internal. Goes up with each sign and when such a session ends. An earlier comparison is then void. }
+                    round: { type: integer, format: int64, description: "Internal. The version of the evidence. It increases with each new indicator and when a session with sql_log_bin off ends, which invalidates earlier comparisons." }
                     series:
                       type: object
-                      description: The last signs that have followed each other.
+                      description: The latest series of recurring indicators of unlogged writes.
                       required: [count, lastAt]
                       properties:
-                        count: { type: integer, format: int64, description: Internal. Those within a minute count once. }
-                        lastAt: { type: string, format: date-time, description: Internal. When the last one was counted. }
+                        count: { type: integer, format: int64, description: Internal. The number of indicators in the series. Those within one minute count as one. }
+                        lastAt: { type: string, format: date-time, description: Internal. When the last indicator was counted. }
                         deferredUntil:
                           type: string
                           format: date-time
-                          description: They keep coming, so the next comparison and backup wait until then. Each further sign puts it off.
-                    request: { type: string, description: Internal. The comparison that an agent is asked for. }
+                          description: >-
+                            While indicators keep recurring, the next comparison and backup wait until this time. Each further indicator
+                            postpones it.
+                    request: { type: string, description: Internal. The request for an agent to compare the members. }
                     differences:
                       type: array
                       description: Members whose rows differ.
@@ -1313,15 +1350,15 @@ spec:
                         required: [name, from, tables, uuid]
                         properties:
                           name: { type: string, description: Pod name. }
-                          from: { type: string, description: The primary with which it was compared. }
+                          from: { type: string, description: The primary with which the member was compared. }
                           tables: { type: string, description: The first tables that differ. }
-                          uuid: { type: string, description: Internal. Its server_uuid. A new volume voids the entry. }
-                          clonedAt: { type: integer, format: int64, description: 'Internal. Its last clone, in milliseconds since the epoch. A later one voids the entry.' }
+                          uuid: { type: string, description: Internal. The member's server_uuid. A new volume invalidates the entry. }
+                          clonedAt: { type: integer, format: int64, description: "Internal. When the member was last cloned, in milliseconds since the epoch. A later clone invalidates the entry." }
                     leftOut:
                       type: array
                       description: Members that were scaled away during the last comparison and have a volume. They are compared when they return.
                       items: { type: string }
-                    backupAfter: { type: string, format: date-time, description: A backup from before this time may lack such writes. }
+                    backupAfter: { type: string, format: date-time, description: A backup from before this time may lack the unlogged writes. }
                 differingTables:
                   type: array
                   description: The last comparison of the members' tables, for as long as they differ.
@@ -1330,16 +1367,16 @@ spec:
                     required: [name, digest, tables, uuid]
                     properties:
                       name: { type: string, description: Pod name. }
-                      digest: { type: string, description: Equal on members with the same tables and columns. }
-                      tables: { type: string, description: How many tables it has in the databases that differ. }
-                      uuid: { type: string, description: Internal. Its server_uuid. A new volume voids the entry. }
-                      clonedAt: { type: integer, format: int64, description: 'Internal. Its last clone, in milliseconds since the epoch. A later one voids the entry.' }
+                      digest: { type: string, description: A digest that is equal on members with the same tables and columns. }
+                      tables: { type: string, description: How many tables the member has in the databases that differ. }
+                      uuid: { type: string, description: Internal. The member's server_uuid. A new volume invalidates the entry. }
+                      clonedAt: { type: integer, format: int64, description: "Internal. When the member was last cloned, in milliseconds since the epoch. A later clone invalidates the entry." }
                 tls:
                   type: object
                   description: The certificate that the members present.
                   properties:
-                    notAfter: { type: string, format: date-time, description: When it expires. }
-                    warning: { type: string, description: 'What is wrong with it or with spec.tlsSecret, and what to do.' }
+                    notAfter: { type: string, format: date-time, description: When the certificate expires. }
+                    warning: { type: string, description: "What is wrong with the certificate or with spec.tlsSecret, and what to do." }
                 backup:
                   type: object
                   description: Backup status. The full list of backups is in the bucket.
@@ -1358,41 +1395,41 @@ spec:
                       description: The newest successful backup.
                       required: [name, time, bytes, seconds]
                       properties:
-                        name: { type: string, description: Its name in the bucket. }
-                        time: { type: string, format: date-time, description: It holds nothing later than this. }
+                        name: { type: string, description: The backup's name in the bucket. }
+                        time: { type: string, format: date-time, description: The backup contains no write later than this time. }
                         bytes: { type: integer, format: int64, description: Size in the bucket. }
-                        seconds: { type: integer, format: int64, description: How long it took. }
-                        version: { type: string, description: Version of the server that wrote it. }
+                        seconds: { type: integer, format: int64, description: How long the backup took. }
+                        version: { type: string, description: The MySQL version of the backed-up server. }
                         dataBytes: { type: integer, format: int64, description: Size once restored. }
-                        gtidExecuted: { type: string, description: The transactions in it. Absent if the set is very long. }
-                        place: { type: string, description: Internal. A digest of the store and the key that spec.backup named for it. }
-                        settings: { type: string, description: Internal. A digest of the time zone and the settings with which the binary log after it is replayed. }
-                        tablesLeftOut: { type: integer, format: int32, description: How many tables it has without their rows. }
+                        gtidExecuted: { type: string, description: The GTID set of the backup. Absent if the set is very long. }
+                        place: { type: string, description: Internal. A digest of the object store and the encryption Secret that the Job used. }
+                        settings: { type: string, description: Internal. A digest of the time zone and other settings with which the binary log is replayed after this backup. }
+                        tablesLeftOut: { type: integer, format: int32, description: "How many tables were backed up without their rows, because they are not InnoDB." }
                         warning: { type: string, description: A non-fatal error such as a failure to delete old backups. }
                     settings:
                       type: object
                       description: Internal. The primary's time zone, and its other settings that the binary log does not carry. A backup follows each change.
                       required: [digest]
                       properties:
-                        digest: { type: string, description: A digest of them. }
+                        digest: { type: string, description: A digest of the primary's replay settings. }
                         changedAt: { type: string, format: date-time, description: When the last change was noticed. }
                     lastFailedBackup: &failure
                       type: object
-                      description: The last run that failed.
+                      description: The last failed backup.
                       required: [time, reason, message]
                       properties:
-                        time: { type: string, format: date-time, description: When it ended. }
+                        time: { type: string, format: date-time, description: When the run ended. }
                         reason: { type: string, description: Machine-readable reason. }
                         message: { type: string, description: Human-readable message. }
-                        place: { type: string, description: Internal. A digest of the store and the key that spec.backup named for it. }
+                        place: { type: string, description: Internal. A digest of the object store and the encryption Secret that the Job used. }
                     lastVerified:
                       type: object
                       description: The last backup that passed verification.
                       required: [name, time]
                       properties:
-                        name: { type: string, description: Its name in the bucket. }
+                        name: { type: string, description: The backup's name in the bucket. }
                         time: { type: string, format: date-time, description: Time of the verification. }
-                        place: { type: string, description: Internal. A digest of the store and the key that spec.backup named for it. }
+                        place: { type: string, description: Internal. A digest of the object store and the encryption Secret that the Job used. }
                     lastFailedVerification:
                       <<: *failure
                       description: The last failed backup verification.
@@ -1404,26 +1441,26 @@ spec:
                         name: { type: string, description: The backup that was restored. }
                         time: { type: string, format: date-time, description: Time of the checksums of the live data. }
                         tables: { type: integer, description: How many tables were equal. }
-                        leftOut: { type: integer, description: 'How many were left out because they are not InnoDB, such as MEMORY tables.' }
+                        leftOut: { type: integer, description: "How many tables were left out because they are not InnoDB, such as MEMORY tables." }
                     notCompared:
                       type: object
-                      description: A later verification could restore, but not compare.
+                      description: Set if the latest verification restored the backup, but could not compare it with the live data.
                       required: [time, message]
                       properties:
-                        time: { type: string, format: date-time, description: When it ended. }
-                        message: { type: string, description: Why. }
+                        time: { type: string, format: date-time, description: When the verification ended. }
+                        message: { type: string, description: Why the rows could not be compared. }
                     difference:
                       type: object
-                      description: A restore differed from the live data. It stays until a comparison holds.
+                      description: Set if a restored backup differed from the live data, until a later comparison finds them equal.
                       required: [since, time, backup, count, tables]
                       properties:
                         since: { type: string, format: date-time, description: Time of the first checksums that differed. }
-                        time: { type: string, format: date-time, description: Time of the last ones. }
+                        time: { type: string, format: date-time, description: Time of the latest checksums that differed. }
                         backup: { type: string, description: The backup that was restored. }
                         count: { type: integer, description: How many tables differed. }
-                        tables: { type: array, items: { type: string }, description: The first of them. The log of the Job has all. }
-                        rechecked: { type: string, description: Internal. The last backup after which a verification ran by itself. }
-                        place: { type: string, description: Internal. A digest of the store and the key that spec.backup named for it. }
+                        tables: { type: array, items: { type: string }, description: The first tables that differed. The Job's log lists all of them. }
+                        rechecked: { type: string, description: Internal. The last backup that was verified automatically because of this difference. }
+                        place: { type: string, description: Internal. A digest of the object store and the encryption Secret that the Job used. }
                     seenUntil: { type: string, format: date-time, description: Internal. Runs that ended later are not in this status yet. }
                     due: { type: string, format: date-time, description: Deadline for the next successful backup. }
                     behindSince: { type: string, format: date-time, description: When binlog archiving was first seen to be behind. }
@@ -1444,7 +1481,7 @@ spec:
                     properties:
                       type: { type: string, description: "Ready, Available, Progressing, Degraded, Protected, PoolerReady or WritesRejected." }
                       status:
-                        { type: string, enum: ["True", "False", Unknown], description: Whether it holds. }
+                        { type: string, enum: ["True", "False", Unknown], description: The status of the condition. }
                       reason: { type: string, description: Machine-readable reason. }
                       message: { type: string, description: Human-readable message. }
                       observedGeneration:

@@ -20,10 +20,10 @@ spec:
       subresources:
         status: {}
       additionalPrinterColumns:
-        - { name: Mysql, type: string, jsonPath: .spec.mysql.name, description: The Mysql that holds it }
-        - { name: Database, type: string, jsonPath: .status.database, description: Its name in MySQL }
+        - { name: Mysql, type: string, jsonPath: .spec.mysql.name, description: The Mysql that holds the database }
+        - { name: Database, type: string, jsonPath: .status.database, description: Name of the database in MySQL }
         - { name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status', description: Whether its users can log in }
-        - { name: Reason, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].reason', description: Why }
+        - { name: Reason, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].reason', description: Reason of the Ready condition }
         - { name: Secret, type: string, jsonPath: .status.binding.name, description: Connection Secret of the first user }
         - { name: Size, type: string, jsonPath: .status.size, description: Estimated size of its tables and indexes }
         - { name: Age, type: date, jsonPath: .metadata.creationTimestamp }
@@ -49,11 +49,11 @@ spec:
               properties:
                 mysql:
                   type: object
-                  description: The Mysql. A change locks the users on the former one, and moves no data.
+                  description: The Mysql that holds the database. A change locks the users on the former Mysql, and moves no data.
                   required: [name]
                   properties:
-                    name: { type: string, maxLength: 40, pattern: '^[a-z]([-a-z0-9]*[a-z0-9])?$', description: Its name. }
-                    namespace: { type: string, maxLength: 63, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$', description: "Default: this object's." }
+                    name: { type: string, maxLength: 40, pattern: '^[a-z]([-a-z0-9]*[a-z0-9])?$', description: Name of the Mysql. }
+                    namespace: { type: string, maxLength: 63, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$', description: Namespace of the Mysql. Defaults to that of this MysqlDatabase. }
                 name:
                   type: string
                   minLength: 1
@@ -66,13 +66,13 @@ spec:
                   type: string
                   enum: [present, absent]
                   default: present
-                  description: absent drops the database with everything in it, and these users.
-                confirmDrop: { type: string, maxLength: 64, description: 'With `ensure: absent`, the id of the database to drop. A first drop needs none. Any other is refused, and status.dropId gives the id.' }
+                  description: The value absent drops the database with everything in it, and the users in spec.users.
+                confirmDrop: { type: string, maxLength: 64, description: "With `ensure: absent`, the id of the database to drop. The first drop needs no id. A later drop is refused without it, and status.dropId then gives the id." }
                 users:
                   type: array
                   minItems: 1
                   maxItems: 20
-                  description: Each gets a connection Secret NAME-USER. Removing an entry locks the account.
+                  description: The accounts of the database. Each gets a connection Secret NAME-USER. Removing an entry locks the account.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [name]
                   items:
@@ -93,21 +93,25 @@ spec:
                         type: string
                         enum: [owner, readWrite, readOnly]
                         default: owner
-                        description: All privileges on the database; reading and modifying rows; or reading.
+                        description: >-
+                          The user's privileges on the database. owner has all of them, readWrite may read and modify rows, and readOnly may
+                          read.
                       passwordSecret:
                         type: object
                         description: 'A Secret of this namespace with the password. Default: a generated one.'
                         required: [name]
                         properties:
-                          name: { type: string, maxLength: 253, pattern: '^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$', description: Its name. }
-                          key: { type: string, maxLength: 253, pattern: '^[-._a-zA-Z0-9]+$', description: 'Default: password.' }
+                          name: { type: string, maxLength: 253, pattern: '^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$', description: Name of the Secret. }
+                          key: { type: string, maxLength: 253, pattern: '^[-._a-zA-Z0-9]+$', description: "The key that holds the password. Default: password." }
                       passwordVersion: { type: integer, format: int32, minimum: 1, description: 'Raise it to rotate a generated password. Default: 1.' }
                       maxConnections:
                         type: integer
                         format: int32
                         minimum: 1
                         maximum: 100000
-                        description: 'The most connections to one member. Default: no limit. Where the Mysql limits the namespace, a new user gets up to 10, and an existing one keeps its share.'
+                        description: >-
+                          The maximum number of connections of this user to one member. Default: no limit. If the Mysql limits the
+                          namespace's connections, a new user gets up to 10, and an existing user keeps its share.
                       ensure: { <<: *ensure, description: absent drops the account. }
             status:
               type: object
@@ -116,17 +120,17 @@ spec:
               default: { observedGeneration: -1 }
               properties:
                 observedGeneration: { type: integer, format: int64, description: The generation that this status refers to. }
-                database: { type: string, description: Its name in MySQL. }
+                database: { type: string, description: Name of the database in MySQL. }
                 binding:
                   type: object
                   description: Service Binding reference.
                   required: [name]
                   properties:
                     name: { type: string, description: The Secret of the first user. }
-                drop: { type: string, enum: [Dropped, DropRefused], description: 'Internal. How `ensure: absent` has ended. Each generation drops at most once.' }
+                drop: { type: string, enum: [Dropped, DropRefused], description: "Internal. The outcome of `ensure: absent`. Each generation drops at most once." }
                 dropId: { type: string, description: 'After a refused drop, the value of spec.confirmDrop that drops the present database.' }
                 wasAbsent: { type: boolean, description: 'Internal. An earlier generation had `ensure: absent`, so a drop needs spec.confirmDrop.' }
-                size: { type: string, description: 'Estimated size of its InnoDB tables and indexes, such as 120Mi. It follows changes of over 10% and 1Mi.' }
+                size: { type: string, description: "Estimated size of the database's InnoDB tables and indexes, such as 120Mi. It is updated when it changes by over 10% and 1Mi." }
                 secretsDigest: { type: string, description: Internal. A keyed digest of the connection Secrets as they were last written. }
                 observedVersions:
                   type: object
@@ -134,15 +138,15 @@ spec:
                   description: Internal. Versions of the Secrets that were last acted on, by kind and name; empty for a missing one. The resync compares them.
                 conditions:
                   type: array
-                  description: Ready.
+                  description: The only condition is Ready.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items:
                     type: object
                     required: [type, status, reason, message, lastTransitionTime]
                     properties:
-                      type: { type: string, description: Ready. }
-                      status: { type: string, enum: ["True", "False", Unknown], description: Whether it holds. }
+                      type: { type: string, description: "The type of the condition, which is always Ready." }
+                      status: { type: string, enum: ["True", "False", Unknown], description: The status of the condition. }
                       reason: { type: string, description: Machine-readable reason. }
                       message: { type: string, description: Human-readable message. }
                       observedGeneration: { type: integer, format: int64, description: The generation that the condition refers to. }

@@ -5,15 +5,15 @@
  */
 export interface MysqlDatabaseSpec {
 /**
- * The Mysql. A change locks the users on the former one, and moves no data.
+ * The Mysql that holds the database. A change locks the users on the former Mysql, and moves no data.
  */
 mysql: {
 /**
- * Its name.
+ * Name of the Mysql.
  */
 name: string
 /**
- * Default: this object's.
+ * Namespace of the Mysql. Defaults to that of this MysqlDatabase.
  */
 namespace?: string
 }
@@ -22,15 +22,15 @@ namespace?: string
  */
 name?: string
 /**
- * absent drops the database with everything in it, and these users.
+ * The value absent drops the database with everything in it, and the users in spec.users.
  */
 ensure?: ("present" | "absent")
 /**
- * With `ensure: absent`, the id of the database to drop. A first drop needs none. Any other is refused, and status.dropId gives the id.
+ * With `ensure: absent`, the id of the database to drop. The first drop needs no id. A later drop is refused without it, and status.dropId then gives the id.
  */
 confirmDrop?: string
 /**
- * Each gets a connection Secret NAME-USER. Removing an entry locks the account.
+ * The accounts of the database. Each gets a connection Secret NAME-USER. Removing an entry locks the account.
  * 
  * @minItems 1
  * @maxItems 20
@@ -41,7 +41,7 @@ users: {
  */
 name: string
 /**
- * All privileges on the database; reading and modifying rows; or reading.
+ * The user's privileges on the database. owner has all of them, readWrite may read and modify rows, and readOnly may read.
  */
 access?: ("owner" | "readWrite" | "readOnly")
 /**
@@ -49,11 +49,11 @@ access?: ("owner" | "readWrite" | "readOnly")
  */
 passwordSecret?: {
 /**
- * Its name.
+ * Name of the Secret.
  */
 name: string
 /**
- * Default: password.
+ * The key that holds the password. Default: password.
  */
 key?: string
 }
@@ -62,7 +62,7 @@ key?: string
  */
 passwordVersion?: number
 /**
- * The most connections to one member. Default: no limit. Where the Mysql limits the namespace, a new user gets up to 10, and an existing one keeps its share.
+ * The maximum number of connections of this user to one member. Default: no limit. If the Mysql limits the namespace's connections, a new user gets up to 10, and an existing user keeps its share.
  */
 maxConnections?: number
 /**
@@ -81,7 +81,7 @@ export interface MysqlDatabaseStatus {
  */
 observedGeneration?: number
 /**
- * Its name in MySQL.
+ * Name of the database in MySQL.
  */
 database?: string
 /**
@@ -94,7 +94,7 @@ binding?: {
 name: string
 }
 /**
- * Internal. How `ensure: absent` has ended. Each generation drops at most once.
+ * Internal. The outcome of `ensure: absent`. Each generation drops at most once.
  */
 drop?: ("Dropped" | "DropRefused")
 /**
@@ -106,7 +106,7 @@ dropId?: string
  */
 wasAbsent?: boolean
 /**
- * Estimated size of its InnoDB tables and indexes, such as 120Mi. It follows changes of over 10% and 1Mi.
+ * Estimated size of the database's InnoDB tables and indexes, such as 120Mi. It is updated when it changes by over 10% and 1Mi.
  */
 size?: string
 /**
@@ -120,15 +120,15 @@ observedVersions?: {
 [k: string]: string
 }
 /**
- * Ready.
+ * The only condition is Ready.
  */
 conditions?: {
 /**
- * Ready.
+ * The type of the condition, which is always Ready.
  */
 type: string
 /**
- * Whether it holds.
+ * The status of the condition.
  */
 status: ("True" | "False" | "Unknown")
 /**

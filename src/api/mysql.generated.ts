@@ -59,19 +59,19 @@ limits?: {
  */
 config?: {
 /**
- * Fixed at initialization.
+ * This mysqld option is fixed when the data directory is initialized.
  */
 innodb_data_file_path?: (number | string)
 /**
- * Fixed at initialization.
+ * This mysqld option is fixed when the data directory is initialized.
  */
 innodb_page_size?: (number | string)
 /**
- * Fixed at initialization.
+ * This mysqld option is fixed when the data directory is initialized.
  */
 innodb_undo_tablespaces?: (number | string)
 /**
- * Fixed at initialization.
+ * This mysqld option is fixed when the data directory is initialized.
  */
 lower_case_table_names?: (number | string)
 [k: string]: unknown
@@ -106,11 +106,11 @@ ipAddresses?: string[]
  */
 services?: {
 /**
- * The Service NAME.
+ * Settings of the Service NAME, which routes to the primary.
  */
 primary?: {
 /**
- * As in a Service. Default: ClusterIP.
+ * The Service type. Default: ClusterIP.
  */
 type?: ("ClusterIP" | "NodePort" | "LoadBalancer")
 /**
@@ -132,24 +132,24 @@ annotations?: {
  */
 loadBalancerSourceRanges?: string[]
 /**
- * As in a Service.
+ * The load balancer implementation, as in a Service.
  */
 loadBalancerClass?: string
 /**
- * As in a Service.
+ * How external traffic is routed to nodes, as in a Service.
  */
 externalTrafficPolicy?: ("Cluster" | "Local")
 /**
- * As in a Service's port.
+ * The port on each node, as in a Service.
  */
 nodePort?: number
 }
 /**
- * The Service NAME-read.
+ * Settings of the Service NAME-read, which serves reads.
  */
 read?: {
 /**
- * As in a Service. Default: ClusterIP.
+ * The Service type. Default: ClusterIP.
  */
 type?: ("ClusterIP" | "NodePort" | "LoadBalancer")
 /**
@@ -171,15 +171,15 @@ annotations?: {
  */
 loadBalancerSourceRanges?: string[]
 /**
- * As in a Service.
+ * The load balancer implementation, as in a Service.
  */
 loadBalancerClass?: string
 /**
- * As in a Service.
+ * How external traffic is routed to nodes, as in a Service.
  */
 externalTrafficPolicy?: ("Cluster" | "Local")
 /**
- * As in a Service's port.
+ * The port on each node, as in a Service.
  */
 nodePort?: number
 }
@@ -206,7 +206,7 @@ annotations?: {
  */
 agent?: {
 /**
- * Of the agent's container, in addition to spec.resources. By default it takes 64Mi and a tenth of the CPU, at most 200m, out of spec.resources.
+ * Resources of the agent's container, in addition to spec.resources. By default the agent takes 64Mi and a tenth of the CPU, at most 200m, out of spec.resources.
  */
 resources?: {
 /**
@@ -238,7 +238,7 @@ image?: string
  */
 args?: string[]
 /**
- * Of the exporter's container. By default it may use 64Mi.
+ * Resources of the exporter's container. By default it may use 64Mi.
  */
 resources?: {
 /**
@@ -272,7 +272,7 @@ replicas?: number
  */
 maxServerConnections?: number
 /**
- * Of each pod. By default it requests 100m and 96Mi, and may use 512Mi. A memory limit below 128Mi is raised to that.
+ * Resources of each pooler pod. By default it requests 100m and 96Mi, and may use 512Mi. A memory limit below 128Mi is raised to 128Mi.
  */
 resources?: {
 /**
@@ -289,11 +289,11 @@ limits?: {
 }
 }
 /**
- * The Service NAME-pooler.
+ * Settings of the Service NAME-pooler.
  */
 service?: {
 /**
- * As in a Service. Default: ClusterIP.
+ * The Service type. Default: ClusterIP.
  */
 type?: ("ClusterIP" | "NodePort" | "LoadBalancer")
 /**
@@ -315,20 +315,20 @@ annotations?: {
  */
 loadBalancerSourceRanges?: string[]
 /**
- * As in a Service.
+ * The load balancer implementation, as in a Service.
  */
 loadBalancerClass?: string
 /**
- * As in a Service.
+ * How external traffic is routed to nodes, as in a Service.
  */
 externalTrafficPolicy?: ("Cluster" | "Local")
 /**
- * As in a Service's port.
+ * The port on each node, as in a Service.
  */
 nodePort?: number
 }
 /**
- * Metadata and scheduling of its pods.
+ * Metadata and scheduling of the pooler's pods.
  */
 podTemplate?: {
 /**
@@ -344,19 +344,19 @@ annotations?: {
 [k: string]: string
 }
 /**
- * As in a pod. Default: the members'.
+ * Node selector of the pooler's pods. Defaults to that of the members.
  */
 nodeSelector?: {
 [k: string]: string
 }
 /**
- * As in a pod. Default: the members' node affinity.
+ * Affinity of the pooler's pods. Defaults to the node affinity of the members.
  */
 affinity?: {
 [k: string]: unknown
 }
 /**
- * As in a pod. Default: the members'.
+ * Tolerations of the pooler's pods. Defaults to those of the members.
  * 
  * @maxItems 1000
  */
@@ -364,7 +364,7 @@ tolerations?: {
 [k: string]: unknown
 }[]
 /**
- * As in a pod. Default: over nodes where possible.
+ * Topology spread constraints of the pooler's pods. By default they spread over nodes where possible.
  * 
  * @maxItems 1000
  */
@@ -372,11 +372,11 @@ topologySpreadConstraints?: {
 [k: string]: unknown
 }[]
 /**
- * As in a pod. Default: the members'.
+ * Priority class of the pooler's pods. Defaults to that of the members.
  */
 priorityClassName?: string
 /**
- * As in a pod. Default: the members'.
+ * Security context of the pooler's pods. Defaults to that of the members.
  */
 securityContext?: {
 [k: string]: unknown
@@ -392,11 +392,11 @@ terminationGracePeriodSeconds?: number
  */
 sleep?: {
 /**
- * How long no client must have been connected to any member.
+ * How long all members must be without client connections before the Mysql falls asleep.
  */
 afterIdle: string
 /**
- * Names of users whose connections do not keep it awake, such as that of a monitoring agent. The operator's own never do.
+ * Users whose connections do not keep the Mysql awake, such as a monitoring account. The operator's own accounts are always ignored.
  * 
  * @maxItems 100
  */
@@ -415,7 +415,7 @@ primary?: number
  */
 replication?: {
 /**
- * A secondary that is further behind leaves the read Service while another secondary serves, and the Mysql is Degraded. 0: no bound. Default: 60.
+ * The maximum replica lag. A secondary that exceeds it leaves the read Service if another secondary can serve, and the Mysql is Degraded. 0 means no limit. Default: 60.
  */
 maxLagSeconds?: number
 /**
@@ -424,7 +424,7 @@ maxLagSeconds?: number
 applierGracePeriodSeconds?: number
 }
 /**
- * The age up to which a transaction, statement or table lock delays a planned change of the primary, while all others go on writing. Then its session is ended. DDL that has begun by then is waited for. A terminating pod waits 30 s at most. Default: 30.
+ * How old a transaction, statement or table lock may get while it delays a planned change of the primary. Its session is then ended. Other sessions keep writing meanwhile, and DDL that has begun by then may finish. A terminating pod waits 30 s at most. Default: 30.
  */
 transactionGracePeriodSeconds?: number
 /**
@@ -438,19 +438,19 @@ databases?: {
  */
 name: string
 /**
- * For new tables, for example utf8mb4. Default: that of the server.
+ * Character set of new tables, for example utf8mb4. Defaults to that of the server.
  */
 characterSet?: string
 /**
- * For new tables, for example utf8mb4_0900_ai_ci. Default: that of the character set.
+ * Collation of new tables, for example utf8mb4_0900_ai_ci. Defaults to that of the character set.
  */
 collation?: string
 /**
- * absent drops the database and everything in it. While a user in spec.users still names it, it stays.
+ * The value absent drops the database and everything in it. The database is kept while a user in spec.users still names it.
  */
 ensure?: ("present" | "absent")
 /**
- * With `ensure: absent`, the id of the database to drop. A first drop needs none. Any other is refused, and the Degraded condition gives the id.
+ * With `ensure: absent`, the id of the database to drop. The first drop needs no id. A later drop is refused without it, and the Degraded condition then gives the id.
  */
 confirmDrop?: string
 }[]
@@ -493,16 +493,16 @@ readOnly?: string[]
  */
 passwordSecret?: {
 /**
- * Its name.
+ * Name of the Secret.
  */
 name: string
 /**
- * Default: password.
+ * The key that holds the password. Default: password.
  */
 key?: string
 }
 /**
- * The most connections that it may have to one member, those of the pooler included. Further ones get error 1226.
+ * The maximum number of connections of this user to one member, including those through the pooler. Further connections get error 1226.
  */
 maxConnections?: number
 /**
@@ -529,41 +529,41 @@ level: string
 ensure?: ("present" | "absent")
 }[]
 /**
- * Which namespaces may have MysqlDatabases here, besides its own. Withdrawing consent locks their users, and drops nothing.
+ * The namespaces, besides the Mysql's own, whose MysqlDatabases may use this Mysql. Removing a namespace locks its users, and drops nothing.
  */
 sharing?: {
 /**
- * By name.
+ * Names of the allowed namespaces.
  * 
  * @maxItems 1000
  */
 namespaces?: string[]
 /**
- * Further ones, by their labels. An empty selector admits all.
+ * Selects further allowed namespaces by their labels. An empty selector allows all.
  */
 namespaceSelector?: {
 /**
- * As in a label selector.
+ * Labels that must all match, as in a label selector.
  */
 matchLabels?: {
 [k: string]: string
 }
 /**
- * As in a label selector.
+ * Requirements that must all be met, as in a label selector.
  * 
  * @maxItems 50
  */
 matchExpressions?: {
 /**
- * The label.
+ * The label key.
  */
 key: string
 /**
- * How it is compared.
+ * How the label is compared with the values.
  */
 operator: ("In" | "NotIn" | "Exists" | "DoesNotExist")
 /**
- * For In and NotIn.
+ * The label values for In and NotIn.
  * 
  * @minItems 1
  * @maxItems 200
@@ -576,11 +576,11 @@ values?: string[]
  */
 perNamespace?: {
 /**
- * Those of deleted objects count until they are dropped. Existing ones stay.
+ * The maximum number of databases. Databases of deleted MysqlDatabases count until they are dropped. Lowering the limit removes no database.
  */
 maxDatabases?: number
 /**
- * The sum of its users' maxConnections. Lowering it lowers their limits, and locks no account.
+ * The maximum sum of maxConnections over the namespace's users. Lowering it lowers their limits, and locks no account.
  */
 maxConnections?: number
 }
@@ -595,13 +595,13 @@ handOver?: {
  */
 database: string
 /**
- * Its new owner.
+ * The namespace that becomes the owner of the database.
  */
 namespace: string
 }[]
 }
 /**
- * Creates NetworkPolicies for its pods, which then take connections only from these peers, the operator and each other. A change restarts no member.
+ * Creates NetworkPolicies for the pods of this Mysql, which then accept connections only from these peers, the operator and each other. A change restarts no member.
  */
 networkPolicy?: {
 /**
@@ -611,31 +611,31 @@ networkPolicy?: {
  */
 clients?: {
 /**
- * As in a NetworkPolicy.
+ * Selects the allowed pods, as in a NetworkPolicy.
  */
 podSelector?: {
 /**
- * As in a label selector.
+ * Labels that must all match, as in a label selector.
  */
 matchLabels?: {
 [k: string]: string
 }
 /**
- * As in a label selector.
+ * Requirements that must all be met, as in a label selector.
  * 
  * @maxItems 50
  */
 matchExpressions?: {
 /**
- * The label.
+ * The label key.
  */
 key: string
 /**
- * How it is compared.
+ * How the label is compared with the values.
  */
 operator: ("In" | "NotIn" | "Exists" | "DoesNotExist")
 /**
- * For In and NotIn.
+ * The label values for In and NotIn.
  * 
  * @minItems 1
  * @maxItems 200
@@ -644,31 +644,31 @@ values?: string[]
 }[]
 }
 /**
- * As in a NetworkPolicy.
+ * Selects the allowed namespaces, as in a NetworkPolicy.
  */
 namespaceSelector?: {
 /**
- * As in a label selector.
+ * Labels that must all match, as in a label selector.
  */
 matchLabels?: {
 [k: string]: string
 }
 /**
- * As in a label selector.
+ * Requirements that must all be met, as in a label selector.
  * 
  * @maxItems 50
  */
 matchExpressions?: {
 /**
- * The label.
+ * The label key.
  */
 key: string
 /**
- * How it is compared.
+ * How the label is compared with the values.
  */
 operator: ("In" | "NotIn" | "Exists" | "DoesNotExist")
 /**
- * For In and NotIn.
+ * The label values for In and NotIn.
  * 
  * @minItems 1
  * @maxItems 200
@@ -677,7 +677,7 @@ values?: string[]
 }[]
 }
 /**
- * As in a NetworkPolicy.
+ * The allowed IP addresses, as in a NetworkPolicy.
  */
 ipBlock?: {
 /**
@@ -685,7 +685,7 @@ ipBlock?: {
  */
 cidr: string
 /**
- * Ranges within it that are left out.
+ * Ranges within cidr that are not allowed.
  * 
  * @maxItems 100
  * 
@@ -701,31 +701,31 @@ except?: string[]
  */
 metrics?: {
 /**
- * As in a NetworkPolicy.
+ * Selects the allowed pods, as in a NetworkPolicy.
  */
 podSelector?: {
 /**
- * As in a label selector.
+ * Labels that must all match, as in a label selector.
  */
 matchLabels?: {
 [k: string]: string
 }
 /**
- * As in a label selector.
+ * Requirements that must all be met, as in a label selector.
  * 
  * @maxItems 50
  */
 matchExpressions?: {
 /**
- * The label.
+ * The label key.
  */
 key: string
 /**
- * How it is compared.
+ * How the label is compared with the values.
  */
 operator: ("In" | "NotIn" | "Exists" | "DoesNotExist")
 /**
- * For In and NotIn.
+ * The label values for In and NotIn.
  * 
  * @minItems 1
  * @maxItems 200
@@ -734,31 +734,31 @@ values?: string[]
 }[]
 }
 /**
- * As in a NetworkPolicy.
+ * Selects the allowed namespaces, as in a NetworkPolicy.
  */
 namespaceSelector?: {
 /**
- * As in a label selector.
+ * Labels that must all match, as in a label selector.
  */
 matchLabels?: {
 [k: string]: string
 }
 /**
- * As in a label selector.
+ * Requirements that must all be met, as in a label selector.
  * 
  * @maxItems 50
  */
 matchExpressions?: {
 /**
- * The label.
+ * The label key.
  */
 key: string
 /**
- * How it is compared.
+ * How the label is compared with the values.
  */
 operator: ("In" | "NotIn" | "Exists" | "DoesNotExist")
 /**
- * For In and NotIn.
+ * The label values for In and NotIn.
  * 
  * @minItems 1
  * @maxItems 200
@@ -767,7 +767,7 @@ values?: string[]
 }[]
 }
 /**
- * As in a NetworkPolicy.
+ * The allowed IP addresses, as in a NetworkPolicy.
  */
 ipBlock?: {
 /**
@@ -775,7 +775,7 @@ ipBlock?: {
  */
 cidr: string
 /**
- * Ranges within it that are left out.
+ * Ranges within cidr that are not allowed.
  * 
  * @maxItems 100
  * 
@@ -794,7 +794,7 @@ initSql?: {
  */
 configMap?: string
 /**
- * Name of a Secret with such keys. Errors are reported without their text.
+ * Name of a Secret whose keys end in .sql or .sql.gz. Errors in these files are reported without their text.
  */
 secret?: string
 }
@@ -852,11 +852,11 @@ schedule?: string
  */
 onLogGrowth?: {
 /**
- * Default: true.
+ * Whether growth of the binary log triggers backups. Default: true.
  */
 enabled?: boolean
 /**
- * Least time since the last backup, successful or not. Default: 1h.
+ * The minimum time since the last backup, successful or not. Default: 1h.
  */
 minInterval?: string
 }
@@ -877,7 +877,7 @@ compareRows?: boolean
  */
 storage?: {
 /**
- * Must hold all data.
+ * Size of the scratch volume, which must hold all data.
  */
 size?: (number | string)
 /**
@@ -932,11 +932,11 @@ credentialsSecret?: string
 caSecret?: string
 }
 /**
- * Whose backups: name of the Mysql that made them (default: this one's name).
+ * Name of the Mysql whose backups are restored. Defaults to the name of this Mysql.
  */
 name?: string
 /**
- * Its namespace (default: this one's).
+ * Namespace of the Mysql whose backups are restored. Defaults to the namespace of this Mysql.
  */
 namespace?: string
 /**
@@ -964,11 +964,11 @@ encryptionSecret?: string
  */
 server?: {
 /**
- * Its name or address.
+ * Host name or address of the server.
  */
 host: string
 /**
- * Its port.
+ * Port of the server.
  */
 port?: number
 /**
@@ -986,7 +986,7 @@ follow?: {
  */
 host: string
 /**
- * Its port; 3306 by default.
+ * Port of the source. Default: 3306.
  */
 port?: number
 /**
@@ -1002,12 +1002,12 @@ caSecret?: string
  */
 promote?: boolean
 /**
- * For a source that cannot be made read-only, and whose writers you have stopped. The promotion goes on once it has logged no write for so long. A later write there is lost.
+ * For a source that cannot be made read-only, and whose writers you have stopped. The promotion proceeds once the source has logged no write for this many seconds. Any later write on the source is lost.
  */
 writersStoppedSeconds?: number
 }
 /**
- * Refuses all writes, also root's and across failovers, as before a follower is promoted. Needs MySQL 8.0.26 or later.
+ * Makes the Mysql refuse all writes, even from root and after a failover. Set it on a source before you promote its follower. Needs MySQL 8.0.26 or later.
  */
 readOnly?: boolean
 /**
@@ -1021,13 +1021,13 @@ labels?: {
 [k: string]: string
 }
 /**
- * Merged over podTemplate.annotations and those that ask for native sidecars.
+ * Merged over podTemplate.annotations and over the operator's annotations that request native sidecars.
  */
 annotations?: {
 [k: string]: string
 }
 /**
- * Of each container, in place of those derived from spec.resources.
+ * Resources of each Job container, instead of those derived from spec.resources.
  */
 resources?: {
 /**
@@ -1067,13 +1067,13 @@ nodeSelector?: {
 [k: string]: string
 }
 /**
- * As in a pod; by default members avoid each other's nodes where possible.
+ * Affinity, as in a pod. By default members avoid each other's nodes where possible.
  */
 affinity?: {
 [k: string]: unknown
 }
 /**
- * As in a pod.
+ * Tolerations, as in a pod.
  * 
  * @maxItems 1000
  */
@@ -1081,7 +1081,7 @@ tolerations?: {
 [k: string]: unknown
 }[]
 /**
- * As in a pod.
+ * Topology spread constraints, as in a pod.
  * 
  * @maxItems 1000
  */
@@ -1089,7 +1089,7 @@ topologySpreadConstraints?: {
 [k: string]: unknown
 }[]
 /**
- * As in a pod.
+ * Name of the pods' PriorityClass.
  */
 priorityClassName?: string
 /**
@@ -1104,7 +1104,7 @@ imagePullSecrets?: {
 name?: string
 }[]
 /**
- * As in a pod. The pods need no RBAC permissions.
+ * The ServiceAccount that the pods run as. It needs no RBAC permissions.
  */
 serviceAccountName?: string
 /**
@@ -1120,11 +1120,11 @@ securityContext?: {
  */
 containers?: {
 /**
- * Its name.
+ * A name that is unique within the pod.
  */
 name: string
 /**
- * Its image.
+ * The container's image.
  */
 image: string
 [k: string]: unknown
@@ -1136,27 +1136,27 @@ image: string
  */
 initContainers?: {
 /**
- * Its name.
+ * A name that is unique within the pod.
  */
 name: string
 /**
- * Its image.
+ * The container's image.
  */
 image: string
 [k: string]: unknown
 }[]
 /**
- * Variables of the members' container mysqld, as in a pod.
+ * Environment variables of each member's mysqld container, as in a pod.
  * 
  * @maxItems 200
  */
 env?: {
 /**
- * Its name.
+ * Name of the environment variable.
  */
 name: string
 /**
- * Its value, unless it has valueFrom.
+ * Value of the variable, unless valueFrom is set.
  */
 value?: string
 [k: string]: unknown
@@ -1168,7 +1168,7 @@ value?: string
  */
 volumes?: {
 /**
- * Its name.
+ * A name that is unique within the pod.
  */
 name: string
 [k: string]: unknown
@@ -1237,31 +1237,31 @@ message?: string
  */
 lagSeconds?: number
 /**
- * It has passed `spec.replication.maxLagSeconds`. It is out of the read Service while another secondary serves.
+ * True if the member's lag exceeds `spec.replication.maxLagSeconds`. It is then out of the read Service while another secondary serves.
  */
 lagging?: boolean
 /**
- * When its agent last ended sessions that blocked replication. An Event names them.
+ * When the member's agent last ended sessions that blocked replication. An Event names them.
  */
 blockersEndedAt?: string
 /**
- * Why its agent does not come up. Its server may serve all the same.
+ * Why the member's agent is failing. The MySQL server may still be serving.
  */
 agentFailure?: string
 /**
- * What it lacks until its pod restarts (MemorySettings, AdminInterface) or its whole group does (PreemptiveGarbageCollection).
+ * Features that the member lacks until its pod restarts (MemorySettings, AdminInterface) or the whole group restarts (PreemptiveGarbageCollection).
  */
 awaitsRestart?: string[]
 /**
- * Clients that take all connections can keep the operator or other members out. Its pod is from an earlier release, or port 33062 was closed when it joined. Never set before MySQL 8.0.27.
+ * True if clients that use up all connections can lock the operator or other members out of this member. Either its pod is from an earlier release, or port 33062 was closed when it joined. Never set before MySQL 8.0.27.
  */
 lacksAdminInterface?: boolean
 /**
- * Internal. Its server has started and exited, so its log has the cause.
+ * Internal. True if the member's server started and then exited, so its log has the cause.
  */
 crashed?: boolean
 /**
- * Internal. When it stopped answering, if that was during an outage. For 30 s from then, the status does not offer to give it up.
+ * Internal. When the member stopped responding, if that was during an outage. For the next 30 s, the status does not suggest declaring it lost.
  */
 silentSince?: string
 }[]
@@ -1282,49 +1282,49 @@ cause: string
  */
 time: string
 /**
- * Clones in a row, each within two days of the one before. The pause before the next one grows with it.
+ * The number of consecutive clones, each within two days of the previous one. The delay before the next clone grows with this count.
  */
 count: number
 /**
- * Internal. The present annotation `mysql.example.com/rebuild` has asked for it.
+ * Internal. True if the current `mysql.example.com/rebuild` annotation requested this clone.
  */
 requested?: boolean
 /**
- * Internal. Its server_uuid.
+ * Internal. The member's server_uuid.
  */
 uuid: string
 /**
- * Internal. Its clone before this one, in milliseconds since the epoch.
+ * Internal. When the member was last cloned before this rebuild, in milliseconds since the epoch.
  */
 clonedAt?: number
 }[]
 /**
- * The annotations that consent to a loss. Each value holds once.
+ * Tracks the annotations by which you consent to a possible loss of data. Each value takes effect only once.
  */
 requests?: {
 /**
- * Those that the Mysql has now.
+ * The consent annotations that are on the Mysql now.
  */
 present: {
 /**
- * Its key.
+ * The annotation's key.
  */
 annotation: string
 /**
- * Internal. A digest of its key and value.
+ * Internal. A digest of the annotation's key and value.
  */
 id: string
 /**
- * Only Open has an effect. Done is about to be removed. Ignored was used before, or came with the object.
+ * Only an Open request has an effect. A Done request is about to be removed. An Ignored request was used before, or was already there when the Mysql was created.
  */
 state: ("Open" | "Done" | "Ignored")
 /**
- * When it was first seen.
+ * When the operator first saw the annotation.
  */
 since: string
 }[]
 /**
- * Internal. The ids of the last 100. The volume claims keep a copy.
+ * Internal. The ids of the last 100 requests, which cannot be used again. The volume claims keep a copy.
  */
 used: string[]
 }
@@ -1353,11 +1353,11 @@ bootstrap?: {
  */
 member: string
 /**
- * Internal. gtid_executed of that member when it was chosen.
+ * Internal. gtid_executed of the bootstrap member when it was chosen.
  */
 executed: string
 /**
- * Internal. When it was chosen.
+ * Internal. When the bootstrap member was chosen.
  */
 at: string
 /**
@@ -1373,7 +1373,7 @@ standalone?: boolean
  */
 growth?: {
 /**
- * Internal. Of the Mysql when the attempt began. Another one ends the wait.
+ * Internal. The generation of the Mysql when the attempt began. A new generation ends the wait for a retry.
  */
 generation: number
 /**
@@ -1381,11 +1381,11 @@ generation: number
  */
 at: string
 /**
- * Failed attempts of that generation.
+ * The number of failed attempts with this generation of the spec.
  */
 failures: number
 /**
- * Why it failed.
+ * Why the last attempt failed.
  */
 message?: string
 /**
@@ -1394,7 +1394,7 @@ message?: string
 retryAt?: string
 }
 /**
- * Internal. This bootstrap is over, so the member in spec.primary may make the next one. Set only with spec.primary.
+ * Internal. True once this bootstrap is complete, so that the member in spec.primary may perform the next one. Set only with spec.primary.
  */
 done?: boolean
 }
@@ -1403,15 +1403,15 @@ done?: boolean
  */
 starting?: boolean
 /**
- * Internal. With spec.backup, from the start of a hibernation or sleep until the members serve again.
+ * Internal. Records a planned stop of a Mysql with spec.backup, from the start of a hibernation or sleep until the members serve again.
  */
 shutdown?: {
 /**
- * When it began.
+ * When the shutdown began.
  */
 since: string
 /**
- * Of the Mysql at that time.
+ * The generation of the Mysql when the shutdown began.
  */
 generation: number
 /**
@@ -1420,7 +1420,7 @@ generation: number
 executed?: string
 }
 /**
- * Internal. Since when a planned change waits for sessions. The message of Ready names them.
+ * Internal. When a planned change began to wait for client sessions. The message of Ready names them.
  */
 awaitingSessionsSince?: string
 /**
@@ -1432,7 +1432,7 @@ pendingJobs?: {
  */
 name: string
 /**
- * What it waits for.
+ * Why the Job cannot run.
  */
 message: string
 }[]
@@ -1449,12 +1449,12 @@ next?: {
  */
 reason: string
 /**
- * When it is due. Absent if it is due now.
+ * When the reconcile is due. Absent if it is due now.
  */
 time?: string
 }
 /**
- * Properties that the StatefulSet and the pods have at rest. Any other value triggers a reconcile.
+ * Properties that the StatefulSet and the pods have in a steady state. Any other value triggers a reconcile.
  */
 expected?: {
 [k: string]: string
@@ -1473,7 +1473,7 @@ observedVersions?: {
 [k: string]: string
 }
 /**
- * Internal. Members that were ONLINE together last, and the uids of their PersistentVolumeClaims. Half of them hold every acknowledged write.
+ * Internal. The members that were last ONLINE together, with the uids of their PersistentVolumeClaims. Any half of them together hold every acknowledged write.
  */
 volumes?: {
 [k: string]: string
@@ -1483,15 +1483,15 @@ volumes?: {
  */
 initSql?: ("Completed" | "Skipped")
 /**
- * With spec.sleep.
+ * The sleep status of a Mysql with spec.sleep.
  */
 sleep?: {
 /**
- * FallingAsleep, Asleep or Waking. Absent while it is awake.
+ * FallingAsleep, Asleep or Waking. Absent while the Mysql is awake.
  */
 phase?: string
 /**
- * When that phase began.
+ * When the current phase began.
  */
 since?: string
 /**
@@ -1499,40 +1499,40 @@ since?: string
  */
 idle?: boolean
 /**
- * Internal. The last wake request. It counts like a connection.
+ * Internal. When a wake was last requested by annotation. A request restarts the idle time, as a connection does.
  */
 wakeRequestedAt?: string
 /**
- * Up to ten users that were connected within spec.sleep.afterIdle, or other reasons.
+ * What keeps the Mysql awake: up to ten users that were connected within spec.sleep.afterIdle, or other reasons.
  */
 keptAwakeBy?: string[]
 }
 /**
- * For a Mysql that was created with spec.follow.
+ * The replication status of a Mysql that was created with spec.follow.
  */
 follow?: {
 /**
- * Starting, Running or Broken. Absent after the promotion.
+ * State of the replication channel: Starting, Running or Broken. Absent after the promotion.
  */
 channel?: string
 /**
- * How far it is behind the source, rounded down to 0, 10, 30, 60, 300, 900, 3600, 21600 or 86400.
+ * How far the follower is behind its source, rounded down to 0, 10, 30, 60, 300, 900, 3600, 21600 or 86400.
  */
 lagSeconds?: number
 /**
- * While the channel does not run: it has all that the source had at this time.
+ * The follower has every transaction that the source had at this time. Set while the channel is not running.
  */
 caughtUpAt?: string
 /**
- * Up to five accounts that are not as on the source, in existence, password, lock, grants or otherwise.
+ * Up to five accounts that differ from the source, for example in existence, password, lock or grants.
  */
 differingAccounts?: string[]
 /**
- * While the channel is Broken. Automatic: it resumes when the source is back. Manual: remove the cause. NewCopy: it cannot resume.
+ * How a Broken channel recovers. Automatic: it resumes when the source is back. Manual: you must remove the cause. NewCopy: it cannot resume, and the data must be copied again.
  */
 recovery?: string
 /**
- * The comparison with the source that a promotion waits for. Afterwards, what was accepted.
+ * The comparison with the source that a promotion waits for. After the promotion, it lists the differences that were accepted.
  */
 comparison?: {
 /**
@@ -1540,15 +1540,15 @@ comparison?: {
  */
 state: string
 /**
- * An estimate of the rows that are compared, rounded down to tens.
+ * The estimated percentage of rows compared so far, rounded down to tens.
  */
 percent?: number
 /**
- * When all rows are compared anew.
+ * When the result expires and all rows are compared again.
  */
 validUntil?: string
 /**
- * Names all that differs or was not compared, for the annotation accept-differences.
+ * Identifies this set of differences and uncompared objects. Use it as the value of the annotation accept-differences.
  */
 id?: string
 /**
@@ -1564,20 +1564,20 @@ differences?: {
  */
 kind: string
 /**
- * Its name on the source.
+ * The object's name on the source.
  */
 name: string
 /**
- * What differs, or why that is unknown.
+ * What differs, or why the object could not be compared.
  */
 detail: string
 }[]
 /**
- * How many things could not be compared.
+ * How many objects could not be compared.
  */
 notComparedCount?: number
 /**
- * The first ten of those. They hold the promotion as differences do.
+ * The first ten objects that could not be compared. Like differences, they block the promotion.
  */
 notCompared?: {
 /**
@@ -1585,11 +1585,11 @@ notCompared?: {
  */
 kind: string
 /**
- * Its name on the source.
+ * The object's name on the source.
  */
 name: string
 /**
- * What differs, or why that is unknown.
+ * What differs, or why the object could not be compared.
  */
 detail: string
 }[]
@@ -1604,7 +1604,7 @@ promotedAt?: string
  */
 groupName?: string
 /**
- * The agent that running members get in place after an upgrade of the operator.
+ * The agent version that is rolled out to running members, without a restart, after an upgrade of the operator.
  */
 agent?: {
 /**
@@ -1620,7 +1620,7 @@ build?: string
  */
 since: string
 /**
- * Internal. When that process started. While two versions overlap, the later one wins.
+ * Internal. When the reconciler process that wrote this record started. While two versions overlap, the later process wins.
  */
 operatorStartedAt: string
 }
@@ -1629,33 +1629,33 @@ operatorStartedAt: string
  */
 pooler?: {
 /**
- * max_connections.
+ * The primary's max_connections.
  */
 maxConnections: number
 /**
- * require_secure_transport.
+ * The primary's require_secure_transport.
  */
 requireSecureTransport: boolean
 }
 /**
- * Once it has had a MysqlDatabase.
+ * The status of the tenants. Present once the Mysql has had a MysqlDatabase.
  */
 sharing?: {
 /**
- * How many it admits.
+ * The number of MysqlDatabases that this Mysql admits.
  */
 databases?: number
 /**
- * Internal. A digest of these objects. Absent while they are being reconciled.
+ * Internal. A digest of the MysqlDatabases that were last reconciled. Absent while they are being reconciled.
  */
 observed?: string
 /**
- * A keyed digest of what they ask for. Absent while the members lack a part of it, such as a lock.
+ * A keyed digest of the desired state of the MysqlDatabases. Absent while a part of it, such as an account lock, is not applied on the members.
  */
 applied?: string
 }
 /**
- * Internal. For each entry with `ensure: absent`: the id of that request. Empty for one that drops nothing, as it is older than the data or the object.
+ * Internal. The id of the drop request of each entry with `ensure: absent`. The id is empty, and nothing is dropped, if the entry is older than the data or the Mysql object.
  */
 drops?: {
 [k: string]: string
@@ -1669,7 +1669,7 @@ networkPolicy?: boolean
  */
 routing?: {
 /**
- * Member: the elected primary does, also while Knative is down. Function: a failover may need the function.
+ * Member: the elected primary moves the labels, even while Knative is down. Function: a failover may need the reconciler.
  */
 mode: string
 /**
@@ -1694,11 +1694,11 @@ members?: {
  */
 name: string
 /**
- * How full its volume is.
+ * How full the member's volume is.
  */
 usedPercent: number
 /**
- * How much of its volume the binary logs take.
+ * The share of the member's volume that binary logs take.
  */
 binlogPercent: number
 /**
@@ -1716,11 +1716,11 @@ expandingSince?: string
 warning?: string
 }
 /**
- * Settings that can lose writes, and what they may have left behind.
+ * Server settings that can lose writes, and their possible effects on the members and backups.
  */
 settings?: {
 /**
- * As each member has reported last.
+ * The unsafe settings that each member last reported.
  */
 unsafe?: {
 /**
@@ -1732,16 +1732,16 @@ member?: string
  */
 name: string
 /**
- * The beginning of its value.
+ * The setting's value, truncated if it is long.
  */
 value: string
 /**
- * It comes from SET PERSIST.
+ * True if the value comes from SET PERSIST.
  */
 persisted?: boolean
 }[]
 /**
- * The setting that may have kept writes from other members, until that is accepted.
+ * The setting that may have kept writes from reaching other members. It stays here until you accept that risk.
  */
 membersMayDiffer?: string
 /**
@@ -1758,11 +1758,11 @@ crashes?: {
  */
 name: string
 /**
- * Its crashes so far.
+ * How often the member has crashed.
  */
 count: number
 /**
- * When it last crashed, or restarted after that.
+ * When the member last crashed, or restarted after that crash.
  */
 lastTime: string
 /**
@@ -1771,11 +1771,11 @@ lastTime: string
 lastReason: string
 }[]
 /**
- * Signs of writes that have bypassed the binary log, and what the comparison of the members has found.
+ * Evidence of writes that bypassed the binary log, and the result of comparing the members.
  */
 unloggedWrites?: {
 /**
- * Those that no comparison has disproved. A single member keeps them until it has others to compare with.
+ * The indicators of unlogged writes that no comparison has cleared. A single member keeps them until it has others to compare with.
  */
 signs?: {
 /**
@@ -1783,12 +1783,12 @@ signs?: {
  */
 member?: string
 /**
- * set, setSession, session, import, uncounted, converted, definitions, skipped, filtered or returned.
+ * The kind of indicator: set, setSession, session, import, uncounted, converted, definitions, skipped, filtered or returned.
  */
 sign: string
 }[]
 /**
- * Internal. The last occurrence of each sign, so that it counts once.
+ * Internal. The last occurrence of each indicator of unlogged writes, so that it is counted only once.
  */
 marks?: {
 /**
@@ -1796,11 +1796,11 @@ marks?: {
  */
 member: string
 /**
- * As above.
+ * The kind of indicator, as in status.unloggedWrites.signs.
  */
 sign: string
 /**
- * Changes when the sign appears again.
+ * A value that changes when the indicator occurs again.
  */
 mark: string
 }[]
@@ -1809,28 +1809,28 @@ mark: string
  */
 openOn?: string[]
 /**
- * Internal. Goes up with each sign and when such a session ends. An earlier comparison is then void.
+ * Internal. The version of the evidence. It increases with each new indicator and when a session with sql_log_bin off ends, which invalidates earlier comparisons.
  */
 round?: number
 /**
- * The last signs that have followed each other.
+ * The latest series of recurring indicators of unlogged writes.
  */
 series?: {
 /**
- * Internal. Those within a minute count once.
+ * Internal. The number of indicators in the series. Those within one minute count as one.
  */
 count: number
 /**
- * Internal. When the last one was counted.
+ * Internal. When the last indicator was counted.
  */
 lastAt: string
 /**
- * They keep coming, so the next comparison and backup wait until then. Each further sign puts it off.
+ * While indicators keep recurring, the next comparison and backup wait until this time. Each further indicator postpones it.
  */
 deferredUntil?: string
 }
 /**
- * Internal. The comparison that an agent is asked for.
+ * Internal. The request for an agent to compare the members.
  */
 request?: string
 /**
@@ -1842,7 +1842,7 @@ differences?: {
  */
 name: string
 /**
- * The primary with which it was compared.
+ * The primary with which the member was compared.
  */
 from: string
 /**
@@ -1850,11 +1850,11 @@ from: string
  */
 tables: string
 /**
- * Internal. Its server_uuid. A new volume voids the entry.
+ * Internal. The member's server_uuid. A new volume invalidates the entry.
  */
 uuid: string
 /**
- * Internal. Its last clone, in milliseconds since the epoch. A later one voids the entry.
+ * Internal. When the member was last cloned, in milliseconds since the epoch. A later clone invalidates the entry.
  */
 clonedAt?: number
 }[]
@@ -1863,7 +1863,7 @@ clonedAt?: number
  */
 leftOut?: string[]
 /**
- * A backup from before this time may lack such writes.
+ * A backup from before this time may lack the unlogged writes.
  */
 backupAfter?: string
 }
@@ -1876,19 +1876,19 @@ differingTables?: {
  */
 name: string
 /**
- * Equal on members with the same tables and columns.
+ * A digest that is equal on members with the same tables and columns.
  */
 digest: string
 /**
- * How many tables it has in the databases that differ.
+ * How many tables the member has in the databases that differ.
  */
 tables: string
 /**
- * Internal. Its server_uuid. A new volume voids the entry.
+ * Internal. The member's server_uuid. A new volume invalidates the entry.
  */
 uuid: string
 /**
- * Internal. Its last clone, in milliseconds since the epoch. A later one voids the entry.
+ * Internal. When the member was last cloned, in milliseconds since the epoch. A later clone invalidates the entry.
  */
 clonedAt?: number
 }[]
@@ -1897,11 +1897,11 @@ clonedAt?: number
  */
 tls?: {
 /**
- * When it expires.
+ * When the certificate expires.
  */
 notAfter?: string
 /**
- * What is wrong with it or with spec.tlsSecret, and what to do.
+ * What is wrong with the certificate or with spec.tlsSecret, and what to do.
  */
 warning?: string
 }
@@ -1926,11 +1926,11 @@ lastRecoverabilityPoint?: string
  */
 lastSuccessfulBackup?: {
 /**
- * Its name in the bucket.
+ * The backup's name in the bucket.
  */
 name: string
 /**
- * It holds nothing later than this.
+ * The backup contains no write later than this time.
  */
 time: string
 /**
@@ -1938,11 +1938,11 @@ time: string
  */
 bytes: number
 /**
- * How long it took.
+ * How long the backup took.
  */
 seconds: number
 /**
- * Version of the server that wrote it.
+ * The MySQL version of the backed-up server.
  */
 version?: string
 /**
@@ -1950,19 +1950,19 @@ version?: string
  */
 dataBytes?: number
 /**
- * The transactions in it. Absent if the set is very long.
+ * The GTID set of the backup. Absent if the set is very long.
  */
 gtidExecuted?: string
 /**
- * Internal. A digest of the store and the key that spec.backup named for it.
+ * Internal. A digest of the object store and the encryption Secret that the Job used.
  */
 place?: string
 /**
- * Internal. A digest of the time zone and the settings with which the binary log after it is replayed.
+ * Internal. A digest of the time zone and other settings with which the binary log is replayed after this backup.
  */
 settings?: string
 /**
- * How many tables it has without their rows.
+ * How many tables were backed up without their rows, because they are not InnoDB.
  */
 tablesLeftOut?: number
 /**
@@ -1975,7 +1975,7 @@ warning?: string
  */
 settings?: {
 /**
- * A digest of them.
+ * A digest of the primary's replay settings.
  */
 digest: string
 /**
@@ -1984,11 +1984,11 @@ digest: string
 changedAt?: string
 }
 /**
- * The last run that failed.
+ * The last failed backup.
  */
 lastFailedBackup?: {
 /**
- * When it ended.
+ * When the run ended.
  */
 time: string
 /**
@@ -2000,7 +2000,7 @@ reason: string
  */
 message: string
 /**
- * Internal. A digest of the store and the key that spec.backup named for it.
+ * Internal. A digest of the object store and the encryption Secret that the Job used.
  */
 place?: string
 }
@@ -2009,7 +2009,7 @@ place?: string
  */
 lastVerified?: {
 /**
- * Its name in the bucket.
+ * The backup's name in the bucket.
  */
 name: string
 /**
@@ -2017,7 +2017,7 @@ name: string
  */
 time: string
 /**
- * Internal. A digest of the store and the key that spec.backup named for it.
+ * Internal. A digest of the object store and the encryption Secret that the Job used.
  */
 place?: string
 }
@@ -2026,7 +2026,7 @@ place?: string
  */
 lastFailedVerification?: {
 /**
- * When it ended.
+ * When the run ended.
  */
 time: string
 /**
@@ -2038,7 +2038,7 @@ reason: string
  */
 message: string
 /**
- * Internal. A digest of the store and the key that spec.backup named for it.
+ * Internal. A digest of the object store and the encryption Secret that the Job used.
  */
 place?: string
 }
@@ -2059,25 +2059,25 @@ time: string
  */
 tables: number
 /**
- * How many were left out because they are not InnoDB, such as MEMORY tables.
+ * How many tables were left out because they are not InnoDB, such as MEMORY tables.
  */
 leftOut: number
 }
 /**
- * A later verification could restore, but not compare.
+ * Set if the latest verification restored the backup, but could not compare it with the live data.
  */
 notCompared?: {
 /**
- * When it ended.
+ * When the verification ended.
  */
 time: string
 /**
- * Why.
+ * Why the rows could not be compared.
  */
 message: string
 }
 /**
- * A restore differed from the live data. It stays until a comparison holds.
+ * Set if a restored backup differed from the live data, until a later comparison finds them equal.
  */
 difference?: {
 /**
@@ -2085,7 +2085,7 @@ difference?: {
  */
 since: string
 /**
- * Time of the last ones.
+ * Time of the latest checksums that differed.
  */
 time: string
 /**
@@ -2097,15 +2097,15 @@ backup: string
  */
 count: number
 /**
- * The first of them. The log of the Job has all.
+ * The first tables that differed. The Job's log lists all of them.
  */
 tables: string[]
 /**
- * Internal. The last backup after which a verification ran by itself.
+ * Internal. The last backup that was verified automatically because of this difference.
  */
 rechecked?: string
 /**
- * Internal. A digest of the store and the key that spec.backup named for it.
+ * Internal. A digest of the object store and the encryption Secret that the Job used.
  */
 place?: string
 }
@@ -2140,7 +2140,7 @@ conditions?: {
  */
 type: string
 /**
- * Whether it holds.
+ * The status of the condition.
  */
 status: ("True" | "False" | "Unknown")
 /**

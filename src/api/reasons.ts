@@ -1,16 +1,20 @@
 /**
- * The words in which a Mysql tells how it is: the reasons of its conditions and Events. People and scripts rely on them, so each has a sentence
- * here, and docs/reference/states.md is made of these. Functions use the types alone: their bundles hold no sentence.
+ * The reasons of conditions and Events. They are public API, so each has a description here, from which
+ * docs/reference/states.md is generated. The deployed programs import only the types, which keeps the
+ * descriptions out of their bundles.
  */
 
-/** The states, about in the order of the rules (decide/rules.ts). The word is the reason of condition Ready and the word in the log. */
+/**
+ * The states of a Mysql, roughly in the order of the rules in decide/rules.ts. A state appears as the reason
+ * of the Ready condition and in the log.
+ */
 export const STATES = {
   Paused: '`spec.paused` is true: the operator changes nothing and only reports',
   Invalid: 'the spec is invalid',
   NameConflict: 'an object name that this Mysql needs is taken by another owner',
-  Hibernated: '`spec.size` is 0: there are no pods, and the data stay',
+  Hibernated: '`spec.size` is 0: there are no pods, and the volumes are kept',
   Hibernating: '`spec.size` is 0, and members are being stopped',
-  FallingAsleep: '`spec.sleep`: no client has come, and the members are about to stop. Ready is True',
+  FallingAsleep: '`spec.sleep`: the Mysql is idle, and the members are about to stop. Ready is True',
   Asleep: '`spec.sleep`: no member runs, and the next connection wakes it. Ready is True',
   Waking: '`spec.sleep`: the members start, and connections are held. Ready is True, for two minutes at most',
   Restoring: 'the initial data is being restored from a backup or from another server',
@@ -28,7 +32,7 @@ export const STATES = {
   Errant: 'a member holds transactions that the group does not have, and stays out of it',
   TablesDiffer: 'members have different tables or rows although they have applied the same transactions',
   Comparing:
-    'writes may have bypassed the binary log, so the rows of the members are compared. It keeps serving',
+    'writes may have bypassed the binary log, so the rows of the members are compared. The Mysql keeps serving',
   Joining: 'members catch up with the group, or the group elects a primary',
   Initializing: 'the primary runs `spec.initSql`',
   ScalingDown: 'members are being removed',
@@ -40,19 +44,22 @@ export const STATES = {
   InitSqlFailed: '`spec.initSql` has failed or cannot start',
   StorageDegraded: 'the volume of a secondary is full or fails',
   Unsafe:
-    'a member has a setting that can lose writes, or the members may have different rows and cannot be compared. It keeps serving',
+    'a member has a setting that can lose writes, or the members may have different rows and cannot be compared. The Mysql keeps serving',
   AgentFailing: 'the agent of a member cannot be pulled, crashes or hangs. MySQL keeps serving',
-  FollowBroken: '`spec.follow`: replication from the source has stopped. Reads go on',
-  Promoting: '`spec.follow`: a promotion is asked for; the message says what it waits for',
+  FollowBroken: '`spec.follow`: replication from the source has stopped. Reads continue',
+  Promoting: '`spec.follow`: a promotion is requested; the message says what it waits for',
   Following: '`spec.follow`: the primary replicates from the source and is read-only. Ready is True',
   ReplicaLagging:
-    'a secondary is further behind than `spec.replication.maxLagSeconds`. It gets no reads while another secondary serves; if all lag, reads are stale. Writes go on',
+    'a secondary is further behind than `spec.replication.maxLagSeconds`. It gets no reads while another secondary serves; if all lag, reads are stale. Writes continue',
   ReadOnly: 'every member is ONLINE, and `spec.readOnly` refuses writes. Ready is True',
   Healthy: 'every member is ONLINE and matches the spec',
 } as const;
 export type State = keyof typeof STATES;
 
-/** What the status True of each condition means, and the reasons that the condition has beside the states. */
+/**
+ * The conditions of a Mysql. `means` describes the status True, and `reasons` lists the condition's reasons
+ * other than the state names.
+ */
 export const CONDITIONS = {
   Ready: { means: 'the cluster matches its spec. The reason is its state', reasons: {} },
   Available: {
@@ -60,9 +67,9 @@ export const CONDITIONS = {
       'a member accepts writes, or serves reads where the spec allows no writes. `Unknown` while the operator cannot query members that may be serving',
     reasons: {
       PrimaryWritable: 'the message names the primary',
-      ReadOnly: 'the primary serves reads only, as `spec.follow` or `spec.readOnly` asks',
+      ReadOnly: 'the primary serves reads only, as `spec.follow` or `spec.readOnly` requires',
       NoPrimary:
-        'no member accepts writes. With the status `Unknown`: the operator sees no primary, but members that do not answer it may be serving. A change between the two keeps `lastTransitionTime`',
+        'no member accepts writes. With the status `Unknown`: the operator sees no primary, but members that do not respond to it may be serving. A change between `False` and `Unknown` keeps `lastTransitionTime`',
       PrimaryCatchingUp: 'a new primary is applying its backlog before it accepts writes',
       DiskFull: 'the volume of the primary is full',
       DiskError: 'the volume of the primary fails, hangs or is read-only',
@@ -99,9 +106,9 @@ export const CONDITIONS = {
       BackupFailed: 'the last backup failed for another reason',
       ArchiveFailed: 'the binary log cannot be archived',
       ArchiveLate: 'writes have been waiting for the archive for minutes',
-      WritesMissing: 'the bucket lacks writes, and neither a schedule nor the archive will bring them',
+      WritesMissing: 'the bucket lacks writes, and neither a scheduled backup nor the archiver will upload them',
       NotCompared:
-        'with the status `Unknown`: nobody can tell whether the bucket has the last writes, or with `compareRows` whether a restore has the live rows',
+        'with the status `Unknown`: the operator cannot determine whether the bucket has the last writes, or with `compareRows` whether a restore has the live rows',
       Gap: 'the binlog archive has a gap: point-in-time recovery beyond it needs the next backup',
       BackupMissing: 'the last backup is missing from the bucket, or damaged',
       BackupOutdated: 'a replay of the binary log would not reproduce a change since the last backup',
@@ -109,21 +116,21 @@ export const CONDITIONS = {
         'a setting or a session keeps writes out of the binary log, or from being replayed as they were made',
       VersionChanged: 'the last backup is of another MySQL series than the members or `spec.image`',
       VolumeTooSmall: 'the last backup and the binary log since exceed `spec.storage.size`',
-      RestoreDiffers: 'a verification has restored other rows than the live data have',
+      RestoreDiffers: 'a verification found that the restored rows differ from the live data',
       TablesLeftOut: 'the last backup is good, but lacks the rows of tables that are not InnoDB',
       VerifyFailed: 'verification of the newest backup failed',
-      Removing: '`spec.backup` was removed just now',
+      Removing: '`spec.backup` was removed, and its CronJobs are being deleted',
     },
   },
   PoolerReady: {
     means: 'clients can connect through `spec.pooler`. Without that, the condition is absent',
     reasons: {
       Serving: 'the last login through each ready pod has reached the primary',
-      NoReadyPod: 'none of its pods is ready; the message says why',
-      NoService: 'its Service is missing',
-      LoginFailed: 'a pod answers a login with an error',
+      NoReadyPod: 'no pooler pod is ready; the message says why',
+      NoService: "the pooler's Service is missing",
+      LoginFailed: 'a login through a pooler pod has failed with an error',
       NoAnswer: 'with the status `Unknown`: a login through a pod has timed out',
-      NotChecked: 'with the status `Unknown`: there is no primary, or no login was tried since',
+      NotChecked: 'with the status `Unknown`: there is no primary, or no login has been tried yet',
     },
   },
   WritesRejected: {
@@ -143,45 +150,48 @@ export type ReasonOf<Type extends ConditionType> = Type extends 'Protected'
   ? ProtectionReason
   : State | keyof (typeof CONDITIONS)[Type]['reasons'];
 
-/** Reasons that only Events have. */
+/**
+ * The reasons of Kubernetes Events, in addition to the state names and the reasons of the Protected
+ * condition.
+ */
 export const EVENTS = {
   MemberCrashed: 'mysqld of a member has crashed, or was killed for lack of memory',
   PrimaryChanged: 'another member is the primary now',
   SessionsEnded:
-    'sessions were ended, as they held up a planned change or replication; the message names them',
+    'sessions were ended because they blocked a planned change or replication; the message names them',
   Refused: CONDITIONS.Degraded.reasons.Refused,
   Certificate: 'something is wrong with the certificate in `spec.tlsSecret`, or it expires soon',
   Storage: 'a volume is nearly full, or its expansion has failed',
   WritesRejected: 'writes failed with error 3098, 3100 or 3231; the message names the tables or the limit',
   JobPending: 'a backup, verification or restore Job cannot run; the message says why',
   Rebuilding:
-    'a member that cannot apply a transaction is cloned anew; the message has the GTID and the error number',
+    'a member that cannot apply a transaction is cloned again; the message has the GTID and the error number',
   RebuildRequestRemoved:
     'the annotation `rebuild` is removed, as its member has been cloned or needs no clone',
   Restored: 'a restore is complete; the message names the recovery point',
   PromotionHeld: 'a follower differs from its source, or a part of it could not be compared',
-  Promoted: 'a follower has stopped following, for good',
+  Promoted: 'a follower has been promoted and no longer replicates from its source',
   RestoreNotCompared: 'a verification could not compare the restore with the live data; the message says why',
   Protected: 'the backups are current again',
 } as const;
 export type EventReason = State | ProtectionReason | keyof typeof EVENTS;
 
-/** Of the condition Ready of a MysqlDatabase. */
+/** The reasons of a MysqlDatabase's Ready condition. */
 export const DATABASE_REASONS = {
   Ready: 'with the status `True`: each user has logged in, and its account has not changed since',
   Dropped: 'with the status `True`: `ensure: absent` is carried out',
   DropRefused:
-    'the request may be an old one and needs `spec.confirmDrop`, or the database belongs to another object. It is not tried again',
+    'the drop request may come from an old manifest and needs `spec.confirmDrop`, or the database belongs to another object. It is not tried again',
   NotShared: 'the Mysql does not exist, or does not admit the namespace',
-  NameTaken: 'the database or a user belongs to somebody else, or to another object',
+  NameTaken: 'the database or a user has another owner, such as another MysqlDatabase',
   QuotaExceeded: 'the namespace has reached a limit of `spec.sharing.perNamespace`',
   PasswordMissing: 'a `passwordSecret` has no usable password. An existing account stays as it is',
   SecretFailed: 'a connection Secret cannot be written',
-  Refused: 'MySQL rejects a statement or the login, or a change of a user would break what it has defined',
+  Refused: 'MySQL rejects a statement or the login, or a change of a user would break objects that have the user as definer',
   DefinerMissing:
     'a trigger, view, routine or event has a definer that does not exist, or lacks the privileges',
-  Pending: 'a statement waits, as for a lock, and is tried again',
-  Unavailable: 'the Mysql has no primary, or takes no changes',
+  Pending: 'a statement is blocked, for example by a lock, and will be retried',
+  Unavailable: 'the Mysql has no primary, or accepts no changes',
   NotChecked: 'with the status `Unknown`: the operator cannot log in to the Mysql',
 } as const;
 export type DatabaseReason = keyof typeof DATABASE_REASONS;

@@ -1,7 +1,14 @@
-/** What ends the wait of each state. A state without a row does not compile. Apart from the traits, so that no bundle holds these sentences. */
+/**
+ * Describes, for the generated reference, how long each state can wait and what its message reports. The
+ * compiler requires a row for every state. The table is separate from state-traits.ts to keep its text out of
+ * the bundles.
+ */
 import type { State } from './reasons.ts';
 
-/** A wait has a bound, or its message names what to act on. */
+/**
+ * Describes the wait in one state. Every wait has a time limit (`bound`), or a status message that names what
+ * to fix (`names`), or both. `progress` says how progress is reported.
+ */
 export type Wait = { readonly progress?: string } & (
   | { readonly bound: string; readonly names?: string }
   | { readonly bound?: undefined; readonly names: string }
@@ -17,16 +24,16 @@ const FOR_MEMBERS = {
   progress: "of a crash recovery, in the pod's log",
 };
 
-/** Undefined: the state may last, and waits for nothing. */
+/** The wait of each state. Undefined marks a stable state that waits for nothing. */
 export const WAITS: Readonly<Record<State, Wait | undefined>> = {
   Paused: undefined,
   Invalid: { names: 'the field or variable' },
   NameConflict: { names: 'the object' },
   Hibernated: undefined,
-  Hibernating: { bound: 'two minutes for the archive', names: 'the pods that do not end' },
+  Hibernating: { bound: 'two minutes for the archive', names: 'the pods that do not terminate' },
   FallingAsleep: {
-    bound: 'called off when a client comes or the archive fails',
-    names: 'the pods that do not end',
+    bound: 'cancelled when a client connects or the archive fails',
+    names: 'the pods that do not terminate',
   },
   Asleep: undefined,
   Waking: { bound: 'two minutes, then the state of the cause' },
@@ -45,7 +52,7 @@ export const WAITS: Readonly<Record<State, Wait | undefined>> = {
   ApplyingBacklog: { names: 'the new primary', progress: 'its backlog' },
   Errant: { names: 'the member and its transactions' },
   TablesDiffer: { names: 'the members that differ' },
-  Comparing: { names: 'the member with the sign', progress: 'tables done' },
+  Comparing: { names: 'the member with evidence of unlogged writes', progress: 'tables done' },
   Joining: {
     names: 'the members and their last errors',
     progress: 'percent of a clone; transactions left to apply',
