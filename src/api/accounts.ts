@@ -1,13 +1,27 @@
-/** The accounts that scripts/lib/accounts.sh makes in every member. Their passwords are in the cluster's Secret. */
+/** The names of the MySQL accounts and the table that the operator keeps for its own use. */
+
+/**
+ * The reconciler's MySQL account. scripts/lib/accounts.sh creates this account and the next two in every
+ * member. Their passwords are in the Secret `<name>-credentials`.
+ */
 export const OPERATOR_USER = 'mysql_operator';
 export const REPLICATION_USER = 'mysql_replication';
 export const METRICS_USER = 'mysql_metrics';
-/** Unlike those, it is made through the binary log, and only for spec.pooler. */
+/**
+ * The pooler's MySQL account, which exists only for spec.pooler. Unlike the operator's other accounts, it is
+ * created on the primary and replicates through the binary log.
+ */
 export const POOLER_USER = 'mysql_pooler';
 
-/** The agent checks root's password from this source address, by which it knows that the connection is no client's. */
+/**
+ * The source address from which the agent tests root's password. The address lets the agent distinguish this
+ * connection from those of clients.
+ */
 export const ROOT_CHECK_ADDRESS = '127.0.0.250';
 
-/** The table that records which namespace owns what. Only a server that has had a MysqlDatabase has it. */
+/**
+ * The schema of the table that records which namespace owns each tenant database and account. The table
+ * exists only on servers that have had a MysqlDatabase.
+ */
 export const OWNERS_SCHEMA = 'mysql_operator';
 export const OWNERS_TABLE = 'owners';

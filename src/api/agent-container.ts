@@ -1,10 +1,13 @@
-/** Which container of a member's pod is the agent. */
+/** Finds the agent's container in a member's pod. */
 import type { Container, PodSpec } from 'kubernetes-types/core/v1.d.ts';
 import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME } from './names.ts';
 
 /**
- * Undefined for a pod of a release whose agent ran beside mysqld. The name alone does not tell: a user's container may have it, and the agent's
- * then ends in a number.
+ * Returns the agent's container. The name alone does not identify it: if a user's container has the same
+ * name, the agent's name gets a numeric suffix.
+ *
+ * Legacy (pods of 3b61ee4): Pods of that release have no separate agent container, so the search for it
+ * returns undefined.
  */
 export const agentContainerOf = (pod: PodSpec | undefined): Container | undefined =>
   pod?.containers.find(

@@ -1,16 +1,22 @@
-/** Which image the operator has given a pod's agent. The pod's spec alone does not tell, because admission webhooks rewrite images. */
+/**
+ * Reads from a pod's annotations which image the operator requested for its agent. The image in the pod's
+ * spec may differ, because admission webhooks rewrite images.
+ */
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { agentContainerOf } from './agent-container.ts';
 import { ANNOTATION } from './names.ts';
 
-/** Written on the pod in the same request as the image. */
+/**
+ * The record of an in-place change of the agent's image. It is written as a pod annotation, in the same
+ * request that changes the image.
+ */
 export interface Replacement {
-  /** As the operator asked for it. */
+  /** The new image as the operator requested it, before any webhook rewrote it. */
   readonly image: string;
   readonly at: string;
-  /** The image that the pod's spec had before. */
+  /** The agent's image in the pod's spec before the replacement. */
   readonly previousImage: string;
-  /** The container that was to be replaced. Absent: none had started. */
+  /** The ID of the container being replaced. Absent if no agent container had started. */
   readonly previousContainer?: string | undefined;
 }
 
@@ -19,7 +25,10 @@ export function agentStatusOf({ spec, status }: Pod): ContainerStatus | undefine
   return status?.containerStatuses?.find(({ name }) => name === agent?.name);
 }
 
-/** Undefined: there was none, or somebody has undone it by hand. */
+/**
+ * Returns the record of the last in-place replacement of the pod's agent. Returns undefined if there was
+ * none, or if the image was reverted manually.
+ */
 export function replacementOn(pod: Pod): Replacement | undefined {
   const replacement = parse(pod.metadata?.annotations?.[ANNOTATION.agentReplaced]);
   const isUndone =
@@ -28,7 +37,10 @@ export function replacementOn(pod: Pod): Replacement | undefined {
   return isUndone ? undefined : replacement;
 }
 
-/** Undefined for a pod without an agent container. */
+/**
+ * Returns the image that the operator requested for the agent, or undefined if the pod has no agent
+ * container.
+ */
 export function agentImageOn(pod: Pod): string | undefined {
   const inSpec = agentContainerOf(pod.spec)?.image;
   const { annotations = {} } = pod.metadata ?? {};

@@ -1,4 +1,7 @@
-/** The MysqlDatabase resource. The spec and status types are generated from crds/mysqldatabase.yaml (`npm run generate`). */
+/**
+ * The MysqlDatabase resource. The spec and status types are generated from crds/mysqldatabase.yaml (`npm run
+ * generate`).
+ */
 import { hash } from 'node:crypto';
 import type { MysqlDatabaseSpec, MysqlDatabaseStatus } from './database.generated.ts';
 import type { Condition, Mysql } from './mysql.ts';
@@ -21,7 +24,10 @@ export const mysqlOf = ({ metadata, spec: { mysql } }: MysqlDatabase): MysqlRef 
   name: mysql.name,
 });
 
-/** A grant has 64 characters for the name, and needs two for each `_`. */
+/**
+ * True if a database name fits into a GRANT. The limit is 64 characters, and each `_` takes two because it
+ * must be escaped.
+ */
 export const fitsGrant = (name: string): boolean => name.replaceAll('_', '__').length <= 64;
 
 export function databaseName({ metadata: { namespace, name }, spec }: MysqlDatabase): string {
@@ -32,7 +38,9 @@ export function databaseName({ metadata: { namespace, name }, spec }: MysqlDatab
     : `${whole.slice(0, 27)}_${hash('sha256', `${namespace}/${name}`).slice(0, 8)}`;
 }
 
-/** Undefined also when it is about an earlier spec. */
+/**
+ * Returns the Ready condition, or undefined if it is missing or the status describes an earlier generation.
+ */
 export const readyOf = ({ metadata, status }: MysqlDatabase): Condition | undefined =>
   status?.observedGeneration === metadata.generation
     ? status.conditions?.find(({ type }) => type === 'Ready')
@@ -41,11 +49,16 @@ export const readyOf = ({ metadata, status }: MysqlDatabase): Condition | undefi
 export const dropOf = (object: MysqlDatabase): MysqlDatabaseStatus['drop'] =>
   readyOf(object) && object.status?.drop;
 
-/** Whether an `ensure: absent` of an earlier generation was answered. A rollback can bring that one back. */
+/**
+ * True if the operator has already carried out or refused an `ensure: absent` of an earlier generation. A
+ * later drop needs confirmation, because a rollback of the manifest can bring the old request back.
+ */
 export const wasAbsent = (object: MysqlDatabase): boolean =>
   object.status?.wasAbsent ?? (object.status?.drop !== undefined && !dropOf(object));
 
-/** Changes when one of them comes, goes, or is edited or annotated. */
+/**
+ * Returns a digest that changes whenever one of the MysqlDatabases is created, deleted, edited or annotated.
+ */
 export const fingerprintOf = (databases: readonly MysqlDatabase[]): string =>
   hash(
     'sha256',

@@ -1,8 +1,15 @@
-/** Which `ensure: absent` of a Mysql's spec is a request for the data that it has (docs/design/failure-model.md). */
+/**
+ * Decides which `ensure: absent` entries of a Mysql's spec are requests to drop something from its current
+ * data, as opposed to leftovers in a reused manifest (docs/design/failure-model.md).
+ */
 import { conditionOf, isPromoted, type Mysql } from './mysql.ts';
 import { fieldOf } from './users.ts';
 
-/** By field: an id of the request, or '' for an entry that came before the data or with a new object. The server carries out each id once. */
+/**
+ * Maps the field path of each `ensure: absent` entry to the ID of its drop request. Each ID is executed at
+ * most once. The ID is '', and nothing is dropped, if the entry is older than the data or was already there
+ * when the Mysql object was created.
+ */
 export function dropsOf(mysql: Mysql): Readonly<Record<string, string>> | undefined {
   const {
     metadata: { uid, generation = 1 },
@@ -14,10 +21,12 @@ export function dropsOf(mysql: Mysql): Readonly<Record<string, string>> | undefi
   );
   if (fields.length === 0) return undefined;
   const hasOwnData = status.bootstrap !== undefined && (!status.follow || isPromoted(mysql));
-  // its manifest may still be shared with its source, for whose data the entry is meant
+  // A read-only restored copy may still share its manifest with the original Mysql. A new entry is then meant
+  // for the original's data.
   const isReadOnlyCopy =
     spec.restore !== undefined && (spec.readOnly || conditionOf(status, 'Available')?.reason === 'ReadOnly');
-  // releases without this field record no entries either, so all would look new after an upgrade
+  // Legacy (data of ab5f151): Statuses of that release have neither `observedVersions` nor `drops`, so
+  // existing `ensure: absent` entries must not be taken for new requests after an upgrade.
   const listsEarlierEntries = status.observedVersions !== undefined;
   const isEdit =
     hasOwnData &&

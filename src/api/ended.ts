@@ -1,14 +1,16 @@
+/** Reads from a pod's status when the pod terminated, or when it should have. */
+
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 
-/** What is known of a pod's containers, in the order in which they run. */
+/** Returns the statuses of a pod's init containers, followed by those of its regular containers. */
 export const containersOf = ({ status }: Pod): readonly ContainerStatus[] => [
   ...(status?.initContainerStatuses ?? []),
   ...(status?.containerStatuses ?? []),
 ];
 
 /**
- * When a pod that runs to an end has ended, in milliseconds since 1970; 0 while it runs. An evicted pod may have no containers that tell, but its
- * conditions have times.
+ * Returns when a pod succeeded or failed, in milliseconds since the epoch, or 0 if it has not finished. An
+ * evicted pod may have no terminated containers, so the times of its conditions are the fallback.
  */
 export function endOf(pod: Pod): number {
   const { status } = pod;
@@ -18,7 +20,10 @@ export function endOf(pod: Pod): number {
   return Math.max(1, ...(ends.length > 0 ? ends : changes).map((time) => Date.parse(time) || 0));
 }
 
-/** When a deleted pod that has not ended should have, in milliseconds since 1970. On a lost node it never does. */
+/**
+ * Returns the end of a terminating pod's grace period, in milliseconds since the epoch. Returns undefined if
+ * the pod is not being deleted or has finished. A pod on a lost node never finishes.
+ */
 export function dueToEnd(pod: Pod): number | undefined {
   const time = pod.metadata?.deletionTimestamp;
   return time && endOf(pod) === 0 ? Date.parse(time) : undefined;

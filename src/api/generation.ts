@@ -1,12 +1,18 @@
 /**
- * Notes on each owned object from which generation of the spec it was applied. A reconcile reads the Mysql first and its objects later. When
- * another reconcile applies a newer spec in between, the first reconcile would undo that, and no precondition of its writes would stop it.
+ * Records on each owned object the generation of the Mysql from which it was applied.
+ *
+ * A reconcile reads the Mysql first and its objects later. If a concurrent reconcile applies a newer spec in
+ * between, the first one would revert that change, and no write precondition would stop it. The annotation
+ * lets it detect that its Mysql is stale.
  */
 import { controllerOf, type KubernetesObject } from './live.ts';
 import type { Mysql } from './mysql.ts';
 import { ANNOTATION } from './names.ts';
 
-/** Every apply carries the note, but an old note is no reason to apply: an object that a new spec does not change keeps it. */
+/**
+ * Returns the object annotated with the Mysql's generation. Every apply sets the annotation, but an old value
+ * alone causes no apply, so an object that a new spec does not affect keeps its old value.
+ */
 export function withGeneration<T extends KubernetesObject>(
   object: T,
   { metadata: { generation } }: Mysql,
@@ -20,11 +26,11 @@ function generationOn(object: KubernetesObject | undefined, uid: string): number
   return isOwned ? Number(object.metadata?.annotations?.[ANNOTATION.generation]) : Number.NaN;
 }
 
-/** Whether it was applied from the present spec of this very Mysql. */
+/** True if this Mysql owns the object and the object was applied from its current generation. */
 export const isOfGeneration = ({ metadata: { uid, generation } }: Mysql, object: KubernetesObject): boolean =>
   generationOn(object, uid) === generation;
 
-/** Whether one of the objects was applied from a newer spec of this very Mysql. */
+/** True if this copy of the Mysql is stale: one of its objects was applied from a newer generation. */
 export const isOlderThan = (
   { metadata: { uid, generation } }: Mysql,
   objects: readonly (KubernetesObject | undefined)[],

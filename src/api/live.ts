@@ -1,23 +1,28 @@
-/** Objects of the API, by what is known of them: those about to be written have names, those that were read have an identity too. */
+/**
+ * Types of Kubernetes objects with guaranteed metadata. An object about to be written has a name and
+ * namespace. An object that was read also has a UID and a resource version.
+ */
 import type { ObjectMeta } from 'kubernetes-types/meta/v1.d.ts';
 
-/** What every object has. `kind` and `apiVersion` are always filled in, also on the items of a list. */
+/**
+ * The fields common to all Kubernetes objects. `kind` and `apiVersion` are always set, even on list items.
+ */
 export interface KubernetesObject {
   readonly apiVersion?: string;
   readonly kind?: string;
   readonly metadata?: ObjectMeta;
 }
 
-/** An object that says where it belongs. */
+/** An object whose namespace and name are set. */
 export type Named<T extends KubernetesObject = KubernetesObject> = T & {
   readonly metadata: { readonly namespace: string; readonly name: string };
 };
 
-/** An object as the API server gave it. The server fills in these fields of every object, so nobody has to ask whether they are there. */
+/** An object that was read from the API server, which always sets its UID and resource version. */
 export type Live<T extends KubernetesObject = KubernetesObject> = Named<T> & {
   readonly metadata: { readonly uid: string; readonly resourceVersion: string };
 };
 
-/** The owner that manages the object: there is one at most. */
+/** Returns the owner reference of the object's controller. An object has at most one. */
 export const controllerOf = ({ metadata }: KubernetesObject) =>
   metadata?.ownerReferences?.find((owner) => owner.controller);

@@ -1,6 +1,6 @@
 /**
- * The names that tie a Mysql to its objects. All other files take them from here, so that they agree everywhere: for an event
- * of a pod that is already gone, for an object that is about to be made, and in a label selector.
+ * The object names, labels, annotations and ports of a Mysql. They are defined only here, so that the code
+ * that creates an object, selects it, or maps its events back to the Mysql always agrees.
  */
 import type { Named } from './live.ts';
 
@@ -16,50 +16,67 @@ export const DATABASE_PLURAL = 'mysqldatabases';
 /** The field manager of every server-side apply, and the reporting controller of every Event. */
 export const FIELD_MANAGER = 'mysql-operator';
 
-/** TCP ports of a member. Group Replication shares the SQL port (communication stack MYSQL); before 8.0.27, as in 5.7, it has its own. */
+/**
+ * A member's TCP port for SQL. Group Replication shares it (communication stack MYSQL), except before MySQL
+ * 8.0.27, where it uses GROUP_PORT_57.
+ */
 export const SQL_PORT = 3306;
 export const GROUP_PORT_57 = 33061;
-/** MySQL's administrative interface, which takes connections beyond max_connections. */
+/** The port of MySQL's administrative interface, which accepts connections beyond max_connections. */
 export const ADMIN_PORT = 33062;
-/** Servers that share a host have other ports, in pairs. scripts/lib/env.sh has the same rule. */
+/**
+ * Returns the administrative port of a server. Servers that share a host use nonstandard SQL ports, each with
+ * the next port for administration. scripts/lib/env.sh applies the same rule.
+ */
 export const adminPortOf = (sqlPort: number): number => (sqlPort === SQL_PORT ? ADMIN_PORT : sqlPort + 1);
-/** Of one group, by Group Replication's own limit. */
+/** The maximum number of members that Group Replication allows in a group. */
 export const MOST_MEMBERS = 9;
-/** Where the download of a restore tells how far it is. */
+/** The HTTP port on which a restore Job reports the progress of its download. */
 export const PROGRESS_PORT = 8_081;
-/** Where a doorbell tells whether it rings. */
+/**
+ * The HTTP port on which the doorbell, the proxy of a sleeping Mysql, reports whether a client is waiting.
+ */
 export const DOORBELL_PORT = 8_081;
-/** Where a pooler's pod has its report and its metrics. */
+/** The HTTP port on which a pooler pod serves its status report and metrics. */
 export const POOLER_STATUS_PORT = 8_081;
-/** Of mysqld_exporter, with spec.metrics. */
+/** The port of the mysqld_exporter sidecar that spec.metrics adds. */
 export const METRICS_PORT = 9_104;
 
-/** The container of a member's server. */
+/** The name of the container that runs mysqld in a member's pod. */
 export const SERVER_CONTAINER = 'mysqld';
-/** That of its agent, unless a user's container has this name (agent-container.ts). The kubelet sorts statuses by name, so the server's stays first. */
+/**
+ * The name of the agent's container, unless a user's container already has it (see agent-container.ts). The
+ * kubelet sorts container statuses by name, and this name keeps the status of `mysqld` first.
+ */
 export const AGENT_CONTAINER = 'mysqld-agent';
-/** The container of a pooler's pod. */
+/** The name of the container in a pooler pod. */
 export const POOLER_CONTAINER = 'pooler';
-/** The volume with the agent's API token. */
+/** The name of the volume that holds the agent's Kubernetes API token. */
 export const AGENT_TOKEN_VOLUME = 'agent-token';
 
-/** Labels and annotations under it are the operator's. */
+/** The prefix of the operator's label and annotation keys. */
 export const DOMAIN = 'mysql.example.com';
 
 export const LABEL = {
   app: 'app',
   cluster: 'mysql.example.com/cluster',
-  /** `primary` or `secondary`, from the view of the group's majority; absent while the member is in no such view. */
+  /**
+   * On a member's pod: `primary` or `secondary`, according to the majority of the group. Absent while the
+   * member is not in the majority's view.
+   */
   role: 'mysql.example.com/role',
   /** `true` on the pods behind the read Service: the ONLINE secondaries, or the primary when it is alone. */
   reads: 'mysql.example.com/reads',
-  /** On the pods of backup Jobs in place of `cluster`, by which the Services select: the Mysql that the Job works for. */
+  /**
+   * On the pods of backup Jobs: the name of their Mysql. They cannot use the `cluster` label, because the
+   * Services select by it.
+   */
   jobOf: 'mysql.example.com/job-of',
-  /** On the same pods: `backup`, `verify` or `restore`. */
+  /** On the pods of Jobs: the kind of Job, which is `backup`, `verify` or `restore`. */
   job: 'mysql.example.com/job',
   /** `true` on the pod of the doorbell, which also has the members' labels. */
   doorbell: 'mysql.example.com/doorbell',
-  /** On the pods of spec.pooler in place of `cluster`: the Mysql that they serve. */
+  /** On pooler pods, instead of the `cluster` label: the name of the Mysql that they serve. */
   poolerOf: 'mysql.example.com/pooler-of',
   name: 'app.kubernetes.io/name',
   instance: 'app.kubernetes.io/instance',
@@ -67,66 +84,126 @@ export const LABEL = {
 } as const;
 
 export const ANNOTATION = {
-  /** On an owned object: a digest of what was applied last, so that a field that is no longer wanted counts as a difference too. */
+  /**
+   * On an owned object: a digest of the last applied manifest. It reveals that a field was removed from the
+   * desired object, which a comparison of the remaining fields would miss.
+   */
   applied: 'mysql.example.com/applied',
-  /** On an owned object: the generation of the Mysql from which it was applied last. It shows a reconcile that it has read an older one. */
+  /**
+   * On an owned object: the generation of the Mysql from which it was last applied. It lets a reconcile
+   * detect that its own copy of the Mysql is stale.
+   */
   generation: 'mysql.example.com/generation',
-  /** On Secrets and volume claims: the keys that spec.commonMetadata has put there, so that they can be removed again. */
+  /**
+   * On Secrets and volume claims: the keys that spec.commonMetadata has put there, so that they can be
+   * removed again.
+   */
   commonMetadata: 'mysql.example.com/common-metadata',
-  /** On the pod template: a digest of spec.config, and on a pod: of the one that its member has. */
+  /**
+   * A digest of spec.config. On the pod template it stands for the desired configuration, and on a pod for
+   * the configuration that the member runs with.
+   */
   config: 'mysql.example.com/config',
-  /** On a pod whose agent applies spec.config: the digest of the last one that it was to apply. */
+  /**
+   * On a pod whose agent applies spec.config: the digest of the latest configuration that the agent was given
+   * to apply.
+   */
   configOffered: 'mysql.example.com/config-offered',
   /** On the pod template: the agent's image, before any admission webhook has rewritten it. */
   agentImage: 'mysql.example.com/agent-image',
-  /** On the Secret with the members' token: when a refused token was last removed. */
+  /**
+   * On the Secret with the agents' API token: when the operator last cleared a token that the API server
+   * rejected, so that Kubernetes issues a new one.
+   */
   tokenRenewed: 'mysql.example.com/token-renewed',
-  /** On a pod whose agent was replaced in place: with which image, and when (agent-image.ts). */
+  /**
+   * On a pod whose agent was replaced in place: the new image and the time of the change (see
+   * agent-image.ts).
+   */
   agentReplaced: 'mysql.example.com/agent-replaced',
-  /** On a follower's pods: a digest of the last settings of spec.follow that they were to read. */
+  /**
+   * On a follower's pods: a digest of the latest spec.follow settings. A change makes the kubelet refresh the
+   * mounted ConfigMap immediately.
+   */
   followOffered: 'mysql.example.com/follow-offered',
-  /** On the pooler's pods of an earlier release: a digest of the certificate that they were started for. */
+  /**
+   * On pooler pods: a digest of the certificate with which they were started.
+   *
+   * Legacy (pods of ab5f151): Pooler pods of that release carry a certificate annotation, which the operator
+   * no longer writes.
+   */
   certificate: 'mysql.example.com/certificate',
-  /** On the StatefulSet: which revisions of its template have pods that need not be replaced (revisions.ts). */
+  /**
+   * On the StatefulSet: the earlier template revisions whose pods need not be replaced (see revisions.ts).
+   */
   revisions: 'mysql.example.com/revisions',
-  /** On the StatefulSet: the least resources that a LimitRange allows a container, once it has refused a pod. */
+  /**
+   * On the StatefulSet: the minimum container resources that a LimitRange requires. Set after the LimitRange
+   * has rejected a pod.
+   */
   containerMinimum: 'mysql.example.com/container-minimum',
   /** On the StatefulSet: how many members the group has while replicas are 0 (hibernated). */
   members: 'mysql.example.com/members',
-  /** On the StatefulSet: the phase of its sleep (sleep.ts). */
+  /**
+   * On the StatefulSet: the sleep record, which says whether the Mysql is falling asleep, asleep or waking
+   * (see sleep.ts).
+   */
   sleep: 'mysql.example.com/sleep',
   /**
-   * On a volume claim: when its member was declared lost. The group that was started without this member gives the GTIDs of its last
-   * transactions to other transactions. So the member's GTIDs prove nothing until it is cloned.
+   * On a volume claim: when its member was declared lost. The group that restarted without this member reuses
+   * the GTIDs of the member's last transactions, so the member's GTID set cannot be trusted until it is
+   * cloned.
    */
   givenUp: 'mysql.example.com/given-up',
   /** On volume claims: a copy of status.requests.used, which outlives the Mysql. */
   usedRequests: 'mysql.example.com/used-requests',
-  /** On the claim of member 0 and on the Job that fills it: a digest of the spec.restore that is carried out. */
+  /**
+   * On the volume claim of member 0 and on the restore Job: a digest that identifies the restore in progress.
+   */
   restoring: 'mysql.example.com/restoring',
-  /** On the claim: a digest of the spec.restore whose data the volume holds. */
+  /**
+   * On the volume claim of member 0, after a restore: a digest of the spec.restore whose data the volume
+   * holds.
+   */
   restored: 'mysql.example.com/restored',
-  /** On the pods of backup Jobs: a digest of the store and the key that they were made for. */
+  /** On the pods of backup Jobs: a digest of the object store and the encryption Secret that the Job uses. */
   place: 'mysql.example.com/place',
-  /** On the CronJob `<name>-backup`, by the archive function: what is archived (src/backup/status/archiver-status.ts). */
+  /**
+   * On the CronJob `<name>-backup`: the progress of binlog archiving, written by the archiver (see
+   * src/backup/status/archiver-status.ts).
+   */
   archived: 'mysql.example.com/archived',
-  /** On the pods, by an elected primary that moves the role labels (src/agent/tasks/relabel.ts): its name, and the time. */
+  /**
+   * On members' pods: the name of the newly elected primary whose agent moved the role labels, and the time
+   * of the move (see src/agent/tasks/relabel.ts).
+   */
   routedBy: 'mysql.example.com/routed-by',
-  /** On the Mysql, by the user: the errant member (pod name) that is to be replaced by a clone. */
+  /** Set by the user on a Mysql: the pod name of an errant member whose data is to be replaced by a clone. */
   rebuild: 'mysql.example.com/rebuild',
-  /** On the Mysql, by the user: wake it without a connection. */
+  /** Set by the user on a sleeping Mysql, to wake it without connecting to it. */
   wake: 'mysql.example.com/wake',
-  /** On the Mysql, by the user: members (pod names, comma separated) whose transactions may be lost. */
+  /**
+   * Set by the user on a Mysql: the comma-separated pod names of members whose transactions may be discarded.
+   */
   acceptDataLoss: 'mysql.example.com/accept-data-loss',
-  /** On a follower, by the user: the id of the differences from its source with which it may be promoted. */
+  /**
+   * Set by the user on a follower, to promote it although it differs from its source. The value is the ID of
+   * the accepted differences.
+   */
   acceptDifferences: 'mysql.example.com/accept-differences',
-  /** On the Mysql, by the user: the primary may move, although writes may not have reached the other members. */
+  /**
+   * Set by the user on a Mysql, to allow a change of the primary although writes may have bypassed the binary
+   * log and not reached the other members.
+   */
   acceptUnloggedWrites: 'mysql.example.com/accept-unlogged-writes',
 } as const;
 
-/** In the annotation that accepts a loss: the server that a follower replicates from. */
+/** The value of the accept-data-loss annotation that declares a follower's source lost. */
 export const LOST_SOURCE = 'source';
-/** In the annotation that accepts differences: promote without a comparison. */
+/**
+ * The value of the accept-differences annotation that promotes a follower without comparing it with its
+ * source.
+ */
 export const NOT_COMPARED = 'not-compared';
 
 /** Identifies one Mysql. All work is keyed by it. */
@@ -135,10 +212,12 @@ export interface MysqlRef {
   readonly name: string;
 }
 
-/** The reference to a Mysql, from the object itself. */
+/** Returns the namespace and name of an object. */
 export const refOf = ({ metadata: { namespace, name } }: Named): MysqlRef => ({ namespace, name });
 
-/** A namespace is one RFC 1123 label (Kubernetes API reference, Names). */
+/**
+ * True if the text is a valid namespace name, which is an RFC 1123 label (Kubernetes API reference, Names).
+ */
 export const isNamespace = (text: string): boolean =>
   text.length <= 63 && /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(text);
 
@@ -152,14 +231,21 @@ export const awakeServiceName = (cluster: string): string => `${cluster}-awake`;
 export const doorbellName = (cluster: string): string => `${cluster}-doorbell`;
 export const poolerName = (cluster: string): string => `${cluster}-pooler`;
 export const secretName = (cluster: string): string => `${cluster}-credentials`;
-/** The Secret with which an application connects. */
+/** Returns the name of the connection Secret of an application user. */
 export const bindingName = (cluster: string, user: string): string =>
   `${cluster}-${user.replaceAll('_', '-')}`;
 export const certificateName = (cluster: string): string => `${cluster}-certificate`;
-/** ServiceAccount, Role, RoleBinding and token of the member agent. No user's Secret has a dot, and knative/policy knows the accounts by this end. */
+/**
+ * Returns the name of the agent's ServiceAccount, Role, RoleBinding and token Secret. The dot prevents a
+ * clash with a user's connection Secret. The admission policy in knative/policy recognizes agent accounts by
+ * this suffix.
+ */
 export const agentName = (cluster: string): string => `${cluster}.mysql-agent`;
 export type PodKind = 'members' | 'jobs' | 'pooler';
-/** With a dot, which a policy that users have written for a Mysql hardly has. */
+/**
+ * Returns the name of the NetworkPolicy for one kind of pod. The dot makes a clash with a user's own policy
+ * unlikely.
+ */
 export const networkPolicyName = (cluster: string, pods: PodKind): string => `${cluster}.${pods}`;
 export const replicationPolicyName = (cluster: string): string => `${cluster}.replication`;
 export const configMapName = (cluster: string): string => `${cluster}-config`;
@@ -168,23 +254,32 @@ export const podName = (cluster: string, ordinal: number): string => `${cluster}
 export const backupName = (cluster: string): string => `${cluster}-backup`;
 export const verifyName = (cluster: string): string => `${cluster}-verify`;
 export const restoreName = (cluster: string): string => `${cluster}-restore`;
-/** The claim that the StatefulSet controller makes from the template `data`. */
+/**
+ * Returns the name of a member's volume claim, as the StatefulSet controller derives it from the template
+ * `data`.
+ */
 export const claimName = (cluster: string, ordinal: number): string => `data-${cluster}-${ordinal}`;
 
-/** The cluster and the ordinal in a pod's name; undefined for a name that no StatefulSet gives. Works for a pod that is gone, too. */
+/**
+ * Splits a pod name into the Mysql's name and the ordinal, or returns undefined if it is not the name of a
+ * StatefulSet pod. Only the name is needed, so this also works for a deleted pod.
+ */
 export function parsePodName(pod: string): { cluster: string; ordinal: number } | undefined {
   const match = /^(.+)-(0|[1-9]\d{0,3})$/.exec(pod);
   return match?.[1] && match[2] ? { cluster: match[1], ordinal: Number(match[2]) } : undefined;
 }
 
-/** The Job that would give a pod this name. */
+/** Returns the name of a pod's Job, by removing the random suffix from the pod's name. */
 export const jobOfPod = (pod: string): string | undefined => /^(.+)-[a-z0-9]{5}$/.exec(pod)?.[1];
 
-/** The cluster in the name of a Job that is made from the names above. Works for a Job that is gone, too. */
+/** Extracts the Mysql's name from the name of a backup, verification or restore Job, even a deleted one. */
 export const clusterOfJob = (job: string): string | undefined =>
   /^(.+)-(backup|verify|restore)(-[a-z0-9-]+)?$/.exec(job)?.[1];
 
-/** The cluster in the name of a doorbell's or pooler's pod, which Kubernetes may have cut short. */
+/**
+ * Extracts the Mysql's name from the name of a doorbell or pooler pod. Kubernetes may have truncated the
+ * pod's hash suffix.
+ */
 export const clusterOfDeployed = (pod: string): string | undefined =>
   /^(.+)-(?:doorbell|pooler)-[a-z0-9-]{7,}$/.exec(pod)?.[1];
 

@@ -1,6 +1,9 @@
-/** What a pooler's pod says of itself on its status port: JSON at `/`, and the same numbers at `/metrics`. */
+/** The report that a pooler pod serves on its status port, as JSON at `/` and as metrics at `/metrics`. */
 
-/** Why a client keeps its server connection although others may need it. */
+/**
+ * The reasons why a client is pinned, which means that its server connection cannot be given to another
+ * client.
+ */
 export const PIN_REASONS = {
   transaction: 'an open transaction, a savepoint or a pending SET TRANSACTION',
   lock: 'LOCK TABLES, GET_LOCK, HANDLER or a global lock',
@@ -15,7 +18,7 @@ export const PIN_REASONS = {
 } as const;
 export type PinReason = keyof typeof PIN_REASONS;
 
-/** Why a login or a statement waits. */
+/** The reasons why a client's login or statement waits in the pooler. */
 export const WAIT_CAUSES = {
   'pool-full': 'all server connections are in use',
   'account-limit': "the account's maxConnections are in use",
@@ -25,18 +28,22 @@ export type WaitCause = keyof typeof WAIT_CAUSES;
 
 export interface PoolerReport {
   readonly clients: number;
-  /** Open now, and the pod's cap. */
+  /** The number of connections that the pod has open to the server. */
   readonly serverConnections: number;
   readonly maxServerConnections: number;
-  /** Clients. Reasons without any are left out. A pin is known once somebody has needed the connection. */
+  /**
+   * The number of waiting clients by cause, and below, of pinned clients by reason. Zero counts are omitted.
+   * A pin is detected only when another client needs the connection.
+   */
   readonly waiting: Readonly<Partial<Record<WaitCause, number>>>;
   readonly pinned: Readonly<Partial<Record<PinReason, number>>>;
-  /** Since the pod's start: connections taken from a client, and waits that ran out. */
+  /** How many times since the pod started a server connection was taken from one client for another. */
   readonly handovers: number;
   readonly waitTimeouts: number;
   /**
-   * Users whose clients have neither TLS nor the public key. They can log in once any client has sent the
-   * pod that password, so the operator logs in as them. The names come from unauthenticated clients.
+   * The users whose password the pod needs, because their clients use neither TLS nor the server's public
+   * key. Such clients can log in once any client has sent the pod the password, so the operator logs in as
+   * each user. The names come from unauthenticated clients and are untrusted.
    */
   readonly lacksPassword: readonly string[];
 }

@@ -1,15 +1,20 @@
-/** What spec.pooler means, with its defaults. */
+/** Derives the number of pooler pods and their connection limits from spec.pooler and its defaults. */
 import type { Mysql, MysqlSpec } from './mysql.ts';
 
 const REPLICAS = 2;
-/** Of max_connections. While replaced pods drain, the pooler can have twice as many. */
+/**
+ * The fraction of max_connections that the pooler uses by default. While old pods drain during a rollout, it
+ * can use twice as much.
+ */
 const SHARE = 0.4;
 
-/** status.pooler tells whether there may be one of an earlier spec. */
+/**
+ * True if the spec requests a pooler, or if the status shows that one from an earlier spec may still exist.
+ */
 export const mayHavePooler = ({ spec, status }: Mysql): boolean =>
   (spec.pooler ?? status?.pooler) !== undefined;
 
-/** Nobody can connect to a hibernated Mysql. */
+/** Returns the desired number of pooler pods. A hibernated Mysql accepts no connections, so it has none. */
 export const poolerReplicas = ({ pooler, size }: MysqlSpec): number =>
   pooler && size > 0 ? (pooler.replicas ?? REPLICAS) : 0;
 

@@ -1,4 +1,7 @@
-/** How a promotion is asked for, and the words of status.follow that the operator writes and the plugin reads. */
+/**
+ * Reads the user's request to promote a follower, and defines the values of status.follow that the reconciler
+ * writes and the plugin reads.
+ */
 
 import { andMore } from '../util/and-more.ts';
 import type { Mysql, MysqlStatus } from './mysql.ts';
@@ -14,7 +17,10 @@ export const isToBePromoted = (mysql: Mysql): boolean =>
 export const acceptedDifferences = (mysql: Mysql): string =>
   requested(mysql, ANNOTATION.acceptDifferences)?.trim() ?? '';
 
-/** crds/mysql.yaml explains each. */
+/**
+ * The state of the comparison between a follower and its source. See status.follow.comparison.state in
+ * crds/mysql.yaml.
+ */
 export type ComparisonState =
   | 'Pending'
   | 'Comparing'
@@ -24,7 +30,10 @@ export type ComparisonState =
   | 'Unsupported'
   | 'Skipped';
 
-/** What a broken channel needs: time, a person, or a new copy of the data. */
+/**
+ * How a broken replication channel recovers: by itself, after a manual fix, or only with a new copy of the
+ * data.
+ */
 export type Recovery = 'Automatic' | 'Manual' | 'NewCopy';
 
 export type ReportedComparison = NonNullable<NonNullable<MysqlStatus['follow']>['comparison']>;
@@ -36,7 +45,10 @@ function named(listed: Listed = [], count = 0): string {
   return andMore(names, count);
 }
 
-/** Sentences with the names of what differs and of what is unknown, each after a space. */
+/**
+ * Returns sentences that list the objects that differ from the source and those that could not be compared.
+ * Each sentence has a leading space, so that it can be appended to a message.
+ */
 export const findingsIn = (comparison: ReportedComparison | undefined): string =>
   [
     comparison?.differenceCount &&
@@ -47,7 +59,10 @@ export const findingsIn = (comparison: ReportedComparison | undefined): string =
     .filter(Boolean)
     .join('');
 
-/** For a follower that has been promoted, in the same form. */
+/**
+ * Returns sentences for a promoted follower that list the accepted differences, or say that the comparison
+ * was skipped. Each sentence has a leading space.
+ */
 export function remarksAfterPromotion({ comparison, differingAccounts }: MysqlStatus['follow'] = {}): string {
   if (comparison?.state === 'Accepted') return findingsIn(comparison);
   if (comparison?.state !== 'Skipped') return '';

@@ -1,6 +1,8 @@
+/** Checks the readiness of a pod. */
+
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 
-/** Ready, and not being deleted. */
+/** True if the pod is Ready and is not being deleted. */
 export const isReady = ({ metadata, status }: Pod): boolean =>
   !metadata?.deletionTimestamp &&
   (status?.conditions ?? []).some(({ type, status }) => type === 'Ready' && status === 'True');

@@ -1,4 +1,7 @@
-/** The annotations by which a user consents to a loss. Each value holds once; a suffix such as `@2` makes a new one. */
+/**
+ * The annotations by which a user consents to a possible loss of data. Each value takes effect only once. To
+ * repeat a request, the user adds a suffix such as `@2`.
+ */
 import { hash } from 'node:crypto';
 import type { Mysql, MysqlStatus } from './mysql.ts';
 import { ANNOTATION } from './names.ts';
@@ -21,21 +24,26 @@ export const requestId = (key: string, value: string): string =>
 
 const withoutSuffix = (value: string): string => value.replace(/@\d+\s*$/, '');
 
-/** What the status says of the annotation's present value. */
+/** Returns the entry of status.requests for the annotation's current value, if there is one. */
 export function recordedRequest({ metadata, status }: Mysql, key: string): RequestRecord | undefined {
   const value = metadata.annotations?.[key];
   if (value === undefined) return undefined;
   return status?.requests?.present.find(({ id }) => id === requestId(key, value));
 }
 
-/** What the annotation asks for, unless the status says that it no longer holds. */
+/**
+ * Returns the annotation's value without its `@N` suffix. Returns undefined if the annotation is absent, or
+ * if the status marks the request as done or ignored.
+ */
 export function requested(mysql: Mysql, key: RequestKey): string | undefined {
   const value = mysql.metadata.annotations?.[key];
   const state = recordedRequest(mysql, key)?.state ?? 'Open';
   return value !== undefined && state === 'Open' ? withoutSuffix(value) : undefined;
 }
 
-/** A value that asks for the same again. */
+/**
+ * Returns the annotation value with the first unused `@N` suffix, with which the user can repeat a request.
+ */
 export function unusedValue(key: string, value: string, used: readonly string[] = []): string {
   for (let number = 2; ; number += 1) {
     const next = `${withoutSuffix(value)}@${number}`;

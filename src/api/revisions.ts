@@ -1,26 +1,41 @@
 /**
- * Which pods are as their owner wants them? Those of the newest revision of the StatefulSet, and those of earlier ones that differ from it only in
- * what another version of the operator writes, or in spec.config. Such revisions stand in a note on the StatefulSet. No database is restarted for them: each pod gets
- * the new template when it restarts anyway.
+ * Determines which StatefulSet revisions count as up to date: the newest one, and earlier ones that differ
+ * from it only because of an operator upgrade or in spec.config. An annotation on the StatefulSet records
+ * these equivalent revisions. Their pods are not restarted, and get the new template whenever they next
+ * restart.
  */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Live } from './live.ts';
 import { ANNOTATION } from './names.ts';
 
 export interface RevisionNote {
-  /** A digest of the template that the operator wrote. */
+  /** A digest of the pod template that the operator wrote. */
   readonly template: string;
-  /** A digest of all in the spec that the template depends on. */
+  /** A digest of all spec fields that affect the pod template. */
   readonly asked: string;
-  /** The same without spec.config. Earlier operators did not write it. */
+  /**
+   * A digest of the spec fields that affect the pod template, except spec.config.
+   *
+   * Legacy (data of 78f6dde): Revision records of that release lack `askedButConfig`, so the field is
+   * optional.
+   */
   readonly askedButConfig?: string;
-  /** When somebody typed `kubectl rollout restart`, as it stood on the template. */
+  /**
+   * The template's `restartedAt` annotation, which `kubectl rollout restart` sets, at the time of this
+   * record.
+   */
   readonly restartedAt: string;
-  /** Earlier revisions whose pods are as asked. */
+  /** The earlier revisions that are equivalent to the newest one, so that their pods need no restart. */
   readonly alike: readonly string[];
 }
 
-/** Undefined when there is none, as from an operator that wrote none yet, or when somebody has spoilt it. */
+/**
+ * Returns the StatefulSet's record of equivalent revisions, or undefined if the annotation is missing or
+ * malformed.
+ *
+ * Legacy (data of 256a944): StatefulSets of that release have no revision record, so its absence is not an
+ * error.
+ */
 export function noteOn({ metadata }: Live<StatefulSet>): RevisionNote | undefined {
   try {
     const note: RevisionNote = JSON.parse(metadata.annotations?.[ANNOTATION.revisions] ?? '');
@@ -33,11 +48,17 @@ export function noteOn({ metadata }: Live<StatefulSet>): RevisionNote | undefine
 export const restartedAt = ({ spec }: Live<StatefulSet>): string =>
   spec?.template.metadata?.annotations?.['kubectl.kubernetes.io/restartedAt'] ?? '';
 
-/** That of the template as it is now; undefined while the controller has not looked at it. */
+/**
+ * Returns the revision of the current pod template, or undefined until the StatefulSet controller has
+ * observed it.
+ */
 export const newestRevision = ({ metadata, status }: Live<StatefulSet>): string | undefined =>
   status?.observedGeneration === metadata.generation ? status?.updateRevision : undefined;
 
-/** The revisions whose pods are as asked; undefined while nobody knows. */
+/**
+ * Returns the revisions whose pods need no restart, or undefined until the StatefulSet controller has
+ * observed the current template.
+ */
 export function revisionsAsAsked(set: Live<StatefulSet>): readonly string[] | undefined {
   const newest = newestRevision(set);
   const note = noteOn(set);

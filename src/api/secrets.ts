@@ -8,13 +8,19 @@ export const SECRET_KEY = {
   root: 'root-password',
   groupName: 'group-name',
 } as const;
-/** In a member's mount alone: root-password of spec.credentialsSecret, which wins over the generated one. */
+/**
+ * The file name under which a member mounts `root-password` from spec.credentialsSecret. That password takes
+ * precedence over the generated one.
+ */
 export const USER_ROOT_KEY = 'user-root-password';
-/** Only once spec.metrics has been set. */
+/** The Secret key of the exporter's password. It is added when spec.metrics is first set. */
 export const METRICS_KEY = 'metrics-password';
-/** Only once spec.pooler has been set. The pooler's own account has it. */
+/** The Secret key of the password of the pooler's own account. It is added when spec.pooler is first set. */
 export const POOLER_KEY = 'pooler-password';
-/** Only once there has been a MysqlDatabase. The passwords of its users are derived from it. */
+/**
+ * The Secret key of the value from which tenants' passwords are derived. It is added with the first
+ * MysqlDatabase.
+ */
 export const SHARING_KEY = 'sharing-key';
 export type SecretKey =
   | (typeof SECRET_KEY)[keyof typeof SECRET_KEY]
@@ -23,10 +29,13 @@ export type SecretKey =
   | typeof SHARING_KEY
   | `password.${string}`;
 
-/** Where the password of a user in spec.users stands. */
+/** Returns the Secret key that holds the password of a user in spec.users. */
 export const passwordKey = (user: string): SecretKey => `password.${user}`;
 
-/** kubectl keeps the line break at the end of a file; the pod's scripts drop it too. */
+/**
+ * Removes trailing newlines, which kubectl keeps when it creates a Secret from a file. The pod's scripts
+ * remove them too.
+ */
 export const withoutFinalBreaks = (value: string): string => value.replace(/\n+$/, '');
 
 /** The decoded value of a key; undefined when it is absent or empty. */
@@ -40,15 +49,18 @@ export const PAIR_KEY = { certificate: 'tls.crt', key: 'tls.key', authority: 'ca
 export const textIn = (secret: Secret | undefined, key: string): string =>
   Buffer.from(secret?.data?.[key] ?? '', 'base64').toString('utf8');
 
-/** A reconcile reads the same few certificates several times, and OpenSSL is slow to parse them. */
+/**
+ * A cache of parsed certificates. A reconcile reads the same few several times, and OpenSSL parses them
+ * slowly.
+ */
 const parsed = new Map<string, X509Certificate | undefined>();
 const MOST_PARSED = 32;
 const MOST_CACHED_PEM_CHARACTERS = 8_192;
 
-/** The first certificate of a PEM; undefined when there is none that can be read. */
+/** Returns the first certificate in a PEM text, or undefined if it cannot be parsed. */
 export function certificateIn(pem: string): X509Certificate | undefined {
   if (pem.length > MOST_CACHED_PEM_CHARACTERS) return parse(pem);
-  // a substring as the key would keep the whole text of its Secret in memory
+  // The cache key is a hash, because a substring would keep the whole text of its Secret in memory.
   const key = hash('sha256', pem);
   if (!parsed.has(key)) {
     if (parsed.size >= MOST_PARSED) parsed.clear();
@@ -65,14 +77,23 @@ function parse(pem: string): X509Certificate | undefined {
   }
 }
 
-/** Digests of the certificates before this one, newest first: a member shows the last one that it could load. */
+/**
+ * The Secret key that lists the fingerprints of previous certificates, newest first. They stay trusted
+ * because a member presents the last certificate that it could load.
+ */
 export const EARLIER = 'earlier';
 
-/** SHA-256 of the certificates that a member may show, as X509Certificate gives it. */
+/**
+ * Returns the SHA-256 fingerprints of the certificates that a member may present, in the format of
+ * X509Certificate.
+ */
 export const knownCertificates = (live: Secret | undefined): readonly string[] =>
   pinnedIn((key) => textIn(live, key));
 
-/** The same, wherever the keys of the Secret are read from. */
+/**
+ * Returns the SHA-256 fingerprints of the current and previous certificates. `textOf` reads one key of the
+ * certificate Secret.
+ */
 export function pinnedIn(textOf: (key: string) => string): readonly string[] {
   const newest = certificateIn(textOf(PAIR_KEY.certificate));
   const earlier = textOf(EARLIER).split('\n').filter(Boolean);

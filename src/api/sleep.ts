@@ -1,4 +1,7 @@
-/** The record of a Mysql's sleep: an annotation on its StatefulSet, so that one write changes it together with the replicas (docs/adr/0032). */
+/**
+ * The sleep record, which tracks a Mysql that is falling asleep, asleep or waking. It is an annotation on the
+ * StatefulSet, so that one write changes both the record and the replicas (docs/adr/0032).
+ */
 import type { KubernetesObject } from './live.ts';
 import { conditionOf, type Mysql } from './mysql.ts';
 import { ANNOTATION } from './names.ts';
@@ -9,17 +12,22 @@ export interface SleepNote {
   readonly phase: (typeof PHASES)[number];
   /** When the phase began. */
   readonly since: string;
-  /** Of the Mysql when it began to fall asleep. */
+  /** The generation of the Mysql when it began to fall asleep. */
   readonly generation: number;
-  /** The replicas to wake. */
+  /** The number of replicas to start when the Mysql wakes. */
   readonly members: number;
-  /** FallingAsleep: since when the Services lead to the doorbell. */
+  /** When the Services were first seen to route to the doorbell. Set in the phase FallingAsleep. */
   readonly routedAt?: string;
-  /** It was woken for its MysqlDatabases, and no client has come since. */
+  /**
+   * True if the Mysql was woken only to apply changes of MysqlDatabases, and no client has connected since.
+   */
   readonly forTenants?: true;
 }
 
-/** Undefined also when somebody has spoilt the annotation: then the members start. */
+/**
+ * Returns the StatefulSet's sleep record, or undefined if it has none. A malformed annotation counts as none,
+ * so the members start.
+ */
 export function sleepNoteOn(set: KubernetesObject | undefined): SleepNote | undefined {
   const text = set?.metadata?.annotations?.[ANNOTATION.sleep];
   try {
@@ -32,16 +40,18 @@ export function sleepNoteOn(set: KubernetesObject | undefined): SleepNote | unde
   }
 }
 
-/** The members are stopped, or not all back yet. */
+/** True if the Mysql is asleep or waking, so that its members are stopped or not all running yet. */
 export const isStopped = (note: SleepNote | undefined): boolean =>
   note !== undefined && note.phase !== 'FallingAsleep';
 
-/** As the status tells it. */
+/** True if the Ready condition reports the state Asleep. */
 export const isAsleep = ({ status }: Mysql): boolean => conditionOf(status, 'Ready')?.reason === 'Asleep';
 
-/** What a doorbell tells the function. The last two are only in the answer to `/check`. */
+/**
+ * The doorbell's response to a status request of the reconciler. Only `/check` returns the `reaches…` fields.
+ */
 export interface DoorbellAnswer {
-  /** A client waits, or has given up before the primary came. */
+  /** True if a client is waiting for the Mysql to wake, or disconnected before a primary was available. */
   readonly ringing: boolean;
   readonly reachesPrimary?: boolean;
   readonly reachesFunction?: boolean;

@@ -1,26 +1,49 @@
-/** What follows from each state for the conditions, the Events, the requeue and the plugin. A state without a row does not compile. */
+/**
+ * The properties of each state that the conditions, Events, requeue logic and plugin depend on. The compiler
+ * requires a row for every state.
+ */
 import type { State } from './reasons.ts';
 
 export interface Traits {
-  /** `ready`: Ready is True. `degraded`: Degraded is True. `pending`: Ready is False, and Degraded depends on the members. */
+  /**
+   * How the state sets the conditions. With `ready`, Ready is True. With `degraded`, Degraded is True. With
+   * `pending`, Ready is False and Degraded depends on the members.
+   */
   readonly health: 'ready' | 'pending' | 'degraded';
-  /** All members serve as the spec asks. The message has room for warnings about the configuration. */
+  /**
+   * True if all members serve as the spec requires. Warnings about the configuration are appended to the
+   * message of such a state.
+   */
   readonly isSteady?: true;
-  /** A cluster may stay in it. In any other state that does not change by itself, a person must act. */
+  /**
+   * True if a Mysql may remain in this state indefinitely. Any other state that does not end by itself needs
+   * intervention.
+   */
   readonly mayLast?: true;
-  /** The user has asked for it, so it is no trouble even when Ready is False. */
+  /**
+   * True if the user has paused or hibernated the Mysql, so the state is no problem even when Ready is False.
+   */
   readonly isSuspended?: true;
-  /** A cluster that took writes, or whose start has failed, gets a warning although this may pass by itself. */
+  /**
+   * True if the state is an outage. It causes a warning, even though it may end by itself, if the Mysql
+   * accepted writes before or failed to start.
+   */
   readonly isOutage?: true;
-  /** A phase of `spec.sleep`, in which members are missing on purpose. */
+  /** True if the state is a phase of `spec.sleep`, in which members are stopped on purpose. */
   readonly isOfSleep?: true;
-  /** From here, a cluster without clients falls asleep. */
+  /** True if an idle Mysql may fall asleep from this state. */
   readonly maySleep?: true;
-  /** The members are about to stop, and wait for the archive until a timeout. */
+  /**
+   * True if the members are about to stop. The stop first waits, up to a timeout, for the binary log to be
+   * archived.
+   */
   readonly stopsMembers?: true;
-  /** The message names unsafe settings too: one may be the cause, or the state can last and would hide it. */
+  /**
+   * True if the status message also lists unsafe settings, because one of them may have caused the state, or
+   * because the state can persist and would hide them.
+   */
   readonly namesUnsafe?: true;
-  /** The spec is not applied, although `observedGeneration` follows it. */
+  /** True if the spec is not applied in this state, although `observedGeneration` is still updated. */
   readonly holdsSpec?: true;
 }
 
@@ -67,6 +90,9 @@ export const TRAITS: Readonly<Record<State, Traits>> = {
 
 const isState = (reason: string): reason is State => Object.hasOwn(TRAITS, reason);
 
-/** For a reason that was read from a status. Undefined for the state of a later release. */
+/**
+ * Returns the traits of a Ready reason read from a status, or undefined for an unknown state, such as one of
+ * a later release.
+ */
 export const traitsOf = (reason: string): Traits | undefined =>
   isState(reason) ? TRAITS[reason] : undefined;

@@ -1,4 +1,7 @@
-/** The store of a Mysql as environment variables: src/backup/store/from-env.ts reads them. */
+/**
+ * Converts the object store settings of a Mysql into the environment variables that
+ * src/backup/store/from-env.ts reads.
+ */
 import type { MysqlSpec } from './mysql.ts';
 
 type Store = NonNullable<MysqlSpec['backup']>['store'];
@@ -8,10 +11,12 @@ const CREDENTIALS = {
   azure: ['AZURE_STORAGE_ACCOUNT', 'AZURE_STORAGE_KEY', 'AZURE_STORAGE_SAS_TOKEN'],
 } as const;
 
-/** The keys of a Secret with credentials, and the variables that they become. */
+/**
+ * Returns the keys of the store's credentials Secret. Each becomes an environment variable of the same name.
+ */
 export const credentialKeys = ({ provider = 's3' }: Store): readonly string[] => CREDENTIALS[provider];
 
-/** Without the credentials themselves. */
+/** Returns the environment variables that describe the object store, excluding its credentials. */
 export const storeEnv = ({
   provider,
   bucket,

@@ -1,4 +1,4 @@
-/** What spec.users and spec.databases say, in the words that several rooms need. */
+/** Shared types and accessors for spec.users and spec.databases. */
 import type { Mysql, MysqlSpec } from './mysql.ts';
 
 export type User = NonNullable<MysqlSpec['users']>[number];
@@ -6,27 +6,30 @@ export type User = NonNullable<MysqlSpec['users']>[number];
 export const presentUsers = ({ spec: { users = [] } }: Pick<Mysql, 'spec'>): readonly User[] =>
   users.filter(({ ensure }) => ensure !== 'absent');
 
-/** All that a user names, beginning with the one that its Secret names. */
+/**
+ * Returns the databases in a user's `owner`, `readWrite` and `readOnly` lists. The first one goes into the
+ * user's connection Secret.
+ */
 export const databasesOf = ({ owner = [], readWrite = [], readOnly = [] }: User): readonly string[] => [
   ...owner,
   ...readWrite,
   ...readOnly,
 ];
 
-/** The databases on which a user gets privileges, by its lists or by its grants. */
+/** Returns the databases on which a user has privileges, including those named in `grants`. */
 export const grantedDatabasesOf = (user: User): readonly string[] => [
   ...databasesOf(user),
   ...(user.grants ?? []).flatMap(({ level }) => (level === '*.*' ? [] : level.replace(/\..*/, ''))),
 ];
 
-/** `spec.users[app]`: where a person finds it. */
+/** Returns the field path of an entry as messages show it, such as `spec.users[app]`. */
 export const fieldOf = (list: 'databases' | 'users', { name }: { readonly name: string }): string =>
   `spec.${list}[${name}]`;
 
-/** What a passwordSecret holds, or why it is of no use. */
+/** The result of reading a user's passwordSecret: the password, or the reason why it is unusable. */
 export interface GivenPassword {
   readonly password?: string;
   readonly fault?: string;
-  /** Its Secret, for status.observedVersions. */
+  /** The version of the Secret that was read, for status.observedVersions. */
   readonly versions?: Readonly<Record<string, string>>;
 }

@@ -1,10 +1,13 @@
-/** The labels by which Velero and the operator tell each other about an object (docs/user/velero.md). */
+/** The Velero labels that the operator reads or sets (docs/user/velero.md). */
 import type { KubernetesObject } from './live.ts';
 
-/** Velero puts it on every object that it creates, and it stays. */
+/** The label that Velero puts on every object that it restores, and never removes. */
 export const RESTORE_LABEL = 'velero.io/restore-name';
 
-/** For what the operator makes again, and what would act by itself in the middle of a restore. */
+/**
+ * The label that excludes an object from Velero backups. It marks objects that the operator recreates, and
+ * objects such as Jobs that would start running in the middle of a restore.
+ */
 export const NOT_BACKED_UP = { 'velero.io/exclude-from-backup': 'true' } as const;
 
 export const isFromVelero = ({ metadata }: KubernetesObject): boolean =>
