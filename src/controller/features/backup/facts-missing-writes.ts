@@ -58,7 +58,7 @@ export function shortfallOf(
       holds: undefined,
       reason: 'NotCompared',
       message:
-        'The agent of the primary fails, so new writes reach the bucket late, and nobody reports them. Repair the agent.',
+        'The agent of the primary fails, so new writes reach the bucket late, and the operator cannot track them. Repair the agent.',
     };
   if (written.isComplete) return undefined;
   if (written.isStopped) return unknown('the members stopped without a record of their last transaction');

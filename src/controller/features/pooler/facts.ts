@@ -83,7 +83,7 @@ const NO_ANSWER: Verdict = {
 const NOT_CHECKED: Verdict = {
   holds: undefined,
   reason: 'NotChecked',
-  message: 'A login is tried once the members are at rest.',
+  message: 'A login is tried once no change of the members is in progress.',
 };
 
 function verdictOf(observed: Observed, server: MysqlStatus['pooler'], hasPrimary: boolean): Verdict {

@@ -57,5 +57,5 @@ export function seriesAfter(before: UnloggedStatus, hasNewSign: boolean, at: Dat
  * deferred.
  */
 export const deferralInWords = (until: string): string =>
-  'Such signs keep coming, and MySQL does not tell whether sql_log_bin was set to 0 or to 1. ' +
-  `Stop the client that sets it, or have it write ON. If no further sign comes, they count as ended at ${until}.`;
+  'Indicators of unlogged writes keep coming, and MySQL does not show whether sql_log_bin was set to 0 or to 1. ' +
+  `Stop the client that sets it, or have it write ON. If there is no further indicator, the writes count as ended at ${until}.`;
