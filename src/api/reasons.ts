@@ -106,7 +106,8 @@ export const CONDITIONS = {
       BackupFailed: 'the last backup failed for another reason',
       ArchiveFailed: 'the binary log cannot be archived',
       ArchiveLate: 'writes have been waiting for the archive for minutes',
-      WritesMissing: 'the bucket lacks writes, and neither a scheduled backup nor the archiver will upload them',
+      WritesMissing:
+        'the bucket lacks writes, and neither a scheduled backup nor the archiver will upload them',
       NotCompared:
         'with the status `Unknown`: the operator cannot determine whether the bucket has the last writes, or with `compareRows` whether a restore has the live rows',
       Gap: 'the binlog archive has a gap: point-in-time recovery beyond it needs the next backup',
@@ -187,7 +188,8 @@ export const DATABASE_REASONS = {
   QuotaExceeded: 'the namespace has reached a limit of `spec.sharing.perNamespace`',
   PasswordMissing: 'a `passwordSecret` has no usable password. An existing account stays as it is',
   SecretFailed: 'a connection Secret cannot be written',
-  Refused: 'MySQL rejects a statement or the login, or a change of a user would break objects that have the user as definer',
+  Refused:
+    'MySQL rejects a statement or the login, or a change of a user would break objects that have the user as definer',
   DefinerMissing:
     'a trigger, view, routine or event has a definer that does not exist, or lacks the privileges',
   Pending: 'a statement is blocked, for example by a lock, and will be retried',

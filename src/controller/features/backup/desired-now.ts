@@ -81,7 +81,7 @@ export function isPremature(due: DueBackup | undefined, now: Date): boolean {
 /**
  * True if a backup or verification used the store and encryption Secret that spec.backup names now.
  *
- * Legacy (data of 256a944): Backup results of that release do not record their store, so they count as
+ * Legacy (data of 6465217): Backup results of that commit do not record their store, so they count as
  * results for the current one.
  */
 export const isOfThisPlace = ({ spec }: Mysql, done: { readonly place?: string } | undefined): boolean =>

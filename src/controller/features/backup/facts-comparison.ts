@@ -89,7 +89,9 @@ export function notComparedIn(
   { notCompared, lastCompared }: BackupStatus,
 ): string | undefined {
   if (!notCompared) return undefined;
-  const last = lastCompared ? `They were last equal at ${lastCompared.time}.` : 'No comparison has succeeded yet.';
+  const last = lastCompared
+    ? `They were last equal at ${lastCompared.time}.`
+    : 'No comparison has succeeded yet.';
   const cronJob = verifyName(metadata.name);
   return (
     `The last verification did not compare the restored rows with the live ones: ${sentence(notCompared.message)} ${last} ` +
