@@ -1,4 +1,7 @@
-/** What keeps a member from committing writes, and the way out. The sentences hold no figures: each change of the status wakes the function. */
+/**
+ * Determines what keeps a member from committing writes (its blocker), and describes the remedy. The messages
+ * contain no changing figures, because every status change triggers another reconcile.
+ */
 
 import { conditionOf } from '../../api/mysql.ts';
 import { millisOf } from '../../api/timestamp.ts';
@@ -9,7 +12,7 @@ import { readValue } from '../../mysql/protocol/values.ts';
 import type { MemberAgent } from '../features/agent/facts.ts';
 import type { Observed } from '../observe/observed.ts';
 
-/** Each follows the member's name. */
+/** The description and remedy of each blocker. In a message, the text follows the member's name. */
 export const BLOCKED: Readonly<Record<Blocker, string>> = {
   DiskFull: 'has a full volume: raise spec.storage.size, and it resumes about a minute after there is room',
   DiskError: 'cannot write to its volume, which fails, hangs or is read-only: check the storage and the node',
@@ -30,17 +33,23 @@ export function blockedText(blocker: Blocker, report: MemberReport | undefined):
 export const isReadOnlyPrimary = (answer: MemberAnswer | undefined): boolean =>
   answer?.state === 'ONLINE' && answer.role === 'PRIMARY' && answer.superReadOnly;
 
-/** A new primary stays read-only until it has applied what the old one committed. */
+/**
+ * True if the member is a read-only primary with received transactions left to apply. A new primary stays
+ * read-only until it has applied everything that the old one committed.
+ */
 export const isCatchingUp = (answer: MemberAnswer | undefined): boolean =>
   answer !== undefined &&
   isReadOnlyPrimary(answer) &&
   !contains(parseGtidSet(answer.executed), parseGtidSet(answer.received));
 
-/** The commits under way on a follower's primary, or behind a fence that is going up, look like a backlog too. */
+/**
+ * True if a newly elected primary is applying its backlog. Unlike `isCatchingUp`, this excludes a follower's
+ * primary and a primary that is being fenced, whose commits in progress also look like a backlog.
+ */
 export const isTakingOver = (answer: MemberAnswer | undefined): boolean =>
   isCatchingUp(answer) && !answer?.becomingReadOnly && (!answer?.fenced || answer.electing === true);
 
-/** Milliseconds after the start of a group in which a read-only primary proves nothing. */
+/** How long after a group becomes available a read-only primary is not yet taken for a fault. */
 const JUST_STARTED = 30_000;
 
 export function blockerOf(
@@ -51,20 +60,26 @@ export function blockerOf(
   const available = status?.primary === report.name ? conditionOf(status, 'Available') : undefined;
   const before = parseBlocker(available?.reason);
   if (!report.answered) {
-    // Silence is no all-clear. And clients that wait for a disk soon use up the connections
+    // A member that does not respond keeps its last known blocker. A disk fault also takes precedence over
+    // TooManyConnections, because clients that wait for a disk soon use up the connections.
     return report.crowded && !isOfDisk(before) ? 'TooManyConnections' : before;
   }
   const published = readValue(report.agent, 'blocker');
-  // one check by SQL misses most faults of a volume, so the last finding stays until the agent is back or fails
+  // While the agent is temporarily away, keep the last blocker until the agent returns or fails. The
+  // reconciler's own single SQL check misses most volume faults.
   const kept = agent?.isAway && !agent.failure ? before : undefined;
   const blocker = published === 'none' ? undefined : (published ?? report.blocker ?? kept);
   if (report.role !== 'PRIMARY') return isOfDisk(blocker) ? blocker : undefined;
   if (blocker !== 'PrimaryReadOnly') return blocker;
-  // the agent of an earlier release knows nothing of the fence
+  // A primary that is fenced or is applying its backlog is read-only on purpose.
+  //
+  // Legacy (pods of 3ff298e): Agents of that commit report a fenced primary as PrimaryReadOnly, so the
+  // reconciler ignores that blocker on a fenced member.
   if (report.fenced || isCatchingUp(report)) return undefined;
-  // the operator has done it (decide/shutdown.ts)
+  // During a planned shutdown, the operator itself has made the primary read-only (decide/shutdown.ts).
   if (status?.shutdown) return undefined;
-  // without an agent that has seen it last, it counts only on a primary that has been in office
+  // A primary is briefly read-only after its election. Unless the agent or the last status confirms a
+  // blocker, report PrimaryReadOnly only for a primary that has been available for a while.
   const hasServed =
     available?.status === 'True' && at.getTime() - millisOf(available.lastTransitionTime) > JUST_STARTED;
   return published || before || hasServed ? blocker : undefined;

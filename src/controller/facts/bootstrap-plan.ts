@@ -1,4 +1,7 @@
-/** With what data a group would begin, and which member would start it. Asked only while there is no group. */
+/**
+ * Works out which member would bootstrap a new group, and whether any data would be lost. The plan is made
+ * only while there is no group.
+ */
 
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { contains, type GtidSet, union } from '../../mysql/gtid.ts';
@@ -10,13 +13,16 @@ import { isStuckApplying } from './refusals.ts';
 export interface BootstrapPlan {
   /** The members whose transactions must not be lost. */
   readonly counted: readonly MemberView[];
-  /** All transactions that they hold together. */
+  /** The union of the transactions of the counted members. */
   readonly everything: GtidSet;
-  /** A member that has everything and is to start the group; undefined when no member has. */
+  /** The member that is to bootstrap the group. Undefined if no single member has all the transactions. */
   readonly starter: Answering | undefined;
-  /** Members of the last group whose data is gone, and perhaps an acknowledged write with it. */
+  /**
+   * The members of the last group whose data is gone, if they are so many that an acknowledged write may be
+   * lost. Members whose loss the user has accepted are left out.
+   */
   readonly lost: readonly { readonly name: string }[];
-  /** No member holds data, and there is no other volume that could hold any. */
+  /** True if no member holds data, and no other volume could hold any. */
   readonly isEmpty: boolean;
 }
 
@@ -25,7 +31,7 @@ interface Known {
   readonly claims: readonly Claim[];
   readonly acceptedLosses: ReadonlySet<string>;
   readonly status: MysqlStatus | undefined;
-  /** spec.primary. */
+  /** The ordinal of the preferred primary, from `spec.primary`. */
   readonly primary: number | undefined;
 }
 
@@ -42,14 +48,19 @@ export function bootstrapPlanOf(known: Known): BootstrapPlan {
   };
 }
 
-/** A volume whose member cannot be asked may hold everything, also when the user gave it up or scaled it away. */
+/**
+ * True if every volume is known to be empty. A volume whose member cannot be queried may hold all the data,
+ * even if the user has declared it lost or scaled its member away.
+ */
 const nothingIsLeft = ({ members, claims }: Known): boolean =>
   !members.some(holdsData) &&
   claims.every(({ name }) => members.some((one) => one.name === name && one.answer));
 
 /**
- * Members that answer and are not declared lost. When there are none, the members that hold data count, unless their volumes are marked as declared lost.
- * When there are none of these either, every member that answers counts: its data may be all that is left.
+ * Returns the members whose transactions a bootstrap must preserve. Normally these are the responding members
+ * whose loss the user has not accepted. If there are none, the members that hold data count, unless their
+ * volumes are marked as declared lost. Failing that, every responding member counts, since its data may be
+ * all that is left.
  */
 function countedMembers({ members, acceptedLosses }: Known): readonly MemberView[] {
   const answering = members.filter((view) => view.answer && !view.halfCloned);
@@ -59,8 +70,9 @@ function countedMembers({ members, acceptedLosses }: Known): readonly MemberView
 }
 
 /**
- * The recorded member stays the starter, also after a refusal: its bootstrap may still be running unseen, and another member would start a
- * second group. Only once it is over may the preferred primary take its place.
+ * Chooses the bootstrap member among those that have all transactions. The member that the status records
+ * stays chosen, even after a refused attempt: its bootstrap may still be running unseen, and another member
+ * would start a second group. The preferred primary can replace it only once that bootstrap is over.
  */
 function starterOf(
   counted: readonly MemberView[],
@@ -68,7 +80,7 @@ function starterOf(
   { members, primary, status }: Known,
 ): Answering | undefined {
   const complete = counted.filter(isAnswering).filter((view) => contains(view.transactions, everything));
-  // a member that has failed twice at one transaction starts no group, recorded or not
+  // Avoid a member whose applier has failed twice at the same transaction, even if it is the recorded one.
   const able = complete.filter(({ answer }) => answer.starting || !isStuckApplying(answer));
   const candidates = able.length > 0 ? able : complete;
   const recorded = candidates.find((view) => view.name === status?.bootstrap?.member);
@@ -76,8 +88,9 @@ function starterOf(
 }
 
 /**
- * Members of the last group whose volumes are gone, or were emptied for a clone that did not end. More than half of a group holds a write
- * before it is acknowledged, so any half of the volumes has all acknowledged writes: only the loss of more than half may lose one.
+ * Returns the members of the last group whose volumes are gone or were emptied by an unfinished clone, but
+ * only if they are a majority. A majority holds each write before it is acknowledged, so any half of the
+ * volumes still has all acknowledged writes.
  */
 function lostMembers({ members, claims, acceptedLosses, status }: Known): BootstrapPlan['lost'] {
   const last = Object.entries(status?.volumes ?? {});

@@ -1,4 +1,4 @@
-/** The certificate of the members, as the status tells of it. */
+/** Derives `status.tls`: the expiry of the members' certificate, and warnings about it. */
 
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { certificateName } from '../../api/names.ts';
@@ -7,10 +7,16 @@ import { timestamp } from '../../api/timestamp.ts';
 import { pairIn } from '../desired/pair.ts';
 import type { Observed } from '../observe/observed.ts';
 
-/** Milliseconds. The operator renews its own certificate long before, and so does cert-manager. */
+/**
+ * How long before the certificate expires the status warns. The operator and cert-manager both renew their
+ * certificates much earlier.
+ */
 const SOON = 7 * 86_400_000;
 
-/** Undefined while there is none. The warning changes only with what is wrong, so that each one is announced once. */
+/**
+ * Returns `status.tls`, or undefined if there is neither a certificate nor a warning. The warning's text
+ * changes only when the problem does, so that each problem causes one Event.
+ */
 export function certificateOf({ mysql, children, givenTls, at }: Observed): MysqlStatus['tls'] {
   const { name } = mysql.metadata;
   const { tlsSecret } = mysql.spec;

@@ -1,4 +1,7 @@
-/** The volumes that a cluster's data is on. A member on another volume is another member under the same name. */
+/**
+ * Interprets the members' volume claims, and finds the members whose data the user has declared lost. A
+ * member with a new volume counts as a different member, although its name is the same.
+ */
 import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION, parsePodName, podName } from '../../api/names.ts';
@@ -7,18 +10,21 @@ import { type Identity, identityOf, type Live } from '../../kubernetes/cluster.t
 import { inSomeGroup, newestTimeline } from '../../mysql/group/group.ts';
 import type { MemberAnswer, MemberReport } from '../../mysql/members.ts';
 
-/** The volume claim of a member, which may stay when the member goes. */
+/** A member's PersistentVolumeClaim, which can outlive the member. */
 export interface Claim {
   readonly ordinal: number;
-  /** Name of its member. */
+  /** The name of the claim's member. */
   readonly name: string;
-  /** Uid of the claim: a claim that was made anew is another volume. */
+  /** The claim's UID. It identifies the volume, since a re-created claim has the same name. */
   readonly volume: string;
-  /** In milliseconds since 1970. */
+  /** When the claim was created, in milliseconds since 1970. */
   readonly createdAt: number;
-  /** Restored, or older than this Mysql: it may hold transactions of an earlier one of the same name. */
+  /**
+   * True if Velero restored the claim or it is older than this Mysql. It may then hold transactions of an
+   * earlier Mysql with the same name.
+   */
   readonly hasHistory: boolean;
-  /** When the user gave up the data on it, in milliseconds since 1970. */
+  /** When the user declared the volume's data lost, in milliseconds since 1970. */
   readonly declaredLostAt: number | undefined;
   readonly identity: Identity;
 }
@@ -33,7 +39,7 @@ export function claimFrom(mysql: Mysql, live: Live<PersistentVolumeClaim>): Clai
     name: podName(mysql.metadata.name, ordinal),
     volume: uid,
     createdAt: createdAt(live),
-    // also when a time cannot be read
+    // The comparison is negated so that an unreadable timestamp (NaN) also gives true.
     hasHistory: !(createdAt(live) >= createdAt(mysql)) || isFromVelero(live),
     declaredLostAt: declaredLost === undefined ? undefined : Date.parse(declaredLost),
     identity: identityOf('PersistentVolumeClaim', live),
@@ -42,14 +48,17 @@ export function claimFrom(mysql: Mysql, live: Live<PersistentVolumeClaim>): Clai
 
 const createdAt = ({ metadata }: Live): number => Date.parse(metadata.creationTimestamp ?? '');
 
-/** The members whose volumes are marked as declared lost. */
+/** Returns the names of the members whose volumes are marked as declared lost. */
 export const markedNames = (claims: readonly Claim[]): readonly string[] =>
   claims.filter(({ declaredLostAt }) => declaredLostAt !== undefined).map(({ name }) => name);
 
 /**
- * The members that still hold data that the user gave up, in whatever group they are. The group was started without this data, and has used the
- * GTIDs of its last transactions for other transactions since. So their GTIDs prove nothing (docs/adr/0012). An empty member is on a new volume,
- * and a clone since then has replaced all data, unless it came from an earlier timeline.
+ * Returns the members that still hold data which the user has declared lost, whichever group they are in. The
+ * group was bootstrapped without that data and has since reused its last GTIDs for other transactions, so
+ * comparing GTIDs proves nothing (docs/adr/0012).
+ *
+ * The data counts as replaced if the member is empty, which means a new volume, or if it has been cloned
+ * since, unless the clone came from an earlier timeline.
  */
 export function lostMembers(claims: readonly Claim[], reports: readonly MemberReport[]): ReadonlySet<string> {
   const marked = markedNames(claims);
@@ -68,7 +77,10 @@ export function lostMembers(claims: readonly Claim[], reports: readonly MemberRe
   );
 }
 
-/** Without the answers of groups that consist of members that were declared lost. */
+/**
+ * Returns the reports of the responding members, except for groups whose responding members have all been
+ * declared lost.
+ */
 export function withoutLostGroups(
   reports: readonly MemberReport[],
   declaredLost: ReadonlySet<string>,

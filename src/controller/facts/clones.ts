@@ -1,18 +1,24 @@
-/** A donor serves one clone at a time, and a joining member picks its donor by itself. So no clone begins while another one is under way. */
+/**
+ * Detects clones that are running or that a join would start. A donor serves one clone at a time and a
+ * joining member picks its own donor, so the operator starts no clone while another is running.
+ */
 
 import { canClone } from '../../mysql/dialect.ts';
 import { clonesToJoin } from '../../mysql/group/clone.ts';
 import type { Facts } from './facts.ts';
 import type { MemberView } from './member-view.ts';
 
-/** Whether Group Replication would clone it, rather than send it the binary logs. */
+/** True if Group Replication would recover the joining member by a clone instead of from the binary logs. */
 export function joinsByClone({ answer }: MemberView, { online, observed }: Facts): boolean {
   const donors = online.flatMap((view) => view.answer ?? []);
   if (!answer || !canClone(answer.version)) return false;
   return clonesToJoin(answer.executed, donors, observed.access?.groupName ?? '');
 }
 
-/** The server reports a clone only some seconds after the command to join. */
+/**
+ * True if any member is or may be cloning. A joining member that needs a clone counts too, because its server
+ * reports the clone only some seconds after the command to join.
+ */
 export const isCloneUnderWay = (facts: Facts): boolean =>
   facts.memberViews.some((view) => {
     const { answer, state } = view;

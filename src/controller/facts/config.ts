@@ -1,6 +1,7 @@
 /**
- * Whether a member has spec.config. Its agent sets dynamic variables and publishes the outcome (src/agent/tasks/config). For the times
- * when the agent cannot be heard, annotations on the pod keep what it has said.
+ * Determines whether a member runs with the current `spec.config`. The member's agent sets dynamic variables
+ * and publishes the outcome (src/agent/tasks/config). Annotations on the pod preserve that outcome for times
+ * when the agent's values cannot be read.
  */
 import type { Pod, PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
 import { ANNOTATION } from '../../api/names.ts';
@@ -9,11 +10,11 @@ import { readValue } from '../../mysql/protocol/values.ts';
 import { NO_CONFIG } from '../desired/config-digest.ts';
 
 export interface MemberConfig {
-  /** The digest on the StatefulSet. */
+  /** The digest of the wanted configuration, from the StatefulSet's pod template. */
   readonly wanted: string;
-  /** `restart`: only a new pod gets it. */
+  /** The state of the wanted configuration on this member. `restart` means that it needs a new pod. */
   readonly is: 'applied' | 'pending' | 'restart' | 'refused';
-  /** Why it is refused; or mysqld's warnings about one that is applied. */
+  /** Why the configuration was refused, or mysqld's warnings about an applied configuration. */
   readonly detail: string;
 }
 
@@ -29,7 +30,9 @@ export function memberConfig(
   const wanted = configOn(template);
   const said = readValue(answer?.agent, 'config');
   const that = (is: MemberConfig['is'], detail = ''): MemberConfig => ({ wanted, is, detail });
-  // a server is no judge of the variables of another version. The image alone does not tell: admission webhooks rewrite it
+  // Ignore a refusal if the pod is about to get another image, since a server cannot validate the variables
+  // of another version. The pod's revision must be outdated too, because admission webhooks rewrite image
+  // names.
   const getsImage = pod.spec?.containers[0]?.image !== template.spec?.containers[0]?.image;
   if (said?.digest === wanted)
     return said.outcome === 'refused' && getsImage && isReplaced
@@ -37,7 +40,11 @@ export function memberConfig(
       : that(said.outcome, said.detail);
   if (said) return that('pending');
   if (configOn(pod) === wanted) return that('applied');
-  // a server is not restarted for the lack of its agent, with a configuration that nobody has checked
+  // If the agent is only temporarily absent, wait for it instead of restarting the server with a
+  // configuration that has not been validated.
+  //
+  // Legacy (pods of 78f6dde): Agents of that release do not apply `spec.config`, so their pods are replaced
+  // when it changes.
   const hasAgent = awaitsAgent || pod.metadata?.annotations?.[ANNOTATION.configOffered] !== undefined;
   return that(hasAgent && !isStuck ? 'pending' : 'restart');
 }

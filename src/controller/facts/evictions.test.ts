@@ -11,7 +11,7 @@ import { runningPods, runOf } from './runs.ts';
 const observed = aCluster().observed();
 const wanted = restoreJob(observed.mysql, {}, 'operator:1');
 
-/** `deleted`: seconds since its grace period ended. */
+/** Returns an evicted backup pod. `deleted` is the number of seconds since its grace period ended. */
 function evicted(phase: string, deleted?: number): Live<Pod> {
   const pod = aRun({ job: 'backup', ended: 1, exitCode: 143, owner: 'job' });
   return {

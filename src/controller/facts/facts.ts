@@ -1,4 +1,7 @@
-/** What the observations mean, in the words that the rules ask for. Derived once in each reconcile. */
+/**
+ * The facts stage of a reconcile. It interprets the observed objects and member reports once, so that all
+ * rules work from the same conclusions.
+ */
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { BootstrapRecord, MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
@@ -44,91 +47,128 @@ import { writtenOf } from './written.ts';
 export interface Facts {
   /** The objects and reports that the facts were derived from. Rules read it for what no fact covers. */
   readonly observed: Observed;
-  /** When it was observed. */
+  /** The time of the observation. */
   readonly at: Date;
   readonly name: string;
   readonly spec: MysqlSpec;
-  /** spec.size. */
+  /** The wanted number of members, from `spec.size`. */
   readonly size: number;
-  /** Replicas of the live StatefulSet: the durable membership. 0 without one. */
+  /**
+   * The replica count of the live StatefulSet, or 0 without one. It is the durable record of how many members
+   * the cluster has.
+   */
   readonly replicas: number;
-  /** The number of members that a hibernated or sleeping cluster has; undefined while it has replicas. */
+  /**
+   * The number of members that a hibernated or sleeping cluster had before it stopped. Undefined while the
+   * cluster has replicas.
+   */
   readonly sizeBeforeStop: number | undefined;
-  /** What the StatefulSet gets, unless a rule changes it. */
+  /** The replica count and `sizeBeforeStop` to write to the StatefulSet, unless a rule changes them. */
   readonly membership: Membership;
-  /** By ordinal: the membership, and pods beyond it that are not gone yet. */
+  /** All members, plus scaled-down members whose pods still exist, sorted by ordinal. */
   readonly memberViews: readonly MemberView[];
-  /** The durable membership: ordinals below replicas. */
+  /** The current members, which are those with an ordinal below `replicas`. */
   readonly members: readonly MemberView[];
-  /** The members that are to stay: ordinals below both replicas and size. Nobody can join a standalone member. */
+  /**
+   * The members that no scale-down will remove: their ordinals are below both `replicas` and `size`. While a
+   * standalone member serves, only member 0 counts, because no other can join it.
+   */
   readonly staying: readonly MemberView[];
-  /** Image of the live StatefulSet; undefined without one. */
+  /** The MySQL image of the live StatefulSet, or undefined if there is no StatefulSet. */
   readonly image: string | undefined;
-  /** Memory limit of its members; undefined without one. */
+  /** The memory limit of the server container in the live StatefulSet, if it has one. */
   readonly memoryLimit: string | number | undefined;
-  /** The oldest of the members' servers, as they said last. While none answers, a wrong image would pass for a right one. */
+  /**
+   * The oldest MySQL version among the members. Each member's last known version counts, because otherwise an
+   * incompatible image would be accepted while no member responds.
+   */
   readonly oldestVersion: string | undefined;
   readonly group: Group | undefined;
-  /** The group is one member that serves without Group Replication. */
+  /** True if `group` is a single member that serves without Group Replication. */
   readonly standalone: boolean;
   readonly primary: MemberView | undefined;
-  /** Members that are ONLINE by the word of the group's majority, whether they answer us or not. */
+  /** The members that the group's majority sees as ONLINE, whether or not they respond to the operator. */
   readonly online: readonly MemberView[];
-  /** Members that say that they are in a group, whether the group has a majority or not. */
+  /** The members that report themselves as part of a group, whether or not that group has a majority. */
   readonly sayInGroup: readonly MemberView[];
-  /** Members that did not answer, and whose loss the user did not accept. */
+  /** The members that did not respond, except for those whose loss the user has accepted. */
   readonly silent: readonly MemberView[];
-  /** The member to clone others from: a secondary if there is one, as the primary has enough to do, unless it may lack rows. */
+  /**
+   * The member from which others are cloned. A secondary is preferred, to keep load off the primary, unless
+   * unlogged writes are suspected and secondaries may therefore lack rows.
+   */
   readonly donor: MemberView | undefined;
-  /** The member that spec.primary names, when it is to stay. */
+  /** The member that `spec.primary` names, unless a scale-down will remove it. */
   readonly preferredPrimary: MemberView | undefined;
-  /** While no group has a majority: what a new group would begin with. */
+  /**
+   * The member and data with which a new group would be bootstrapped. Undefined while a group has a majority.
+   */
   readonly bootstrapPlan: BootstrapPlan | undefined;
-  /** The member that was chosen last to start the group; undefined when there never was a group. Recorded before the group starts. */
+  /**
+   * The record of the member that was last chosen to bootstrap, which is written before the group starts.
+   * Undefined if there has never been a group.
+   */
   readonly bootstrapRecord: BootstrapRecord | undefined;
-  /** No member has accepted writes for so long that a start or a failover does not explain it. */
+  /** True if no member has accepted writes for longer than a start or a failover can explain. */
   readonly isLongOutage: boolean;
-  /** Volume claims by ordinal, also of members that are gone. */
+  /** The volume claims, sorted by ordinal, including those of removed members. */
   readonly claims: readonly Claim[];
   readonly foreign: readonly Foreign[];
-  /** Undefined: the binary log is not to be archived. */
+  /** The state of the binlog archive, or undefined if the binary log is not to be archived. */
   readonly archive: Archive | undefined;
   readonly protection: Protection;
-  /** What the status tells of the members' certificate. */
+  /** The new `status.tls`, which describes the members' certificate. */
   readonly certificate: MysqlStatus['tls'];
-  /** What the status tells of the volumes. */
+  /** The new `status.storage`, which describes the volumes' usage and expansion. */
   readonly storage: MysqlStatus['storage'];
   readonly agentRelease: AgentRelease;
   readonly tables: Tables;
   readonly unlogged: Unlogged;
-  /** Members that are known to have other tables or rows than the primary. */
+  /** The members whose tables or rows are known to differ from the primary's. */
   readonly differing: readonly MemberView[];
   readonly settings: SettingsFacts;
-  /** Undefined: no restore is asked for, or it is done. */
+  /** The state of the restore. Undefined if none is requested or it has completed. */
   readonly restore: Restore | undefined;
   readonly pendingJobs: readonly PendingJob[];
-  /** Undefined: the spec names no databases and users, or they are not known yet. */
+  /**
+   * The state of `spec.databases` and `spec.users`. Undefined if both are empty, or while a password is
+   * missing.
+   */
   readonly users: Users | undefined;
   readonly pooler: Pooler;
   readonly mayHavePolicies: boolean;
-  /** For the status. controller/sharing brings it up to date after the decision. */
+  /**
+   * The tenants' summary for the status. It starts as the old value, and controller/tenants updates it after
+   * the decision.
+   */
   readonly sharing: MysqlStatus['sharing'];
-  /** For the status. The reconcile brings it up to date once it has nothing left to do. */
+  /**
+   * The versions of unwatched objects, for the status. They start as the old values, and are updated by a
+   * reconcile that has nothing left to do.
+   */
   readonly observedVersions: MysqlStatus['observedVersions'];
   readonly initSql: InitSqlProgress | undefined;
   readonly follow: Follow | undefined;
-  /** The primary is to refuse writes: by spec.readOnly, or until a follower is promoted. */
+  /**
+   * True if the primary must refuse writes, because of `spec.readOnly` or because the Mysql is a follower
+   * that has not been promoted.
+   */
   readonly readOnly: boolean;
-  /** The StatefulSet was changed and its controller has not looked at it yet. */
+  /** True if the StatefulSet controller has not yet observed the StatefulSet's latest generation. */
   readonly awaitsController: boolean;
   readonly requests: Requests;
-  /** All of the Mysql's. `observed` lacks the requests that do not hold. */
+  /**
+   * All annotations of the Mysql. The copy in `observed` lacks the request annotations that are done or
+   * ignored.
+   */
   readonly annotations: Readonly<Record<string, string>>;
-  /** Name of the member that the user wants cloned anew. */
+  /** The name of the member that the user wants rebuilt by a clone. */
   readonly rebuildRequest: string | undefined;
-  /** Names of members in the user's annotation that accepts the loss of their transactions; undefined without the annotation. */
+  /**
+   * The names in the annotation by which the user accepts data loss, or undefined without that annotation.
+   */
   readonly acceptance: readonly string[] | undefined;
-  /** Members whose transactions the user allows to be lost, or allowed when the group was started last. */
+  /** The members whose transactions the user allows to be lost, now or at the last bootstrap. */
   readonly acceptedLosses: ReadonlySet<string>;
 }
 
@@ -249,7 +289,7 @@ function factsWith(live: Observed, requests: Requests): Facts {
   };
 }
 
-/** The record of who starts the group. */
+/** Returns the `status.bootstrap` record that names this member as the bootstrap member. */
 export const recordOf = ({ name, executed, standalone }: MemberAnswer, at: Date): BootstrapRecord => ({
   member: name,
   executed,
@@ -258,13 +298,17 @@ export const recordOf = ({ name, executed, standalone }: MemberAnswer, at: Date)
 });
 
 /**
- * A group may run without a record, when its Mysql was created again or restored without its status. It gets one then: without it, its members would
- * be taken for new ones once all of them are down.
+ * Returns a bootstrap record for a running group that has none, because its Mysql was re-created or restored
+ * without a status. Without a record, the members would be taken for new ones after a full outage.
  */
 const recordFor = (primary: MemberView | undefined, at: Date): BootstrapRecord | undefined =>
   primary?.answer && recordOf(primary.answer, at);
 
-/** The group runs, so its timeline has begun. The next outage must not begin the same one again. And a real group never goes back to standalone. */
+/**
+ * Returns the bootstrap record as it should be once the group runs. The pending timeline (`history`) is
+ * removed, so that the next outage does not begin the same one again. With Group Replication running,
+ * `standalone` and `growth` are removed too, since a group never returns to standalone.
+ */
 function begun(record: BootstrapRecord | undefined, isStandalone: boolean): BootstrapRecord | undefined {
   if (!record) return undefined;
   const { history: _, standalone, ...rest } = record;
@@ -282,7 +326,10 @@ const namesIn = (list: string | undefined): readonly string[] | undefined =>
     .map((one) => one.trim())
     .filter((one) => one !== '');
 
-/** A member whose GTID sets cannot be read has said nothing. Taken for empty, its transactions could be lost. */
+/**
+ * Turns a report with unparsable GTID sets into that of a member that did not respond. If the sets were taken
+ * as empty, the member's transactions could be lost.
+ */
 function legible(report: MemberReport): MemberReport {
   if (!report.answered) return report;
   try {

@@ -1,4 +1,4 @@
-/** Objects that have a name of ours and belong to somebody else. */
+/** Finds objects that have a name which the Mysql needs, but that the Mysql does not own. */
 
 import type { AllowedWork } from '../desired/owned.ts';
 import { owned } from '../desired/owned.ts';
@@ -6,9 +6,12 @@ import { isLeftOver, isOurs } from '../desired/owner.ts';
 import type { Observed } from '../observe/observed.ts';
 
 export interface Foreign {
-  /** `Service db-read`. */
+  /** The object's kind and name, such as `Service db-read`. */
   readonly what: string;
-  /** True when an earlier Mysql of this name still owns it: garbage collection takes it within seconds. */
+  /**
+   * True if an earlier Mysql of the same name still owns the object, so garbage collection will delete it
+   * within seconds.
+   */
   readonly isLeftOver: boolean;
   readonly allowedWork: AllowedWork;
 }

@@ -1,4 +1,6 @@
-/** How far spec.initSql is, as the primary's agent publishes it (src/agent/tasks/init-sql). */
+/**
+ * Derives the progress of `spec.initSql` from what the primary's agent publishes (src/agent/tasks/init-sql).
+ */
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { type InitSqlProgress, initSqlProgress, progressAt } from '../../mysql/protocol/init-sql.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
@@ -6,14 +8,17 @@ import { INIT_SQL_VOLUME } from '../desired/init-sql.ts';
 import type { Observed } from '../observe/observed.ts';
 import type { MemberView } from './member-view.ts';
 
-/** Undefined: the spec has none, or no agent can tell, as on a read-only primary. */
+/**
+ * Returns the progress of `spec.initSql`. Undefined if the spec has none, or if no agent can report it, as on
+ * a read-only primary.
+ */
 export function initSqlOf(
   { mysql: { spec, status } }: Observed,
   primary: MemberView | undefined,
   readOnly: boolean,
 ): InitSqlProgress | undefined {
   if (!spec.initSql) return undefined;
-  // the status bridges the seconds in which a new primary has not checked yet
+  // Fall back on the status during the seconds in which a new primary's agent has not checked yet.
   const progress =
     readValue(primary?.answer?.agent, 'init_sql') ??
     (status?.initSql && initSqlProgress.read(status.initSql.toLowerCase()));

@@ -1,4 +1,7 @@
-/** A request that has had to wait lapses when it would destroy something else than it was made for. */
+/**
+ * Finds the user's pending request annotations that have expired. A request expires when the situation has
+ * changed so that it would destroy other data than the user had in mind.
+ */
 
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { ANNOTATION, LOST_SOURCE } from '../../api/names.ts';
@@ -23,14 +26,21 @@ interface Known {
 
 type Lapse = (facts: Known, sinceMs: number) => boolean;
 
-/** Members that are named beside the source stay named until the promotion, also while a group runs. */
+/**
+ * True if a new outage has begun while the annotation that accepts data loss names both a follower's source
+ * and members. Such an annotation stays until the promotion, even while a group runs, and must not cover a
+ * later outage.
+ */
 const isAnotherOutage: Lapse = ({ group, acceptance = [], observed }) =>
   !group &&
   observed.mysql.status?.primary !== undefined &&
   acceptance.length > 1 &&
   acceptance.includes(LOST_SOURCE);
 
-/** Only a promotion that the spec holds back lasts long enough for that. */
+/**
+ * True if a follower's source has come back after the user accepted its loss. Only a promotion that
+ * `spec.readOnly` or `spec.paused` delays lasts long enough for this.
+ */
 const isSourceBack: Lapse = ({ spec, follow, observed }) =>
   Boolean(spec.readOnly || spec.paused) &&
   follow?.channel?.state === 'running' &&

@@ -1,14 +1,20 @@
+/** Determines when the creation of the members' pods has to wait. */
+
 import type { Restore } from '../features/backup/facts-restore.ts';
 import type { Observed } from '../observe/observed.ts';
 
 /**
- * A Mysql that was deleted and applied again at once finds the names of its pods taken. The StatefulSet's controller would try to make them, each
- * time after twice as long, and so come up to ten seconds late. When the StatefulSet is made after the old pods have ended, it has its pods at once.
+ * True if the StatefulSet must not be created yet, because pods of a deleted Mysql with the same name still
+ * exist. The StatefulSet controller would find the names taken and back off exponentially, which delays the
+ * new pods by up to ten seconds. Once the old pods are gone, it creates the new ones at once.
  */
 export const waitsForLeftovers = ({ observed }: { readonly observed: Observed }): boolean =>
   observed.children.statefulSet === undefined && observed.leftovers.length > 0;
 
-/** Pods that started before a restore is done would make a new and empty database. */
+/**
+ * True if no member pods may be created yet, because a restore is unfinished or old pods still exist. Pods
+ * that started before the end of a restore would initialise an empty database.
+ */
 export const holdsBackPods = (facts: {
   readonly observed: Observed;
   readonly restore: Restore | undefined;

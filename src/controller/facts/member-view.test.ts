@@ -75,7 +75,7 @@ describe('a transaction', () => {
   });
 
   test('is not errant when the group has received it', () => {
-    // Received transactions are certified, only not applied yet.
+    // Received transactions count as the group's: they are certified, although not yet applied.
     const cluster = aCluster()
       .inView('v', [0, 1], { executed: gtids('1-9') })
       .offline(2, gtids('1-10'));
@@ -91,7 +91,7 @@ describe('a transaction', () => {
 
 describe('a GTID set that cannot be read', () => {
   test('counts as no answer', () => {
-    // Taken for an empty set, the transactions of the member could be lost.
+    // If an unparsable GTID set were taken as empty, the member's transactions could be lost.
     const odd = view(aCluster().offline(1, 'what is this'), 1);
     assert.equal(odd.answer, undefined);
     assert.equal(odd.state, 'Unanswering');

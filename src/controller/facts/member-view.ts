@@ -1,4 +1,4 @@
-/** One member of the cluster: what its pod, its server and the group say about it, judged once. */
+/** Combines a member's pod, its own report and the group's view of it into one MemberView. */
 
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { podName } from '../../api/names.ts';
@@ -27,7 +27,11 @@ import { podTrouble } from './pod-trouble.ts';
 import { progressOf } from './progress.ts';
 import { type Silence, silenceInOutage } from './silence.ts';
 
-/** `Missing`: no pod. `NotReady`: a pod whose server cannot run yet. `Unanswering`: a running pod whose server said nothing. */
+/**
+ * A Group Replication member state, or the reason why there is none. `Missing` means that there is no pod,
+ * `NotReady` that the pod's server cannot run yet, and `Unanswering` that the pod runs but its server did not
+ * respond.
+ */
 export type MemberViewState = 'Missing' | 'NotReady' | 'Unanswering' | MemberState;
 
 export interface MemberView extends Silence {
@@ -36,61 +40,96 @@ export interface MemberView extends Silence {
   readonly pod: Live<Pod> | undefined;
   /** True while the pod's deletion is under way. */
   readonly deleting: boolean;
-  /** Where to reach it; undefined without an address. */
+  /** The member's name and address, or undefined while its pod has no address. */
   readonly member: Member | undefined;
   readonly answer: MemberAnswer | undefined;
-  /** Undefined without a pod, and for a pod whose agent runs in the server's container. */
+  /**
+   * The state of the member's agent container, or undefined without a pod.
+   *
+   * Legacy (pods of 3b61ee4): These pods run their agent inside the server's container, so their members have
+   * no agent state.
+   */
   readonly agent: MemberAgent | undefined;
-  /** Of its server, as it said last. */
+  /** The last known MySQL version of the member's server. */
   readonly version: string | undefined;
-  /** Its server runs, or may run, and does not let us in. */
+  /** True if the server runs or may run, but the operator cannot log in. */
   readonly lockedOut: boolean;
-  /** Why a write would not commit on it. */
+  /** The reason why a write would not commit on this member. */
   readonly blocker: Blocker | undefined;
-  /** Of a member of the group: as the group's majority sees it. Otherwise as the member itself says, or why it says nothing. */
+  /**
+   * The member's state as the group's majority sees it. Outside the group, it is the state that the member
+   * itself reports, or the reason why there is no report.
+   */
   readonly state: MemberViewState;
   readonly role: MemberRole | undefined;
   readonly lag: Lag;
-  /** The majority's view lists it. For some seconds a view also lists an incarnation that is gone, until the group expels it. */
+  /**
+   * True if the majority's view lists the member. A view also lists a server that has died or restarted, for
+   * the few seconds until the group expels it.
+   */
   readonly listed: boolean;
-  /** Listed and not declared lost, and its own answer does not contradict. */
+  /**
+   * True if the majority's view lists the member, it is not declared lost, and its own report does not
+   * contradict that view.
+   */
   readonly inGroup: boolean;
-  /** ONLINE by the majority's word and by its own, and to stay. Only beside steady members may another member be disturbed. */
+  /**
+   * True if both the majority and the member itself report it ONLINE, and its pod is not being deleted. The
+   * operator disrupts a member only while others are steady.
+   */
   readonly steady: boolean;
-  /** executed ∪ received: all that it could bring into a group. Empty when its data was dropped for a clone that did not end. */
+  /**
+   * The member's executed and received transactions, which are all that it could bring into a group. Empty if
+   * an unfinished clone has dropped its data.
+   */
   readonly transactions: GtidSet;
-  /** Transactions that the quorate group does not have. Empty for members of the group, and while there is no group. */
+  /**
+   * The member's transactions that the group lacks. Empty for members of the group, and while no group has a
+   * majority.
+   */
   readonly errantTransactions: GtidSet;
-  /** With data that was declared lost when the group was started: the same GTIDs may stand for other transactions. */
+  /**
+   * True if the member holds data that was declared lost at a bootstrap. The group may use the same GTIDs for
+   * other transactions.
+   */
   readonly declaredLost: boolean;
-  /** Outside the group, with data that a clone dropped or brought in part: only another clone makes it a member. */
+  /**
+   * True if the member is outside the group, and an interrupted clone has left its data dropped or
+   * incomplete. It needs another clone before it can join.
+   */
   readonly halfCloned: boolean;
-  /** Whether its pod was made from the template that the StatefulSet has now; undefined while nobody knows. */
+  /** Whether the pod was created from the StatefulSet's current template. Undefined while that is unknown. */
   readonly isNewest: boolean | undefined;
-  /** Its pod is not as the owner asks for, and is replaced in a rollout. */
+  /** True if the pod no longer matches the spec, so a rollout will replace it. */
   readonly outdated: boolean;
-  /** Undefined without a pod, and while nobody knows which pods are outdated. */
+  /**
+   * The state of `spec.config` on this member. Undefined without a pod, and while the StatefulSet's current
+   * revision is unknown.
+   */
   readonly config: MemberConfig | undefined;
-  /** For a person, after the name: why it does not run, answer or join; '' when there is nothing to say. */
+  /**
+   * Why the member does not run, respond or join, as a phrase that follows its name in a message. Empty if
+   * there is no problem.
+   */
   readonly trouble: string;
-  /** For a person: how far its start, clone or distributed recovery is. */
+  /** A text for the user on the progress of the member's start, clone or distributed recovery. */
   readonly progress: string | undefined;
-  /** True when only a change from outside can get its pod to run. */
+  /** True if the pod cannot run until something outside the operator changes, such as an image or a quota. */
   readonly stuck: boolean;
-  /** Its server has run and exited. */
+  /** True if the member's server has started and then exited. */
   readonly crashed: boolean;
 }
 
-/** A member that answers. */
+/** A member that has responded to the operator's query. */
 export type Answering = MemberView & { readonly member: Member; readonly answer: MemberAnswer };
 
 export const isAnswering = (view: MemberView): view is Answering =>
   view.member !== undefined && view.answer !== undefined;
 
-/** What all members of a cluster are judged by. */
+/** The cluster-wide inputs from which each MemberView is derived. */
 export interface Surroundings {
   readonly observed: Observed;
-  /** Names of the members that hold data which the user gave up. */
+  /** The names of the members that hold data which the user has declared lost. */
   readonly declaredLost: ReadonlySet<string>;
   readonly reports: readonly MemberReport[];
   readonly group: Group | undefined;
@@ -106,7 +145,8 @@ export function memberViewOf(ordinal: number, around: Surroundings): MemberView 
   const answer = report?.answered ? report : undefined;
   const listing = group?.peers.find((peer) => isThis(peer, name, answer));
   const declaredLost = around.declaredLost.has(name);
-  // a server that was restarted knows of no group, while the others still list it as ONLINE for some seconds
+  // A restarted server reports no group, while the others still list it as ONLINE for some seconds. Its own
+  // report wins then.
   const peer = !pod || declaredLost || (answer && !inSomeGroup(answer)) ? undefined : listing;
   const halfCloned = answer?.halfCloned === true && !listing;
   const transactions = answer && !halfCloned ? transactionsOf(answer) : EMPTY;
@@ -117,7 +157,8 @@ export function memberViewOf(ordinal: number, around: Surroundings): MemberView 
   const anyPublishes = reports.some((one) => one.answered && hasPublished(one));
   const agent = pod && agentOf(pod, answer, observed.at, anyPublishes);
   const blocker = report && blockerOf(report, observed, agent);
-  // a container that crashes refuses connections too
+  // A crashing container also refuses connections, so a member whose pod has a problem does not count as
+  // merely busy.
   const busy = report?.answered === false && (deleting ? !isStuck : !trouble) ? report.busy : undefined;
   return {
     ordinal,
@@ -149,7 +190,7 @@ export function memberViewOf(ordinal: number, around: Surroundings): MemberView 
   };
 }
 
-/** How the pod and its configuration compare with the StatefulSet's template. */
+/** Compares the member's pod and configuration with the StatefulSet's template. */
 function revisionOf(
   { pod, answer, agent }: Pick<MemberView, 'pod' | 'answer' | 'agent'>,
   isStuck: boolean,
@@ -171,7 +212,8 @@ function revisionOf(
 
 function reportedTrouble(report: MemberReport | undefined, blocker: MemberView['blocker']): string {
   if (!report) return '';
-  // the blocker of a member that is just silent is only remembered
+  // If the member did not respond at all, its blocker comes from the last status, so report the connection
+  // failure instead.
   if (blocker && (report.answered || report.crowded)) return blockedText(blocker, report);
   return report.answered ? (report.trouble ?? '') : report.why;
 }
@@ -179,27 +221,39 @@ function reportedTrouble(report: MemberReport | undefined, blocker: MemberView['
 export const transactionsOf = (answer: MemberAnswer): GtidSet =>
   union(parseGtidSet(answer.executed), parseGtidSet(answer.received));
 
-/** Has more than the timeline marker that a start which was cut short may have left. */
+/**
+ * True if the member has any transaction other than timeline markers, which an interrupted bootstrap may have
+ * left.
+ */
 export const holdsData = ({ transactions }: MemberView): boolean => !isEmpty(withoutMarkers(transactions));
 
-/** Holds transactions that the group does not have, or may hold some under GTIDs that the group gave to others. */
+/**
+ * True if the member has transactions that the group lacks, or was declared lost and so may have some under
+ * GTIDs that the group has reused.
+ */
 export const isErrant = ({ errantTransactions, declaredLost }: MemberView): boolean =>
   declaredLost || !isEmpty(errantTransactions);
 
-/** Serves, or is about to: in the group, and ONLINE or RECOVERING. */
+/** True if the member is in the group, and is ONLINE or RECOVERING. */
 export const isServing = ({ inGroup, state }: MemberView): boolean =>
   inGroup && (state === 'ONLINE' || state === 'RECOVERING');
 
-/** By server_uuid when it answers: a member whose volume was replaced is another member under the same host name. */
+/**
+ * True if this entry of a group view is the given member. A responding member is matched by server_uuid,
+ * because a member with a replaced volume keeps its host name.
+ */
 const isThis = (peer: Peer, name: string, answer: MemberAnswer | undefined): boolean =>
   answer ? peer.uuid === answer.uuid : peer.host.split('.')[0] === name;
 
-/** Only an Event of the StatefulSet tells why a pod cannot be created. */
+/**
+ * Returns why the member's pod does not run or does not exist. Only an Event of the StatefulSet says why a
+ * pod cannot be created.
+ */
 function troubleOf(pod: Live<Pod> | undefined, { at, children, warnings }: Observed) {
   if (pod) return podTrouble(pod, at, warnings[pod.metadata.uid]);
   const warning = warnings[children.statefulSet?.metadata.uid ?? ''];
   if (!warning) return { why: 'has no pod', stuck: false };
-  // the refusal of a LimitRange names no container, and numbers that the spec does not have
+  // A LimitRange's error names no container and quotes amounts that are not in the spec, so explain them.
   const advice = warning.includes('usage per Container')
     ? ', where the server and its agent share spec.resources unless you set spec.agent.resources'
     : '';

@@ -1,6 +1,6 @@
 /**
- * How many members there are. The replicas of the live StatefulSet are the durable membership. A full outage is judged by them and not by
- * spec.size, so a rule must say when they change.
+ * Determines the number of members. The live StatefulSet's replica count is the durable record of it.
+ * Recovery from a full outage relies on that count and not on `spec.size`, so only a rule may change it.
  */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import { ANNOTATION, MOST_MEMBERS } from '../../api/names.ts';
@@ -8,7 +8,10 @@ import type { Live } from '../../kubernetes/cluster.ts';
 import type { Membership } from '../desired/settings.ts';
 import type { Claim } from './claims.ts';
 
-/** The number of members that a hibernated cluster has. Written and removed together with the replicas, by the same apply. */
+/**
+ * Returns the number of members that a hibernated cluster had, from the StatefulSet's annotation. The
+ * annotation is set and removed by the same write that changes the replica count.
+ */
 export function sizeBeforeStopOn(set: Live<StatefulSet> | undefined): number | undefined {
   const sizeBeforeStop = Number(set?.metadata.annotations?.[ANNOTATION.members]);
   return Number.isInteger(sizeBeforeStop) && sizeBeforeStop > 0
@@ -24,9 +27,10 @@ interface Known {
 }
 
 /**
- * The membership as long as no rule changes it: the live replicas. A cluster without replicas is new, hibernated, or its StatefulSet was
- * deleted by hand. It starts with the noted members, or with every member that has a volume: a kept volume may hold transactions that no other
- * volume has, so its member must be asked.
+ * Returns the membership that applies unless a rule changes it, which is normally the live replica count. A
+ * cluster without replicas is new or hibernated, or its StatefulSet was deleted by hand. It starts with its
+ * size before the stop, or else with at least every member that has a volume: a retained volume may hold
+ * transactions that no other has, so its member must be queried.
  */
 export function membershipOf({ size, replicas, sizeBeforeStop, claims }: Known): Membership {
   if (size === 0 && sizeBeforeStop !== undefined) return { replicas, sizeBeforeStop };

@@ -1,30 +1,36 @@
-/** How long there has been no writable group, as the status has told it. */
+/** Measures how long the Mysql has had no writable group, from the conditions in its status. */
 import { type Condition, conditionOf } from '../../api/mysql.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { parseBlocker } from '../../mysql/protocol/blocker.ts';
 import type { Observed } from '../observe/observed.ts';
 
-/** Milliseconds. Longer than a member takes to start, and than group_replication_unreachable_majority_timeout (20 s). */
+/**
+ * The time after which an outage counts as long. It exceeds both a member's start and
+ * group_replication_unreachable_majority_timeout (20 s).
+ */
 const LONG = 30_000;
 
 export const isLongAgo = (time: string, now: Date): boolean => now.getTime() - Date.parse(time) > LONG;
 
-/** By the reason of Available: it is False although the group lives. That is no outage, and its time must not count for a later one. */
+/**
+ * True if this reason of the Available condition means that the group runs but its primary cannot take
+ * writes. That is not an outage, and its duration must not count towards a later one.
+ */
 export const hasBlockedPrimary = (reason: string | undefined): boolean =>
   reason === 'PrimaryCatchingUp' || parseBlocker(reason) !== undefined;
 
 /**
- * Whether this Available condition runs the timers of an outage. Unknown with the reason NoPrimary does so like
- * False, because a real outage looks that way until Kubernetes notices a lost node.
+ * Whether this Available condition runs the timers of an outage. Unknown with the reason NoPrimary does so
+ * like False, because a real outage looks that way until Kubernetes notices a lost node.
  */
 export const countsAsUnavailable = (available: Pick<Condition, 'status' | 'reason'> | undefined): boolean =>
   available?.status === 'False' || available?.reason === 'NoPrimary';
 
 /**
- * True when the Mysql has counted as unavailable, with Degraded True, for 30 s.
- * A cluster that wakes from hibernation was unavailable for hours, but is not
- * degraded. A cluster that only lacked a member was degraded, but took writes. A group that was started within the last 30 s may run before
- * the status says so.
+ * True if the Mysql has been both unavailable and degraded for 30 s. Both are needed: a cluster that leaves
+ * hibernation has been unavailable but not degraded, and one that lacked a member has been degraded but took
+ * writes. The result is false for 30 s after a bootstrap, because the group may run before the status shows
+ * it.
  */
 export function isLongOutage({ mysql: { status }, at }: Observed): boolean {
   const isOverdue = (since: string) => isLongAgo(since, at);
@@ -41,7 +47,10 @@ export function isLongOutage({ mysql: { status }, at }: Observed): boolean {
   );
 }
 
-/** Milliseconds for which the Mysql has been unavailable and degraded. Meaningful only in a long outage. */
+/**
+ * Returns the milliseconds for which the Mysql has been both unavailable and degraded. The result is
+ * meaningful only if `isLongOutage` is true.
+ */
 export const outageMs = ({ mysql: { status }, at }: Observed): number =>
   at.getTime() -
   Math.max(

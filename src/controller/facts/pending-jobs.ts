@@ -1,4 +1,7 @@
-/** Why backup, verification and restore Jobs do not run. The words stay while Kubernetes retries, or each retry would write the status. */
+/**
+ * Explains why backup, verification and restore Jobs do not run. The messages stay the same while Kubernetes
+ * retries, because otherwise each retry would cause a status write.
+ */
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { containersOf, dueToEnd } from '../../api/ended.ts';
 import { controllerOf, type Live } from '../../api/live.ts';
@@ -10,7 +13,7 @@ import { sentence } from './sentence.ts';
 
 export type PendingJob = NonNullable<MysqlStatus['pendingJobs']>[number];
 
-/** An admission webhook may quote the whole pod. */
+/** The maximum length of the explanation. An admission webhook's error may quote the whole pod. */
 const MAX_OBSTACLE_CHARS = 800;
 
 export const pendingJobsOf = (observed: Observed): readonly PendingJob[] =>
@@ -20,7 +23,10 @@ export const pendingJobsOf = (observed: Observed): readonly PendingJob[] =>
     return why ? [{ name, message: sentence(`The Job ${name} ${why}`) }] : [];
   });
 
-/** Kubernetes Events and the passing of time wake nobody, so the function requeues for a while. */
+/**
+ * True if a Job has recently begun to wait and the cause is not known yet. The reconciler then requeues,
+ * because neither Kubernetes Events nor the passing of time trigger a reconcile.
+ */
 export const awaitsJobs = ({ jobs, at }: Observed): boolean =>
   jobs.idle.some(({ since, cause }) => !cause && at.getTime() - since < 2 * USUAL_WAIT);
 
@@ -43,7 +49,10 @@ function obstacleOf({ job, pod, since, cause }: IdleJob, observed: Observed): st
   return warning && `cannot start: ${warning}`;
 }
 
-/** The Job's pod that has outlived its grace period by so many milliseconds. */
+/**
+ * Returns a deleted pod of the Job that is still running more than `overdueMs` after the end of its grace
+ * period.
+ */
 export const stuckPodOf = (
   { metadata }: IdleJob['job'],
   { at, jobs }: Observed,
@@ -55,7 +64,8 @@ export const stuckPodOf = (
 
 function whyNoPod(job: IdleJob['job'], observed: Observed): string | undefined {
   const { spec, status = {} } = job;
-  // such a Job does not count an evicted pod, and replaces only one that has ended
+  // A Job with a pod failure policy does not count an evicted pod, and replaces a pod only after it has
+  // terminated.
   if (spec?.podFailurePolicy && status.startTime) {
     const stuck = stuckPodOf(job, observed, USUAL_WAIT);
     return (
@@ -63,7 +73,8 @@ function whyNoPod(job: IdleJob['job'], observed: Observed): string | undefined {
       `cannot replace its pod: ${stuck.metadata.name} does not end. If its node is off, delete the Node or taint it node.kubernetes.io/out-of-service:NoExecute`
     );
   }
-  // it pauses between its attempts, and its status may lag behind its pods
+  // A Job that has had pods is not stuck: it backs off between attempts, and its status may lag behind its
+  // pods.
   const { active, failed, succeeded, uncountedTerminatedPods: uncounted = {} } = status;
   return active || failed || succeeded || uncounted.failed || uncounted.succeeded ? undefined : 'has no pod';
 }
@@ -71,13 +82,16 @@ function whyNoPod(job: IdleJob['job'], observed: Observed): string | undefined {
 function failureOf({ name, image, state }: ContainerStatus): string | undefined {
   const { reason, message = reason } = state?.waiting ?? {};
   if (!reason || STARTING.has(reason)) return undefined;
-  // the kubelet alternates between the error and its back-off
+  // The kubelet alternates between ErrImagePull and ImagePullBackOff, so both get the same text.
   return reason.includes('Image')
     ? `cannot pull ${image}: ${message?.replace(/^Back-off pulling image "[^"]*": ErrImagePull: /, '')}`
     : `cannot start ${name}: ${message}`;
 }
 
-/** Each attempt has another one. */
+/**
+ * Removes the prefix and the generated pod name from a FailedCreate message, because the name differs with
+ * each attempt.
+ */
 const withoutPodName = (refusal: string, job: string): string =>
   refusal
     .replace(/^(\(combined from similar events\): )?Error creating: (pods "[^"]*" is forbidden: )?/, '')

@@ -1,9 +1,16 @@
-/** Whether members with data lack a group because they are only just being started: after a restore, after hibernation or sleep, or on retained volumes. */
+/**
+ * Distinguishes a planned start from an outage. Members with data also lack a group while they start after a
+ * restore, hibernation or sleep, or on retained volumes.
+ */
 import { conditionOf } from '../../api/mysql.ts';
 import type { Facts } from './facts.ts';
 import { holdsData } from './member-view.ts';
 
-/** Once it is recorded who bootstraps, this looks like any outage. So the status remembers it, until there is a group or an outage is reported. */
+/**
+ * True if the members have no group only because they are being started on purpose. Once the bootstrap member
+ * is recorded, such a start looks like any outage, so `status.starting` preserves the result until there is a
+ * group or an outage is reported.
+ */
 export function isPlannedStart({
   group,
   spec,
@@ -24,7 +31,8 @@ export function isPlannedStart({
     before === 'Waking';
   const neverServed =
     before !== undefined && before !== 'FullOutage' && !status?.bootstrap && !status?.volumes;
-  // what is migrated from a server without GTIDs shows no transactions
+  // Data that was migrated from a server without GTIDs shows no transactions, so a restore or a follower
+  // always counts as having data.
   const hasData = members.some((member) => spec.restore || spec.follow || holdsData(member));
   return status?.starting === true || wakes || (neverServed && hasData);
 }

@@ -57,7 +57,8 @@ describe('the trouble of a pod', () => {
       .observed();
     const [pod = assert.fail()] = pods;
     assert.deepEqual(podTrouble(pod, now), { why: 'does not start: no room', stuck: true, crashed: true });
-    // for some seconds after its end, the kubelet does not call it that
+    // For some seconds after a container exits, the kubelet reports it as terminated and not yet as
+    // CrashLoopBackOff.
     const [container = assert.fail()] = pod.status?.containerStatuses ?? [];
     const ended = { ...container, state: container.lastState ?? {}, lastState: {} };
     const status = { ...pod.status, containerStatuses: [ended] };

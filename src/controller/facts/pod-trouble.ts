@@ -1,4 +1,4 @@
-/** Why a pod's server cannot answer yet, in words for a person. */
+/** Explains from a pod's status why its server cannot respond, in texts for the user. */
 
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { agentContainerOf } from '../../api/agent-container.ts';
@@ -8,20 +8,24 @@ import { memoryLimitOf } from '../desired/member-resources.ts';
 import { isEnough, LEAST_MEMORY } from '../desired/memory.ts';
 
 export interface PodTrouble {
-  /** Follows the pod's name: `db-1 is Pending`, `db-1 ImagePullBackOff: …`. */
+  /** A phrase that follows the pod's name, as in `db-1 is Pending` or `db-1 ImagePullBackOff: …`. */
   readonly why: string;
-  /** True when only a change from outside helps (image, quota, volume, scheduling): a requeue is no use. */
+  /** True if only an outside change helps (image, quota, volume or scheduling), so a requeue is useless. */
   readonly stuck: boolean;
-  /** The server has run and exited: the cause is in its log, and not in the pod's Events. */
+  /**
+   * True if the server has started and then exited. The cause is then in its log, not in the pod's Events.
+   */
   readonly crashed?: true;
 }
 
-/** Milliseconds after the end of the grace period. A node that works has ended the pod by then. */
+/**
+ * How long after its grace period a deleted pod counts as stuck. A healthy node has ended the pod by then.
+ */
 const OVERDUE = 30_000;
 
 /**
- * The most telling cause first; undefined for a pod whose container may run. `warning`: what only an Event says, as of a volume that cannot
- * be mounted.
+ * Returns the most informative reason why the pod's server does not run, or undefined if it may be running.
+ * `warning` is the pod's latest Warning Event, the only source for causes such as a failed volume mount.
  */
 export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | undefined {
   const { metadata, status } = pod;
@@ -33,10 +37,11 @@ export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | 
           stuck: true,
         };
   }
-  // not stuck: the node may come back, and its server may be serving all the while
+  // The pod does not count as stuck, because the node may return and its server may be serving all along.
   if (isOnLostNode(pod)) return { why: `is on a node that is not ready: ${outOfService(pod)}`, stuck: false };
   const server = status?.containerStatuses?.find(isServer);
-  // whatever its sidecars do, and the pod is Pending for as long as one of them lacks its image
+  // A running server is enough, whatever the sidecars do. The pod's phase stays Pending while any sidecar
+  // lacks its image.
   if (server?.state?.running && status?.podIP) return undefined;
   for (const container of status?.initContainerStatuses ?? []) {
     const failure = container.state?.terminated?.exitCode === 0 ? undefined : failureOf(container);
@@ -57,7 +62,10 @@ export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | 
   return status.podIP ? undefined : { why: 'has no address yet', stuck: false };
 }
 
-/** A refused setting quotes only the configuration. */
+/**
+ * Redacts a server's termination message for use in the status. A message about refused settings stays whole,
+ * because it quotes only the configuration.
+ */
 const shareable = (said: string): string =>
   said.startsWith('mysqld does not take its settings: ') ? said : redactedEntry(said);
 
@@ -66,13 +74,19 @@ function whyUnscheduled({ status }: Pod): string | undefined {
   return refusal && `cannot be scheduled: ${refusal.message ?? refusal.reason ?? 'no reason given'}`;
 }
 
-/** For a pod that is no member. Undefined also while it only starts. */
+/**
+ * Returns why a pod other than a member's fails or cannot be scheduled. Undefined if it runs or is merely
+ * starting.
+ */
 export function whyNotReady(pod: Pod): string | undefined {
   const failure = pod.status?.containerStatuses?.map(failureOf).find(Boolean);
   return failure ? `fails: ${failure.trim()}` : whyUnscheduled(pod);
 }
 
-/** Why a container beside the running server keeps the pod from being Ready, and so from the read Service. The agent is no such container (agent.ts). */
+/**
+ * Returns why a sidecar of a running server keeps the pod from being Ready, and so out of the read Service.
+ * The agent's container is judged separately, in features/agent.
+ */
 export function sidecarTrouble({ spec, status }: Pod): PodTrouble | undefined {
   const agent = agentContainerOf(spec)?.name;
   const all = status?.containerStatuses?.filter(({ name }) => name !== agent) ?? [];
@@ -103,7 +117,10 @@ function waitingFor({ state }: ContainerStatus): string | undefined {
   return reason && !STARTING.has(reason) ? `${reason}${message ? `: ${message}` : ''}` : undefined;
 }
 
-/** The node controller marks the pods of a silent node as not Ready, and leaves what the kubelet said last. So no right to read nodes is needed. */
+/**
+ * True if the pod's node has stopped responding. The node controller then sets the pod's Ready condition to
+ * False but leaves ContainersReady as it was, so the operator needs no permission to read nodes.
+ */
 function isOnLostNode({ spec, status }: Pod): boolean {
   const statusOf = (wanted: string) => status?.conditions?.find(({ type }) => type === wanted)?.status;
   return (
@@ -111,20 +128,29 @@ function isOnLostNode({ spec, status }: Pod): boolean {
   );
 }
 
-/** The taint detaches the volume at once. After `kubectl delete --force`, that takes six minutes or more. */
+/**
+ * Returns the advice to taint the pod's node as out of service. The taint detaches the volume at once, which
+ * takes six minutes or more after `kubectl delete --force`.
+ */
 const outOfService = ({ spec }: Pod, node: string = spec?.nodeName ?? '<node>'): string =>
   `if ${node} is powered off, run kubectl taint node ${node} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`;
 
 const isBackingOff = ({ state }: ContainerStatus): boolean => state?.waiting?.reason === 'CrashLoopBackOff';
 
-/** How a container ended that does not run. While the kubelet waits to start it again, it only tells for how long. */
+/**
+ * Returns how a container that is not running terminated. In CrashLoopBackOff the current state gives only
+ * the delay, so the previous state is used.
+ */
 const endOf = (container: ContainerStatus) =>
   (isBackingOff(container) ? container.lastState : container.state)?.terminated;
 
-/** What run.sh said when it gave up (give_up in env.sh). */
+/** Returns the message with which run.sh gave up (give_up in env.sh). */
 const terminationMessage = (container: ContainerStatus): string | undefined => endOf(container)?.message;
 
-/** The kernel kills the whole container, or mysqld alone: then run.sh says it in the kubelet's word. */
+/**
+ * True if the server was killed for lack of memory. If the kernel kills only mysqld and not the whole
+ * container, run.sh writes `OOMKilled` as its termination message.
+ */
 const ranOutOfMemory = (container: ContainerStatus): boolean =>
   [endOf(container)?.reason, terminationMessage(container)].includes('OOMKilled');
 
@@ -135,15 +161,21 @@ export function outOfMemory({ spec }: Pod): string {
   return `OOMKilled: limit ${limit}, give it ${more} in spec.resources.limits.memory`;
 }
 
-/** The phase alone does not tell: a pod is Pending for as long as its agent or a sidecar lacks its image. */
+/**
+ * True if the pod is Pending and its server does not run. The phase alone is not enough, since a pod also
+ * stays Pending while its agent or a sidecar lacks its image.
+ */
 export const isServerPending = ({ status }: Pod): boolean =>
   status?.phase === 'Pending' && !status.containerStatuses?.find(isServer)?.state?.running;
 
-/** Only an image is at fault, as in ErrImagePull or InvalidImageName: another one brings the member back, with all of its data. */
+/**
+ * True if the server or an init container waits because of its image, as with ErrImagePull or
+ * InvalidImageName. A correct image brings the member back with all its data.
+ */
 export const lacksImage = ({ status }: Pod): boolean =>
   [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses?.filter(isServer) ?? [])].some(
     ({ state }) => state?.waiting?.reason?.includes('Image'),
   );
 
-/** Waiting reasons of every start, no complaint. */
+/** The waiting reasons that containers have during a normal start. */
 export const STARTING: ReadonlySet<string> = new Set(['PodInitializing', 'ContainerCreating']);

@@ -1,4 +1,7 @@
-/** When the member that spec.primary names bootstraps. Otherwise a switchover follows, which drops the clients that have only just connected. */
+/**
+ * Decides whether the member that `spec.primary` names may bootstrap the group. If another member does, a
+ * switchover follows and drops the clients that have only just connected.
+ */
 
 import type { BootstrapRecord, MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
 import { compareVersions } from '../../mysql/dialect.ts';
@@ -12,7 +15,10 @@ interface Known {
   readonly memberViews: readonly MemberView[];
 }
 
-/** The recorded bootstrap cannot be running any more once its member is in the group, or no pod is left. The next choice removes the note. */
+/**
+ * Marks the bootstrap record as `done` once that bootstrap can no longer be running, because its member is in
+ * the group or no pod is left. The next choice of a bootstrap member clears the mark.
+ */
 export function withEndNoted(
   record: BootstrapRecord | undefined,
   { spec, replicas, memberViews }: Known,
@@ -25,7 +31,10 @@ export function withEndNoted(
   return hasEnded ? { ...record, done: true } : record;
 }
 
-/** `candidates` have every transaction. */
+/**
+ * Returns the preferred primary if it can safely bootstrap the group. `candidates` are the members that have
+ * every transaction.
+ */
 export function preferredStarter(
   candidates: readonly Answering[],
   members: readonly MemberView[],
@@ -35,9 +44,9 @@ export function preferredStarter(
   const wanted = candidates.find(({ ordinal }) => ordinal === primary);
   if (!wanted || !status?.bootstrap?.done) return undefined;
   const { version, refused } = wanted.answer;
-  // an older member could not join its group
+  // A member with an older MySQL version could not join a group that a newer one has bootstrapped.
   const isNewer = members.some((other) => other.version && compareVersions(other.version, version) < 0);
-  // equal GTIDs do not mean equal rows then
+  // In these cases, members with equal GTID sets may still have different rows.
   const mayDiffer =
     status.differingTables !== undefined ||
     status.unloggedWrites?.signs !== undefined ||

@@ -1,4 +1,7 @@
-/** How far long work is. The figures are coarse, because each change of the status wakes the function. */
+/**
+ * Describes the progress of a member's start, clone or recovery. The figures are coarse, because every status
+ * change triggers another reconcile.
+ */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { SERVER_CONTAINER } from '../../api/names.ts';
 import { count, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
@@ -6,21 +9,24 @@ import type { MemberReport } from '../../mysql/members.ts';
 import { isServer } from './pod-trouble.ts';
 
 const STEP_PERCENT = 5;
-/** A shorter backlog is gone within seconds. */
+/** The smallest backlog that is reported. A smaller one is applied within seconds. */
 const LEAST_TRANSACTIONS = 1_000;
 const USUAL_START_MS = 60_000;
 
 export const inSteps = (percent: number): number => percent - (percent % STEP_PERCENT);
 
-/** Rounds down to the first digit. */
+/** Rounds down to one significant digit. */
 const roughly = (value: number): number => value - (value % 10 ** (String(value).length - 1));
 
-/** Of a member on its way into the group. Undefined: there is nothing to tell. */
+/**
+ * Describes the progress of a member that is starting or joining, or returns undefined if there is nothing to
+ * report.
+ */
 export function progressOf(report: MemberReport, pod: Pod, groupHas: GtidSet, now: Date): string | undefined {
   if (!report.answered) {
     const server = pod.status?.containerStatuses?.find(isServer);
     const isLate = now.getTime() - Date.parse(server?.state?.running?.startedAt ?? '') > USUAL_START_MS;
-    // a server takes no connection before its recovery is over
+    // A server accepts no connections during crash recovery, so its progress shows only in its log.
     return report.busy === 'restarting' && isLate
       ? `a crash recovery or upgrade shows in kubectl logs ${report.name} -c ${SERVER_CONTAINER}`
       : undefined;

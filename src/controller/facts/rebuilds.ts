@@ -1,4 +1,7 @@
-/** Whether a member's data may be replaced by a clone of the primary: on request, or because it cannot apply. */
+/**
+ * Determines whether a member's data may be replaced by a clone of the primary, either on request or because
+ * the member cannot apply the group's transactions.
+ */
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import { canClone, compareVersions } from '../../mysql/dialect.ts';
@@ -13,39 +16,60 @@ import { isReplaced } from './tables.ts';
 export type Rebuild = NonNullable<MysqlStatus['rebuilds']>[number];
 
 const HOUR_MS = 3_600_000;
-/** After the first clone of a series and after the second. */
+/**
+ * How long to wait after the first and the second rebuild of a member before rebuilding it again
+ * automatically.
+ */
 const PAUSES_MS = [HOUR_MS / 6, HOUR_MS];
 const LONGEST_PAUSE_MS = 24 * HOUR_MS;
-/** A clone that fails before it drops anything costs little, as when a backup occupies the donor. */
+/**
+ * How soon a failed clone is retried. A clone that fails before it drops any data is cheap, as when a backup
+ * occupies the donor.
+ */
 const CLONE_RETRY_SECONDS = 60;
 
 export const lastRebuild = ({ observed }: Facts, member: string | undefined): Rebuild | undefined =>
   observed.mysql.status?.rebuilds?.find(({ name }) => name === member);
 
-/** Counted from the end of the clone, which may take longer than a pause. */
+/**
+ * Returns when a rebuild's clone ended, or else when it began, in milliseconds since 1970. The backoff counts
+ * from the end, because a clone may take longer than the backoff.
+ */
 export const endOf = ({ time }: Rebuild, { answer }: MemberView): number =>
   Math.max(millisOf(time), answer?.clonedAt ?? 0);
 
-/** The place of the member's next clone in its series. */
+/**
+ * Returns how many consecutive rebuilds the member will have had with the next one. The count restarts after
+ * two days without a rebuild.
+ */
 export function nextCount(view: Answering, facts: Facts): number {
   const last = lastRebuild(facts, view.name);
   if (!last || facts.at.getTime() - endOf(last, view) > 2 * LONGEST_PAUSE_MS) return 1;
   return last.count + Number(isReplaced(last, [view]));
 }
 
-/** The annotation has had its clone. It gets no second one if the member fails again before it is ONLINE. */
+/**
+ * True if the clone that the rebuild annotation requested has been made. The request gets no second clone if
+ * the member fails again before it is ONLINE.
+ */
 export function isRequestServed(facts: Facts): boolean {
   const last = lastRebuild(facts, facts.rebuildRequest);
   return last?.requested === true && isReplaced(last, facts.members);
 }
 
-/** Within a series, and before 8.0.37 within a release (MySQL manual, Clone Plugin Limitations). */
+/**
+ * True if the second member's version can clone from the first's. Both must be of the same series, and before
+ * 8.0.37 of the same release (MySQL manual, Clone Plugin Limitations).
+ */
 export function canCloneFrom({ version: donor = '' }: MemberView, { version = '' }: MemberView): boolean {
   const parts = [donor, version].every((one) => compareVersions(one, '8.0.37') >= 0) ? 2 : 3;
   return canClone(version) && donor.split(/\D/, parts).join() === version.split(/\D/, parts).join();
 }
 
-/** Why a clone would fail, perhaps after it has dropped the member's data. No annotation overrides these. */
+/**
+ * Returns why a clone would fail, possibly after dropping the member's data. No annotation overrides these
+ * reasons.
+ */
 export function cloneObstacle(view: Answering, { primary }: Facts): string | undefined {
   if (!primary?.steady) return 'there is no primary to clone';
   if (!canCloneFrom(primary, view)) return `MySQL ${view.version} cannot clone from ${primary.version}`;
@@ -64,17 +88,18 @@ function lacksRoom(view: MemberView, primary: MemberView): boolean {
   return !!own && !!donor && own.bytes < (donor.bytes * (donor.usedPercent - donor.binlogPercent)) / 100;
 }
 
-/** Why a member that cannot apply is not cloned without being asked. */
+/** Returns why a member whose applier fails must not be rebuilt automatically, or undefined if it may be. */
 export function healingObstacle(view: Answering, facts: Facts): string | undefined {
   const { primary, at } = facts;
   const { applierError: error, unlogged, agent } = view.answer;
   if (!error || isOfResources(error)) return 'its data is not the cause';
   if (showsSurplus(error)) return 'the error shows that it has a row or an object which the primary lacked';
   if (mayHoldUnlogged(view, facts)) return 'it may have the only copy of writes that bypassed the binary log';
-  // the server has the newest signs, and the agent those from before its start
+  // Both sources of evidence are needed: the server has the latest, and the agent has the evidence from
+  // before the server's last start.
   if (typeof unlogged !== 'object' || !readValue(agent, 'unlogged'))
     return 'it has not told whether writes have bypassed its binary log';
-  // a clone does not carry what the primary has only received
+  // A clone omits the transactions that the primary has received but not yet applied.
   if (!contains(parseGtidSet(primary?.answer?.executed ?? ''), view.transactions))
     return 'the primary has not applied all of its transactions';
   if (primary?.blocker === 'DiskError') return 'the volume of the primary fails';
@@ -86,7 +111,10 @@ export function healingObstacle(view: Answering, facts: Facts): string | undefin
     : undefined;
 }
 
-/** A sign on any other member than the primary counts, as this one may be a clone of it. */
+/**
+ * True if the member may hold the only copy of unlogged writes. Evidence on any member other than the primary
+ * counts, because this member may be a clone of that one.
+ */
 function mayHoldUnlogged(view: MemberView, { unlogged, settings, differing, primary }: Facts): boolean {
   const isUnexplained = differing.includes(view) && unlogged.signs.length === 0;
   return (

@@ -1,20 +1,24 @@
 /**
- * How soon a member that the group refused is told to try again. The first tries follow at once, because a starting member or a changing view may
- * be the cause. After that, each pause is twice as long. The member's own log tells how often it was refused, so nothing is remembered here.
+ * Determines when a member that failed to join the group tries again. The first retries are immediate,
+ * because a starting member or a view change may be the cause. After that, the delay doubles each time. The
+ * number of failures comes from the member's own log, so the reconciler keeps no state.
  */
 import { isOfResources } from '../../mysql/group/applier-error.ts';
 import type { MemberAnswer } from '../../mysql/members.ts';
 
 const AT_ONCE = 3;
-/** The longest pause is below the five minutes after which the agent in the pod wakes the function again (LONGEST_BACKOFF in src/agent/tasks/task.ts). */
+/**
+ * The bounds of the delay between attempts. The maximum is below the five minutes after which the member's
+ * agent triggers another reconcile (see the backoff in src/agent/tasks/task.ts).
+ */
 const MIN_PAUSE_SECONDS = 10;
 const MAX_PAUSE_SECONDS = 240;
 
-/** Refused so often that the cause will not pass by itself within seconds. */
+/** True if the member has failed to join so often that the cause is unlikely to pass within seconds. */
 export const isRefusedAgainAndAgain = (answer: MemberAnswer | undefined): boolean =>
   (answer?.refused?.times ?? 0) > AT_ONCE;
 
-/** It was refused again and again, and the pause since its last try is not over. */
+/** True if the member has repeatedly failed to join, and the delay after its last attempt has not elapsed. */
 export function mustWait(answer: MemberAnswer | undefined): boolean {
   const { times, secondsAgo } = answer?.refused ?? { times: 0, secondsAgo: 0 };
   return (
@@ -23,13 +27,17 @@ export function mustWait(answer: MemberAnswer | undefined): boolean {
   );
 }
 
-/** Its applier has failed, and an attempt to join has not got past that. */
+/** True if the member's applier has failed, and an attempt to rejoin has failed too. */
 export const keepsFailingToApply = (answer: MemberAnswer | undefined): boolean =>
   answer?.applierError !== undefined && answer.refused !== undefined;
 
 const STUCK_PAUSE_SECONDS = 3_600;
 
-/** The group admits such a member before it fails, and each time the primary's writes pause for a second or two. */
+/**
+ * True if the member failed to rejoin within the last hour, with an applier error other than a lack of
+ * resources. Retries are costly: the group admits the member before it fails, which pauses the primary's
+ * writes for a second or two.
+ */
 export function isStuckApplying(answer: MemberAnswer | undefined): boolean {
   const { applierError, refused } = answer ?? {};
   return (

@@ -1,4 +1,7 @@
-/** The condition WritesRejected: what errors 3098, 3100 and 3231 do not tell the client. */
+/**
+ * Derives the WritesRejected condition. It gives the cause and remedy of MySQL errors 3098, 3100 and 3231,
+ * which the client's error message lacks.
+ */
 import { conditionOf } from '../../api/mysql.ts';
 import type { RejectionReason } from '../../api/reasons.ts';
 import { type IncompatibleTables, incompatibleTables } from '../../mysql/report/incompatible-tables.ts';
@@ -15,7 +18,7 @@ export function rejectionOf({ primary, observed: { mysql } }: Facts): Rejection 
   const before =
     primary?.name === mysql.status?.primary ? conditionOf(mysql.status, 'WritesRejected') : undefined;
   if (!rejected) {
-    // an agent that reconnects gives no all-clear
+    // Keep the last condition while the agent publishes nothing, as when it reconnects.
     const reason = before?.reason === 'IncompatibleTable' ? before.reason : 'TransactionTooLarge';
     return before && { reason, message: before.message };
   }
@@ -23,7 +26,7 @@ export function rejectionOf({ primary, observed: { mysql } }: Facts): Rejection 
   if (rejected.tables.length === 0)
     return causes ? { reason: 'TransactionTooLarge', message: causes } : undefined;
   const all = incompatibleTables(primary?.answer);
-  // the list is unknown during a rescan
+  // The list of incompatible tables is unknown during a rescan, so keep the last message.
   const message = !all && before?.message.startsWith(causes + LIST) ? before.message : causes + listOf(all);
   return { reason: 'IncompatibleTable', message };
 }

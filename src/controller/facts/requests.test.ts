@@ -12,7 +12,7 @@ const follow = { host: 'old', credentialsSecret: 'old' };
 const modeOf = (observed: Observed) => followKeys(factsOf(observed).observed.mysql)?.follow.split(' ')[0];
 const stateOf = (observed: Observed) => factsOf(observed).requests.present[0]?.state;
 
-/** The request has been open for a minute. */
+/** Sets up a request annotation that has been open for a minute. */
 function waiting(
   cluster: ReturnType<typeof aCluster>,
   annotation: string,

@@ -1,6 +1,7 @@
 /**
- * Which of the user's requests hold. Git and restores bring back annotations that were meant for an earlier
- * failure, so the status records each value, and the volume claims keep a copy for a Mysql without a status.
+ * Determines which of the user's request annotations, such as a rebuild, are valid. GitOps tools and restores
+ * bring back annotations that were meant for an earlier failure. The status therefore records each value that
+ * was used, and the volume claims keep a copy in case the status is lost.
  */
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
@@ -15,7 +16,7 @@ import { millisOf } from '../../api/timestamp.ts';
 import type { Observed } from '../observe/observed.ts';
 
 const MOST_USED = 100;
-/** Field managers of the commands that apply no manifest. */
+/** The field managers of the kubectl commands that edit an object directly instead of applying a manifest. */
 const IMPERATIVE: readonly string[] = ['kubectl-annotate', 'kubectl-edit', 'kubectl-patch'];
 
 export function requestsOf({ mysql, claims, at }: Observed): Requests {
@@ -23,7 +24,7 @@ export function requestsOf({ mysql, claims, at }: Observed): Requests {
   const copied = claims.flatMap(
     ({ metadata }) => metadata.annotations?.[ANNOTATION.usedRequests]?.split(',') ?? [],
   );
-  // a restore may bring the claims after the first status
+  // Merge the claims' copy every time, because a restore may create the claims after the first status write.
   const used = [...copied.filter((id) => !known.includes(id)), ...known];
   const present = REQUESTS.flatMap((annotation): RequestRecord[] => {
     const value = mysql.metadata.annotations?.[annotation];
@@ -37,11 +38,15 @@ export function requestsOf({ mysql, claims, at }: Observed): Requests {
   return { present, used: [...new Set([...used, ...present.map(({ id }) => id)])].slice(-MOST_USED) };
 }
 
-/** A restore can include the status. */
+/** True if the record is older than the Mysql, which happens when a restore includes the status. */
 const isInherited = ({ since }: RequestRecord, { metadata }: Mysql): boolean =>
   millisOf(since) < millisOf(metadata.creationTimestamp);
 
-/** Only a status shows that the annotation was not there before. */
+/**
+ * True if the annotation counts as a new request. There are two tests: its value has not been used, and an
+ * existing status shows that it was absent before. An annotation that was set directly with kubectl must pass
+ * one test, and any other must pass both.
+ */
 function isFresh(mysql: Mysql, key: string, isUsed: boolean): boolean {
   const wasAbsent = (mysql.status?.observedGeneration ?? 0) > 0;
   return isImperative(mysql, key) ? wasAbsent || !isUsed : wasAbsent && !isUsed;
@@ -51,7 +56,10 @@ interface OwnedFields {
   readonly 'f:metadata'?: { readonly 'f:annotations'?: Readonly<Record<string, unknown>> };
 }
 
-/** Velero also restores managed fields, with their old times. */
+/**
+ * True if the annotation was set by kubectl annotate, edit or patch since the Mysql was created. The time
+ * matters because Velero restores managed fields with their old timestamps.
+ */
 const isImperative = ({ metadata: { managedFields = [], creationTimestamp } }: Mysql, key: string): boolean =>
   managedFields.some(
     ({ manager = '', time, fieldsV1 }) =>
@@ -67,7 +75,10 @@ export const withDone = ({ present, used }: Requests, keys: readonly string[]): 
   used,
 });
 
-/** No later stage sees an annotation that does not hold. */
+/**
+ * Removes the annotations of done and ignored requests from the observed Mysql, so that no later stage acts
+ * on them.
+ */
 export function withOpenRequests(observed: Observed, { present }: Requests): Observed {
   const closed = present.filter(({ state }) => state !== 'Open').map(({ annotation }) => annotation);
   if (closed.length === 0) return observed;

@@ -1,4 +1,4 @@
-/** The runs of backup Jobs that have ended, as their pods tell. */
+/** Reads the outcomes of finished backup, verification and restore Jobs from their pods. */
 
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { containersOf, endOf } from '../../api/ended.ts';
@@ -10,25 +10,31 @@ import { redactedLog } from '../../mysql/sql/redact.ts';
 import { JOB_SERVER_CONTAINER } from '../desired/job-step.ts';
 
 export interface Run {
-  /** `backup`, `verify` or `restore`. */
+  /** The kind of Job: `backup`, `verify` or `restore`. */
   readonly job: string;
-  /** In milliseconds since 1970. */
+  /** When the pod ended, in milliseconds since 1970. */
   readonly endedAt: number;
   readonly outcome: TerminationMessage;
-  /** The store and the key that it worked with, as a digest. */
+  /** A digest of the object store and the encryption key that the run used. */
   readonly place: string | undefined;
-  /** The name of its Job. */
+  /** The name of the Job that owns the pod. */
   readonly owner: string | undefined;
 }
 
 const REASONS = { backup: 'BackupFailed', verify: 'VerifyFailed', restore: 'RestoreFailed' } as const;
 
-/** By a drain, a preemption or a lost node. A pod that the kubelet ends is not deleted, and is reported: it may itself have exhausted the node. */
+/**
+ * True if the pod was deleted by a drain, a preemption or the loss of its node. A pod that the kubelet evicts
+ * is not deleted, and is reported as a failure, because it may itself have exhausted the node.
+ */
 const isDisplaced = ({ metadata, status }: Live<Pod>): boolean =>
   metadata.deletionTimestamp !== undefined &&
   (status?.conditions?.some((one) => one.type === 'DisruptionTarget' && one.status === 'True') ?? false);
 
-/** Undefined while the pod runs, when it was displaced, and for a pod that ended well without a word: a restore has none to say. */
+/**
+ * Returns the outcome of a Job's pod. Undefined while the pod runs, if a disruption such as a drain deleted
+ * it, and for a restore that succeeded without a termination message.
+ */
 export function runOf(pod: Live<Pod>): Run | undefined {
   const { metadata, status } = pod;
   const job = metadata.labels?.[LABEL.job] ?? '';
@@ -44,14 +50,18 @@ export function runOf(pod: Live<Pod>): Run | undefined {
     ...run,
     outcome: { failed: { reason: REASONS[job], message } },
   });
-  // a native sidecar is killed when the steps are over, so its exit code says nothing
+  // Ignore the exit code of a native sidecar, which is killed when the Job's steps are over.
   const isSidecar = (name: string): boolean =>
     pod.spec?.initContainers?.find((one) => one.name === name)?.restartPolicy === 'Always';
   const ends = containersOf(pod).flatMap(({ name, state }) =>
     state?.terminated && !isSidecar(name) ? [{ name, ...state.terminated }] : [],
   );
   if (status.phase === 'Succeeded') {
-    // the private server beside a last step says nothing, and the scripts of an earlier release end a restore in an earlier step
+    // The outcome is the last step's termination message. The private MySQL server beside that step writes
+    // none.
+    //
+    // Legacy (pods of ab5f151): The scripts of that release finish a restore before the Job's last step, so
+    // the last step that wrote a termination message counts.
     const last = ends.findLast(
       ({ name, message }) => name !== JOB_SERVER_CONTAINER && (message || job !== 'restore'),
     );
@@ -61,7 +71,8 @@ export function runOf(pod: Live<Pod>): Run | undefined {
   }
   if (isDisplaced(pod)) return undefined;
   const failures = ends.filter(({ exitCode }) => exitCode !== 0);
-  // of two containers that ran together, the program reports for both, but cannot know why the kernel killed the other
+  // If our program and the server container beside it have both failed, the program's message covers both. An
+  // OOM kill takes precedence, because the program cannot see that cause.
   const failed =
     failures.find(({ reason }) => reason === 'OOMKilled') ??
     failures.find(({ message }) => message) ??
@@ -75,13 +86,16 @@ export function runOf(pod: Live<Pod>): Run | undefined {
   const message =
     failed?.message?.trim() ||
     (failed && `${failed.name} ended with ${failed.exitCode}${failed.reason ? ` (${failed.reason})` : ''}`) ||
-    // evicted, or past its deadline
+    // The pod was evicted or has exceeded its deadline.
     [status.reason, status.message].filter(Boolean).join(': ') ||
     'its pod was ended from outside';
   return failure(redactedLog(message));
 }
 
-/** A deleted pod on a lost node may never end, and must not hold up the next backup. */
+/**
+ * Returns the unfinished pods of one kind of Job. Deleted pods are left out, because on a lost node they may
+ * never end, and must not hold up the next backup.
+ */
 export const runningPods = (pods: readonly Live<Pod>[], job: keyof typeof REASONS): readonly Live<Pod>[] =>
   pods.filter(
     (pod) => pod.metadata.labels?.[LABEL.job] === job && endOf(pod) === 0 && !pod.metadata.deletionTimestamp,

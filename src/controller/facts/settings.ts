@@ -1,6 +1,7 @@
 /**
- * Settings that can lose writes (src/mysql/config/unsafe.ts), as the servers report them. The status keeps what a member has said last, and that writes may
- * have bypassed the binary log: removing the setting does not bring those to the other members, nor into a backup.
+ * Finds the settings that can lose writes (src/mysql/config/unsafe.ts) in the member reports. The status
+ * keeps each member's last findings. It also records that writes may have bypassed the binary log, because
+ * removing the setting brings those writes neither to the other members nor into a backup.
  */
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { ANNOTATION, podName } from '../../api/names.ts';
@@ -25,23 +26,33 @@ export type Finding = NonNullable<Status['unsafe']>[number];
 export interface SettingsFacts {
   readonly status: Status | undefined;
   readonly findings: readonly Finding[];
-  /** Unsafe entries of spec.config that the members have been given. */
+  /** The unsafe entries of `spec.config` that have already been rolled out to the members. */
   readonly entries: readonly Entry[];
-  /** The setting by which members may have different rows, until the user accepts that and no member has it any more. */
+  /**
+   * The name of the setting that may have left the members with different rows. It stays set until the user
+   * accepts the risk and no member has the setting any more.
+   */
   readonly membersMayDiffer: string | undefined;
   readonly isAccepted: boolean;
-  /** No planned change may move the primary. */
+  /** True if no planned change may move the primary, which may hold the only copy of some rows. */
   readonly keepsPrimary: boolean;
-  /** The setting because of which no backup is known to restore every write. */
+  /** The name of the setting because of which a restore may lack writes. */
   readonly unprotectedBy: string | undefined;
 }
 
-/** Characters of a value that the status keeps. */
+/** The maximum length of a setting's value in the status. */
 const MAX_VALUE_CHARS = 100;
 
 export const harmOf = ({ name }: { readonly name: string }): Harm | undefined => unsafeByName(name)?.harm;
 
-/** An earlier operator has accepted it. The StatefulSet tells that too, or a deleted ConfigMap would never come back. */
+/**
+ * True if this unsafe entry of `spec.config` has already been rolled out. The StatefulSet is checked as well
+ * as the ConfigMap, because otherwise a deleted ConfigMap would make the spec invalid and never be
+ * re-created.
+ *
+ * Legacy (data of 3b61ee4): That release accepted unsafe entries in `spec.config`, so an entry that is
+ * already rolled out is reported but does not make the spec invalid.
+ */
 export function isRolledOut({ line }: Entry, { mysql, children }: Observed): boolean {
   const template = children.statefulSet?.spec?.template;
   return (
@@ -64,7 +75,8 @@ export function settingsOf(observed: Observed): SettingsFacts {
   });
   const findings = members.flatMap((member) => member.findings);
   const entries = unsafeEntries(mysql.spec.config).filter((entry) => isRolledOut(entry, observed));
-  // no server shows an empty filter, and one that sleeps shows nothing
+  // Some entries appear in no report: a server does not show an empty filter, and a sleeping Mysql has no
+  // reports.
   const unseen = entries.filter((entry) => !findings.some((finding) => isSame(finding, entry)));
   const bypassing = [
     ...members.flatMap(({ said, findings }) => findings.filter((finding) => isBypassing(finding, said))),
@@ -73,7 +85,7 @@ export function settingsOf(observed: Observed): SettingsFacts {
   const isAccepted = requested(mysql, ANNOTATION.acceptUnloggedWrites) === 'true';
   const isOver = isAccepted && ![...findings, ...entries].some((one) => harmOf(one) === 'unlogged');
   const membersMayDiffer = isOver ? undefined : (before.membersMayDiffer ?? bypassing?.name);
-  // a backup comes from one member
+  // A backup is taken from one member, so differences between members also put a restore at risk.
   const cause = (all: readonly { name: string }[], mayDiffer: string | undefined): string | undefined =>
     all.find(breaksRestores)?.name ?? (size > 1 ? mayDiffer : undefined);
   const unprotectedBy = cause([...findings, ...entries], membersMayDiffer);
@@ -105,7 +117,7 @@ export const isSame = (a: { readonly name: string }, b: { readonly name: string 
 const breaksRestores = (setting: { readonly name: string }): boolean =>
   harmOf(setting) === 'unlogged' || harmOf(setting) === 'unreplayable';
 
-/** It is in effect, and has something to act on. */
+/** True if the setting is in effect on the running server and can keep writes out of its binary log. */
 function isBypassing({ name }: Finding, said: ServerSettings | undefined): boolean {
   if (BINLOG_OPTIONS.includes(name)) return said?.binlog?.isComplete === false;
   const value = said?.running[name];
@@ -124,13 +136,15 @@ function findingsOn(member: string, said: ServerSettings, earlier: readonly Find
       ? unsafeIn(said.binlog.running)
       : earlier.filter(({ name }) => BINLOG_OPTIONS.includes(name))),
   ];
-  // SET PERSIST writes a variable under its old name, too
+  // Remove duplicates, because SET PERSIST also stores a variable under its deprecated name.
   return all
     .sort((a, b) => a.name.localeCompare(b.name))
     .filter((finding, index) => all.findIndex((one) => isSame(one, finding)) === index);
 }
 
-/** For the condition Protected. */
+/**
+ * Returns the reason and message of the Protected condition if unsafe settings can make a restore incomplete.
+ */
 export function troubleWithSettings(
   observed: Observed,
   good: Good,

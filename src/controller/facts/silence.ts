@@ -1,4 +1,7 @@
-/** Whether a member's silence in an outage may pass. The outage's own time tells nothing about a member that we are restarting. */
+/**
+ * Tracks why and since when a member has not responded during an outage. The duration of the outage itself
+ * says nothing about a member that the operator has just restarted.
+ */
 import { conditionOf, type MemberStatus } from '../../api/mysql.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import type { MemberSilence } from '../../mysql/members.ts';
@@ -6,14 +9,17 @@ import type { Observed } from '../observe/observed.ts';
 import { countsAsUnavailable } from './outage.ts';
 
 export interface Silence {
-  /** Why it is silent, if that will pass. */
+  /** The temporary reason why the member does not respond: it is restarting or leaving its group. */
   readonly busy?: MemberSilence['busy'];
-  /** When it stopped answering, if that was during the present outage. */
+  /** When the member stopped responding, if that was during the current outage. */
   readonly silentSince?: string | undefined;
 }
 
 const SILENT: readonly string[] = ['Missing', 'NotReady', 'Unanswering'];
-/** Milliseconds. MySQL's own waits are over by then, so something else holds the leave, as a failing volume does. */
+/**
+ * The longest time for which a member that is leaving its group counts as busy. MySQL's own timeouts have
+ * expired by then, so something else blocks it, such as a failing volume.
+ */
 const LONGEST_LEAVE = 180_000;
 
 export function silenceInOutage(

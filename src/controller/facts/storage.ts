@@ -1,4 +1,4 @@
-/** status.storage: how full the volumes are, and how their expansion goes. */
+/** Derives `status.storage`: how full the volumes are, and how their expansion is going. */
 
 import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
 import type { Live } from '../../api/live.ts';
@@ -13,7 +13,9 @@ import type { Observed } from '../observe/observed.ts';
 type Storage = NonNullable<MysqlStatus['storage']>;
 type MemberUsage = NonNullable<Storage['members']>[number];
 
-/** Milliseconds after which an expansion counts as stuck. Many drivers tell their errors only in Events. */
+/**
+ * The time after which a volume expansion counts as stuck. Many storage drivers report errors only in Events.
+ */
 const STUCK_AFTER = 600_000;
 
 const HELD: Readonly<Record<Held, string>> = {
@@ -24,7 +26,7 @@ const HELD: Readonly<Record<Held, string>> = {
   refused: "the server refuses to purge them (see the pod's log)",
 };
 
-/** `names`: of the members. Undefined: there is nothing to tell. */
+/** Returns `status.storage` for the members with these names, or undefined if it would be empty. */
 export function storageOf(
   { mysql, claims, reports, at }: Observed,
   names: readonly string[],
@@ -52,7 +54,8 @@ export function storageOf(
 }
 
 function memberUsage(name: string, { usedPercent, binlogPercent, held }: Usage): MemberUsage {
-  // with room to spare, logs that wait a moment are not worth a write
+  // Explain retained binary logs only on a nearly full volume. Otherwise a short delay in purging is not
+  // worth a status write.
   const why = held && usedPercent >= NEARLY_FULL ? HELD[held] : undefined;
   return {
     name,
@@ -79,7 +82,10 @@ function wayOut({ spec }: Mysql, size: string, isUnderWay: boolean): string {
     : 'It grows if its StorageClass allows expansion; if not, remove spec.storage.maxSize and restore into a larger Mysql, or drop data that you no longer need.';
 }
 
-/** Without the driver's message: that often holds a request id, and each new one would be a write and an Event. */
+/**
+ * Describes a failed or stuck expansion. The driver's message is omitted because it often contains a request
+ * ID, and each new ID would cause a status write and an Event.
+ */
 function expansionTrouble(claim: Live<PersistentVolumeClaim>, isStuck: boolean): string | undefined {
   const { conditions = [], allocatedResourceStatuses } = claim.status ?? {};
   const states = [

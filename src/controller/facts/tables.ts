@@ -1,4 +1,7 @@
-/** Whether the members have the same tables. A difference stays in the status until it is disproved: a restart or new DDL only hides it. */
+/**
+ * Determines whether the members have the same table definitions. A difference stays in the status until it
+ * is disproved, because a restart or new DDL only hides it.
+ */
 
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { parsePodName } from '../../api/names.ts';
@@ -12,9 +15,12 @@ type Scanned = TableDigest & { readonly memberView: Answering };
 export interface Tables {
   /** The last comparison, if it found a difference. */
   readonly record: MysqlStatus['differingTables'];
-  /** Members of that comparison whose tables are not those of the primary. */
+  /** The members whose tables differed from the primary's in the recorded comparison. */
   readonly differing: readonly MemberView[];
-  /** Digests differ, perhaps only by lag. No event tells when that is decided. */
+  /**
+   * True if the members' digests differ, but replica lag may explain it. No event signals when that is
+   * resolved.
+   */
   readonly isUndecided: boolean;
 }
 
@@ -22,7 +28,7 @@ interface Input {
   readonly members: readonly MemberView[];
   readonly primary: MemberView | undefined;
   readonly status: MysqlStatus | undefined;
-  /** Of the membership, also while it hibernates. */
+  /** The number of members, or the number before the stop if the cluster is hibernated. */
   readonly size: number;
 }
 
@@ -57,13 +63,13 @@ const areAlike = (all: readonly ({ readonly digest: string } | undefined)[]): bo
 
 type Copy = Pick<Entry, 'uuid' | 'clonedAt'>;
 
-/** Which copy of the data a member has. */
+/** Identifies a member's copy of the data by its server UUID and the time of its last clone. */
 export const copyOf = ({ uuid, clonedAt }: MemberAnswer): Copy => ({
   uuid,
   ...(clonedAt ? { clonedAt: Math.floor(clonedAt) } : {}),
 });
 
-/** By a new volume or a clone. */
+/** True if a new volume or a clone has replaced the recorded copy of the member's data. */
 export function isReplaced(
   { name, uuid, clonedAt = 0 }: Copy & Pick<Entry, 'name'>,
   members: readonly MemberView[],

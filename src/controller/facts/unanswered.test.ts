@@ -15,7 +15,10 @@ const unanswered = () => down().pod(0, READY).pod(1, READY);
 const lockedOut = () => down().lockedOut(0);
 const timeAt = (second: number) => new Date(NOW.getTime() + second * 1_000);
 
-/** Reconciles each cluster at its second with the status of the one before, and returns the last outcome. */
+/**
+ * Reconciles a sequence of cluster states, keyed by their time in seconds. Each gets the previous one's
+ * status. Returns the last outcome.
+ */
 function after(timeline: Readonly<Record<number, ClusterBuilder>>) {
   let status: MysqlStatus = {};
   const outcomes = Object.entries(timeline).map(([second, cluster]) => {

@@ -1,6 +1,6 @@
 /**
- * Evidence that members which do not answer the operator are still serving. It can be out of date, so it only
- * chooses what the status says, and can delay a recovery step. It never causes one.
+ * Looks for indications that members which do not respond to the operator are still serving. These can be out
+ * of date, so they only affect the status and can delay a recovery step. They never cause one.
  */
 
 import { conditionOf } from '../../api/mysql.ts';
@@ -25,8 +25,9 @@ export const isOnlineForPeer = ({ name }: MemberView, { sayInGroup }: Facts): bo
   );
 
 /**
- * The silent members that may be serving in a group which the operator cannot see. A member that refuses
- * connections, is leaving its group or cannot run is known to be down, whatever others last saw of it.
+ * Returns the unresponsive members that may be serving in a group which the operator cannot see. A member
+ * that refuses connections, is leaving its group or cannot run is known to be down, whatever the others last
+ * saw of it.
  */
 export function possiblyServing(facts: Facts): readonly MemberView[] {
   if (facts.group) return [];
@@ -36,7 +37,7 @@ export function possiblyServing(facts: Facts): readonly MemberView[] {
 }
 
 /**
- * Whether all members answer again after a time in which Available was Unknown, and one reaches a majority. The
+ * True if all members respond again after Available was Unknown, and one of them reaches a majority. The
  * group may have served all along, so that time must not count as an outage for which the group is stopped.
  */
 export const mayHaveServedUnseen = ({ observed, silent, sayInGroup }: Facts): boolean =>

@@ -9,7 +9,7 @@ const DATABASES = [
   { name: 'old', absent: true },
 ];
 
-/** The last `setUsers` has postponed these databases, `seconds` ago. */
+/** Evaluates the locks for a primary whose last `setUsers` postponed these databases `seconds` ago. */
 function judge(
   postponed: string[],
   { onPrimary = [] as string[], onSecondary = [] as string[], seconds = 60, digest = 'set', age = 10 },

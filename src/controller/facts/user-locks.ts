@@ -1,4 +1,4 @@
-/** The locks of applications that keep spec.databases or spec.users from being applied. */
+/** Finds the locks, held by applications, that keep `spec.databases` or `spec.users` from being applied. */
 import { fieldOf } from '../../api/users.ts';
 import {
   ALL_ACCOUNTS,
@@ -12,7 +12,10 @@ import type { Refused, WantedUsers } from '../../mysql/members.ts';
 import { LOCK_TIMEOUT_SECONDS } from '../../mysql/sql/lock-timeouts.ts';
 import type { MemberView } from './member-view.ts';
 
-/** The least time between two tries. One that meets a new lock stalls its database for a second. */
+/**
+ * The minimum time between two attempts. An attempt that runs into a new lock stalls that database for a
+ * second.
+ */
 const RETRY_PAUSE_MS = 10_000;
 
 export interface UserLocks {
@@ -22,7 +25,10 @@ export interface UserLocks {
   readonly isPostponed: boolean;
   /** The databases that must not be altered or dropped now, because a lock is or may be in the way. */
   readonly locked: readonly string[];
-  /** For each field that waits for a known holder, a text that names the holder. */
+  /**
+   * For each spec field whose change waits for a lock, a message that names the lock's holder, if that is
+   * known.
+   */
   readonly waits: Refused;
 }
 
@@ -40,8 +46,8 @@ function lockOn(members: readonly MemberView[], database: string, leastSeconds =
 }
 
 /**
- * A lock that holds up all statements about accounts. One on a secondary counts too, because replication would
- * wait for it, and the agent would then end its holder, which is usually a backup tool.
+ * Returns a lock that blocks all account statements. A lock on a secondary counts too, because replication
+ * would wait for it, and the agent would then kill its holder, which is usually a backup tool.
  */
 export const accountsLockOn = (online: readonly MemberView[]): MemberLock | undefined =>
   lockOn(online, ALL_ACCOUNTS);
@@ -67,7 +73,8 @@ export function userLocksOf(
       waits: { 'spec.users': describeWait(accountsLock) },
     };
 
-  // A drop waits neither for short transactions nor for a secondary's readers, who lose their database anyway.
+  // A drop waits neither for short transactions nor for a secondary's readers, who lose their database
+  // anyway.
   const primaries = online.filter((view) => view === primary);
   const isUnknown = online.some(({ answer }) => !answer?.lastingLocks);
   const locked = databases.filter(({ name, absent }) =>

@@ -1,4 +1,4 @@
-/** How far the databases and users of the spec are on the server. */
+/** Determines how far `spec.databases` and `spec.users` have been applied on the primary. */
 
 import { fieldOf } from '../../api/users.ts';
 import type { Refused, WantedUser, WantedUsers } from '../../mysql/members.ts';
@@ -11,19 +11,25 @@ import { type UserLocks, userLocksOf } from './user-locks.ts';
 
 export interface Users extends Pick<UserLocks, 'isDue' | 'isPostponed'> {
   readonly wanted: WantedUsers;
-  /** The primary has all that it did not refuse. */
+  /** True if the primary has processed the current databases and users, although it may have refused some. */
   readonly areSet: boolean;
-  /** What is not done, by the server or by the operator. */
+  /** For each spec field that is not applied, the server's or the operator's reason. */
   readonly refused: Refused;
 }
 
-/** Those that the server has not refused. Without a primary, as during sleep, that is not known. */
+/**
+ * Returns the users that the server has not refused, or none while the primary has yet to process them.
+ * Without a primary, as during sleep, the server's refusals are unknown and are not taken into account.
+ */
 export const acceptedUsers = (users: Users | undefined, hasPrimary: boolean): readonly WantedUser[] =>
   users && (users.areSet || !hasPrimary)
     ? users.wanted.users.filter((user) => !(fieldOf('users', user) in users.refused))
     : [];
 
-/** Undefined when the spec names none, or while a password is missing. */
+/**
+ * Returns the state of the spec's databases and users. Undefined if the spec has none, or while a password is
+ * missing.
+ */
 export function usersOf(
   { mysql, children, bindings, passwords = {}, at }: Observed,
   primary: MemberView | undefined,

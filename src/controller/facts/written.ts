@@ -1,4 +1,7 @@
-/** What has been written to a Mysql, as far as anybody can tell now. The bucket is compared with it. */
+/**
+ * Collects the transactions that are known to have been written to a Mysql, for comparison with the backups
+ * in its bucket.
+ */
 import { isStopped } from '../../api/sleep.ts';
 import { type GtidSet, isGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import type { Observed } from '../observe/observed.ts';
@@ -6,13 +9,16 @@ import type { MemberView } from './member-view.ts';
 
 export interface Written {
   readonly transactions: GtidSet;
-  /** False: there may be more, on members that cannot be asked. */
+  /** False if members that cannot be queried may have further transactions. */
   readonly isComplete: boolean;
-  /** It hibernates or sleeps, so nothing is archived any more. */
+  /** True if the Mysql is hibernated or asleep, so nothing more is archived. */
   readonly isStopped: boolean;
 }
 
-/** `ofGroup`: all transactions of the group; undefined while there is none. */
+/**
+ * Returns the Mysql's known transactions. `ofGroup` is the group's GTID set, or undefined while there is no
+ * group.
+ */
 export function writtenOf(
   { mysql: { spec, status }, children, sleepNote }: Observed,
   members: readonly MemberView[],
