@@ -1,4 +1,7 @@
-/** Whether the members reach each other's administrative port. A group on a closed port could not form, so doubt means no. */
+/**
+ * Checks whether the members can reach each other's administrative port. A group cannot form on a blocked
+ * port, so any doubt counts as blocked.
+ */
 
 import type {
   NetworkPolicy,
@@ -13,9 +16,9 @@ import type { Member, MemberReport, Members } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import type { Observed } from './observed.ts';
 
-/** The end of an outage may be waiting. */
+/** The timeout for listing NetworkPolicies. It is short because recovery from an outage may be waiting. */
 const LIST_TIMEOUT_MS = 2_000;
-/** The only label of the namespace that is known here. */
+/** The only namespace label whose value is known without reading the Namespace. */
 const NAMESPACE = 'kubernetes.io/metadata.name';
 
 const replicatesOnAdminPort = (report: MemberReport): boolean =>
@@ -25,7 +28,10 @@ const replicatesOnAdminPort = (report: MemberReport): boolean =>
   !report.lacksAdminInterface &&
   compareVersions(report.version, '8.0.27') >= 0;
 
-/** Unless the group uses the port already, the other members try it: only that shows every kind of firewall. */
+/**
+ * True if the other members can reach this member's administrative port. Unless the group already uses the
+ * port, they try to connect to it, since only that detects every kind of firewall.
+ */
 export async function isAdminPortOpen(
   member: Member,
   observed: Observed,
@@ -35,7 +41,7 @@ export async function isAdminPortOpen(
   const { mysql, pods, reports, access } = observed;
   if (reports.some(replicatesOnAdminPort)) return true;
   const answers = reports.filter((report) => report.answered);
-  // a member that is starting ignores the command
+  // A member that is already starting Group Replication ignores the command to start, so skip the probe.
   if (!access || answers.some(({ name, starting }) => name === member.name && starting)) return false;
   const peers = pods
     .flatMap((pod) => memberOf(mysql, pod) ?? [])
@@ -47,7 +53,10 @@ export async function isAdminPortOpen(
   return verdicts.every(Boolean);
 }
 
-/** A probe misses a policy that selects by role, or that is not yet enforced on a new pod. */
+/**
+ * True if the namespace's NetworkPolicies allow the administrative port. A connection test alone would miss a
+ * policy that selects by role, or that is not yet enforced on a new pod.
+ */
 function policiesAdmit({ mysql, pods }: Observed, cluster: Cluster, signal: AbortSignal): Promise<boolean> {
   const { namespace } = mysql.metadata;
   const members = pods.map(({ metadata }) => metadata.labels ?? {});
@@ -58,7 +67,8 @@ function policiesAdmit({ mysql, pods }: Observed, cluster: Cluster, signal: Abor
       {},
       AbortSignal.any([signal, AbortSignal.timeout(LIST_TIMEOUT_MS)]),
     );
-  // the answer holds until the member restarts, so one failed request must not decide it
+  // Retry once. The chosen port stays in use until the member restarts, so one failed request must not decide
+  // it.
   return list()
     .catch(list)
     .then(
@@ -67,7 +77,10 @@ function policiesAdmit({ mysql, pods }: Observed, cluster: Cluster, signal: Abor
     );
 }
 
-/** Between any two members, in any role. */
+/**
+ * True if the policies allow traffic on the administrative port between any two members, whatever their
+ * roles.
+ */
 export function admitAdminPort(
   policies: readonly NetworkPolicy[],
   namespace: string,
@@ -97,7 +110,10 @@ const hasAdminPort = ({ protocol = 'TCP', port, endPort }: NetworkPolicyPort): b
   protocol === 'TCP' &&
   (port === undefined || (Number(port) <= ADMIN_PORT && ADMIN_PORT <= Number(endPort ?? port)));
 
-/** Network plugins differ in whether an ipBlock covers pods. */
+/**
+ * True if this peer of a NetworkPolicy rule certainly matches the pod. An ipBlock never counts, because
+ * network plugins differ in whether it covers pods.
+ */
 const names = (
   { ipBlock, podSelector = {}, namespaceSelector = {} }: NetworkPolicyPeer,
   namespace: string,

@@ -1,4 +1,7 @@
-/** Asks one of the operator's own programs in a tenant's pod. Tenants can replace those, so the answer is bounded in size and time. */
+/**
+ * Sends an HTTP request to one of the operator's programs in a user's namespace. Users can replace those
+ * pods, so the response is limited in size and time.
+ */
 import { send } from '../../runtime/http/send.ts';
 
 const MAX_ANSWER_BYTES = 1_024;
@@ -7,12 +10,12 @@ export interface Question {
   readonly address: string;
   readonly port: number;
   readonly path: string;
-  /** Milliseconds. */
+  /** The request's timeout, in milliseconds. */
   readonly timeout: number;
   readonly maxBytes?: number;
 }
 
-/** Undefined when nobody answers with an object. */
+/** Returns the pod's JSON response, or undefined if the request fails in any way. */
 export const askPod = (
   { address, port, path, timeout, maxBytes = MAX_ANSWER_BYTES }: Question,
   signal: AbortSignal,

@@ -1,6 +1,7 @@
 /**
- * Reading each session's settings and all statement digests costs a busy server many times the rest of its
- * report. The agents watch both, so a reconcile that finds nothing to do goes without.
+ * Handles partial member reports, which omit the sessions' settings and the statement digests. Reading those
+ * costs a busy server many times as much as the rest of its report. The agents watch both, so a reconcile
+ * that finds nothing to do can skip them.
  */
 import { conditionOf, type Mysql } from '../../api/mysql.ts';
 import { traitsOf } from '../../api/state-traits.ts';
@@ -17,7 +18,10 @@ const isBrief = (report: MemberReport): boolean => report.answered && report.isB
 
 export const hasBriefReports = ({ reports }: Observed): boolean => reports.some(isBrief);
 
-/** Silent members are not asked again: their timeout would delay a failover. */
+/**
+ * Queries the responding members again, for full reports. The others are skipped, because their timeout would
+ * delay a failover.
+ */
 export async function withFullReports(
   observed: Observed,
   members: Members,

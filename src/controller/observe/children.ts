@@ -5,7 +5,10 @@ import { selectorLabels } from '../../api/names.ts';
 import type { Cluster, Kind, Live } from '../../kubernetes/cluster.ts';
 import { type Children, owned } from '../desired/owned.ts';
 
-/** The function may list no others. Who may list Secrets can read all that there are. */
+/**
+ * The kinds that are read with a list request. The others are read by name: permission to list Secrets, for
+ * example, would expose all of them.
+ */
 const LISTED: ReadonlySet<Kind> = new Set(['Service', 'CronJob']);
 
 export async function readChildren(
@@ -17,7 +20,7 @@ export async function readChildren(
   const { namespace, name } = mysql.metadata;
   const possible = owned.filter(([, { mayExist }]) => mayExist?.(mysql, memberRouting) ?? true);
   const read = [...Map.groupBy(possible, ([, { kind }]) => kind)].map(async ([kind, ofKind]) => {
-    // several objects of a kind take one request: a list of ours
+    // One list by label replaces the requests for several objects of a kind.
     const ours =
       ofKind.length > 1 && LISTED.has(kind)
         ? await cluster.list(kind, namespace, selectorLabels(name), signal)
@@ -26,11 +29,11 @@ export async function readChildren(
       ofKind.map(async ([child, one]): Promise<[string, Live | undefined]> => {
         const wanted = one.name(name);
         const listed = ours.find(({ metadata }) => metadata.name === wanted);
-        // an object that is not listed may exist all the same, and belong to somebody else
+        // An object that lacks our labels may still exist under this name, with another owner.
         return [child, listed ?? (await cluster.get(kind, namespace, wanted, signal))];
       }),
     );
   });
-  // fromEntries forgets which kind stands under which name
+  // The cast is needed because Object.fromEntries loses the type of each key's value.
   return Object.fromEntries((await Promise.all(read)).flat()) as unknown as Children;
 }

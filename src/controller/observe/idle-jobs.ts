@@ -1,4 +1,7 @@
-/** The Jobs that have not ended and run no step, with what only Events tell about them. Any other Job costs no request. */
+/**
+ * Finds the unfinished Jobs that are running none of their steps, and reads the cause from Kubernetes Events.
+ * Other Jobs cost no API request.
+ */
 import type { Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { ContainerStatus, Event, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { containersOf, dueToEnd, endOf } from '../../api/ended.ts';
@@ -8,17 +11,20 @@ import type { Cluster, Kind, Live } from '../../kubernetes/cluster.ts';
 
 export interface IdleJob {
   readonly job: Live<Job>;
-  /** The one that has not ended. */
+  /** The Job's unfinished pod, if it has one. */
   readonly pod: Live<Pod> | undefined;
-  /** When it last got further, in milliseconds since 1970. */
+  /** When the Job last made progress, in milliseconds since 1970. */
   readonly since: number;
-  /** Why its pod is refused, or why that has no volume. */
+  /** Why the Job's pod cannot be created, or why its volume is not provisioned. */
   readonly cause: string | undefined;
 }
 
-/** Milliseconds. Every pod waits a moment for its volume and its node. This must end before the function scales to zero, 30 s after an event. */
+/**
+ * How long a Job may wait for its volume and node before it is reported. This must be less than the 30 s
+ * after an event at which the reconciler scales to zero.
+ */
 export const USUAL_WAIT = 20_000;
-/** More Jobs than these most likely wait for the same. */
+/** The maximum number of idle Jobs to examine. Further ones most likely wait for the same reason. */
 const MOST = 3;
 const ENDS: ReadonlySet<string> = new Set(['Complete', 'Failed', 'SuccessCriteriaMet']);
 
@@ -33,7 +39,10 @@ export function readIdleJobs(
   return Promise.all(idle.map(async (one) => ({ ...one, cause: await causeOf(one, cluster, now, signal) })));
 }
 
-/** Without the containers that a mesh has injected. */
+/**
+ * Returns the statuses of the containers in the Job's template, without those that a service mesh has
+ * injected.
+ */
 export function stepsOf({ spec }: Job, pod: Pod): readonly ContainerStatus[] {
   const { initContainers = [], containers = [] } = spec?.template.spec ?? {};
   const names = [...initContainers, ...containers].map(({ name }) => name);
@@ -45,7 +54,7 @@ export const hasNode = ({ spec, status }: Pod): boolean => Boolean(spec?.nodeNam
 function idleOf(job: Live<Job>, pods: readonly Live<Pod>[]): IdleJob | undefined {
   const { metadata, status } = job;
   const own = pods.filter((pod) => controllerOf(pod)?.uid === metadata.uid);
-  // past its deadline, a Job fails only once its pods have ended
+  // A Job past its deadline has the condition FailureTarget, but fails only once its pods have terminated.
   const isEnd = (type: string): boolean =>
     ENDS.has(type) || (type === 'FailureTarget' && !own.some(dueToEnd));
   const hasEnded =
@@ -54,7 +63,7 @@ function idleOf(job: Live<Job>, pods: readonly Live<Pod>[]): IdleJob | undefined
   if (hasEnded || metadata.deletionTimestamp) return undefined;
   const pod = own.find((one) => endOf(one) === 0 && !one.metadata.deletionTimestamp);
   const steps = pod ? stepsOf(job, pod) : [];
-  // a step and the server beside it wait for each other
+  // A step and the MySQL server beside it need each other, so the Job is also idle if only one of them runs.
   const isWaitedFor = ({ state }: ContainerStatus): boolean =>
     state?.waiting !== undefined && state.waiting.reason !== 'PodInitializing';
   if (steps.some(({ state }) => state?.running) && !steps.some(isWaitedFor)) return undefined;
@@ -81,14 +90,15 @@ async function causeOf(
     return last?.reason === 'FailedCreate' ? last.message : undefined;
   }
   if (hasNode(pod) || now.getTime() - since < USUAL_WAIT) return undefined;
-  // while a volume is provisioned for the chosen node, the pod's status says nothing for ten minutes
+  // Read the claim's Events, because the pod's status shows nothing for ten minutes while a volume is
+  // provisioned for the chosen node.
   const data = pod.spec?.volumes?.find(({ name }) => name === 'data');
   const claim = data?.persistentVolumeClaim?.claimName ?? `${pod.metadata.name}-data`;
   const events = await eventsOf('PersistentVolumeClaim', claim);
   const last = events.at(-1);
-  // a quota on storage refuses the claim itself
+  // A storage quota rejects the claim itself, so only the pod has an Event.
   if (!last) return (await eventsOf('Pod', pod.metadata.name)).findLast(isFor('FailedBinding'))?.message;
-  // an earlier claim may have had this name
+  // Ignore the Events of an earlier claim with the same name.
   const own = events.filter(({ involvedObject }) => involvedObject.uid === last.involvedObject.uid);
   if (own.some(isFor('ProvisioningSucceeded'))) return undefined;
   const reported =

@@ -1,13 +1,18 @@
-/** Finds out whether a NetworkPolicy could be the reason why no member answers. */
+/** Finds out whether a NetworkPolicy could be the reason why no member responds. */
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import { selects } from '../../kubernetes/selector.ts';
 import type { MemberReport } from '../../mysql/members.ts';
 import type { Observed } from './observed.ts';
 
-/** The result is only a hint in a message, so the status does not wait long for it. */
+/**
+ * The timeout for listing NetworkPolicies. It is short because the result is only a hint in a status message.
+ */
 const LIST_TIMEOUT_MS = 1_000;
 
-/** A policy drops packets, so any reply rules it out, even a refused connection. */
+/**
+ * True if any packet came back from the member. A NetworkPolicy drops packets, so even a refused connection
+ * rules it out.
+ */
 const hasReplied = (report: MemberReport): boolean =>
   Boolean(report.answered || report.lockedOut || report.busy || report.slow);
 

@@ -1,13 +1,24 @@
-/** Which Mysql a Job works for. An event has only the Job's name, and a person who makes one from a CronJob may choose any. */
+/**
+ * Looks up the Mysql to which a Job belongs. An event has only the Job's name, and a user who creates a Job
+ * from a CronJob can choose any name.
+ */
 import { LABEL, type MysqlRef } from '../../api/names.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 
-/** Milliseconds. The adapter sends its events one by one, and the next may tell of a lost primary. */
+/**
+ * The timeout of the lookup. Knative's adapter sends events one at a time, and the next may report a lost
+ * primary.
+ */
 const TIMEOUT = 2_000;
-/** Anyone may post events, and these reads do not go through the queue. */
+/**
+ * The maximum number of concurrent lookups. Anyone can post events, and these reads bypass the work queue.
+ */
 const MOST_AT_ONCE = 4;
 
-/** The result never rejects. It gives undefined when the Job is gone, is not ours, or cannot be read now. */
+/**
+ * Returns a function that looks up a Job's Mysql. That function never rejects: it resolves with undefined if
+ * the Job is gone, is not ours or cannot be read now.
+ */
 export function jobOwnerFrom(cluster: Cluster): (job: MysqlRef) => Promise<MysqlRef | undefined> {
   let underWay = 0;
   return async ({ namespace, name }) => {

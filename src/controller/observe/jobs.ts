@@ -1,4 +1,4 @@
-/** What a reconcile sees of the Jobs that back up, restore and verify. A Mysql without them costs no request. */
+/** Reads a Mysql's backup, restore and verification Jobs. A Mysql that uses none costs no API request. */
 import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
@@ -10,32 +10,38 @@ import { type IdleJob, readIdleJobs } from './idle-jobs.ts';
 import { downloaderOf, type Progress } from './progress.ts';
 
 export interface Jobs {
-  /** The pods of all runs that Kubernetes still has. */
+  /** All remaining pods of these Jobs, including finished ones. */
   readonly pods: readonly Live<Pod>[];
   readonly restore: Live<Job> | undefined;
   readonly idle: readonly IdleJob[];
-  /** Of the backup and verification Jobs. Absent without spec.backup. */
+  /** The names of the backup and verification Jobs. There are none without `spec.backup`. */
   readonly names?: readonly string[];
-  /** How much of a restore is downloaded; undefined when nobody can tell. */
+  /** The percentage of a restore that has been downloaded, or undefined if it is unknown. */
   readonly percent: number | undefined;
-  /** The operator's own image, which the Jobs, the doorbell and the member agent run; undefined when it cannot be known now. */
+  /**
+   * The operator's own image, which the Jobs, the doorbell and the agents run. Undefined if the lookup has
+   * failed.
+   */
   readonly image: string | undefined;
 }
 
 export interface SeenBackup extends DueBackup {
-  /** Undefined: it has to be made. */
+  /** The Job of the due backup, or undefined if it has yet to be created. */
   readonly job: Live<Job> | undefined;
 }
 
 export interface JobSources {
-  /** The operator's own image; undefined when it cannot be known now. */
+  /** Returns the operator's own image, or undefined if the lookup fails. */
   readonly ownImage?: ((signal: AbortSignal) => Promise<string | undefined>) | undefined;
   readonly progress?: Progress | undefined;
 }
 
 const NONE: Jobs = { pods: [], restore: undefined, idle: [], percent: undefined, image: undefined };
 
-/** spec.restore is read, and a follower seeded, only until it is recorded who starts the first group. Velero drops that record. */
+/**
+ * True if `spec.restore` or a follower's seed may still run, which is only until the first bootstrap is
+ * recorded. A Mysql that Velero has restored is excluded, because Velero drops that record.
+ */
 export function mayRestore(mysql: Mysql): boolean {
   const { spec, status } = mysql;
   if (isFromVelero(mysql)) return false;
@@ -52,7 +58,7 @@ export async function readJobs(
   const restores = mayRestore(mysql);
   if (!mysql.spec.backup && !restores) return { ...NONE, image: await ownImage?.(signal) };
   const { namespace, name } = mysql.metadata;
-  // the labels that the Jobs of the operator and those of its CronJobs have in common
+  // These labels are on both the Jobs that the operator creates and those that its CronJobs create.
   const ours = { [LABEL.instance]: name, [LABEL.managedBy]: FIELD_MANAGER };
   const [pods, restore, listed, image] = await Promise.all([
     cluster.list('Pod', namespace, jobSelector(name), signal),
@@ -69,7 +75,10 @@ export async function readJobs(
   return { pods, restore, idle, names: backups.map(({ metadata }) => metadata.name), percent, image };
 }
 
-/** Undefined: none is due. Then this costs no request. */
+/**
+ * Returns the backup that is due outside the schedule, with its Job. If none is due, it returns undefined
+ * without an API request.
+ */
 export async function readDueBackup(
   mysql: Mysql,
   cronJob: Live<CronJob> | undefined,

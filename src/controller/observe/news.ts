@@ -1,13 +1,16 @@
-/** Whether the members say anything new. This costs the API server nothing, so a failover can be followed closely. */
+/**
+ * Polls the members for changes. This puts no load on the API server, so a failover can be followed closely.
+ */
 import type { Member, MemberReport, Members } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import type { Observed } from './observed.ts';
 
 /**
- * The returned function asks the members again. It gives false only when their answers are the same as in `observed`: in all that names them, their
- * group and their trouble. Transactions and times are left out, as they change all the time.
+ * Returns a function that queries the members again. It resolves with false only if their identities, groups
+ * and problems are the same as in `observed`. Transactions and times are ignored, because they change
+ * constantly.
  *
- * It lives until the next reconcile of its Mysql, so it must not hold on to the observed objects.
+ * The function lives until the Mysql's next reconcile, so it must not retain the observed objects.
  */
 export function newsSince(
   { mysql, pods, access, reports }: Observed,
@@ -21,7 +24,10 @@ export function newsSince(
     gistOf(await members.report(all, access, signal, { withoutSigns: true })) !== before;
 }
 
-/** Apart, because all closures of a function share what any of them captures. */
+/**
+ * Returns the members that have an address. This is a separate function so that the poll does not retain the
+ * Mysql: in V8, all closures of a function share whatever any of them captures.
+ */
 const membersOf = (mysql: Observed['mysql'], pods: Observed['pods']): readonly Member[] =>
   pods.flatMap((pod) => memberOf(mysql, pod) ?? []);
 
@@ -38,7 +44,7 @@ const gistOf = (reports: readonly MemberReport[]): string =>
         report.agent?.follow,
         report.blocker,
         report.agent?.ended_sessions,
-        // the progress of a takeover
+        // While a new primary applies its backlog, its progress counts as a change.
         role === 'PRIMARY' && report.superReadOnly && (!report.fenced || report.electing) && report.executed,
       ];
       return [name, uuid, state, role, viewId, peers, cloning, halfCloned, refused?.times, trouble, writes];

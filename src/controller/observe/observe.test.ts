@@ -93,7 +93,7 @@ describe('a Mysql that changed after we read it', () => {
     await using stage = await aConvergedStage();
     stage.intercept = () => {
       if (stage.requests.length !== 2) return undefined;
-      // between the first read and all others
+      // The spec changes after the Mysql has been read, and before the other objects are.
       stage.apply({ size: 5 });
       note(stage, '2');
       return undefined;

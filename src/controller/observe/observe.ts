@@ -1,6 +1,7 @@
 /**
- * One live snapshot: the Mysql, then everything else side by side, then the members' own answers. For a converged Mysql the API server gets a dozen
- * requests in two round trips, or two requests when the last reconcile was just now (recent.ts). Nothing of an event is used.
+ * The observe stage of a reconcile. It reads the Mysql, then the other objects in parallel, and then queries
+ * the members. It uses nothing from the triggering event. A converged Mysql costs the API server a dozen
+ * requests in two round trips, or two requests if its objects are cached (object-cache.ts).
  */
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
@@ -43,16 +44,19 @@ export interface Sources extends JobSources, PoolerSources {
   readonly cluster: Cluster;
   readonly members: Members;
   readonly clock: () => Date;
-  /** Makes certificates. */
+  /** Issues TLS certificates. */
   readonly issue: Issue;
   readonly settings?: Pick<DesiredSettings, 'memberRouting' | 'podDefaults' | 'clusterDomain'>;
   readonly doorbell?: AskDoorbell | undefined;
   readonly operator?: Operator | undefined;
-  /** Without it, everything is read. */
+  /** The cache of recently read objects. Without it, every object is read from the API server. */
   readonly recent?: Recent | undefined;
 }
 
-/** Undefined when there is no such Mysql or it is being deleted: garbage collection does the rest. */
+/**
+ * Returns a snapshot of the Mysql, its objects and its members. Undefined if the Mysql does not exist or is
+ * being deleted, which is left to garbage collection.
+ */
 export async function observe(
   ref: MysqlRef,
   sources: Sources,
@@ -70,8 +74,9 @@ export async function observe(
     readJobs(first, cluster, sources, clock(), signal),
     readPoolerPods(first, cluster, signal),
   ]);
-  // An object that was applied from a newer generation means that another reconcile has overtaken this one: read the Mysql again. When
-  // somebody has edited the generation by hand, each reconcile makes this extra read until the object is applied again.
+  // If an object was applied from a newer generation, another reconcile has overtaken this one, so read the
+  // Mysql again. If the generation on the object was edited by hand, every reconcile makes this extra read
+  // until the object is applied again.
   const mysql = isOlderThan(first, Object.values(children)) ? await wantedMysql(ref, cluster, signal) : first;
   if (!mysql) return undefined;
 
@@ -83,7 +88,7 @@ export async function observe(
     warningsOf(children.statefulSet, pods, jobs.pods, cluster, clock(), signal),
     ask(mysql, pods, access, members, signal),
     isStopped(sleepNote) ? undefined : readDueBackup(mysql, children.backupJob, cluster, clock(), signal),
-    // what is remembered was in order when it was read
+    // A cached certificate needs no renewal, because it was checked when it was read.
     known ? undefined : newPair(mysql, children.tls, givenTls, sources),
   ]);
   const [doorbells, poolers] = await Promise.all([
@@ -157,7 +162,7 @@ async function newPair(
   return due && 'issue' in due ? issue(due.issue) : due?.take;
 }
 
-/** Undefined also while it is being deleted. */
+/** Reads the Mysql. Returns undefined if it does not exist or is being deleted. */
 async function wantedMysql(
   { namespace, name }: MysqlRef,
   cluster: Cluster,
@@ -170,7 +175,10 @@ async function wantedMysql(
 const ordinalOf = ({ metadata }: Live): number =>
   parsePodName(metadata.name)?.ordinal ?? Number.MAX_SAFE_INTEGER;
 
-/** Backup tools make claims that carry our labels and are no member's volume. */
+/**
+ * Returns the members' claims, sorted by ordinal. They are matched by name, because backup tools create other
+ * claims with our labels.
+ */
 const ownClaims = (
   name: string,
   claims: readonly Live<PersistentVolumeClaim>[],
@@ -180,8 +188,9 @@ const ownClaims = (
     .sort((a, b) => ordinalOf(a) - ordinalOf(b));
 
 /**
- * Pods of an earlier StatefulSet of the same name, and somebody's pods with our labels, are not members. Pods that nobody controls are
- * members by their names: a set that was deleted with `--cascade=orphan` left them behind. They serve, and the next set takes them over.
+ * Returns the members' pods, sorted by ordinal. Pods of another controller are left out, including those of
+ * an earlier StatefulSet of the same name. Pods without a controller are matched by name: a StatefulSet that
+ * was deleted with `--cascade=orphan` leaves them serving, and the next one adopts them.
  */
 const ownPods = (
   name: string,
@@ -197,7 +206,10 @@ const ownPods = (
     })
     .sort((a, b) => ordinalOf(a) - ordinalOf(b));
 
-/** A pod of a StatefulSet that has the name of ours and another uid: names are unique, so that one is gone. */
+/**
+ * Returns the names of the pods that a deleted StatefulSet has left behind. Their controller has the name of
+ * our StatefulSet but another UID.
+ */
 const leftovers = (
   name: string,
   pods: readonly Live<Pod>[],

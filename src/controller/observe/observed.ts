@@ -1,4 +1,7 @@
-/** One live snapshot as plain data: a Mysql, the objects that it owns, and what its members say. Every decision rests on it alone. */
+/**
+ * Defines the snapshot on which every decision is based: a Mysql, the objects that it owns and its member
+ * reports, as plain data.
+ */
 import type { PersistentVolumeClaim, Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import type { SleepNote } from '../../api/sleep.ts';
@@ -12,49 +15,59 @@ import type { SeenPooler } from '../features/pooler/observe.ts';
 import type { SeenDoorbell } from '../features/sleep/observe-doorbells.ts';
 import type { Jobs, SeenBackup } from './jobs.ts';
 
-/** The process that reconciles. */
+/** Describes the running reconciler process. */
 export interface Operator {
   readonly startedAt: Date;
-  /** Of the agent in its image (runtime/agent-build.ts). */
+  /** The digest of the agent's code in this process's image (src/runtime/agent-build.ts). */
   readonly build?: string | undefined;
 }
 
 export interface Observed {
   readonly mysql: Mysql;
   readonly children: Children;
-  /** By ordinal: the pods of the live StatefulSet, and pods with a member's name that nobody controls. Pods that are being deleted too. */
+  /**
+   * The pods of the live StatefulSet and orphaned pods with a member's name, sorted by ordinal. Terminating
+   * pods are included.
+   */
   readonly pods: readonly Live<Pod>[];
-  /** Names of pods that an earlier StatefulSet of the same name has left behind: garbage collection ends them. */
+  /** The names of the pods that an earlier StatefulSet of the same name has left to garbage collection. */
   readonly leftovers: readonly string[];
   /** The cluster's volume claims, by ordinal. */
   readonly claims: readonly Live<PersistentVolumeClaim>[];
-  /** By name: the Secrets `<name>-<user>` of the users in the spec, those of somebody else included. */
+  /**
+   * The connection Secrets `<name>-<user>` of the spec's users, by name, including any that the Mysql does
+   * not own.
+   */
   readonly bindings: Readonly<Record<string, Live<Secret>>>;
-  /** By name, for the users with a passwordSecret. */
+  /** The passwords of the users that have a `passwordSecret`, by user name. */
   readonly passwords?: Readonly<Record<string, GivenPassword>> | undefined;
   /** The Secret that spec.tlsSecret names. */
   readonly givenTls: Live<Secret> | undefined;
-  /** The certificate that the members are to show from now on. Undefined: the one that they have. */
+  /** A new certificate and key for the members, or undefined if they keep their current ones. */
   readonly pair: Pair | undefined;
-  /** What each pod that has an address said, in the order of `pods`. */
+  /** The member report of each pod that has an address, in the order of `pods`. */
   readonly reports: readonly MemberReport[];
-  /** No member has replied, and a NetworkPolicy restricts ingress to their pods. */
+  /** True if no member has replied, and a NetworkPolicy restricts ingress to their pods. */
   readonly mayBeIsolated?: boolean;
-  /** Accounts and group name; undefined while there is no complete Secret. */
+  /**
+   * The operator's MySQL accounts and the group name. Undefined while the credentials Secret is incomplete.
+   */
   readonly access: Access | undefined;
-  /** What Events alone tell of the StatefulSet, its pods and those of Jobs, by their uids (warnings.ts). */
+  /**
+   * The messages of the latest Warning Events of the StatefulSet, its pods and the Jobs' pods, by object UID.
+   */
   readonly warnings: Readonly<Record<string, string>>;
-  /** Of the Jobs that back up, restore and verify. */
+  /** The state of the backup, restore and verification Jobs. */
   readonly jobs: Jobs;
-  /** A backup that cannot wait for the schedule. Undefined: none is due. */
+  /** A backup that cannot wait for the schedule, or undefined if none is due. */
   readonly dueBackup: SeenBackup | undefined;
   readonly sleepNote: SleepNote | undefined;
   readonly doorbells: readonly SeenDoorbell[];
   readonly poolers?: readonly SeenPooler[];
   readonly podDefaults?: PodDefaults | undefined;
   readonly operator?: Operator | undefined;
-  /** When this was observed (injected clock). */
+  /** The time of the observation, from the injected clock. */
   readonly at: Date;
-  /** An earlier reconcile read the children and the claims, some seconds ago (recent.ts). */
+  /** True if the owned objects, claims and Secrets come from the cache, and so may be some seconds old. */
   readonly isPartlyRemembered: boolean;
 }

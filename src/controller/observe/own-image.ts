@@ -1,4 +1,7 @@
-/** The image that this process runs from. The Jobs run the same one, so that an operator and its Jobs are always of one version. */
+/**
+ * Looks up the image from which this process runs. The Jobs use the same image, so they always have the
+ * operator's version.
+ */
 
 import { FIELD_MANAGER, LABEL } from '../../api/names.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
@@ -8,7 +11,10 @@ interface Place {
   readonly pod: string;
 }
 
-/** Asks once, and again after a failure: databases must not wait for it. */
+/**
+ * Returns a function that looks up the operator's image and caches it. A failed lookup gives undefined, so
+ * that it holds up no reconcile, and is retried on the next call.
+ */
 export function ownImageFrom(cluster: Cluster, { namespace, pod }: Place) {
   let known: string | undefined;
   return async (signal: AbortSignal): Promise<string | undefined> => {
@@ -19,7 +25,8 @@ export function ownImageFrom(cluster: Cluster, { namespace, pod }: Place) {
   async function find(signal: AbortSignal): Promise<string | undefined> {
     const ours = await cluster.list('Pod', namespace, { [LABEL.name]: FIELD_MANAGER }, signal);
     const own = ours.find(({ metadata }) => metadata.name === pod);
-    // Knative and meshes add containers. Without a name in the manifest, Knative calls ours user-container
+    // Find our container among those that Knative and service meshes add. Knative calls it user-container if
+    // the manifest gives no name.
     return own?.spec?.containers.find(({ name }) => name === 'function' || name === 'user-container')?.image;
   }
 }

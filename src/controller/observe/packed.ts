@@ -1,4 +1,7 @@
-/** The objects around a Mysql as text, which takes less memory than they do, and whose size is known. */
+/**
+ * Serialises a Mysql's objects for the cache. JSON text takes less memory than the objects, and its size is
+ * known.
+ */
 import type { Scripts } from '../../mysql/scripts.ts';
 import type { Observed } from './observed.ts';
 
@@ -6,11 +9,17 @@ export type Surroundings = Pick<Observed, 'children' | 'claims' | 'givenTls' | '
 
 export interface Packed {
   readonly json: string;
-  /** By key of the ConfigMap. They are most of its size and the same for all Mysqls, so these are the strings that the process has anyway. */
+  /**
+   * The ConfigMap's scripts, by key. They make up most of its size and are the same for all Mysqls, so they
+   * are kept as references to the process's own strings instead of in the JSON.
+   */
   readonly scripts: Scripts;
 }
 
-/** Leaves out `managedFields`, which no reconcile reads. */
+/**
+ * Serialises the objects without their `managedFields`, which no reconcile reads. `own` are the scripts that
+ * this process already holds.
+ */
 export function pack(
   { children, claims, givenTls, bindings, passwords }: Surroundings,
   own: readonly string[],

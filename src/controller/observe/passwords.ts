@@ -7,10 +7,13 @@ import type { Cluster } from '../../kubernetes/cluster.ts';
 import { versionEntry } from '../../kubernetes/versions.ts';
 import { eachAtOnce } from '../../util/at-once.ts';
 
-/** The limit of caching_sha2_password. */
+/** The maximum password length that caching_sha2_password accepts. */
 const MAX_PASSWORD_BYTES = 256;
 
-/** Has no entry for a user without a passwordSecret. */
+/**
+ * Returns each user's password, or the reason why it cannot be used. Users without a `passwordSecret` have no
+ * entry.
+ */
 export async function readPasswords<U extends Pick<User, 'passwordSecret'>>(
   users: readonly (readonly [namespace: string, user: U])[],
   cluster: Cluster,
@@ -31,7 +34,8 @@ export async function readPasswords<U extends Pick<User, 'passwordSecret'>>(
     for (const { user, key = 'password' } of same)
       found.set(user, { ...passwordIn(secret, name, key), versions });
   });
-  // in the order of the users, or a message that lists their faults would change with the order of the answers
+  // Keep the order of the users. Otherwise a message that lists their errors would change with the order of
+  // the API responses.
   return new Map(asking.map(({ user }) => [user, found.get(user) ?? {}]));
 }
 
@@ -39,9 +43,10 @@ function passwordIn(secret: Secret | 'forbidden' | undefined, name: string, key:
   const fault = (why: string): GivenPassword => ({ fault: `its passwordSecret ${name} ${why}` });
   if (!secret) return fault('does not exist');
   if (secret === 'forbidden') return fault('may not be read by the operator');
-  // the value could go to a server of the author's own
+  // Refuse a Mysql's credentials Secret, because the spec's author could have its passwords sent to a server
+  // that they control.
   if (secret.data?.[SECRET_KEY.operator]) return fault('holds the credentials of a Mysql');
-  // an editor adds these to a file
+  // Strip a byte order mark and trailing newlines, which editors add to files.
   const password = textIn(secret, key).replace(/^\uFEFF|[\r\n]{1,9}$/g, '');
   const isText =
     password && Buffer.byteLength(password) <= MAX_PASSWORD_BYTES && !/[\p{Cc}\uFFFD]/u.test(password);

@@ -18,7 +18,7 @@ async function asked(listener: RequestListener): Promise<number | undefined> {
 }
 
 test('only a short, direct answer with a percentage counts', async (context) => {
-  // on a busy machine, the timeout would pass for a refusal
+  // Disable the timeout, which on a busy machine could be mistaken for a rejected response.
   context.mock.method(AbortSignal, 'timeout', () => new AbortController().signal);
   const body = '{"percent":40}';
   assert.equal(await asked((_, response) => response.end(body)), 40);

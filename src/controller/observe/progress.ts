@@ -1,12 +1,17 @@
-/** How far a restore has come. Its pod tells over HTTP while it downloads. */
+/** Reads the progress of a restore, which its pod serves over HTTP during the download. */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { PROGRESS_PORT } from '../../api/names.ts';
 import { askPod } from './ask-pod.ts';
 
-/** The share that is done, in percent; undefined when nobody answers. */
+/**
+ * Returns the percentage that the restore pod at this address has downloaded, or undefined if it does not
+ * respond.
+ */
 export type Progress = (address: string, signal: AbortSignal) => Promise<number | undefined>;
 
-/** A reconcile must not wait for it: the answer is for people alone. */
+/**
+ * The request's timeout. It is short because the progress is only displayed, and must not delay a reconcile.
+ */
 const TIMEOUT = 500;
 
 export const askProgress: Progress = (address, signal) => askAt(address, PROGRESS_PORT, signal);
@@ -16,7 +21,7 @@ export async function askAt(address: string, port: number, signal: AbortSignal):
   return typeof percent === 'number' && percent >= 0 && percent <= 100 ? percent : undefined;
 }
 
-/** The address of the container that downloads; undefined while it does not run. */
+/** Returns the restore pod's address while its download container runs, and otherwise undefined. */
 export const downloaderOf = ({ status }: Pod): string | undefined =>
   status?.initContainerStatuses?.some(({ name, state }) => name === 'fetch' && state?.running)
     ? status.podIP

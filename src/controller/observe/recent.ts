@@ -1,6 +1,7 @@
 /**
- * What this process has just read around a Mysql: the objects that it owns, and its volume claims. They take all but two of the requests of a
- * reconcile. While a change is followed, events come by the dozen, and they tell of the Mysql and its pods, hardly ever of anything around them.
+ * A short-lived cache of each Mysql's owned objects, volume claims and Secrets. Reading these takes all but
+ * two of a reconcile's API requests. A change such as a failover causes dozens of events about the Mysql and
+ * its pods, while these other objects rarely change.
  */
 import type { Mysql } from '../../api/mysql.ts';
 import type { Scripts } from '../../mysql/scripts.ts';
@@ -8,21 +9,24 @@ import type { Observed } from './observed.ts';
 import { type Packed, pack, type Surroundings, unpack } from './packed.ts';
 
 interface Known extends Packed {
-  /** Of the Mysql, as this process has read or written it last. */
+  /** The Mysql's resource version when this process last read or wrote it. */
   readonly resourceVersion: string;
-  /** In milliseconds. */
+  /** When the entry expires, in milliseconds since 1970. */
   readonly goodUntil: number;
 }
 
-/** Milliseconds: about as long as a failover. */
+/** The lifetime of a cache entry, which is about as long as a failover. */
 const GOOD_FOR = 10_000;
-/** Milliseconds in which the events of our last writes arrive. It is less than the pause before the function requeues. */
+/**
+ * How long an entry stays once its Mysql is at rest. This covers the events that our own last writes cause,
+ * and is less than the delay of a requeue.
+ */
 const ECHOES = 400;
-/** Characters of all that is kept: enough for 1,000 ordinary Mysqls. */
+/** The capacity of the cache in characters of JSON, which is enough for 1,000 typical Mysqls. */
 export const ROOM = 24_000_000;
 
 export class Recent {
-  /** By uid of the Mysql, oldest first. */
+  /** The cache entries by the UID of their Mysql, oldest first. */
   readonly #known = new Map<string, Known>();
   readonly #scripts: readonly string[];
   #room: number;
@@ -33,8 +37,9 @@ export class Recent {
   }
 
   /**
-   * Undefined when they must be read: that was too long ago, or somebody else has written the Mysql since. That may be a person with a new spec,
-   * or another process of the function. Two processes that went on by what each remembers could contradict each other's status in a circle.
+   * Returns the Mysql's cached objects. Undefined if the entry has expired, or if a user or another
+   * reconciler process has written the Mysql since. Two processes that each trusted their own cache could
+   * overwrite each other's status endlessly.
    */
   around({ metadata: { uid, resourceVersion } }: Mysql, now: Date): Surroundings | undefined {
     const known = this.#known.get(uid);
@@ -42,8 +47,9 @@ export class Recent {
   }
 
   /**
-   * `written` is the Mysql with the status that this reconcile gave it. Without room, nothing is kept: Mysqls take turns, so the oldest entry is the
-   * one that is needed next.
+   * Caches the observed objects. The second argument is the Mysql after this reconcile's status write. A full
+   * cache takes no new entry and evicts no valid one: Mysqls are reconciled in turn, so the oldest entry is
+   * needed next.
    */
   keep(observed: Observed, { metadata: { uid, resourceVersion } }: Mysql): void {
     const { at } = observed;
@@ -58,13 +64,19 @@ export class Recent {
     this.#known.set(uid, { ...packed, resourceVersion, goodUntil: at.getTime() + GOOD_FOR });
   }
 
-  /** This process has written the status once more. */
+  /**
+   * Records the Mysql's new resource version after this process has written its status, so that the entry
+   * stays valid.
+   */
   follow({ metadata: { uid, resourceVersion } }: Mysql): void {
     const known = this.#known.get(uid);
     if (known) this.#known.set(uid, { ...known, resourceVersion });
   }
 
-  /** The Mysql seems to be at rest. The function must not rest on what it remembers, so the next reconcile reads everything. */
+  /**
+   * Shortens the entry's lifetime once the Mysql seems to be at rest. That conclusion must not rely on cached
+   * objects, so the requeued reconcile reads everything again.
+   */
   soonForget({ mysql, at }: Observed): void {
     const { uid } = mysql.metadata;
     const known = this.#known.get(uid);

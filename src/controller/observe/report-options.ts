@@ -1,4 +1,4 @@
-/** What the members are asked beyond their usual report, because the spec needs it. */
+/** Selects the optional parts of a member report that the spec makes necessary. */
 import type { Mysql } from '../../api/mysql.ts';
 import { grantedDatabasesOf, presentUsers } from '../../api/users.ts';
 import type { ReportOptions } from '../../mysql/members.ts';

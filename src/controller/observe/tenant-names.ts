@@ -1,4 +1,7 @@
-/** The databases and users that a Mysql's admitted MysqlDatabases ask for. The server may not have heard of an object yet. */
+/**
+ * Lists the databases and users that a Mysql's admitted MysqlDatabases request. They are read from
+ * Kubernetes, because a new tenant may not have reached the MySQL server yet.
+ */
 import { databaseName, type MysqlDatabase, mysqlOf } from '../../api/database.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { refKey, refOf } from '../../api/names.ts';

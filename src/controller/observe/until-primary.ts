@@ -1,9 +1,11 @@
-/** START GROUP_REPLICATION returns a whole second after its member has begun to take writes. A client that waits for a wake is spared that second. */
+/**
+ * Polls a bootstrapping member until it takes writes. START GROUP_REPLICATION returns a whole second later
+ * than that, so polling saves a second for a client that waits for a sleeping Mysql to wake.
+ */
 import type { Access, Member, Members } from '../../mysql/members.ts';
 
 export type Pause = (milliseconds: number) => Promise<unknown>;
 
-/** Milliseconds. */
 const POLL_EVERY = 50;
 
 interface Polling {
@@ -12,7 +14,10 @@ interface Polling {
   readonly pause: Pause;
 }
 
-/** Resolves when `bootstrapping` has ended, or as soon as the member calls itself a writable primary. That is only a hint to ask all members. */
+/**
+ * Resolves when `bootstrapping` has ended, or as soon as the member reports itself ONLINE and writable. That
+ * report is only a hint, which the caller must confirm by querying all members.
+ */
 export async function untilPrimary(
   member: Member,
   bootstrapping: Promise<unknown>,

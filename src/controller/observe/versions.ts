@@ -1,4 +1,7 @@
-/** The versions of the unwatched objects that a reconcile has read, or has looked for. */
+/**
+ * Builds `status.observedVersions`: the versions of the unwatched objects, such as Secrets, that a reconcile
+ * has read or found missing.
+ */
 import { bindingName } from '../../api/names.ts';
 import { presentUsers } from '../../api/users.ts';
 import { COMPARED_KINDS, mergeVersions, type Versions, versionEntry } from '../../kubernetes/versions.ts';

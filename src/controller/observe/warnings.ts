@@ -1,15 +1,22 @@
 /**
- * Trouble that stands in no status, only in Events: why a StatefulSet cannot make its pods (quota, admission), and why a pod that has a
- * node does not start there (a volume that another node still holds, a Secret that does not exist).
+ * Reads the problems that appear only in Kubernetes Events: why a StatefulSet cannot create its pods (a quota
+ * or admission control), and why a scheduled pod does not start (a volume that another node still holds, or a
+ * missing Secret).
  */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Cluster, Kind, Live } from '../../kubernetes/cluster.ts';
 
-/** Milliseconds. A pod that is Pending for longer on its node is held up. Before that, the kubelet warns of things that pass by themselves. */
+/**
+ * How long a pod may be Pending on its node before its Events are read. Until then, the kubelet's warnings
+ * are often transient.
+ */
 const SLOW_START = 10_000;
 
-/** By uid, the message of the newest Event when it is a Warning. The API server is asked only about objects that seem held up. */
+/**
+ * Returns the message of each object's newest Event by UID, if that Event is a Warning. Events are read only
+ * for objects that seem stuck.
+ */
 export async function warningsOf(
   statefulSet: Live<StatefulSet> | undefined,
   pods: readonly Live<Pod>[],

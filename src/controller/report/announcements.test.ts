@@ -36,7 +36,7 @@ describe('an Event tells of', () => {
   test('trouble, as a warning', () => {
     const outage = aCluster().bootstrapped().offline(0).offline(1).silent(2);
     assert.deepEqual(inWords(healthy(), outage), ['Warning FullOutage']);
-    // the same steps after a hibernation are no trouble
+    // After hibernation, the same member states cause no warning.
     const resumed = aCluster().bootstrapped().offline(0).offline(1).offline(2);
     assert.deepEqual(inWords(aCluster({ size: 0 }).replicas(0), resumed), ['Normal Starting']);
   });

@@ -1,4 +1,4 @@
-/** Kubernetes Events for what changed against the status that stands on the resource: what a person wants to find later. */
+/** Derives the Kubernetes Events of a reconcile, by comparing the new status with the stored one. */
 
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { conditionOf, isPromoted } from '../../api/mysql.ts';
@@ -54,7 +54,7 @@ function ofState(facts: Facts, decision: Decision): Announcement[] {
   return all;
 }
 
-/** A new primary, and a follower's promotion. */
+/** Returns the Events for a new primary, and for a follower's completed or held promotion. */
 function ofRoles(facts: Facts, decision: Decision, status: MysqlStatus): Announcement[] {
   const { mysql } = facts.observed;
   const all: Announcement[] = [];

@@ -8,7 +8,9 @@ function reported(cluster: ClusterBuilder, ...failures: Failure[]) {
   const { facts, decision } = cluster.decide();
   return Object.fromEntries(conditions(facts, decision, failures).map((one) => [one.type, one]));
 }
-/** Protected speaks of the backups alone (facts/protection.test.ts). */
+/**
+ * Returns the conditions as text, except for Protected, which concerns only backups and has its own tests.
+ */
 const inWords = (cluster: ClusterBuilder, ...failures: Failure[]) =>
   Object.values(reported(cluster, ...failures))
     .filter(({ type }) => type !== 'Protected')
@@ -145,7 +147,7 @@ describe('a write that is refused for good', () => {
   }
 
   test('is not told again when only its request id or time is new', () => {
-    // Each status write would wake the function again.
+    // Each status write would trigger another reconcile.
     const first = 'denied by webhook, request 3f2b8c1e-0d4a-4a51-9c7e-1b2a3c4d5e6f at 2026-01-02T03:04:05Z';
     const second = 'denied by webhook, request 99999999-8888-4777-a666-555555555555 at 2026-01-02T03:04:17Z';
     assert.equal(after(first, second), first);

@@ -1,4 +1,7 @@
-/** The conditions. The reason of Ready is the state: one word for the user, the log and the code. */
+/**
+ * Derives a Mysql's status conditions. The reason of Ready is the state, so the user, the log and the code
+ * use the same name for it.
+ */
 
 import type { Condition } from '../../api/mysql.ts';
 import { conditionOf } from '../../api/mysql.ts';
@@ -18,7 +21,10 @@ import { sentence } from '../facts/sentence.ts';
 import { mayHaveServedUnseen } from '../facts/unanswered.ts';
 import { lagMessage } from '../features/lag/decide.ts';
 
-/** Only failures that trying again does not mend are told on the resource: the others come and go. */
+/**
+ * Returns all conditions of the Mysql. Of the `failures`, only permanent ones are reported, since a retry
+ * resolves the others.
+ */
 export function conditions(
   facts: Facts,
   decision: Decision,
@@ -26,18 +32,19 @@ export function conditions(
 ): readonly Condition[] {
   const { protection } = facts;
   const { verdict: pooler } = facts.pooler;
-  // Ready tells of the Job of a restore
+  // During a restore, the Ready condition reports the pending Job, so Protected does not repeat it.
   const pending = facts.restore ? [] : facts.pendingJobs.map(({ message }) => message);
   const refused = refusal(facts, failures);
   const rejection = rejectionOf(facts);
   const { health, isOfSleep } = TRAITS[decision.state];
-  // Missing members are no fault while a cluster may be about to start its group. A paused Mysql starts none.
+  // Missing members do not degrade a cluster that may be about to bootstrap. A paused Mysql never bootstraps,
+  // so they count there.
   const isToServe = !isOfSleep && (facts.group !== undefined || decision.state === 'Paused');
   const broken =
     refused !== '' ||
     health === 'degraded' ||
     facts.primary?.blocker !== undefined ||
-    // a restore that waits for a person
+    // A restore that cannot continue without the user counts as degraded.
     ((decision.state === 'Restoring' || decision.state === 'WaitingForVelero') && !decision.transitional) ||
     (isToServe && missesMembers(facts)) ||
     (decision.state === 'LockedOut' && stood(facts, 'Degraded') === 'True');
@@ -57,8 +64,8 @@ const refusalPrefix = (refused: string): string =>
   refused ? `A change is not applied: ${sentence(refused)} ` : '';
 
 /**
- * The message of Ready begins with a refusal, which makes it False even in the state Healthy. A follower's rule
- * may repeat the last message, so the last refusal is taken out first.
+ * Returns the message of Ready. A refused change comes first, because it makes Ready False even in the state
+ * Healthy. A follower's rule may repeat the previous message, so the previous refusal is removed from it.
  */
 function readyMessage({ observed }: Facts, { message }: Decision, refused: string): string {
   const degraded = conditionOf(observed.mysql.status, 'Degraded');
@@ -66,7 +73,10 @@ function readyMessage({ observed }: Facts, { message }: Decision, refused: strin
   return refusalPrefix(refused) + message.replace(refusalPrefix(earlier), '');
 }
 
-/** Lag also counts beside a state that is no trouble, as on a follower. */
+/**
+ * Returns the Degraded condition. Replica lag makes it True even in an otherwise healthy state, such as a
+ * follower's.
+ */
 function degradation(facts: Facts, { state, message }: Decision, isBroken: boolean): Draft {
   if (isBroken) return ['Degraded', true, state, message];
   const lag = lagMessage(facts);
@@ -80,7 +90,7 @@ function progress({ state, transitional, agentProgress }: Decision): Draft {
     : ['Progressing', false, 'Settled', ''];
 }
 
-/** `holds` is undefined when nobody can tell. */
+/** A condition without its time and generation. `holds` is undefined for the status Unknown. */
 type Draft = {
   [Type in ConditionType]: readonly [
     type: Type,
@@ -91,9 +101,10 @@ type Draft = {
 }[ConditionType];
 
 /**
- * While no member lets us in, an outage that the status tells of goes on. A server may accept no more connections because its clients wait for a lost
- * majority, and it may let us in every other time. If each of these times began a new outage, none would last long enough for the operator to act
- * (facts/outage.ts).
+ * Returns the Available condition. A reported outage continues while the operator cannot log in to any
+ * member. A server may run out of connections because its clients wait for a lost majority, and admit the
+ * operator only now and then. If each such change began a new outage, none would last long enough for the
+ * operator to act (facts/outage.ts).
  */
 function availability(facts: Facts, { state }: Decision): Draft {
   const { primary, members, observed } = facts;
@@ -107,13 +118,13 @@ function availability(facts: Facts, { state }: Decision): Draft {
     return ['Available', false, 'PrimaryCatchingUp', `${primary.name} is applying its backlog.`];
   if (primary) return ['Available', true, 'PrimaryWritable', `${primary.name} accepts writes.`];
   if (state !== 'LockedOut') return withoutPrimary(facts);
-  // the status names no primary once an outage has begun
+  // This cannot interrupt an outage, because the status names no primary once an outage has begun.
   const last = members.find(({ name }) => name === observed.mysql.status?.primary);
   if (last?.blocker) return ['Available', false, last.blocker, blockers([last])];
   const holds = stood(facts, 'Available') === 'False' ? false : undefined;
   const before = conditionOf(observed.mysql.status, 'Available');
   const hadGroup = hasBlockedPrimary(before?.reason);
-  // Keep the reason of a suspected outage, so that its timers go on
+  // Keep the reason of a suspected outage, so that its timers continue.
   const isSuspected = before?.status === 'Unknown' && countsAsUnavailable(before);
   return [
     'Available',
@@ -134,8 +145,9 @@ const stood = ({ observed }: Facts, type: string): Condition['status'] | undefin
   conditionOf(observed.mysql.status, type)?.status;
 
 /**
- * What the API server or a member refused for good, databases and users included; '' when nothing. A refusal may carry a request id or a time.
- * Written anew in each reconcile, it would wake the function for ever, so the old message stays while only ids and times differ.
+ * Describes the changes that the API server or a member has refused permanently, including databases and
+ * users, or returns ''. The old message is kept while only request IDs and times differ, because otherwise
+ * each status write would trigger another reconcile, endlessly.
  */
 function refusal({ observed, users }: Facts, failures: readonly Failure[]): string {
   const now = [
@@ -150,7 +162,7 @@ function refusal({ observed, users }: Facts, failures: readonly Failure[]): stri
     : now;
 }
 
-/** A refusal may quote the whole object. */
+/** The maximum length of the message about refused changes. An error may quote the whole object. */
 const MAX_MESSAGE_CHARS = 2_000;
 
 const withoutIds = (text: string): string =>
@@ -160,9 +172,10 @@ const missesMembers = (facts: Facts): boolean =>
   facts.staying.some((view) => !view.inGroup || view.state !== 'ONLINE');
 
 /**
- * lastTransitionTime stays as long as the status does. Otherwise every reconcile would write a new status. But the loss of a group whose primary was
- * blocked is a transition too: the guards of an outage count from it.
- * For the same guards, the time stays when one outage changes between Unknown and False.
+ * Completes a condition. Its lastTransitionTime normally changes only with its status, or every reconcile
+ * would cause a write. There are two exceptions, because outage timers count from that time. It is reset when
+ * a group whose primary was already blocked is lost, and it is kept when one outage alternates between
+ * Unknown and False.
  */
 function toCondition([type, holds, reason, message]: Draft, facts: Facts): Condition {
   const { observed } = facts;

@@ -6,7 +6,10 @@ import { factsOf } from '../facts/facts.ts';
 import { announcements } from './announcements.ts';
 import { statusOf } from './status.ts';
 
-/** `crashes`: what the agent of db-0 publishes. `killedAt`: the second in which its container was OOM-killed. */
+/**
+ * Reconciles once. `crashes` is the value that the agent of db-0 publishes, and `killedAt` is the second in
+ * which its container was OOM-killed.
+ */
 function reconcile(cluster: ClusterBuilder, crashes: string, killedAt?: number) {
   const observed = cluster.observed();
   const pods = structuredClone(observed.pods);

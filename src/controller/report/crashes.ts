@@ -1,4 +1,6 @@
-/** status.crashes and its Events, from what the agents and the kubelets have seen. */
+/**
+ * Derives `status.crashes` and its Events from the mysqld crashes that the agents and the kubelets report.
+ */
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import type { Announcement } from '../../kubernetes/cluster.ts';
@@ -10,7 +12,10 @@ import { isServer, outOfMemory } from '../facts/pod-trouble.ts';
 
 const KILLED_EXIT_CODE = 137;
 
-/** With cgroups v2 the kernel kills the whole container, and only the kubelet knows why. */
+/**
+ * Returns the OOM kills of the member's server container. With cgroups v2 the kernel kills the whole
+ * container, so only the kubelet knows the cause.
+ */
 function containerKills({ pod }: MemberView): Crash[] {
   const { lastState, state } = pod?.status?.containerStatuses?.find(isServer) ?? {};
   return [lastState?.terminated, state?.terminated].flatMap((end) => {
@@ -20,7 +25,10 @@ function containerKills({ pod }: MemberView): Crash[] {
   });
 }
 
-/** An entry outlives its pod. Agent and kubelet may tell of the same crash, so each must follow the last. */
+/**
+ * Returns each member's crash count, which outlives its pod. The agent and the kubelet may report the same
+ * crash, so a crash counts only if the server was running after the last counted one.
+ */
 export function crashesStatus({ observed, memberViews }: Facts): Pick<MysqlStatus, 'crashes'> {
   const entries = new Map(observed.mysql.status?.crashes?.map((entry) => [entry.name, entry]));
   for (const view of memberViews) {

@@ -1,4 +1,4 @@
-/** Events about sessions that were ended for a planned change. */
+/** Creates the Events about client sessions that were killed for a planned change. */
 import { conditionOf } from '../../api/mysql.ts';
 import { asFailure, type Failure } from '../../errors.ts';
 import type { Announcement, Cluster } from '../../kubernetes/cluster.ts';
@@ -14,7 +14,10 @@ const announcement = ({ observed }: Facts, note: string): Announcement => ({
   note,
 });
 
-/** Only this reconcile knows what it has ended, so the Event does not depend on a write of the status. */
+/**
+ * Posts Events for the sessions that this reconcile has killed. No later reconcile knows about them, so the
+ * Events are posted whether or not the status write succeeds.
+ */
 export async function announceEnded(
   facts: Facts,
   ended: readonly EndedSessions[],
@@ -29,7 +32,10 @@ export async function announceEnded(
   }
 }
 
-/** An agent may post no Event. The message of Ready repeats what it has ended, and so tells what was announced. */
+/**
+ * Returns Events for the sessions that agents have killed, since agents have no permission to post Events.
+ * The previous message of Ready lists the kills that already have an Event.
+ */
 export function ofAgents(facts: Facts): readonly Announcement[] {
   const before = conditionOf(facts.observed.mysql.status, 'Ready')?.message ?? '';
   return endedByAgents(facts).flatMap((note) => (before.includes(note) ? [] : announcement(facts, note)));

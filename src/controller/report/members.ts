@@ -31,7 +31,10 @@ export const membersStatus: StatusFragment = (facts) => ({
   settings: facts.settings.status,
 });
 
-/** Volumes that hold the data: those of the members that are ONLINE together. While there is no group, the last ones stand. */
+/**
+ * Returns the claim UID of each ONLINE member, to record which volumes hold the data. While there is no
+ * group, the previous value is kept.
+ */
 function volumesWithData({ group, online, claims, observed }: Facts): MysqlStatus['volumes'] {
   if (!group || online.length === 0) return observed.mysql.status?.volumes;
   const holding = claims.filter(({ name }) => online.some((view) => view.name === name));
@@ -76,7 +79,8 @@ export const membersResync: ResyncFragment = (mysql) => {
       outdatedRevisions: 0,
       primaryPod: size > 0 ? (status.primary ?? '') : undefined,
     },
-    // If a server restarts inside its pod and every event is lost, only this time reveals the failover.
+    // If a server restarts inside its pod and every event is lost, only the time of the pod's last readiness
+    // change reveals the failover.
     seenUntil: { memberReadiness: Math.max(0, ...transitions) + PROBE_DELAY_MS },
   };
 };

@@ -11,13 +11,15 @@ import { sameStatus, statusOf } from './status.ts';
 export interface ReportResult {
   readonly writes: number;
   readonly failures: readonly Failure[];
-  /** With the status that it has now, as far as this reconcile knows. */
+  /** The Mysql with its current status, as far as this reconcile knows. */
   readonly mysql: Mysql;
 }
 
 /**
- * Fails Retryable when somebody changed the Mysql meanwhile, as this status then speaks of the past. Of two functions only one can write the
- * status, and only that one posts the Events afterwards. So each Event is posted once, or never after a crash in between.
+ * Writes the status if it has changed, and then posts Events. If the Mysql was modified meanwhile, this
+ * status is stale and the result has a Retryable failure. Of two concurrent reconcilers, only the one whose
+ * write succeeds posts the Events. Each Event is therefore posted once, or not at all after a crash in
+ * between.
  */
 export async function report(
   facts: Facts,

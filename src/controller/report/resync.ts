@@ -1,7 +1,7 @@
 /**
- * Builds `status.resync` from the needs of all features. It records the workload that is expected, not the one
- * that was observed. A change to a pod therefore costs no status write, and a repair that has failed or was
- * interrupted remains visible as a difference.
+ * Builds `status.resync` from the needs of all features. It records the workload that is expected, not the
+ * one that was observed. A change to a pod therefore costs no status write, and a repair that has failed or
+ * was interrupted remains visible as a difference.
  */
 import { conditionOf, type Mysql } from '../../api/mysql.ts';
 import type { ResyncStatus } from '../../api/resync.ts';
@@ -32,13 +32,13 @@ const FRAGMENTS: readonly ResyncFragment[] = [
   backupResync,
 ];
 
-/** Returns the field for a Mysql that already has the rest of its new status. */
+/** Returns `status.resync` for a Mysql that already has the rest of its new status. */
 export function resyncStatus(mysql: Required<Mysql>, now: Date): ResyncStatus {
   const needs = FRAGMENTS.map((fragment) => fragment(mysql, now));
   const [next] = needs
     .flatMap(({ deadlines = [] }) => deadlines.flatMap((deadline) => deadline || []))
     .sort((a, b) => millisOf(a.time) - millisOf(b.time));
-  // A reconcile that is due now makes the comparisons needless.
+  // A deadline without a time is due at once, so the resync needs no values to compare.
   if (next && next.time === undefined) return { next };
   const expected = needs
     .flatMap((need) => Object.entries(need.expected ?? {}))

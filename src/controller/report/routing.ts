@@ -1,4 +1,7 @@
-/** status.routing: whether a failover needs the function. Each member's agent tries its access to the API server and publishes the result. */
+/**
+ * Derives `status.routing`, which says whether the agents can move the role labels after a failover or need
+ * the reconciler for that. Each agent tests its access to the API server and publishes the result.
+ */
 
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { agentName } from '../../api/names.ts';
@@ -25,6 +28,8 @@ export function routingOf({ observed: { mysql, children }, staying, size, name }
     return byFunction(
       `There is no ${missing} ${agentName(name)}. If that lasts, a quota or an admission policy refuses it.`,
     );
+  // Legacy (pods of 78f6dde): These pods do not mount the agent's token, so routing depends on the reconciler
+  // until they are restarted.
   const old = staying.find(
     ({ pod }) => pod && !pod.spec?.volumes?.some(({ secret }) => secret?.secretName === agentName(name)),
   );
@@ -38,7 +43,7 @@ export function routingOf({ observed: { mysql, children }, staying, size, name }
     ({ answer, declaredLost }) => !declaredLost && (readValue(answer?.agent, 'routing') ?? 'ok') !== 'ok',
   );
   if (unable) return byFunction(`${unable.name} ${readValue(unable.answer?.agent, 'routing')}.`);
-  // a member that restarts has not tried yet, and is no news
+  // A restarting member has not tested its access yet, which is no reason to leave the mode Member.
   const haveAllTried =
     staying.length > 1 && staying.every(({ answer }) => readValue(answer?.agent, 'routing'));
   if (haveAllTried || mysql.status?.routing?.mode === 'Member') return { mode: 'Member' };

@@ -107,8 +107,8 @@ const normalize = (status: Fields<MysqlStatus>): MysqlStatus =>
 /**
  * Returns true if the live status needs no write. Undefined values in `next` count as absent.
  *
- * Legacy (data of 7254da1): The CRD of that release cannot store `status.resync`, so the absence of that field
- * alone causes no status write.
+ * Legacy (data of 7254da1): The CRD of that release cannot store `status.resync`, so the absence of that
+ * field alone causes no status write.
  */
 export function sameStatus(live: MysqlStatus | undefined, next: MysqlStatus): boolean {
   const compared = live?.resync ? next : { ...next, resync: undefined };
