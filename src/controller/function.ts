@@ -1,4 +1,7 @@
-/** Puts the function together from its ports. The embedded cluster brings other ports; all code behind them is the same. */
+/**
+ * Assembles the reconciler from its ports and starts its HTTP server. The embedded test cluster passes in
+ * other ports, and runs the same code otherwise.
+ */
 
 import { randomInt } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -35,13 +38,15 @@ export interface FunctionOptions {
   readonly log: Logger;
   readonly clock?: () => Date;
   readonly host?: string;
-  /** How far a restore has come: the embedded cluster has no pods that could be asked over HTTP. */
+  /** Replaces the HTTP request for a restore's progress, because the embedded cluster has no real pods. */
   readonly progress?: Progress;
-  /** The same for doorbells and poolers. */
+  /**
+   * This option and the next two replace the requests to doorbell and pooler pods, for the embedded cluster.
+   */
   readonly doorbell?: AskDoorbell;
   readonly pooler?: AskPooler;
   readonly poolerPasswords?: PoolerPasswords;
-  /** Called after every reconcile, to show it. */
+  /** Called after every reconcile, so that the caller can display the result. */
   readonly onReconcile?: (ref: MysqlRef, result: ReconcileResult) => void;
 }
 
@@ -49,8 +54,8 @@ const CLASSES = ['ABCDEFGHIJKLMNOPQRSTUVWXYZ', 'abcdefghijklmnopqrstuvwxyz', '01
 const pick = (letters: string): string => letters[randomInt(letters.length)] ?? '';
 
 /**
- * 25 characters, 136 bits. They need no quotes in any shell, and one of each class is among them, as MySQL's validate_password asks for by
- * default.
+ * Returns a random password of 25 characters (136 bits). It needs no quoting in any shell, and has a
+ * character of each class that MySQL's validate_password requires by default.
  */
 export const newPassword = (): string =>
   [...CLASSES.map(pick), '-', ...Array.from({ length: 21 }, () => pick(CLASSES.join('')))].join('');
@@ -113,7 +118,10 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     ports.recent.forget(mysql.metadata.uid);
     server.enqueue(refOf(mysql), 'MysqlDatabase');
   };
-  /** Mysqls that the resync has named. If this process ends first, it names them again. */
+  /**
+   * The Mysqls for which the resync has sent an event, so that their next reconcile compares the tenants'
+   * Secrets. If this process ends first, the resync sends the event again.
+   */
   const resynced = new Set<string>();
   const server: RunningServer = await startServer({
     ...config,

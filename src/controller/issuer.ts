@@ -1,4 +1,4 @@
-/** Makes certificates: a CA for each Mysql, and the one that all of its members show. */
+/** Issues TLS certificates: a CA for each Mysql, and one server certificate that all its members share. */
 import { createPrivateKey, KeyObject, type webcrypto } from 'node:crypto';
 import type { Issue } from './desired/pair.ts';
 
@@ -10,13 +10,14 @@ const RSA = {
   hash: 'SHA-256',
 };
 const DAY = 86_400_000;
-/** Milliseconds from the making of a certificate to its end. */
+/** The lifetimes of the CA's and the members' certificates. */
 const VALID = { authority: 3_650 * DAY, member: 90 * DAY };
-/** Milliseconds by which the clock of a member or a client may be late. */
+/** How far certificates are backdated, in case the clock of a member or a client is behind. */
 const LATE = DAY;
 
 export const issue: Issue = async ({ name, hosts, addresses = [], authority, now, needsRsa }) => {
-  // Loaded on demand: only a new Mysql needs it, and then once in two months. The library does not start without the first one
+  // These modules are loaded on demand, because a Mysql needs a certificate only when it is new and then
+  // every two months. The x509 library requires reflect-metadata to be loaded first.
   await import('reflect-metadata');
   const x509 = await import('@peculiar/x509');
   const newKeys = (algorithm: typeof ALGORITHM | typeof RSA = ALGORITHM) =>

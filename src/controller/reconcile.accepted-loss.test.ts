@@ -1,4 +1,7 @@
-/** Two of three members are cut off and keep their group. Their loss is accepted, db-0 takes writes, and then they are back. */
+/**
+ * Tests a partition in which two of three members keep their group. The user accepts their loss, db-0 takes
+ * writes, and then the two return.
+ */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { editObject } from '../../test/support/hands.ts';

@@ -23,7 +23,7 @@ const publishesUnready = (stage: Stage) =>
 const warningsOf = ({ cluster: { api } }: Stage) =>
   api.list(api.kindOf('v1', 'Event')).flatMap(({ type, reason }) => (type === 'Warning' ? [reason] : []));
 
-/** Another process of the function takes over, a second later. */
+/** Simulates a reconciler process with this image taking over, a second later. */
 function install(stage: Stage, image: string) {
   stage.advance(1_000);
   const process = { ownImage: async () => image, operator: { startedAt: stage.ports.clock(), build: image } };
@@ -31,7 +31,7 @@ function install(stage: Stage, image: string) {
   return process;
 }
 
-/** Notes each replacement, and how many readers the read Service had at that moment and has afterwards. */
+/** Records each replacement of an agent, and the fewest endpoints that the read Service has from then on. */
 function watch(stage: Stage) {
   const seen = { replaced: [] as string[], at: [] as number[], fewestReaders: Number.POSITIVE_INFINITY };
   const { cluster } = stage.ports;
@@ -52,7 +52,10 @@ function watch(stage: Stage) {
   return seen;
 }
 
-/** Reconciles less often than the function does, until it asks for no more. Resolves with the states on the way. */
+/**
+ * Reconciles at longer intervals than in production, until no requeue is requested. Returns the states on the
+ * way.
+ */
 async function rollOut(stage: Stage) {
   const states: string[] = [];
   for (let reconciles = 0; reconciles < 100; reconciles += 1) {
@@ -77,7 +80,7 @@ function silence(stage: Stage, pod: string, image: string) {
     );
 }
 
-/** From now on, the reports show this in place of what the agents publish. */
+/** Makes later member reports contain the result of `shown` instead of the values that the agents publish. */
 function showPublished(stage: Stage, shown: (published: Texts, pod: string) => Texts) {
   const { members } = stage.cluster;
   const report = members.report.bind(members);
@@ -103,7 +106,7 @@ describe('an upgrade of the operator', () => {
       install(stage, NEW);
       assert.equal(doubtOf(stage, NEW), 'the operator was upgraded');
 
-      // the first state is that of the new template
+      // The changed pod template causes the first state, RollingOut.
       assert.deepEqual(await rollOut(stage), ['RollingOut', 'Healthy']);
       assert.deepEqual(seen.replaced, order);
       assert.ok(seen.at.slice(1).every((at, index) => at - (seen.at[index] ?? 0) >= 10_000));

@@ -65,7 +65,7 @@ describe('a Mysql with backups', () => {
   });
 });
 
-/** Reconciles, `step` milliseconds apart. */
+/** Reconciles every `step` milliseconds until the condition is true. */
 async function until(stage: Stage, isSo: () => boolean, step = 500): Promise<void> {
   for (let reconciles = 0; !isSo(); reconciles += 1) {
     assert.ok(reconciles < 100, JSON.stringify(stage.live('Mysql').status));
@@ -74,7 +74,7 @@ async function until(stage: Stage, isSo: () => boolean, step = 500): Promise<voi
   }
 }
 
-/** The credentials of the store. */
+/** Creates the Secret with the object store's credentials. */
 function keepKeys({ cluster }: Stage): void {
   const stringData = { AWS_ACCESS_KEY_ID: 'me', AWS_SECRET_ACCESS_KEY: 'secret' };
   cluster.applyYaml(
@@ -82,7 +82,7 @@ function keepKeys({ cluster }: Stage): void {
   );
 }
 
-/** The archive function brings to the bucket what the group has written. */
+/** Runs the archiver, which uploads the group's new transactions to the bucket. */
 async function archive({ cluster, ports: { cluster: client, clock } }: Stage): Promise<void> {
   const ports = { ...archiveOn(cluster), cluster: client, clock, notify: async () => undefined };
   assert.equal((await bringLog(REF, ports, signal())).state, 'Archived');
@@ -93,7 +93,7 @@ describe('a backup that cannot wait for the schedule', () => {
     api
       .list(api.kindOf('batch/v1', 'Job'), REF.namespace)
       .map(({ metadata }) => (metadata as { name: string }).name);
-  /** The members delete logs that nobody has archived. */
+  /** Makes the members purge binary logs that have not been archived. */
   const losesLog = (stage: Stage): void => {
     const { model } = stage.cluster;
     assert.ok(model.write(stage.server(0), GROUP));
@@ -313,7 +313,10 @@ describe('clients that write all the time', () => {
 });
 
 describe('a Mysql that is to be restored', () => {
-  /** A Mysql was backed up with one transaction, another one was archived, and everything but the Secret of the store was deleted. */
+  /**
+   * Returns a stage on which one transaction was backed up, another was archived, and then all objects but
+   * the store's Secret were deleted.
+   */
   async function afterTheLoss(): Promise<Stage> {
     const stage = withImage(await aStage());
     const { cluster, ports } = stage;
@@ -384,7 +387,7 @@ test('the first backup waits for the second in which it counts for the archive, 
   await stage.converged();
   const { api } = stage.cluster;
   const jobs = () => api.list(api.kindOf('batch/v1', 'Job'), REF.namespace).length;
-  // as the archiver notes it: rounded up, and a second more
+  // The archiver records this time rounded up, plus one second.
   const since = new Date(Math.ceil(+stage.ports.clock() / 1_000 + 1) * 1_000).toISOString();
   const record = JSON.stringify({ history: GROUP, since, last: since, gtids: '', at: since });
   const metadata = { annotations: { [ANNOTATION.archived]: record } };

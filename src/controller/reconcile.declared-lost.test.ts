@@ -1,4 +1,7 @@
-/** A member that was declared lost stays known, whatever becomes of the Mysql: the group has reused its GTIDs. */
+/**
+ * Tests that a member stays marked as declared lost whatever happens to the Mysql object, since the group has
+ * reused its GTIDs.
+ */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';

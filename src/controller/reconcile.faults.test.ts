@@ -1,4 +1,4 @@
-/** Writes that the API server refuses, and functions that die, run out of time or run twice at once. */
+/** Tests writes that the API server refuses, and reconciles that crash, time out or run concurrently. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';

@@ -1,4 +1,4 @@
-/** A standalone member whose group cannot start. */
+/** Tests the scale-up of a standalone member whose group cannot start. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GROUP_NAME } from '../../test/contract/group.ts';

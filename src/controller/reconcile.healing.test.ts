@@ -1,4 +1,4 @@
-/** Secondaries that cannot apply, with the real tasks of the agents on modelled servers. */
+/** Tests secondaries whose applier fails, with the agents' real tasks on simulated servers. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { applyMysql } from '../../test/support/hands.ts';

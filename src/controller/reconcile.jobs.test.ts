@@ -35,12 +35,12 @@ function run({ cluster }: Stage, kind: string, job: string): void {
   cluster.settle();
 }
 
-/** One event, and then only the reconciles that the function asks for before it scales to zero. */
+/** Simulates one event, followed only by the requeues that run before the reconciler scales to zero. */
 async function oneEvent(stage: Stage): Promise<void> {
   for (let seconds = 0; (await stage.reconcile()).again && seconds < 25; seconds += 5) stage.advance(5_000);
 }
 
-/** Gives the reasons of all conditions on the way. */
+/** Reconciles until a condition has this reason, and returns all reasons seen on the way. */
 async function until(stage: Stage, reason: string): Promise<Set<string>> {
   const seen = new Set<string>();
   for (let reconciles = 0; !seen.has(reason); reconciles += 1) {

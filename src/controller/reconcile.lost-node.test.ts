@@ -1,4 +1,7 @@
-/** A Job whose pod is deleted and never ends. The embedded cluster has no node to lose, so the lists are made up. */
+/**
+ * Tests a Job whose deleted pod never terminates. The embedded cluster has no node to lose, so the list
+ * responses are faked.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, NOW, secondsAgo, settings } from '../../test/support/cluster.ts';
@@ -19,7 +22,7 @@ const backup = { store: { bucket: 'backups' } };
 const withoutEvents = { events: async () => [] } as unknown as Cluster;
 const PAST_DEADLINE = [{ type: 'FailureTarget', status: 'True' }];
 
-/** `seconds`: since its grace period ended. */
+/** Returns a Job's deleted pod that still runs `seconds` after the end of its grace period. */
 function lostPod(job: JobKind, seconds: number) {
   const { metadata } = aRun({ job, ended: 1, owner: 'job' });
   return { metadata: { ...metadata, deletionTimestamp: secondsAgo(seconds) }, status: { phase: 'Running' } };

@@ -30,7 +30,7 @@ async function assertAtRest(stage: Stage): Promise<void> {
   assert.deepEqual(stage.requests.filter(isWrite), []);
 }
 
-/** Its template, pods and keys are those of a release whose agent was a script. */
+/** Returns a stage with the pod template, pods and ConfigMap keys of a release whose agent was a script. */
 async function aReleasedStage(): Promise<Stage> {
   const stage = await aConvergedStage();
   const { api } = stage.cluster;

@@ -15,7 +15,7 @@ import { admitAdminPort } from './observe/admin-port.ts';
 const rulesOf = (kind: PodKind, spec: Partial<MysqlSpec>, settings = {}) =>
   networkPolicy(kind, aMysql({ networkPolicy: {}, ...spec }), { ...someSettings(), ...settings }).spec ??
   assert.fail();
-/** Besides DNS. */
+/** Returns the ports that the egress rules allow, other than DNS. */
 const openPorts = (...args: Parameters<typeof rulesOf>) =>
   rulesOf(...args)
     .egress?.slice(1)

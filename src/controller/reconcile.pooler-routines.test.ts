@@ -1,4 +1,4 @@
-/** What the reconciler does on the members, and through the pods, for spec.pooler. */
+/** Tests what the reconciler does for `spec.pooler` on the members and through the pooler's pods. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aDatabase } from '../../test/support/databases.ts';
@@ -19,7 +19,7 @@ async function pooled(spec: Partial<MysqlSpec> = {}) {
   Object.assign(stage.ports, { issue });
   const { members, model } = stage.cluster;
   const requests: PoolerRequest[] = [];
-  /** What the primary reports in place of the model's. */
+  /** Overrides for the pooler setup that the simulated primary reports. */
   const setup: { -readonly [K in keyof PoolerSetup]?: PoolerSetup[K] } = {};
   const [setUp, setupOf] = [members.setUpPooler.bind(members), model.poolerSetupOf.bind(model)];
   model.poolerSetupOf = (server) => ({ ...setupOf(server), ...setup });

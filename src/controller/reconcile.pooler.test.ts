@@ -149,7 +149,7 @@ test('a memory limit that is too small for Node is raised, within the QoS class'
   assert.deepEqual([memory('32Mi', '64Mi'), memory('32Mi', '1Gi'), {}].map(heapOf), ['64', '512', undefined]);
 });
 
-// V8 drops flags between releases, and Node refuses to start with an unknown one
+// V8 drops flags between releases, and Node refuses to start with an unknown one.
 test("the Node that ships in the image takes a pooler's flags", () => {
   const node = fileURLToPath(import.meta.resolve('node/bin/node'));
   const flags = nodeFlagsWithin({ limits: { memory: '512Mi' } });

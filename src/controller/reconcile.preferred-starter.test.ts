@@ -1,4 +1,7 @@
-/** With spec.primary, the wanted member bootstraps where it may, so that no switchover drops the first clients. */
+/**
+ * Tests that the member in `spec.primary` bootstraps whenever that is safe, so that no switchover drops the
+ * first clients.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GROUP_NAME } from '../../test/contract/group.ts';
@@ -6,7 +9,7 @@ import { aConvergedStage, type Stage } from '../../test/support/stage.ts';
 
 const SPEC = { size: 2, primary: 1 };
 
-/** The primaries, in their order, until it is Healthy. */
+/** Reconciles until the Mysql is Healthy, and returns its successive primaries. */
 async function primaries(stage: Stage): Promise<string[]> {
   const seen = new Set<string>();
   for (let reconciles = 0; reconciles < 200; reconciles += 1) {
@@ -49,7 +52,7 @@ test('not when it lacks a transaction', async () => {
 test('not in place of a member that has been told to bootstrap', async () => {
   await using stage = await aConvergedStage({ size: 2, primary: 0 });
   const reported = new Set<string>();
-  // the start runs, and no report shows it yet
+  // Simulate a bootstrap that is running but does not show in any member report yet.
   stage.cluster.members.bootstrap = async ({ name }) => void reported.add(name);
   for (const primary of [0, 1]) {
     stage.apply({ size: 2, primary });

@@ -6,7 +6,7 @@ import { LABEL } from '../api/names.ts';
 import { Recent } from './observe/recent.ts';
 import { reconcile } from './reconcile.ts';
 
-/** One process of the function, which remembers what its reconciles have read. */
+/** Simulates one reconciler process with its own object cache. */
 function processOf(stage: Stage) {
   const ports = { ...stage.ports, recent: new Recent() };
   return async () => {
@@ -32,7 +32,7 @@ describe('reconciles that follow a change', () => {
     const { stage, reconcile } = await aFailover();
     await using _ = stage;
     assert.equal((await reconcile()).reads, 2);
-    // the group elects after 6.5 s
+    // The group elects a new primary after 6.5 s.
     stage.advance(7_000);
     assert.equal((await reconcile()).reads, 2);
     const primaries = [0, 1, 2].filter(
@@ -56,7 +56,7 @@ describe('reconciles that follow a change', () => {
     const { stage, reconcile } = await aFailover();
     await using _ = stage;
     stage.advance(3_000);
-    // all members are down: a group is to be started, by a member that is recorded first
+    // With all members down, the reconciler must record a bootstrap member and then start a group.
     for (const ordinal of [0, 1, 2]) stage.cluster.model.leave(stage.server(ordinal));
     await reconcile();
     const { reads } = await reconcile();

@@ -1,10 +1,10 @@
-/** People change a converged cluster by hand, or its spec: what the next reconciles write. */
+/** Tests what the reconciler writes after a user has edited a converged cluster's objects or spec. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
 import { LABEL } from '../api/names.ts';
 
-/** The writes after a person's change, until there is nothing more to do. */
+/** Makes the change, reconciles until the cluster has converged, and returns the writes. */
 async function writesAfter(stage: Stage, change: () => void): Promise<string[]> {
   stage.requests.length = 0;
   change();
@@ -121,7 +121,8 @@ describe('a changed spec', () => {
     const writes = await writesAfter(stage, () => stage.apply({ storage: { size: '20Gi' } }));
     assert.deepEqual(
       writes,
-      // the ConfigMap tells the members the size, for the share of the binary logs
+      // The ConfigMap changes too, because the members derive the space for binary logs from the volume size
+      // in it.
       ['configmaps/db-config', ...[0, 1, 2].map((ordinal) => `persistentvolumeclaims/data-db-${ordinal}`)],
     );
     assert.equal(stage.live('PersistentVolumeClaim', 'data-db-1').spec.resources.requests.storage, '20Gi');

@@ -1,4 +1,7 @@
-/** Consent to a loss holds once, whatever Git or a restore brings back. */
+/**
+ * Tests that the user's consent to data loss applies only once, even if GitOps or a restore brings the
+ * annotation back.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { annotateMysql, applyMysql, deleteObject } from '../../test/support/hands.ts';

@@ -3,7 +3,10 @@ import { describe, test } from 'node:test';
 import { editObject } from '../../test/support/hands.ts';
 import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
 
-/** `published`: what each member's agent says. */
+/**
+ * Returns a stage with routing by the agents turned on. `published` is the routing value of each member's
+ * agent.
+ */
 async function aRoutedStage(published: Record<string, string | undefined> = {}) {
   const stage = await aStage();
   Object.assign(stage.ports.settings, { memberRouting: true });
@@ -102,7 +105,7 @@ test('the reconcile that orders a switchover also moves the labels, those of the
   await using stage = await aConvergedStage();
   const { members } = stage.cluster;
   const setPrimary = members.setPrimary.bind(members);
-  // a real server answers when it is done
+  // A real server responds only when the switchover is complete.
   members.setPrimary = (...args) => setPrimary(...args).then(() => stage.advance(1_000));
   stage.apply({ primary: 2 });
   await stage.reconcile();

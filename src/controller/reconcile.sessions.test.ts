@@ -8,7 +8,7 @@ const IDLE: Work = { kind: 'transaction' };
 const ALTER: Work = { kind: 'ddl', statement: 'ALTER TABLE' };
 const WRITE_LOCK: Work = { kind: 'lock', blocksReadOnly: true };
 
-/** It is two seconds old afterwards. */
+/** Begins a client session on a member, and lets it run for two seconds. */
 function begin(stage: Stage, ordinal: number, work: Work) {
   const { sessions } = stage.server(ordinal);
   const session = sessions.begin('app', work, stage.ports.clock().getTime());

@@ -342,7 +342,7 @@ test('a table that backups lack does not keep it awake', async () => {
   await until(stage, () => condition(stage, 'Protected')?.status === 'True');
   const { status, ...mysql } = structuredClone(stage.live('Mysql'));
   status.backup.lastSuccessfulBackup.tablesLeftOut = 1;
-  // later than the Job's own report
+  // Move `seenUntil` past the end of the Job, so that the Job's own outcome is not read again.
   status.backup.seenUntil = new Date(Date.parse(status.backup.seenUntil) + 1_000).toISOString();
   await stage.ports.cluster.applyStatus(identityOf('Mysql', mysql), status, signal());
   assert.equal(await rest(stage), 'Asleep');

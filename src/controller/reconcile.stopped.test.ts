@@ -9,7 +9,7 @@ import { formatGtidSet } from '../mysql/gtid.ts';
 
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
 const archived = { store: STORE };
-/** The stage begins at 03:04. */
+/** A daily backup at 03:30. The test clock starts at 03:04. */
 const nightly = { store: STORE, continuous: false, schedule: '30 3 * * *' };
 const sleep = { afterIdle: '1m' };
 
@@ -25,7 +25,7 @@ const executed = (stage: Stage) => formatGtidSet(stage.server(0).volume.executed
 const lastBackup = (stage: Stage) => stage.live('Mysql').status.backup.lastSuccessfulBackup;
 const isSuspended = (stage: Stage) => stage.live('CronJob', 'db-backup').spec.suspend;
 
-/** As an earlier release left it. */
+/** Removes `status.shutdown`, which release 3b61ee4 did not write. */
 function forgetShutdown({ cluster: { api } }: Stage) {
   const options = { manager: 'test', subresource: 'status' } as const;
   const patch = { status: { shutdown: null } };

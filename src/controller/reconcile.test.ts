@@ -99,7 +99,7 @@ describe('a Mysql that is gone', () => {
     assert.equal(stage.requests.length, 1);
   });
 
-  /** The primary's pod is the last to end. */
+  /** Deletes the Mysql. The primary's pod is the last to terminate. */
   const remove = async ({ cluster, pass }: Stage) => {
     cluster.api.delete(cluster.api.kindOf(API_VERSION, 'Mysql'), REF.namespace, REF.name);
     cluster.settle();
@@ -344,7 +344,8 @@ describe('a reconcile', () => {
     const { state, writes } = await reconcileOnce(
       asking((now) => {
         asked += 1;
-        // db-0 was asked before db-2 joined, db-1 after it, and db-2 when it was just about to
+        // The first reports disagree: db-0 was queried before db-2 joined, db-1 afterwards, and db-2 just
+        // before its join.
         return asked === 1
           ? now.map((one, ordinal) => {
               if (ordinal === 0) return oldView ?? one;

@@ -1,4 +1,4 @@
-/** Passes over a Mysql whose members show the certificate of the user. */
+/** Tests reconciles of a Mysql whose members present a certificate that the user provides. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';

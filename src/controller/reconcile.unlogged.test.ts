@@ -1,4 +1,4 @@
-/** Writes that bypass the binary log, with the real tasks of the agents on modelled servers. */
+/** Tests writes that bypass the binary log, with the agents' real tasks on simulated servers. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { applyMysql } from '../../test/support/hands.ts';

@@ -13,7 +13,7 @@ const protection = (stage: Stage) => condition(stage, 'Protected');
 const primary = (stage: Stage) => primaryOf(stage.cluster, REF) ?? assert.fail('no primary');
 const jobs = ({ cluster: { api } }: Stage) => api.list(api.kindOf('batch/v1', 'Job'), REF.namespace).length;
 
-/** Commits a conversion, and returns its GTID. */
+/** Commits a transaction that represents a change of a table's storage engine, and returns its GTID. */
 function convert(stage: Stage): string {
   const { volume } = primary(stage);
   const before = volume.executed;
@@ -21,7 +21,10 @@ function convert(stage: Stage): string {
   return formatGtidSet(subtract(volume.executed, before));
 }
 
-/** One run of the archiver, which finds that transaction unsafe. `lost`: why its call does not arrive. */
+/**
+ * Runs the archiver once, and has it find this transaction unsafe to replay. If `lost` is given, its event to
+ * the reconciler fails with that message.
+ */
 function bring(stage: Stage, gtid: string, lost?: string) {
   const ports = archiveOn(stage.cluster);
   const unsafe = { kind: 'engine', gtid, committedAt: stage.ports.clock().toISOString() };
@@ -38,7 +41,10 @@ function bring(stage: Stage, gtid: string, lost?: string) {
   );
 }
 
-/** Until the last backup has that transaction. Before, it is never Protected. */
+/**
+ * Reconciles until the last backup contains the transaction, and checks that the Mysql is not Protected
+ * before then.
+ */
 async function untilBackedUp(stage: Stage, gtid: string): Promise<void> {
   const isBackedUp = () => {
     const { gtidExecuted } = stage.live('Mysql').status.backup.lastSuccessfulBackup;

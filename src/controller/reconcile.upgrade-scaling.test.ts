@@ -1,4 +1,7 @@
-/** A new image together with a new size. A member clones only from a donor of its own series. */
+/**
+ * Tests a change of the image together with the size. A member can clone only from a donor of its own MySQL
+ * series.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GROUP_NAME } from '../../test/contract/group.ts';

@@ -1,4 +1,4 @@
-/** A namespace is lost, and its objects come back one by one while the operator runs. */
+/** Tests a Velero restore of a lost namespace, whose objects return one by one while the operator runs. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aDatabase } from '../../test/support/databases.ts';
@@ -42,7 +42,7 @@ async function serving(spec: Partial<MysqlSpec> = {}): Promise<Stage> {
   let passwords = 0;
   const settings = { ...ports.settings, memberRouting: true, newPassword: () => `password-${++passwords}` };
   Object.assign(ports, { tenants: modelledTenants(), settings });
-  // the reclaim policy Retain
+  // Simulate the reclaim policy Retain.
   cluster.model.removeVolume = () => undefined;
   stage.apply(spec);
   if (spec.follow) {
@@ -57,11 +57,14 @@ async function serving(spec: Partial<MysqlSpec> = {}): Promise<Stage> {
   return stage;
 }
 
-/** Deletes all objects, and resolves with their backup. That of an earlier release has the StatefulSet too. */
+/**
+ * Deletes all objects and returns their backup. With `withSet`, the backup includes the StatefulSet, as under
+ * release ab5f151.
+ */
 async function lose(stage: Stage, { withSet = false } = {}): Promise<Item[]> {
   const saved = itemsIn(stage)
     .filter((item) => isBackedUp(item) || (withSet && item.kind === 'StatefulSet'))
-    // the embedded cluster has no ReplicaSets that could adopt them
+    // Leave out the Deployments' pods, because the embedded cluster has no ReplicaSets that could adopt them.
     .filter(({ kind, metadata }) => kind !== 'Pod' || metadata.ownerReferences?.[0].kind !== 'Deployment')
     .map((item) =>
       item.kind === CLAIM ? { ...item, spec: { volumeName: item.metadata.uid, ...item.spec } } : item,
@@ -84,7 +87,7 @@ async function restore(stage: Stage, items: readonly Item[]) {
   }
 }
 
-/** What a restore must bring back. */
+/** Returns the parts of the objects that a restore must bring back. */
 const essenceOf = (stage: Stage) =>
   Object.fromEntries(
     itemsIn(stage)
@@ -149,7 +152,7 @@ for (const [name, { spec, change = {}, state = 'Healthy', resume }] of Object.en
     ]) {
       const withSet = order === 'earlier release';
       const items = inOrder(await lose(stage, { withSet }), withSet ? 'default' : order);
-      // the operator is slow, and finds the StatefulSet
+      // Restore the Mysql last, to simulate a slow operator that finds the StatefulSet already there.
       if (withSet) items.sort((a, b) => Number(a.kind === KIND) - Number(b.kind === KIND));
       await restore(stage, items);
       await reaches(stage, state);

@@ -9,7 +9,7 @@ import { Retryable } from '../errors.ts';
 const roles = (stage: Stage) =>
   [0, 1, 2].flatMap((ordinal) => stage.live('Pod', `db-${ordinal}`).metadata.labels[LABEL.role] ?? []);
 
-/** Its next reconcile bootstraps. */
+/** Returns a stage with a waking Mysql whose next reconcile bootstraps the group. */
 async function aWake(): Promise<Stage> {
   const stage = await aConvergedStage({ sleep: { afterIdle: '1m' } });
   stage.advance(60_000);
@@ -20,7 +20,7 @@ async function aWake(): Promise<Stage> {
   return stage;
 }
 
-/** Gives the reconcile many turns, or fewer if `isDone`. */
+/** Yields to the event loop up to 500 times, until `isDone` returns true. */
 async function linger(isDone: () => boolean): Promise<void> {
   for (let turns = 0; turns < 500 && !isDone(); turns += 1) await turn();
 }

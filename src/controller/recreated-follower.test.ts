@@ -1,4 +1,4 @@
-/** What a follower leaves to the next Mysql of its name. */
+/** Tests how a new Mysql treats the Secret and volumes of a deleted follower with the same name. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
@@ -26,7 +26,8 @@ test('a promoted Mysql that is applied again with promote: true starts with its 
   const at = (generation: number) =>
     factsOf({ ...rest, claims: seeded, mysql: { ...mysql, metadata: { ...mysql.metadata, generation } } });
   assert.deepEqual([decide(at(1), settings).bootstrap?.member, at(1).readOnly], ['db-0', false]);
-  // a promotion that is asked for later would pass the data of a rehearsal off as the source's
+  // A promotion that a later edit requests is refused, since it would present a rehearsal's data as the
+  // source's.
   assert.equal(decide(at(2), settings).state, 'Invalid');
 });
 

@@ -1,12 +1,20 @@
-/** One reconcile of one Mysql, from reading to writing, as the server and the log see it. */
+/** Defines the result of one reconcile, which the HTTP server and the log use. */
 import type { State } from '../api/reasons.ts';
 import type { ReconcileResult as ServedResult } from '../runtime/server/result.ts';
 
 export interface ReconcileResult extends ServedResult {
-  /** `Gone`: there is no such Mysql, or it is being deleted; garbage collection does the rest. `Unknown`: it could not be read. */
+  /**
+   * The Mysql's state. `Gone` means that it does not exist or is being deleted, which is left to garbage
+   * collection. `Unknown` means that it could not be read.
+   */
   readonly state: State | 'Gone' | 'Unknown';
-  /** It waits for a time, of which no event will tell. */
+  /**
+   * True if the Mysql waits for a timeout. No event signals its expiry, so the reconciler must stay running.
+   */
   readonly hasTimeout?: true;
-  /** It was to compare the Secrets of its MysqlDatabases, and leaves that to the next reconcile. */
+  /**
+   * True if this reconcile should have checked the tenants' Secrets for changes, but leaves that to the next
+   * one.
+   */
   readonly owesComparison?: true;
 }

@@ -1,4 +1,4 @@
-/** From what agents and claims say to the writes, the status and the Events. */
+/** Tests the writes, status and Events that follow from the agents' volume usage and the claims' state. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { PersistentVolumeClaimStatus } from 'kubernetes-types/core/v1.d.ts';
@@ -13,17 +13,17 @@ import { statusOf } from './report/status.ts';
 const GIB = 2 ** 30;
 
 interface Volume {
-  /** Percent; absent: its agent says nothing. */
+  /** The used percentage of the volume. If absent, the agent publishes no usage. */
   readonly used?: number;
   readonly held?: string;
-  /** GiB. Each defaults to the one before it. */
+  /** The requested size in GiB. `capacity` defaults to it, and `measured` defaults to `capacity`. */
   readonly request?: number;
   readonly capacity?: number;
   readonly measured?: number;
   readonly status?: PersistentVolumeClaimStatus;
 }
 
-/** Two members. A third volume is that of a member that was scaled down. */
+/** Decides once for a cluster of two members. A third volume belongs to a member that was scaled down. */
 function decideOnce(
   volumes: readonly Volume[],
   storage: MysqlSpec['storage'] = {},

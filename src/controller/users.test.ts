@@ -1,4 +1,7 @@
-/** spec.databases and spec.users, from the Mysql to the Secret that an application reads, on modelled members. */
+/**
+ * Tests `spec.databases` and `spec.users` on simulated members, from the Mysql to the Secret that an
+ * application reads.
+ */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
@@ -10,7 +13,7 @@ import type { WantedUsers } from '../mysql/members.ts';
 
 const app = { name: 'app', owner: ['shop'] };
 
-/** What the primary was told, each time. */
+/** Returns a list that collects every `setUsers` command to the primary. */
 function commandsOf(stage: Stage): WantedUsers[] {
   const commands: WantedUsers[] = [];
   const { members } = stage.ports;

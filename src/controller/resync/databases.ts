@@ -1,4 +1,7 @@
-/** Compares all MysqlDatabases with what their Mysqls have seen. The event of a deleted or moved object does not tell which Mysql it has left. */
+/**
+ * Compares all MysqlDatabases with what their Mysqls have last reconciled. All are needed, because the event
+ * of a deleted or moved MysqlDatabase does not name the Mysql that it has left.
+ */
 import { fingerprintOf, type MysqlDatabase, mysqlOf, readyOf } from '../../api/database.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { refKey, refOf } from '../../api/names.ts';
@@ -9,7 +12,7 @@ import { byConsent, readDatabases } from '../../kubernetes/databases.ts';
 
 export class DatabaseSurvey {
   readonly #cluster: Cluster;
-  /** By the Mysql that they name. */
+  /** The MysqlDatabases, grouped by the Mysql that they refer to. */
   readonly #asking: Map<string, readonly MysqlDatabase[]>;
   readonly #admitted = new Set<MysqlDatabase>();
   #failure: Failure | undefined;
@@ -19,7 +22,10 @@ export class DatabaseSurvey {
     this.#asking = Map.groupBy(all, (one) => refKey(mysqlOf(one)));
   }
 
-  /** Undefined: the installation has no such kind. */
+  /**
+   * Lists all MysqlDatabases and returns a survey of them, or undefined if their CRD or RBAC rules are
+   * missing.
+   */
   static async begin(cluster: Cluster, signal: AbortSignal): Promise<DatabaseSurvey | undefined> {
     const all = await readDatabases(cluster, {}, signal);
     return all && new DatabaseSurvey(cluster, all);
@@ -31,7 +37,7 @@ export class DatabaseSurvey {
   }
 
   async #admittedBy(mysql: Mysql, signal: AbortSignal): Promise<readonly MysqlDatabase[] | undefined> {
-    // each further try could take a timeout
+    // Do not list the namespaces again after a failure, since each attempt could run into a timeout.
     if (this.#failure && mysql.spec.sharing?.namespaceSelector) return undefined;
     try {
       const asking = this.#asking.get(refKey(refOf(mysql))) ?? [];
@@ -42,12 +48,16 @@ export class DatabaseSurvey {
     }
   }
 
-  /** `waiting`: for a Secret or a lock, of which no event tells. `unknown`: see `failure`. */
+  /**
+   * Returns why the Mysql's tenants need a reconcile, if they do. `waiting` means that a tenant waits for a
+   * Secret or a lock, neither of which causes an event. `unknown` means that the namespaces could not be
+   * listed (see `failure`).
+   */
   async check(mysql: Mysql, signal: AbortSignal): Promise<'changed' | 'waiting' | 'unknown' | undefined> {
     if (mysql.metadata.deletionTimestamp) return undefined;
     const admitted = await this.#admittedBy(mysql, signal);
     if (!admitted) {
-      // they must not pass for refused
+      // Forget this Mysql's MysqlDatabases, so that they are not reported as NotShared.
       this.#asking.delete(refKey(refOf(mysql)));
       return 'unknown';
     }
@@ -60,12 +70,15 @@ export class DatabaseSurvey {
     return reasons.has('PasswordMissing') || reasons.has('SecretFailed') ? 'waiting' : undefined;
   }
 
-  /** Once this Mysql is checked. */
+  /** Returns the MysqlDatabases that this Mysql admits. Call `check` for the Mysql first. */
   servedBy(mysql: Mysql): readonly MysqlDatabase[] {
     return (this.#asking.get(refKey(refOf(mysql))) ?? []).filter((one) => this.#admitted.has(one));
   }
 
-  /** Once all Mysqls are checked: those that none has admitted, and that do not say so yet. */
+  /**
+   * The MysqlDatabases that no Mysql admits and whose status does not yet say NotShared. The list is valid
+   * only after `check` has been called for all Mysqls.
+   */
   get unanswered(): readonly MysqlDatabase[] {
     return [...this.#asking.values()]
       .flat()

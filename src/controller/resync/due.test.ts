@@ -1,4 +1,7 @@
-/** Tests `status.resync` as real reconciles write it. Each call of `doubtOf` compares it with the legacy checks. */
+/**
+ * Tests `status.resync` as real reconciles write it. Each call of `doubtOf` compares it with the legacy
+ * checks.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { doubtOf } from '../../../test/support/doubt.ts';

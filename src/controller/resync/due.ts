@@ -1,6 +1,7 @@
 /**
  * Decides whether the resync triggers a reconcile of a Mysql, by comparing `status.resync` with the clock and
- * the live objects. A needless reconcile writes nothing. A missed one waits for the hourly turn (schedule.ts).
+ * the live objects. A needless reconcile writes nothing. A missed one waits for the hourly turn
+ * (schedule.ts).
  */
 import type { Mysql } from '../../api/mysql.ts';
 import type { ResyncStatus } from '../../api/resync.ts';

@@ -1,16 +1,20 @@
 /**
- * Knative replaces its adapter whenever a namespace comes or goes, and a new adapter says nothing about what happened before it started. It does
- * report the pods of adapters. So each of those events has the function look for specs that it has not seen.
+ * Finds the edits of Mysqls whose events were missed. Knative replaces its event adapter whenever a namespace
+ * is created or deleted, and a new adapter does not report earlier changes. It does send events about adapter
+ * pods, so each of those makes the reconciler scan for unreconciled specs.
  */
 import { type MysqlRef, refOf } from '../../api/names.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import type { ReconcileResult } from '../../runtime/server/result.ts';
 import { unanswered } from './unanswered.ts';
 
-/** Small, because a page has to fit beside the reconciles under way. */
+/**
+ * The number of Mysqls in each page of a list. It is small because a page shares the memory with running
+ * reconciles.
+ */
 export const PAGE = 200;
 
-/** Throws Retryable or Permanent. */
+/** Queues every Mysql that has an unreconciled edit. Throws Retryable or Permanent if the list fails. */
 export async function findMissed(
   cluster: Cluster,
   enqueue: (ref: MysqlRef) => void,

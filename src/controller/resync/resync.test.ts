@@ -1,4 +1,7 @@
-/** For whom a resync calls for the archive, and which failed lists it outlives. For whom it posts events to the function: test/integration/function/resync.test.ts. */
+/**
+ * Tests for which Mysqls the resync calls the archiver, and which failed lists it tolerates. Its events to
+ * the reconciler are tested in test/integration/function/resync.test.ts.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aDatabase, aNamespace } from '../../../test/support/databases.ts';
@@ -36,7 +39,10 @@ test('the resync calls for the archive of each Mysql whose binary log is late, a
   assert.deepEqual([result.late, result.undelivered], [1, 0]);
 });
 
-/** Only `db` needs the namespaces, and `next` is listed after it. */
+/**
+ * Sets up two Mysqls and makes lists of one resource fail. Only `db` needs the list of namespaces, and `next`
+ * is listed after it.
+ */
 async function unableToList(plural: string) {
   const stage = await aStage();
   stage.apply({ sharing: { namespaceSelector: {} } });

@@ -1,7 +1,12 @@
 /**
- * One run of the resync. It reads all Mysqls, their StatefulSets and their pods, in pages, and posts an event for each Mysql that it cannot
- * prove converged. It changes nothing itself: that is the function's work, as after every other event. The archive function gets an event for each whose
- * binary log is archived late: the agent of its primary may be older than the archive, or its events may be lost.
+ * Runs the resync once. It lists all Mysqls, StatefulSets and pods in pages, and sends the reconciler an
+ * event for each Mysql that may not have converged. It changes no object itself.
+ *
+ * It also sends the archiver an event for each Mysql whose binlog archive is behind, because the events of
+ * the primary's agent may be lost.
+ *
+ * Legacy (pods of 256a944): Agents of that release never call the archiver, so only the resync's events
+ * get their binary logs archived.
  */
 
 import { conditionOf, type Mysql } from '../../api/mysql.ts';
@@ -20,16 +25,16 @@ import { VersionSurvey } from './versions.ts';
 export interface ResyncOptions {
   readonly cluster: Cluster;
   readonly post: Post;
-  /** To the archive function. Undefined: there is none. */
+  /** Posts an event to the archiver. Undefined if no archiver is installed. */
   readonly postToArchive?: Post | undefined;
   readonly clock: () => Date;
-  /** Of the agent in this image. Undefined: unknown. */
+  /** The digest of the agent's code in this image, if it is known. */
   readonly agentBuild?: string | undefined;
-  /** Minutes between runs. */
+  /** The interval between two runs of the resync, in minutes. */
   readonly period: number;
-  /** The most events that may wait for their answer at once. */
+  /** The maximum number of events that await a response at the same time. */
   readonly concurrency: number;
-  /** Post an event for every Mysql, converged or not. */
+  /** If true, every Mysql gets an event, even if it has converged. */
   readonly all: boolean;
   /** Called for each event that could not be delivered. */
   readonly onUndelivered: (ref: MysqlRef, why: string) => void;
@@ -40,19 +45,27 @@ export interface ResyncResult {
   readonly settled: number;
   readonly delivered: number;
   readonly undelivered: number;
-  /** Mysqls whose binary log is archived late. */
+  /** The number of Mysqls whose binlog archive is behind. */
   readonly late: number;
-  /** Mysqls and MysqlDatabases whose Secrets were not compared, if any. */
+  /**
+   * The number of Mysqls and MysqlDatabases whose Secrets could not be checked for changes. Absent if zero.
+   */
   readonly uncompared?: number;
-  /** What the run had to leave out, and why. */
+  /** A message that says which checks the run had to skip, and why. */
   readonly failure?: string;
 }
 
-/** The default of Kubernetes' own clients. A page of so many pods is about a megabyte. */
+/**
+ * The number of objects in each page of a list, which is the default of Kubernetes' own clients. A page of
+ * pods is about a megabyte.
+ */
 const PAGE = 500;
 const OURS = { [LABEL.app]: 'mysql', [LABEL.managedBy]: 'mysql-operator' };
 
-/** Throws Retryable or Permanent when it cannot list Mysqls, StatefulSets or pods. Events that it has posted by then stay posted. */
+/**
+ * Runs the resync and returns its counts. Throws Retryable or Permanent if Mysqls, StatefulSets or pods
+ * cannot be listed, possibly after some events have been posted.
+ */
 export async function resync(options: ResyncOptions, signal: AbortSignal): Promise<ResyncResult> {
   const { cluster, post, postToArchive, clock, period, concurrency, all, onUndelivered } = options;
   const now = clock();
@@ -88,7 +101,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
   const late: MysqlRef[] = [];
   for await (const page of cluster.pages('Mysql', { limit: PAGE }, signal)) {
     for (const mysql of page) {
-      // is being deleted: garbage collection does the rest
+      // A Mysql that is being deleted is left to garbage collection.
       if (mysql.metadata.deletionTimestamp) continue;
       tally.mysqls += 1;
       if (mysql.status?.backup?.behindSince && !isDown(mysql)) late.push(refOf(mysql));
@@ -101,11 +114,12 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
     }
   }
   if (survey?.unanswered.length) await begin(deliver(TENANT_SCAN_SUBJECT));
-  // after the other events, which must not wait for so many requests
+  // Comparing versions takes a request for each object, so it comes after the other events have been sent.
   const { changed, uncompared, failure: unread } = await versions.compare(cluster, signal);
   tally.settled -= changed.size;
   for (const ref of changed) await begin(deliver(ref));
-  // last, because the archive function answers when it has done its work. Whether it could do it says nothing about this run
+  // The archiver's events come last, because it responds only after doing its work. Its failures do not count
+  // as failures of the resync.
   if (postToArchive) for (const ref of late) await begin(postToArchive(ref, signal));
   await Promise.all(underWay);
   failure ??= survey?.failure;
@@ -118,7 +132,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
   };
 }
 
-/** The archiver has nobody to ask. */
+/** True if the Mysql is asleep or hibernated, so the archiver has no member to read from. */
 const isDown = (mysql: Mysql): boolean =>
   isAsleep(mysql) || conditionOf(mysql.status, 'Ready')?.reason === 'Hibernated';
 

@@ -1,7 +1,8 @@
 /**
- * What the resync remembers of a Mysql's StatefulSet and pods while it reads them in pages. That is a few hundred bytes, so 10,000 clusters
- * fit into a few megabytes. Each pod is added to its cluster by name, because the pods of a cluster do not come in a row: sorted by name,
- * those of the clusters `a` and `a-0` come as `a-0`, `a-0-0`, `a-1`.
+ * Summarises each Mysql's StatefulSet and pods while the resync lists them in pages. A summary takes a few
+ * hundred bytes, so 10,000 clusters fit into a few megabytes. Summaries are looked up by name, because a
+ * cluster's pods are not adjacent in the list: those of the clusters `a` and `a-0` sort as `a-0`, `a-0-0`,
+ * `a-1`.
  */
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
@@ -15,30 +16,42 @@ import { revisionsAsAsked } from '../../api/revisions.ts';
 import { millisOf } from '../../api/timestamp.ts';
 
 export interface Summary {
-  /** Uid of the StatefulSet's controlling owner; undefined while no StatefulSet was seen. */
+  /** The UID of the StatefulSet's controlling owner, or undefined if no StatefulSet has been seen. */
   owner: string | undefined;
-  /** Replicas of the StatefulSet once all of them are ready; undefined before that, or while it was not seen. */
+  /** The StatefulSet's replica count if all replicas are ready, and otherwise undefined. */
   convergedReplicas: number | undefined;
-  /** Revisions of the StatefulSet whose pods are as asked; none while it was not seen. */
+  /**
+   * The StatefulSet revisions whose pods match the spec and need no restart. Empty if no StatefulSet has been
+   * seen.
+   */
   asAsked: readonly string[];
-  /** Those of its pods, '' for a pod that has none. Rarely more than two. */
+  /**
+   * The distinct revisions of the member pods, with '' for a pod that has none. There are rarely more than
+   * two.
+   */
   revisions: readonly string[];
-  /** The images that their agents were given. */
+  /** The distinct agent images of the member pods. */
   agentImages: readonly string[];
   pods: number;
-  /** Pods that are Ready, have a role and are not being deleted. */
+  /** The number of member pods that are Ready, have a role label and are not being deleted. */
   good: number;
-  /** Name of the pod that has the primary's label; undefined when none has it, SEVERAL when more than one has. */
+  /**
+   * The name of the pod that is labelled as primary. It is undefined if there is none, and SEVERAL if there
+   * is more than one.
+   */
   primary: string | undefined;
-  /** When the readiness of any of its pods changed last, in milliseconds since 1970. */
+  /** When the readiness of any member pod last changed, in milliseconds since 1970. */
   changedAt: number;
-  /** When a pod of its backup Jobs ended last, in milliseconds since 1970. */
+  /** When a pod of a backup or verification Job last ended, in milliseconds since 1970. */
   runEndedAt: number;
-  /** When the last of them that is deleted and still runs should have ended. */
+  /**
+   * The latest end of a grace period among the Job pods that are deleted but still running, in milliseconds
+   * since 1970.
+   */
   runDueToEnd?: number;
-  /** A pod of its doorbell is Ready. */
+  /** True if a doorbell pod is Ready. */
   hasDoorbell?: true;
-  /** Pods of its pooler that are Ready. */
+  /** The number of pooler pods that are Ready. */
   poolers?: number;
 }
 
@@ -64,7 +77,7 @@ export class Summaries {
     const { metadata, status } = pod;
     const worksFor = metadata.labels?.[LABEL.jobOf];
     if (worksFor) {
-      // what a restore did stands on its volume, and not in the status
+      // Skip restore pods, whose outcome is recorded on the volume and not in the status.
       if (metadata.labels?.[LABEL.job] === 'restore') return;
       const summary = this.#summary(refKey({ namespace: metadata.namespace, name: worksFor }));
       summary.runEndedAt = Math.max(summary.runEndedAt, endOf(pod));
@@ -116,5 +129,8 @@ export class Summaries {
   }
 }
 
-/** Equals no pod's name, so the resync never takes it for the right primary. */
+/**
+ * The value of `Summary.primary` when several pods are labelled as primary. It equals no pod's name, so it
+ * never matches the expected primary.
+ */
 const SEVERAL = '';

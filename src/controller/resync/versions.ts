@@ -1,4 +1,6 @@
-/** Finds the Mysqls whose Secrets or other unwatched objects have changed, with one request for each object. */
+/**
+ * Finds the Mysqls whose Secrets or other unwatched objects have changed, with one request for each object.
+ */
 import type { MysqlDatabase } from '../../api/database.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { type MysqlRef, refOf } from '../../api/names.ts';
@@ -7,19 +9,27 @@ import type { Cluster } from '../../kubernetes/cluster.ts';
 import { compareVersions } from '../../kubernetes/versions.ts';
 import { eachAtOnce } from '../../util/at-once.ts';
 
-/** Leaves time for the events within the Job's deadline. The rest waits for its hourly turn. */
+/**
+ * The time limit for comparing versions, which leaves time to post events before the Job's deadline. Mysqls
+ * that are not compared by then wait for their hourly reconcile.
+ */
 const BUDGET_MS = 120_000;
 
 interface Recorded {
   readonly mysql: MysqlRef;
   readonly namespace: string;
-  /** As text, so that those of 10,000 Mysqls fit the heap. */
+  /**
+   * The object's `status.observedVersions` as JSON text, so that those of 10,000 Mysqls fit into the heap.
+   */
   readonly json: string;
 }
 
 interface Compared {
   readonly changed: Set<MysqlRef>;
-  /** Mysqls and MysqlDatabases for which the permission, the time or an answer was lacking. */
+  /**
+   * The number of Mysqls and MysqlDatabases that were not compared, because of a missing permission, the time
+   * limit or a failed request.
+   */
   uncompared: number;
   failure?: Failure;
 }

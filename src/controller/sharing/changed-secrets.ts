@@ -1,13 +1,18 @@
-/** The versions of a MysqlDatabase's Secrets: as its status has them, and as they are. */
+/**
+ * Detects changes to a MysqlDatabase's Secrets, by comparing their live versions with those in its status.
+ */
 import type { MysqlDatabase } from '../../api/database.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import { compareVersions, mergeVersions, type Versions, versionEntry } from '../../kubernetes/versions.ts';
 import { eachAtOnce } from '../../util/at-once.ts';
 
-/** Half of a reconcile's deadline. */
+/** The time limit for checking Secrets, which is half of a reconcile's deadline. */
 const BUDGET_MS = 10_000;
 
-/** Never throws: the next resync asks again for what is missed here. */
+/**
+ * Returns the MysqlDatabases whose Secrets have changed. It never throws, because the next resync finds any
+ * change that is missed here.
+ */
 export async function withChangedSecrets(
   objects: readonly MysqlDatabase[],
   { cluster, clock }: { readonly cluster: Cluster; readonly clock: () => Date },
@@ -15,7 +20,7 @@ export async function withChangedSecrets(
 ): Promise<ReadonlySet<MysqlDatabase>> {
   const changed = new Set<MysqlDatabase>();
   const began = clock().getTime();
-  // from another object each time, or the budget would always leave out the same ones
+  // Start at a different object each time, or the time limit would always cut off the same ones.
   const first = began % objects.length;
   await eachAtOnce([...objects.slice(first), ...objects.slice(0, first)], async (object) => {
     if (clock().getTime() - began > BUDGET_MS) return;
@@ -26,7 +31,12 @@ export async function withChangedSecrets(
   return changed;
 }
 
-/** Undefined: the status lacks one, as that of an earlier release does. */
+/**
+ * Returns the versions that the status records for these Secrets, or undefined if any is missing.
+ *
+ * Legacy (data of ab5f151): MysqlDatabase statuses of that release record no Secret versions, so their
+ * connection Secrets are read again.
+ */
 export function recordedVersions(
   { status }: MysqlDatabase,
   secrets: readonly string[],
@@ -37,7 +47,10 @@ export function recordedVersions(
   return entries.length === secrets.length ? Object.fromEntries(entries) : undefined;
 }
 
-/** Of those that can be read. After a failed write, they show when a Secret that was in the way has gone. */
+/**
+ * Returns the current versions of those Secrets that can be read. They are recorded after a failed write, so
+ * that the resync notices when a conflicting Secret is deleted.
+ */
 export async function liveVersions(
   { metadata: { namespace } }: MysqlDatabase,
   secrets: readonly string[],

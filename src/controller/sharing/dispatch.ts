@@ -1,4 +1,4 @@
-/** After an event about a MysqlDatabase: queues the Mysqls that have work, and answers the objects that no Mysql admits. */
+/** Handles an event about any MysqlDatabase, by scanning all of them for changes. */
 import type { Mysql } from '../../api/mysql.ts';
 import { asFailure } from '../../errors.ts';
 import type { ReconcileResult } from '../../runtime/server/result.ts';
@@ -8,7 +8,10 @@ import { DatabaseSurvey } from '../resync/databases.ts';
 import { PAGE } from '../resync/missed.ts';
 import { notShared, writeStatus } from './status.ts';
 
-/** Throws Retryable or Permanent. */
+/**
+ * Queues the Mysqls whose tenants have changed, and sets NotShared on the MysqlDatabases that no Mysql
+ * admits. Throws Retryable or Permanent if either kind cannot be listed.
+ */
 export async function dispatchDatabases(
   sources: Pick<Sources, 'cluster' | 'clock'>,
   enqueue: (mysql: Mysql) => void,

@@ -1,4 +1,4 @@
-/** Brings the tenants to the members, as far as the Mysql's state allows. */
+/** Applies the tenants' databases and accounts to the MySQL servers, as far as the Mysql's state allows. */
 import { readyOf } from '../../api/database.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import { dialectFor } from '../../mysql/dialect.ts';
@@ -18,9 +18,11 @@ import { accountsLockOn, type MemberLock } from '../facts/user-locks.ts';
 import type { Tenant } from './wanted.ts';
 
 export interface OnServer {
-  /** Undefined: unknown, or about to be done. */
+  /** Returns a tenant's outcome, or undefined if it is unknown or the change is about to be applied. */
   readonly outcomeOf: (tenant: Tenant) => TenantOutcome | undefined;
-  /** `blocked`: until the Mysql changes. */
+  /**
+   * How far the tenants are applied. `blocked` means that a retry is useless until the Mysql's state changes.
+   */
   readonly progress: 'applied' | 'underWay' | 'blocked' | 'needsWake';
   readonly hasWritten?: boolean;
   readonly failure?: unknown;
@@ -36,7 +38,10 @@ export const NO_CHANGES = failed(
   'The Mysql takes no changes now: it is read-only, full, paused or not initialized.',
 );
 
-/** The outcome of a change that waits for this lock. The holder's user is no business of a tenant. */
+/**
+ * Returns the outcome of a change that waits for this lock. The message omits the user that holds the lock,
+ * whose name a tenant must not learn.
+ */
 function waitingFor(lock: MemberLock | undefined): TenantOutcome | undefined {
   if (!lock || lock.holder === 'xa') return undefined;
   return failed(
@@ -45,7 +50,10 @@ function waitingFor(lock: MemberLock | undefined): TenantOutcome | undefined {
   );
 }
 
-/** The others keep what was last found: most failures pass with the next reconcile. */
+/**
+ * Returns the result of an attempt that has thrown. Tenants without a current Ready condition become
+ * NotChecked. The others keep their status, because most failures are gone by the next reconcile.
+ */
 export const afterFailure = (failure: unknown): OnServer => ({
   outcomeOf: ({ object }) =>
     readyOf(object)
@@ -55,7 +63,10 @@ export const afterFailure = (failure: unknown): OnServer => ({
   failure,
 });
 
-/** Nothing changes on a server that sleeps. */
+/**
+ * Rebuilds a ready tenant's last outcome from its status. It serves while the Mysql sleeps, when nothing can
+ * change on the server.
+ */
 function asBefore({ object, request }: Tenant): TenantOutcome | undefined {
   const ready = readyOf(object);
   if (ready?.status !== 'True') return undefined;
@@ -63,17 +74,26 @@ function asBefore({ object, request }: Tenant): TenantOutcome | undefined {
   return { users: request?.users.flatMap(({ name, password }) => (password ? name : [])) ?? [], notes };
 }
 
-/** Initial SQL comes first, as it may create databases. */
+/**
+ * True if the Mysql's state allows changes to tenants. `spec.initSql` must have finished, because it may
+ * create databases.
+ */
 const takesChanges = ({ spec, readOnly, initSql }: Facts, { state }: Decision): boolean =>
   !spec.paused &&
   !readOnly &&
   !TRAITS[state].stopsMembers &&
   (!initSql || initSql.step === 'completed' || initSql.step === 'skipped');
 
-/** The tenant that causes such a shortage must be open to a lock, a limit or a drop. */
+/**
+ * The write blockers despite which tenants are still changed. It must remain possible to lock, limit or drop
+ * the tenant that has used up the connections or the disk.
+ */
 const DESPITE: Partial<Record<Blocker, MayWrite>> = { TooManyConnections: true, DiskFull: 'ifRoom' };
 
-/** `isNew`: it differs from what was last applied in full, or an object awaits an answer. */
+/**
+ * Applies the wanted tenants on the primary, and ends the sessions that they no longer allow. `isNew` is true
+ * if `wanted` differs from what was last applied in full, or if a MysqlDatabase awaits an outcome.
+ */
 export async function onServer(
   { facts, decision }: { readonly facts: Facts; readonly decision: Decision },
   wanted: WantedTenants,
@@ -88,7 +108,8 @@ export async function onServer(
   } = facts;
   const blocker = primary?.blocker;
   const mayWrite = takesChanges(facts, decision) && (!blocker || (DESPITE[blocker] ?? false));
-  // while it falls asleep, a step that has failed would pass for one that is still due, and wake it again
+  // Skip the server also while the Mysql falls asleep. A step that has failed would look like pending work
+  // then, and wake the Mysql again.
   if (!isNew && (decision.state === 'Asleep' || decision.state === 'FallingAsleep'))
     return { outcomeOf: asBefore, progress: 'applied' };
   if (decision.state === 'Asleep') {
@@ -111,7 +132,8 @@ export async function onServer(
     signal,
   );
   const hasChanged = isNew || hasWritten;
-  // Surplus sessions end only on the primary, because those on a secondary take nothing from the writers.
+  // Sessions above a limit are ended only on the primary, because those on a secondary take no connections
+  // from writers.
   const reliefOn = (name: string): Relief =>
     blocker && !facts.spec.paused
       ? { unwanted, surplus: blocker === 'TooManyConnections' && name === primary.name }
@@ -130,7 +152,8 @@ export async function onServer(
   return {
     outcomeOf: ({ request }) =>
       outcomes.get(request?.id ?? '') ?? (isBlocked ? NO_CHANGES : waitingFor(lock)),
-    // a write may have freed a name for another request
+    // After any write, another reconcile follows, because the write may have freed a name that another tenant
+    // wants.
     progress:
       isComplete && !hasWritten && (!isNew || ended.every(Boolean))
         ? 'applied'

@@ -1,4 +1,4 @@
-/** Gives the MysqlDatabases of a Mysql their Secrets and their status. */
+/** Writes the connection Secrets and the status of each of a Mysql's MysqlDatabases. */
 import { type DatabaseUser, type MysqlDatabase, readyOf } from '../../api/database.ts';
 import { bindingName } from '../../api/names.ts';
 import type { GivenPassword } from '../../api/users.ts';
@@ -19,15 +19,18 @@ import { DROPPED, type Tenant } from './wanted.ts';
 export interface Publication {
   readonly observed: Observed;
   readonly key: string;
-  /** Without an outcome, an object stays as it is. */
+  /** Each tenant with its outcome on the server. A tenant without an outcome is left unchanged. */
   readonly tenants: readonly (readonly [Tenant, TenantOutcome | undefined])[];
   readonly refused: readonly MysqlDatabase[];
   readonly passwords: ReadonlyMap<DatabaseUser, GivenPassword>;
-  /** Their Secrets are read although the same ones are wanted as before. */
+  /**
+   * The MysqlDatabases whose Secrets have changed, and must be read again even if the wanted content is the
+   * same.
+   */
   readonly stale: ReadonlySet<MysqlDatabase>;
 }
 
-/** Milliseconds after which the rest is left to the next reconcile. */
+/** The time after which the remaining tenants are left to the next reconcile. */
 const BUDGET = 3_000;
 
 const READY: TenantProblem = { reason: 'Ready', message: 'Each user has logged in to the database.' };
@@ -50,7 +53,7 @@ export async function publish(
     const users = request?.users.filter(({ name }) => outcome.users.includes(name)) ?? [];
     const first = object.spec.users.find(({ ensure }) => ensure !== 'absent')?.name ?? '';
     const name = bindingName(object.metadata.name, first);
-    // workloads stay bound while a login fails
+    // Keep `status.binding` while a login fails, so that workloads stay bound to the Secret.
     const isBound =
       outcome.users.includes(first) || (object.status?.binding?.name === name && !request?.absent);
     const message = [verdict.message, ...(outcome.notes ?? [])].join(' ');
@@ -77,11 +80,12 @@ export async function publish(
       const written = secrets.map(({ metadata }) => versionEntry('Secret', metadata.name, metadata));
       return { ...report, secretsDigest, observedVersions: mergeVersions([...written, given]) };
     } catch (error) {
-      // a webhook that is down causes a 500
+      // A 500 may be lasting, since an unreachable admission webhook causes it. It is reported if the Secrets
+      // need new content.
       const mayLast =
         error instanceof Retryable && error.code === 500 && secretsDigest !== object.status?.secretsDigest;
       if (!(error instanceof Permanent || mayLast)) throw error;
-      // a webhook's refusal may have another id each time
+      // Keep the previous message, because a webhook's error may contain a new request ID each time.
       const before = readyOf(object);
       const isRepeated =
         before?.reason === 'SecretFailed' &&
@@ -107,7 +111,8 @@ export async function publish(
       else count(await writeStatus(object, await report(), sources, signal));
     } catch (error) {
       if (error instanceof Retryable) result.isComplete = false;
-      // a status that is refused for good has no place to say so, and must not degrade the Mysql
+      // Ignore a permanently refused status write. There is nowhere to report it, and it must not degrade the
+      // Mysql.
       else if (!(error instanceof Permanent)) throw error;
     }
   });

@@ -1,4 +1,7 @@
-/** The part of a Mysql's reconcile that serves its MysqlDatabases. It comes after the members' actions, so that no tenant delays or fails those. */
+/**
+ * Reconciles a Mysql's tenants (MysqlDatabases). This runs after the actions on members, so that no tenant
+ * can delay those or make them fail.
+ */
 import { fingerprintOf, type MysqlDatabase, mysqlOf, readyOf } from '../../api/database.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { refKey, refOf } from '../../api/names.ts';
@@ -27,9 +30,12 @@ import { isPresent, type Tenant, tenantsOf, wantedTenants } from './wanted.ts';
 
 export interface SharingPorts extends Sources {
   readonly settings: DesiredSettings;
-  /** Without it, MysqlDatabases are left alone. */
+  /** The port that applies tenants on a server. Without it, MysqlDatabases are not reconciled. */
   readonly tenants?: Tenants | undefined;
-  /** The connection Secrets take a request each, so only a reconcile for the resync looks for changes. */
+  /**
+   * If true, the tenants' Secrets are checked for changes. That takes a request for each Secret, so only a
+   * reconcile that the resync has triggered does it.
+   */
   readonly comparesSecrets?: boolean;
 }
 
@@ -37,7 +43,7 @@ export interface Shared {
   readonly status: MysqlStatus['sharing'];
   readonly writes: number;
   readonly again: boolean;
-  /** No changed Secret that it has found is left for the next reconcile. */
+  /** True if no changed Secret that this reconcile has found is left for the next one. */
   readonly hasCompared?: boolean;
   readonly failures: readonly Failure[];
 }
@@ -47,12 +53,15 @@ interface Seen {
   readonly decision: Decision;
 }
 
-/** An election or a wake is over in seconds, and is not worth two writes for each object. */
+/**
+ * True while a new primary is being elected or started. Tenants are skipped then, because an election or a
+ * wake is over in seconds and is not worth two status writes for each of them.
+ */
 const isBetweenPrimaries = ({ facts: { primary, bootstrapRecord, isLongOutage }, decision }: Seen): boolean =>
   isTakingOver(primary?.answer) ||
   (!primary?.answer && decision.transitional && bootstrapRecord !== undefined && !isLongOutage);
 
-/** Never throws. */
+/** Reconciles the Mysql's tenants. It never throws, but returns failures in the result. */
 export async function reconcileSharing(
   seen: Seen,
   ports: SharingPorts,
@@ -64,7 +73,8 @@ export async function reconcileSharing(
   const isForeign = foreign.some(({ allowedWork }) => allowedWork === 'none');
   if (!ports.tenants || observed.isPartlyRemembered || isForeign || isBetweenPrimaries(seen))
     return unchanged;
-  // during sleep, the status without its digests would cause a wake
+  // If the tenants cannot be read, the digests are dropped from the status so that they are checked again.
+  // During sleep the digests stay, because their absence would wake the Mysql.
   const unknown =
     unchanged.status && !observed.sleepNote
       ? { ...unchanged, status: { databases: unchanged.status.databases ?? 0 } }
@@ -75,7 +85,8 @@ export async function reconcileSharing(
     const asking = await readDatabases(ports.cluster, { namespace, only }, signal);
     if (!asking) return unknown;
     const consent = await byConsent(mysql, asking, ports.cluster, signal);
-    // restored data may have accounts that nobody asks for here
+    // Continue even without MysqlDatabases if the server has tenants, because restored data may contain
+    // accounts that no object requests.
     if (consent.admitted.length === 0 && !unchanged.status && !primary?.answer?.hasTenants) return unchanged;
     const key = await sharingKey(seen.facts, ports, signal);
     return key ? await share(seen, consent, key, { ...ports, tenants: ports.tenants }, signal) : unchanged;
@@ -84,11 +95,14 @@ export async function reconcileSharing(
   }
 }
 
-/** A Permanent one would degrade the Mysql. */
+/** Wraps any error as Retryable, because a Permanent failure would mark the Mysql as Degraded. */
 const toRetry = (cause: unknown): Retryable =>
   new Retryable(`MysqlDatabases: ${messageOf(cause)}`, { cause });
 
-/** Made at the first need, so that an upgrade changes no Secret. */
+/**
+ * Returns the key from which the tenants' passwords and digests are derived. It is added to the credentials
+ * Secret when first needed, so that an operator upgrade changes no Secret.
+ */
 async function sharingKey(
   { observed: { mysql, children } }: Facts,
   { cluster, settings }: SharingPorts,
@@ -97,7 +111,7 @@ async function sharingKey(
   const live = children.secret;
   const known = valueIn(live, SHARING_KEY);
   if (known || !live) return known;
-  // no account is made while it is paused, so any secret will do for the digests
+  // A paused Mysql creates no accounts, so any secret value will do as the key of the digests.
   if (mysql.spec.paused) return valueIn(live, SECRET_KEY.operator);
   const mended = mendedSecret(live, mysql, settings.newPassword, { [SHARING_KEY]: settings.newPassword() });
   return (
@@ -147,7 +161,8 @@ async function share(
   ).catch(afterFailure);
   const actions = progress === 'needsWake' ? wakeForTenants(seen.facts) : [];
   const woken = await apply({ ...seen.decision, actions }, observed, ports, signal);
-  // no wake will answer a changed Secret, and without a new status each resync would find it again
+  // If the Mysql stays asleep, a tenant with a changed Secret still needs a new status. Otherwise every
+  // resync would find the same change again.
   const staysAsleep = seen.decision.state === 'Asleep' && progress !== 'needsWake';
   const otherwise = ({ object }: Tenant) => (staysAsleep && stale.has(object) ? NO_CHANGES : undefined);
   const outcomes = tenants.map(
@@ -176,11 +191,17 @@ async function share(
   };
 }
 
-/** A secret store takes some seconds for a Secret that was applied with the object, and no event tells of it. */
+/**
+ * True if a MysqlDatabase lacks a password Secret in its first 30 s. An external secret store takes some
+ * seconds to create a Secret that was applied with the object, and no event signals its arrival.
+ */
 const awaitsPassword = ({ object, request }: Tenant, now: Date): boolean =>
   Boolean(request?.untouched.length) && now.getTime() - millisOf(object.metadata.creationTimestamp) < 30_000;
 
-/** Most locks that hold up a drop last only seconds. The resync tries the others. */
+/**
+ * True if the tenant has been Pending for less than 30 s, so a requeue is worthwhile. Most locks that block a
+ * drop last only seconds, and the resync retries after longer ones.
+ */
 function awaitsLock({ object }: Tenant, now: Date): boolean {
   const ready = readyOf(object);
   return ready?.reason === 'Pending' && now.getTime() - millisOf(ready.lastTransitionTime) < 30_000;

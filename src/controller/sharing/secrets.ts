@@ -1,4 +1,4 @@
-/** The connection Secrets beside a MysqlDatabase. */
+/** Builds and writes the connection Secrets in a MysqlDatabase's namespace. */
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { databaseName, type MysqlDatabase } from '../../api/database.ts';
 import { controllerOf, type Live, type Named } from '../../api/live.ts';
@@ -30,8 +30,9 @@ export function secretOf(
 }
 
 /**
- * That of an earlier object of this name is ours too. A restore drops the owner: then the Secret must have our
- * label, and be for this very account. Its name and its user together tell the name of its object.
+ * True if the live Secret belongs to this MysqlDatabase, or to an earlier one of the same name. A restore
+ * drops owner references, so a Secret without any counts if it has our label and the same host and user. The
+ * Secret's name and user together determine the name of its MysqlDatabase.
  */
 function isOurs(object: MysqlDatabase, live: Secret, wanted: Secret): boolean {
   const owner = controllerOf(live);
@@ -47,7 +48,10 @@ function isOurs(object: MysqlDatabase, live: Secret, wanted: Secret): boolean {
 
 export const IN_THE_WAY = 'Secrets of somebody else are in the way';
 
-/** Writes all that it may, and then throws Permanent with the names of those that belong to somebody else. */
+/**
+ * Writes the users' connection Secrets and returns them. If some names are taken by Secrets with another
+ * owner, it writes the rest and then throws Permanent with those names.
+ */
 export async function writeSecrets(
   observed: Observed,
   object: MysqlDatabase,

@@ -37,7 +37,7 @@ async function shared(spec: Partial<MysqlSpec> | 'none' = {}) {
     /** The server's error for each kind of step that fails. */
     errors,
     states,
-    /** As the event of a MysqlDatabase does. Resolves with whether the Mysql was reconciled. */
+    /** Simulates an event about a MysqlDatabase, and returns whether the Mysql was reconciled. */
     async dispatch() {
       cluster.settle();
       let isQueued = false;
@@ -149,7 +149,7 @@ test('the resync finds a changed namespace label, a lost deletion and an unanswe
   });
   const posted = async () => {
     const names: string[][] = [];
-    // one of the two runs is not its hourly turn
+    // Run the resync twice, since at most one of the runs is the Mysql's hourly turn.
     for (const minutes of [0, 30]) {
       const ofRun: string[] = [];
       const clock = () => new Date(site.ports.clock().getTime() + minutes * 60_000);

@@ -1,8 +1,11 @@
-/** `status.size` of a MysqlDatabase. Each write of it is an event, so it follows only a clear change. */
+/**
+ * Derives `status.size` of a MysqlDatabase. Every status write causes an event, so small changes of the size
+ * are ignored.
+ */
 import type { MysqlDatabaseStatus } from '../../api/database.ts';
 import type { TenantOutcome } from '../../mysql/tenants/port.ts';
 
-/** Of the size. More than the error of rounding. */
+/** The fraction by which the size must change before the status is updated. It exceeds the rounding error. */
 const TOLERANCE = 0.1;
 
 const twoDigits = (value: number): number => Number(value.toPrecision(2));

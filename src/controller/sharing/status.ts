@@ -1,4 +1,4 @@
-/** The status of a MysqlDatabase. */
+/** Builds and writes the status of a MysqlDatabase. */
 import { isDeepStrictEqual } from 'node:util';
 import {
   databaseName,
@@ -16,13 +16,16 @@ import type { TenantProblem } from '../../mysql/tenants/port.ts';
 export type Report = TenantProblem &
   Pick<MysqlDatabaseStatus, 'binding' | 'size' | 'secretsDigest' | 'observedVersions'>;
 
-/** From the object alone, so it tells nothing about the Mysql. */
+/**
+ * Returns the status of a MysqlDatabase that no Mysql admits. It depends only on that object, so it does not
+ * reveal whether the Mysql exists.
+ */
 export const notShared = (object: MysqlDatabase): Report => ({
   reason: 'NotShared',
   message: `The Mysql ${refKey(mysqlOf(object))} does not exist, or its spec.sharing does not admit the namespace ${object.metadata.namespace}.`,
 });
 
-/** Resolves with whether it differed. */
+/** Writes the MysqlDatabase's status if it has changed, and returns true if it did. */
 export async function writeStatus(
   object: MysqlDatabase,
   { reason, message, ...secrets }: Report,

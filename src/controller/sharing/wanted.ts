@@ -1,4 +1,7 @@
-/** The admitted MysqlDatabases, as the primary is told to make them. No I/O. */
+/**
+ * Translates the admitted MysqlDatabases into the databases and accounts that the primary should have. It
+ * does no I/O.
+ */
 import {
   type DatabaseUser,
   databaseName,
@@ -20,11 +23,14 @@ import { grantsOf } from '../desired/users.ts';
 
 export interface Tenant {
   readonly object: MysqlDatabase;
-  /** Undefined: nothing of it is to be done. */
+  /** The database and users to apply, or undefined if nothing is to be applied for this tenant. */
   readonly request?: TenantRequest;
-  /** In place of `request` after a refused drop, so that the accounts go on working. Nobody awaits its outcome. */
+  /**
+   * The request that replaces `request` after a refused drop, so that the accounts keep working. Its outcome
+   * is not reported.
+   */
   readonly remainder?: TenantRequest;
-  /** What was left out of it. */
+  /** Why the tenant, or one of its users, was left out of the request. */
   readonly trouble?: TenantProblem | undefined;
 }
 
@@ -33,7 +39,10 @@ export const DROPPED: TenantProblem = {
   message: 'The database is gone. This object can be deleted.',
 };
 
-/** Its message may name users that have stayed. */
+/**
+ * Returns the reason and message for a tenant that has already been dropped. The existing message is kept,
+ * because it may name users that remain.
+ */
 function asDropped(object: MysqlDatabase): TenantProblem {
   const ready = readyOf(object);
   return ready?.reason === 'Dropped' ? { ...DROPPED, message: ready.message } : DROPPED;
@@ -62,7 +71,10 @@ function refusedDrop(object: MysqlDatabase): Tenant {
 export const isPresent = ({ spec }: MysqlDatabase, { ensure }: DatabaseUser): boolean =>
   spec.ensure !== 'absent' && ensure !== 'absent';
 
-/** Derived, so that no reconcile has to read a Secret for each user. Its first characters are for validate_password. */
+/**
+ * Derives a user's password from the key, so that a reconcile need not read a Secret for each user. The
+ * prefix satisfies validate_password.
+ */
 const generatedPassword = (
   key: string,
   namespace: string,
@@ -72,7 +84,10 @@ const generatedPassword = (
 const age = ({ metadata: { creationTimestamp, namespace, name } }: MysqlDatabase): string =>
   `${creationTimestamp} ${namespace}/${name}`;
 
-/** Oldest first. `key`: sharing-key of the Mysql's credentials. */
+/**
+ * Returns a tenant for each admitted MysqlDatabase, oldest first. `key` is the `sharing-key` in the Mysql's
+ * credentials Secret.
+ */
 export function tenantsOf(
   { spec: { sharing } }: Mysql,
   admitted: readonly MysqlDatabase[],
@@ -81,7 +96,10 @@ export function tenantsOf(
 ): readonly Tenant[] {
   const defaultLimit = sharing?.perNamespace?.maxConnections && DEFAULT_CONNECTIONS;
   const limits = new Map<string, number | undefined>();
-  /** A user of several objects asks for the limit that the oldest of them names. */
+  /**
+   * Returns the connection limit that is requested for a user. If several MysqlDatabases list the user, the
+   * oldest one decides.
+   */
   function askedLimit(namespace: string, { name, maxConnections }: DatabaseUser): number | undefined {
     const key = `${namespace} ${name}`;
     if (!limits.has(key)) limits.set(key, maxConnections);
@@ -122,7 +140,8 @@ export function tenantsOf(
   function tenantOf(object: MysqlDatabase): Tenant {
     const { namespace, uid, generation } = object.metadata;
     const database = databaseName(object);
-    // a refusal is final, or deleting the other object that asks for the database would drop it
+    // A refused drop stays refused. Otherwise, deleting another MysqlDatabase that uses the same database
+    // would let the drop go ahead.
     const decided = dropOf(object);
     if (decided === 'Dropped') return { object, trouble: asDropped(object) };
     if (decided) return refusedDrop(object);

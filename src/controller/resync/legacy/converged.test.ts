@@ -101,7 +101,10 @@ const withSet = (change: (set: Live<StatefulSet>) => Live<StatefulSet>) => {
   return { ...cluster, set: cluster.set && change(cluster.set) };
 };
 
-/** A newer operator has changed the template, and noted that the pods need not be replaced for that. */
+/**
+ * Simulates a newer operator that has changed the pod template, and has recorded that the pods need no
+ * restart for it.
+ */
 const upgraded = (restartedAt = '') =>
   withSet((set) => ({
     ...set,

@@ -13,7 +13,7 @@ import { millisOf } from '../../../api/timestamp.ts';
 import type { Summary } from '../summary.ts';
 import { unanswered } from '../unanswered.ts';
 
-/** Why the Mysql may need a reconcile; undefined when it is proven converged. */
+/** Returns why the Mysql may need a reconcile, or undefined if it is known to have converged. */
 export function doubtAbout(
   mysql: Mysql,
   summary: Summary | undefined,
@@ -36,7 +36,7 @@ export function doubtAbout(
   if (spec.primary !== undefined && size > 0 && status.primary !== podName(name, spec.primary)) {
     return 'its primary is not the preferred one';
   }
-  // are the live objects as the status says?
+  // The following checks compare the live objects with the status.
   if (summary?.owner === undefined || summary.owner !== uid) return 'it has no StatefulSet of its own';
   if (summary.convergedReplicas !== size) return 'its StatefulSet is at work';
   if (!summary.revisions.every((revision) => summary.asAsked.includes(revision))) return 'a pod is outdated';
@@ -44,11 +44,13 @@ export function doubtAbout(
   if (summary.pods !== size || summary.good !== size) return 'a pod is missing, not ready or without a role';
   if (size > 0 && summary.primary !== status.primary) return 'the primary is not the labelled one';
   if ((status.nodes?.length ?? 0) !== size) return 'members are not ONLINE';
-  // when a server restarted inside its pod and every notification was lost, only this shows that there was a failover
+  // If a server restarted inside its pod and every event was lost, only the pod's readiness time reveals the
+  // failover.
   if (summary.changedAt > lastChange(status) + SLACK_MS) return 'a pod was away since the status was written';
   if (now.getTime() - millisOf(status.storage?.expandingSince) < EXPANSION_MS)
     return 'a volume is being expanded';
-  // the event of a deleted Job tells its Mysql only by the name
+  // The deletion of a pending Job may go unnoticed, because its event can be traced to the Mysql only by the
+  // Job's name.
   if (status.pendingJobs) return 'a Job was pending';
   if (summary.runDueToEnd && now.getTime() - summary.runDueToEnd < STUCK_POD_MS)
     return 'the pod of a Job does not end';
@@ -56,7 +58,7 @@ export function doubtAbout(
   if (deferredUntil && now >= new Date(deferredUntil)) return 'the signs of unlogged writes may have ended';
   const { backup } = status;
   if (summary.runEndedAt > millisOf(backup?.seenUntil)) return 'a backup Job has ended';
-  // silence must be told, and no event comes of it
+  // A backup or an upload to the archive that fails to happen causes no event, but the status must report it.
   if (!showsBackupTrouble(status)) {
     if (backup?.due && now > new Date(backup.due)) return 'its backup is late';
     if (backup?.behindSince) return 'its archive lacked something';
@@ -64,13 +66,19 @@ export function doubtAbout(
   return undefined;
 }
 
-/** Milliseconds. The readiness probe reports a member a little later than the member itself does. */
+/** How much later than the member itself its readiness probe may report a change. */
 const SLACK_MS = 60_000;
 
-/** Milliseconds. Claims send no events. By then a stuck expansion is reported, and it must not wake the function for ever. */
+/**
+ * How long a volume expansion is polled, because claims cause no events. A stuck expansion has been reported
+ * by then, and must not trigger reconciles for ever.
+ */
 const EXPANSION_MS = 1_800_000;
 
-/** Milliseconds. A pod on a lost node sends no events. By then its Job is reported or deleted, while the pod may stay. */
+/**
+ * How long a Job's deleted pod counts as stuck. A pod on a lost node causes no events and may stay for ever,
+ * but after this time its Job has been reported or deleted.
+ */
 const STUCK_POD_MS = 1_800_000;
 
 const condition = (status: MysqlStatus, type: string) => status.conditions?.find((one) => one.type === type);
