@@ -26,7 +26,7 @@ export const BLOCKED: Readonly<Record<Blocker, string>> = {
 export function blockedText(blocker: Blocker, report: MemberReport | undefined): string {
   const user = blocker === 'TooManyConnections' && report?.answered && report.busiestUser;
   return user
-    ? `has no free connection, and the user ${user} has most: close some, limit that user's maxConnections, or raise spec.config.max_connections`
+    ? `has no free connection, and the user ${user} has most of the open ones: close some, limit that user's maxConnections, or raise spec.config.max_connections`
     : BLOCKED[blocker];
 }
 

@@ -98,7 +98,7 @@ export function healingObstacle(view: Answering, facts: Facts): string | undefin
   // Both sources of evidence are needed: the server has the latest, and the agent has the evidence from
   // before the server's last start.
   if (typeof unlogged !== 'object' || !readValue(agent, 'unlogged'))
-    return 'it has not told whether writes have bypassed its binary log';
+    return 'it has not reported whether writes have bypassed its binary log';
   // A clone omits the transactions that the primary has received but not yet applied.
   if (!contains(parseGtidSet(primary?.answer?.executed ?? ''), view.transactions))
     return 'the primary has not applied all of its transactions';

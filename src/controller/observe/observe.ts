@@ -239,7 +239,7 @@ async function ask(
     return reachable.map(({ name }) => ({
       answered: false,
       name,
-      why: 'cannot be asked before the Secret is complete',
+      why: 'cannot be queried until the credentials Secret is complete',
       lockedOut: true,
     }));
   }

@@ -71,7 +71,7 @@ function ofRoles(facts: Facts, decision: Decision, status: MysqlStatus): Announc
     });
   }
   if (status.follow?.promotedAt && !isPromoted(mysql)) {
-    const note = `It no longer follows.${remarksAfterPromotion(status.follow)}`;
+    const note = `The Mysql no longer follows its source.${remarksAfterPromotion(status.follow)}`;
     all.push({ regarding: mysql, type: 'Normal', reason: 'Promoted', action: 'Promote', note });
   }
   const comparison = status.follow?.comparison;

@@ -130,7 +130,7 @@ function availability(facts: Facts, { state }: Decision): Draft {
     'Available',
     hadGroup ? undefined : holds,
     isSuspected ? 'NoPrimary' : state,
-    'No member can be asked whether it accepts writes.',
+    'The operator cannot log in to any member to check whether it accepts writes.',
   ];
 }
 
