@@ -3,6 +3,7 @@
  * one of the hour's resync runs, which spreads the load and needs no stored state. If a run is missed, its
  * Mysqls wait another hour.
  */
+
 const HOUR = 60;
 
 /**
