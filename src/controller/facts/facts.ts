@@ -31,7 +31,7 @@ import { type Claim, claimFrom, lostMembers, withoutLostGroups } from './claims.
 import { type Foreign, foreignObjects } from './foreign.ts';
 import { initSqlOf } from './init-sql.ts';
 import { lapsedRequests } from './lapsed-requests.ts';
-import { type MemberView, memberViewOf, transactionsOf } from './member-view.ts';
+import { type MemberView, memberViewOf, type Surroundings, transactionsOf } from './member-view.ts';
 import { membershipOf, sizeBeforeStopOn } from './membership.ts';
 import { isLongOutage } from './outage.ts';
 import { type PendingJob, pendingJobsOf } from './pending-jobs.ts';
@@ -196,7 +196,7 @@ function factsWith(live: Observed, requests: Requests): Facts {
     ...Array.from({ length: replicas }, (_, ordinal) => ordinal),
     ...pods.flatMap((pod) => parsePodName(pod.metadata.name)?.ordinal ?? []),
   ]);
-  const around = { observed, declaredLost, reports, group, groupHas };
+  const around: Surroundings = { observed, declaredLost, reports, group, groupHas };
   const memberViews = [...ordinals].sort((a, b) => a - b).map((ordinal) => memberViewOf(ordinal, around));
   const members = memberViews.filter((view) => view.ordinal < replicas);
   const standalone = group?.reporters.some((answer) => answer.standalone) ?? false;
