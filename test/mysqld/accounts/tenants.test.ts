@@ -4,13 +4,12 @@ import { describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
 import type { MysqlDatabase } from '../../../src/api/database.ts';
 import { modelledTenants } from '../../../src/dev/fakes/mysql/index.ts';
-import { mysqlTenants } from '../../../src/mysql/tenants/client.ts';
 import type { Tenants, TenantsResult } from '../../../src/mysql/tenants/port.ts';
 import { Random, SEED } from '../../support/random.ts';
 import { ACCESS } from '../support/group.ts';
 import { type Pod, sqlAs } from '../support/pod.ts';
 import { answerOf } from '../support/tables.ts';
-import { live, noTenants, withTenants } from '../support/tenants.ts';
+import { live, noTenants, tenantsOn, withTenants } from '../support/tenants.ts';
 
 describe('tenants of a real server', { skip: noTenants }, () => {
   let pod: Pod;
@@ -219,7 +218,7 @@ describe('tenants of a real server', { skip: noTenants }, () => {
       'LOCK TABLES large WRITE',
     ])
       await client.query(statement);
-    const real = mysqlTenants(() => ({ host: pod.member.address, port: pod.port }));
+    const real = tenantsOn(pod);
     let outcomes: TenantsResult['outcomes'] = new Map();
     const observed: Tenants['apply'] = async (...args) => {
       const result = await real.apply(...args);

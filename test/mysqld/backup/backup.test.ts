@@ -1,6 +1,5 @@
 /** The whole circle on real servers: a group, its backup in a bucket, a verification, and another group with the same data. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
@@ -13,6 +12,7 @@ import { eventually } from '../../support/eventually.ts';
 import { caughtUp, contentOf } from '../support/content.ts';
 import { writable } from '../support/defaults.ts';
 import { answers, Machine, membersOf, OTHER_ACCESS, stateOf } from '../support/group.ts';
+import { heldLink } from '../support/held-link.ts';
 import { INSTALLED, noMysqld, without } from '../support/installation.ts';
 import { runJob } from '../support/job.ts';
 import { operatorOf } from '../support/operator.ts';
@@ -60,7 +60,8 @@ describe('a backup', { skip: noMysqld || without('clone', '8.0.17') }, () => {
 
     const store = { bucket: 'backups', endpoint: bucket.url, credentialsSecret: 's3' };
     const backup = { store, encryptionSecret: 'key' };
-    const donors = { DONORS: group.map(({ port }) => `127.0.0.1:${port}`).join(',') };
+    using secondary = await heldLink(group[1].port);
+    const donors = { DONORS: [group[0], secondary].map(({ port }) => `127.0.0.1:${port}`).join(',') };
     /** A volume, and the Secrets of the Mysql and of its backups. */
     const volumeOn = async (machine: Machine, ordinal: number): Promise<Pod> => {
       const pod = await machine.pod(ordinal);
@@ -74,14 +75,12 @@ describe('a backup', { skip: noMysqld || without('clone', '8.0.17') }, () => {
     const { spec: nightly } = backupJob(mysql, backup, IMAGE);
     const run = nightly?.jobTemplate.spec ?? assert.fail();
     const [first, second] = [await volumeOn(old, 0), await volumeOn(old, 0)];
-    first.settings = ['loose_clone_max_data_bandwidth = 10'];
     const [backedUp] = await Promise.all([
       runJob(first, run, bucket.env, donors),
       (async () => {
-        await eventually('it copies', 60, async () => existsSync(join(first.folder, 'volume/copy/#clone')));
-        await first.signal('SIGSTOP');
-        await using _ = { [Symbol.asyncDispose]: () => first.signal('SIGCONT') };
-        assert.deepEqual(await donorsOf(first), [group[1].port, group[0].port]);
+        using _ = { [Symbol.dispose]: secondary.release };
+        await secondary.untilHeld();
+        assert.deepEqual(await donorsOf(first), [secondary.port, group[0].port]);
         // each member serves only one copy at a time
         const [check = assert.fail()] = run.template.spec?.initContainers ?? [];
         await runJob(second, { template: { spec: { containers: [check] } } }, bucket.env, donors);

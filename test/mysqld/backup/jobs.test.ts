@@ -12,13 +12,14 @@ import { clientsOf } from '../support/clients.ts';
 import { caughtUp, contentOf, executedOn } from '../support/content.ts';
 import { writable } from '../support/defaults.ts';
 import { ACCESS, answers, Machine, membersOf, OTHER_ACCESS, stateOf } from '../support/group.ts';
+import { heldLink } from '../support/held-link.ts';
 import { INSTALLED, noMysqld, uncached, without } from '../support/installation.ts';
 import { operatorOf } from '../support/operator.ts';
 import { freePorts, type Pod } from '../support/pod.ts';
 
 const { signal } = new AbortController();
 const skip = noMysqld || without('clone', '8.0.17');
-/** Slow enough to do something during a copy. */
+/** Makes a copy last long enough to log its progress. */
 const SLOW = ['loose_clone_max_data_bandwidth = 10'];
 
 const at = (pod: Pod, ...path: string[]): string => join(pod.folder, 'volume', ...path);
@@ -30,10 +31,10 @@ const factsOf = async (pod: Pod): Promise<Readonly<Record<string, string>>> => {
   const lines = (await readFile(at(pod, 'job', 'facts'), 'utf8')).trimEnd().split('\n');
   return Object.fromEntries(lines.map((line) => /^(\w+)=(.*)$/.exec(line)?.slice(1) ?? assert.fail(line)));
 };
-const donor = ({ port }: Pod): string => `127.0.0.1:${port}`;
+const donor = ({ port }: Pick<Pod, 'port'>): string => `127.0.0.1:${port}`;
 
 /** A Job that may copy these members. */
-async function jobFor(machine: Machine, ...donors: readonly Pod[]): Promise<Pod> {
+async function jobFor(machine: Machine, ...donors: readonly Pick<Pod, 'port'>[]): Promise<Pod> {
   const pod = await machine.pod(0);
   await pod.prepare();
   await leave(pod, 'donors', donors.map(donor).join('\n'));
@@ -55,18 +56,20 @@ async function serverWithData(machine: Machine): Promise<Pod> {
 /** Keeps a donor busy with a clone into another server: it can serve only one. */
 async function busy(machine: Machine, server: Pod): Promise<AsyncDisposable> {
   const other = await machine.started(2);
+  const link = await heldLink(server.port);
   const connection = await other.connect();
   const [folder, password] = [join(other.folder, 'clone'), connection.escape(ACCESS.replication.password)];
-  await connection.query(
-    `SET GLOBAL clone_valid_donor_list = '${donor(server)}', GLOBAL clone_max_data_bandwidth = 1`,
-  );
+  await connection.query(`SET GLOBAL clone_valid_donor_list = '${donor(link)}'`);
   const clone = connection.query(
-    `CLONE INSTANCE FROM mysql_replication@'127.0.0.1':${server.port} IDENTIFIED BY ${password} DATA DIRECTORY = '${folder}' REQUIRE SSL`,
+    `CLONE INSTANCE FROM mysql_replication@'127.0.0.1':${link.port} IDENTIFIED BY ${password} DATA DIRECTORY = '${folder}' REQUIRE SSL`,
   );
-  await Promise.race([clone, eventually('it copies', 30, async () => existsSync(join(folder, '#clone')))]);
-  // the bandwidth limit alone holds so little data up for seconds only
-  await other.signal('SIGSTOP');
-  return { [Symbol.asyncDispose]: () => machine.remove([other]) };
+  await Promise.race([clone, link.untilHeld()]);
+  return {
+    async [Symbol.asyncDispose]() {
+      await machine.remove([other]);
+      link[Symbol.dispose]();
+    },
+  };
 }
 
 describe('a copy of a live group', { skip }, () => {
@@ -200,22 +203,24 @@ describe('clone.sh', { skip }, () => {
 
   test('begins anew with another donor when one vanishes during the copy', async () => {
     const other = await serverWithData(machine);
-    const job = await jobFor(machine, other, server);
-    job.settings = SLOW;
+    using link = await heldLink(other.port);
+    const job = await jobFor(machine, link, server);
     job.start('clone.sh', { SILENT: '4' });
-    await eventually('it copies', 60, async () => existsSync(at(job, 'copy', '#clone')));
+    await link.untilHeld();
     await other.kill();
+    link[Symbol.dispose]();
     await job.finished();
     assert.match(job.log, /no copy from \S+: it has vanished/);
     await machine.remove([job, other]);
   });
 
   test('begins anew with the same donor when its server was restarted during the copy', async () => {
-    const job = await jobFor(machine, server);
-    job.settings = SLOW;
+    using link = await heldLink(server.port);
+    const job = await jobFor(machine, link);
     job.start('clone.sh');
-    await eventually('it copies', 60, async () => existsSync(at(job, 'copy', '#clone')));
+    await link.untilHeld();
     await server.signal('SIGKILL');
+    link.release();
     await job.finished();
     assert.match(job.log, /no copy from \S+: ERROR 3862/);
     await machine.remove([job]);
@@ -233,9 +238,11 @@ describe('clone.sh', { skip }, () => {
   });
 
   test('may be killed at any moment: the next run makes the copy anew', async () => {
-    const job = await jobFor(machine, server);
-    job.settings = SLOW;
+    using link = await heldLink(server.port);
+    const job = await jobFor(machine, link);
     for (const file of ['job/recipient/mysql', 'copy/#clone', 'copy/auto.cnf']) {
+      // This file appears only after the clone, when a server starts on the copy.
+      if (file === 'copy/auto.cnf') link.release();
       job.start('clone.sh');
       await eventually(file, 90, async () => existsSync(at(job, file)));
       await job.kill();
@@ -246,10 +253,10 @@ describe('clone.sh', { skip }, () => {
   });
 
   test('ends soon when it is told to, and leaves no server behind', async () => {
-    const job = await jobFor(machine, server);
-    job.settings = ['loose_clone_max_data_bandwidth = 1'];
+    using link = await heldLink(server.port);
+    const job = await jobFor(machine, link);
     job.start('clone.sh');
-    await eventually('it copies', 60, async () => existsSync(at(job, 'copy', '#clone')));
+    await link.untilHeld();
     const pid = await job.mysqldPid();
     const ending = performance.now();
     assert.equal(await job.stop(), 143);

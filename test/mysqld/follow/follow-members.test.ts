@@ -1,11 +1,26 @@
 /** A follower whose members die, change places and restart. Each test goes on from the one before it. */
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { after, before, describe, test } from 'node:test';
 import { AGENT_CONTAINER } from '../../../src/api/names.ts';
 import { CHANNEL_LOCK } from '../../../src/mysql/group/channel.ts';
 import { promotionSource } from '../../../src/mysql/group/follower.ts';
 import { eventually } from '../../support/eventually.ts';
 import { aFollower, type Follower, noFollower } from '../support/follower.ts';
+import type { Site } from '../support/site.ts';
+
+/**
+ * Suspends the script that supervises the primary's mysqld. The pod still hands over when it is deleted, but
+ * it cannot end, and so keeps its log, until the result is disposed of.
+ */
+async function keepPrimaryPodAlive(site: Site): Promise<Disposable> {
+  const [port = assert.fail()] = await site.members('db');
+  const status = await readFile(`/proc/${await site.pidAt('db', port)}/status`, 'utf8');
+  const supervisor = Number(/^PPid:\s+(\d+)/m.exec(status)?.[1]);
+  assert.match(await readFile(`/proc/${supervisor}/cmdline`, 'utf8'), /run\.sh/);
+  process.kill(supervisor, 'SIGSTOP');
+  return { [Symbol.dispose]: () => void process.kill(supervisor, 'SIGCONT') };
+}
 
 describe('a follower of three members', { skip: noFollower }, () => {
   let follower: Follower;
@@ -33,12 +48,15 @@ describe('a follower of three members', { skip: noFollower }, () => {
     await follows();
     await site.patch('db', { primary: null });
     await site.until('db', 'Following');
-    await site.kubectl(['delete', 'pod', `db-${next}`, '--wait=false']);
-    await eventually('it hands over', 30, async () =>
-      /handing over to \S+ Primary server switched/.test(
-        await site.kubectl(['logs', `db-${next}`, '-c', AGENT_CONTAINER]),
-      ),
-    );
+    {
+      using _ = await keepPrimaryPodAlive(site);
+      await site.kubectl(['delete', 'pod', `db-${next}`, '--wait=false']);
+      await eventually('it hands over', 30, async () =>
+        /handing over to \S+ Primary server switched/.test(
+          await site.kubectl(['logs', `db-${next}`, '-c', AGENT_CONTAINER]),
+        ),
+      );
+    }
     await site.until('db', 'Following', new RegExp(`^db-[^${next}] `));
     await site.patch('db', { podTemplate: { labels: { turn: '2' } } });
     await site.until('db', 'Following', /./, 240);

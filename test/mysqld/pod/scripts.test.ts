@@ -241,8 +241,13 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     const pod = await machine.started(0);
     await pod.sql('SET GLOBAL super_read_only = OFF', PASSWORD_POLICY, 'SET GLOBAL super_read_only = ON');
     pod.log = '';
+    const began = performance.now();
     await pod.setSecret('o', 'r', 'root');
-    await pause(25_000);
+    await eventually('it is refused twice', 60, async () =>
+      /accounts not set.*accounts not set/s.test(pod.log),
+    );
+    // The first backoff is 10 s from the start of a tick. The agent's unit test covers the later ones.
+    assert.ok(performance.now() - began > 8_000, 'the second attempt had no backoff');
     assert.equal(pod.log.match(/accounts not set/g)?.length, 2);
     await pod.setSecret('Long-enough-1', 'Long-enough-2', 'Long-enough-3');
     await eventually('the accounts are set', 12, async () => pod.log.includes('accounts set again'));
