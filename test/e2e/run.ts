@@ -38,6 +38,7 @@ namespaces of its own for everything else, and removes both at the end.
                         minutes the suite monitoring scrapes everything; from 10 on, its alerts are as patient as they should be
   --at-once N           of how many clusters at the same moment (4)
   --keep                leave the operator installed, also over one that is there
+  --no-wait             with --keep, do not wait at the end until the pods of the tests are gone
   --help                this text
 
 Faults that kubectl has no word for are done by commands of yours; a test that lacks one fails the run:
@@ -69,6 +70,7 @@ const OPTIONS = {
   'at-once': { type: 'string', default: '4' },
   retries: { type: 'string', default: '0' },
   keep: { type: 'boolean', default: false },
+  'no-wait': { type: 'boolean', default: false },
 } as const;
 
 async function main(values: Values<typeof OPTIONS>): Promise<number> {
@@ -122,7 +124,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   } finally {
     await log.stop();
     if (isContract) await kubectl('apply', '-k', suite.overlay);
-    await cleanUp(suite, values.keep);
+    await cleanUp(suite, values);
   }
   return conclude(tally);
 }
@@ -148,9 +150,13 @@ async function assertUsable(keep: boolean): Promise<void> {
   }
 }
 
-async function cleanUp({ overlay }: Suite, keep: boolean): Promise<void> {
+async function cleanUp(
+  { overlay }: Suite,
+  { keep, 'no-wait': noWait }: Values<typeof OPTIONS>,
+): Promise<void> {
   progress('cleaning up');
   await kubectl('delete', 'namespace', '-l', TEST_LABEL, '--wait=false');
+  if (keep && noWait) return;
   const left = () => kubectl('get', 'namespace', '-l', TEST_LABEL, '-o', 'name');
   await pollCluster('the namespaces of the tests are gone', 300, async () => {
     for (const namespace of (await left()).match(/(?<=\/).+/g) ?? []) {

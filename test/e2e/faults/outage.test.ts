@@ -5,7 +5,7 @@ import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { kubectl } from '../support/kubectl.ts';
 import { assertSameRows, podsOf, primaryOf, restarts, signal } from '../support/members.ts';
 import { NAMESPACE } from '../support/names.ts';
-import { asleep, functionPods, resyncNow } from '../support/operator.ts';
+import { asleep, atZero, functionPods, resyncNow } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
 import { workloadOn } from '../support/workload.ts';
 
@@ -13,8 +13,12 @@ const PODS = podsOf('m', 3);
 
 async function killAll(at: E2eTest): Promise<void> {
   await Promise.all(PODS.map((pod) => signal(at, pod, 'KILL')));
+  await killReconciler();
+}
+
+async function killReconciler(): Promise<void> {
   for (const pod of await functionPods())
-    await kubectl('delete', '-n', NAMESPACE, pod, '--grace-period=0', '--force');
+    await kubectl('delete', '-n', NAMESPACE, pod, '--grace-period=0', '--force', '--ignore-not-found');
 }
 
 describe('outage', { concurrency: 1 }, () => {
@@ -25,6 +29,9 @@ describe('outage', { concurrency: 1 }, () => {
       await at.until('m', 'Healthy', 300);
       assert.equal(await primaryOf(at, 'm'), 'm-2');
       const application = await workloadOn(at, 'm');
+      await atZero();
+      // Knative would keep the idle pod terminating for another half minute.
+      await killReconciler();
       await asleep();
       await application.start();
       await Promise.all([
