@@ -22,7 +22,18 @@ jobs:
 
   gate:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180 # nothing is cached, and the steps run one after the other
+    timeout-minutes: 120 # nothing is cached
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { part: fakes, shard: 1/1 }
+          - { part: servers, shard: 1/2 }
+          - { part: servers, shard: 2/2 }
+          - { part: cluster, shard: 1/1 }
+    env:
+      PART: ${{ matrix.part }}
+      PART_SHARD: ${{ matrix.shard }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -40,10 +51,14 @@ jobs:
             sudo apparmor_parser -R /etc/apparmor.d/usr.sbin.mysqld
           fi
       - run: |
-          variables=$(test/env/kind.sh)
-          eval "$variables"
+          options=(--only "$PART" --shard "$PART_SHARD")
+          if [ "$PART" = cluster ]; then
+            variables=$(test/env/kind.sh)
+            eval "$variables"
+            options+=(--kubeconfig "$KUBECONFIG")
+          fi
           servers=$PWD/.cache/env
           # as root, because some tests mount small volumes
           sudo --preserve-env env "PATH=$PATH" "MYSQLD_BEFORE_DIR=$servers/8.0/bin" \
-            npm run test:all -- --gate --mysqld "$servers/8.4/bin,$servers/9/bin" --kubeconfig "$KUBECONFIG" \
+            npm run test:all -- --gate --mysqld "$servers/8.4/bin,$servers/9/bin" "${options[@]}" \
             --mysql-images mysql:8.4,mysql:9
