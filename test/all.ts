@@ -1,18 +1,10 @@
 /** `npm run test:all`: one suite after the other, on each server and image that there is. */
-import { fork, spawnSync } from 'node:child_process';
-import { addAbortListener, once } from 'node:events';
-import { globSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import project from '../package.json' with { type: 'json' };
-import { installationIn } from '../src/dev/fakes/processes/index.ts';
-import { compareVersions } from '../src/mysql/dialect.ts';
+import { spawnSync } from 'node:child_process';
 import { command, Misused, type Values } from '../src/tools/command.ts';
-import { buildImage, WORK } from './e2e/support/operator.ts';
 import { gate } from './gate.ts';
-import { type Result, Results } from './results.ts';
-import { everything, nameOf, type Server, type Step, shardOf } from './steps.ts';
-import { ROOT, TOOL_IS_MISSING } from './support/run-files.ts';
-import { TEST_TOOLS } from './support/tools.ts';
+import type { Results } from './results.ts';
+import { installedServers, resultsIn, runSteps, serversIn } from './run-steps.ts';
+import { everything, nameOf, type Step, shardOf } from './steps.ts';
 
 const HELP = `npm run test:all -- [options]
 
@@ -65,25 +57,13 @@ const PARTS = new Map<string | undefined, readonly Step['needs'][]>([
   [undefined, [undefined, 'cpu', 'server', 'cluster']],
 ]);
 
-function serversIn(folders: readonly string[]): Server[] {
-  return folders
-    .map((folder) => {
-      const version = installationIn(folder)?.version;
-      if (!version)
-        throw new Misused(`${folder} has no mysqld that runs: correct --mysqld, or run test/env/mysql.sh`);
-      return { folder, version };
-    })
-    .sort((a, b) => compareVersions(a.version, b.version));
-}
-
 function stepsOf(options: Options): readonly Step[] {
   const { gate: isGate, only, shard, mysqld, kubeconfig } = options;
   const kinds = PARTS.get(only);
   if (!kinds) throw new Misused(`--only is fakes, timed, untimed, servers, local or cluster, not ${only}`);
   const [index = 0, count = 0] = /^\d+\/\d+$/.test(shard) ? shard.split('/').map(Number) : [];
   if (index < 1 || index > count) throw new Misused(`--shard is one of several, such as 2/3, not ${shard}`);
-  // 5.7 has only its own test, which finds it
-  const folders = mysqld?.split(',') ?? globSync(`${TEST_TOOLS}/[89]*/bin/mysqld`).map(dirname);
+  const folders = mysqld?.split(',') ?? installedServers();
   const before = isGate && process.env.MYSQLD_BEFORE_DIR;
   const ofCluster = Object.entries(options).filter(([name]) => /^kubeconfig$|-image$/.test(name));
   const steps = (isGate ? gate : everything)({
@@ -101,58 +81,13 @@ async function main(options: Options): Promise<number> {
     console.log(steps.map(nameOf).join('\n'));
     return 0;
   }
-  const commit = spawnSync('git', ['describe', '--always', '--dirty'], {
-    cwd: ROOT,
-    encoding: 'utf8',
-  }).stdout;
-  const results = new Results(join(ROOT, '.cache/results'), commit?.trim() ?? '');
+  const results = resultsIn('.cache/results');
   if (options.status) return summarize(steps, results, true);
   if (!options.gate && spawnSync('npm', ['run', 'check'], { stdio: 'inherit' }).status !== 0) return 1;
   if (!options.resume) for (const step of steps) results.forget(step);
   const due = steps.filter((step) => !step.missing?.length && results.of(step)?.outcome !== 'passed');
   const isInterrupted = await runSteps(due, results, options.image);
   return summarize(steps, results, isInterrupted || Boolean(process.env.CI));
-}
-
-/** Resolves with whether a signal has ended the run. */
-async function runSteps(
-  steps: readonly Step[],
-  results: Results,
-  image: string | undefined,
-): Promise<boolean> {
-  process.env.PATH += `:${TEST_TOOLS}/tools/bin`;
-  const interrupted = new AbortController();
-  for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => interrupted.abort());
-  let built = image;
-  for (const step of steps) {
-    if (interrupted.signal.aborted) break;
-    console.log(`\n=== ${nameOf(step)}`);
-    const began = performance.now();
-    results.record(step, { outcome: 'unfinished', seconds: 0, missing: [] });
-    // one image for all suites, which also spares each of them a new revision of the functions
-    if (step.needs === 'cluster') built ??= buildImage(WORK);
-    const args = [...(step.args ?? []), ...(step.needs === 'cluster' ? [`--image=${built}`] : [])];
-    const env = { ...step.env, TEST_CHECKPOINT: results.checkpointOf(step) };
-    const ended = await run({ ...step, args, env }, interrupted.signal);
-    results.record(step, { ...ended, seconds: (performance.now() - began) / 1_000 });
-  }
-  return interrupted.signal.aborted;
-}
-
-async function run(
-  { script, args = [], env }: Step,
-  interrupted: AbortSignal,
-): Promise<Omit<Result, 'seconds' | 'commits'>> {
-  const [, file = '', ...own] = project.scripts[script].split(' ');
-  const child = fork(file, [...own, ...args], { cwd: ROOT, env: { ...process.env, ...env } });
-  using _ = addAbortListener(interrupted, () => child.kill());
-  let told: Pick<Result, 'missing' | 'failed'> = { missing: [] };
-  child.on('message', (message: typeof told) => {
-    told = message;
-  });
-  const [code] = await once(child, 'close');
-  if (code === TOOL_IS_MISSING || interrupted.aborted) return { outcome: 'unfinished', ...told };
-  return { outcome: code === 0 ? 'passed' : 'failed', ...told };
 }
 
 /** Returns the exit code. `needsAll`: a step that has not run to its end is a failure. */

@@ -1,48 +1,125 @@
-/** What every commit passes after `npm test`. Each test runs on one version; `everything` in steps.ts has the others. */
+/** The steps that every commit passes after `npm test`: each test that is not excluded, on one version. */
 import { basename } from 'node:path';
+import { clusterFilesOf, shortNamesIn } from './e2e/files.ts';
 import VERSIONS from './env/versions.json' with { type: 'json' };
-import { onImage, only, onServer, type Parts, type Step } from './steps.ts';
+import { EXCLUDED_FAULTS, isGated } from './gate-exclusions.ts';
+import { onImage, only, onServer, type Parts, type Server, type Step } from './steps.ts';
 import { filesOf } from './suites.ts';
 
-/** Files of test/mysqld. Several run at once in this order, so the long ones come first. */
-const ON_8_4 = `workload members moment mixed data applier follow-source mysql-57 follow-members restore-comparison accepted-loss
-  follow-workers follow-tenants unsafe-settings released time-zone converted follow-migration dumps copy follow-identity
-  crowded firewall dumps-exact routing checksum tables standalone connect follow-checks follow-cutover preflight sql-layer
-  pooler-programs pooler-logins other-engines shutdown follow-login member-memory`;
-const ON_9_7 = `non-interference tenants-history pooler-switchover
-  jobs rounds users binlog-purge replay writable unlogged healing events full-text lost-cluster backup sessions objects
-  planned query-logs tenants tenants-guards tenants-full differential pooler-pool pooler-setup
-  unsafe defaults config settings own-scripts accounts locks options-review`;
-/** Integration tests that only compute. */
-const UNTIMED = ['help', 'alerts', 'shellcheck', 'health'];
+/** The real-server files that run on 9.7. All others run on 8.4. */
+export const ON_9_7 = [
+  'test/mysqld/accounts/accounts.test.ts',
+  'test/mysqld/accounts/locks.test.ts',
+  'test/mysqld/accounts/tenants-full.test.ts',
+  'test/mysqld/accounts/tenants-guards.test.ts',
+  'test/mysqld/accounts/tenants-history.test.ts',
+  'test/mysqld/accounts/tenants.test.ts',
+  'test/mysqld/accounts/users.test.ts',
+  'test/mysqld/agent/binlog-purge.test.ts',
+  'test/mysqld/agent/events.test.ts',
+  'test/mysqld/agent/unlogged.test.ts',
+  'test/mysqld/agent/writable.test.ts',
+  'test/mysqld/backup/backup.test.ts',
+  'test/mysqld/backup/full-text.test.ts',
+  'test/mysqld/backup/jobs.test.ts',
+  'test/mysqld/backup/lost-cluster.test.ts',
+  'test/mysqld/backup/objects.test.ts',
+  'test/mysqld/backup/replay.test.ts',
+  'test/mysqld/backup/rounds.test.ts',
+  'test/mysqld/backup/unsafe.test.ts',
+  'test/mysqld/config/config.test.ts',
+  'test/mysqld/config/defaults.test.ts',
+  'test/mysqld/config/options-review.test.ts',
+  'test/mysqld/config/settings.test.ts',
+  'test/mysqld/group/healing.test.ts',
+  'test/mysqld/group/planned.test.ts',
+  'test/mysqld/group/sessions.test.ts',
+  'test/mysqld/plugin/query-logs.test.ts',
+  'test/mysqld/pooler/differential.test.ts',
+  'test/mysqld/pooler/pooler-pool.test.ts',
+  'test/mysqld/pooler/pooler-setup.test.ts',
+  'test/mysqld/pooler/pooler-switchover.test.ts',
+  'test/mysqld/routine/non-interference.test.ts',
+  'test/mysqld/upgrade/own-scripts.test.ts',
+];
 
-const files = (names: string): string => only(...names.split(/\s+/));
+/** The integration tests that only compute, and so can run at a low priority beside the cluster's tests. */
+export const UNTIMED = [
+  'test/gitops/health.test.ts',
+  'test/integration/agent-memory.test.ts',
+  'test/integration/alerts.test.ts',
+  'test/integration/help.test.ts',
+  'test/integration/release.test.ts',
+  'test/integration/shellcheck.test.ts',
+  'test/integration/store-heap.test.ts',
+];
 
-export function gate(parts: Parts): readonly Step[] {
-  const integration = new Set(filesOf('integration').map((file) => basename(file, '.test.ts')));
+/** The tests of test/e2e/faults that run on 9.7. All others run on 8.4. */
+const FAULTS_ON_9_7 = ['kill-primary', 'kill-all'];
+/** These tests run last and in this order, from the least to the most disruptive. */
+const LAST_FAULTS = ['token', 'tenant', 'velero', 'burst', 'node-power'];
+
+type Filter = (file: string) => boolean;
+
+export function gate(parts: Parts, includes: Filter = isGated): readonly Step[] {
   return [
-    { script: 'mutants', needs: 'cpu', args: ['--sample'] },
-    { script: 'test:integration', needs: 'cpu', args: [only(...integration.difference(new Set(UNTIMED)))] },
-    { script: 'test:integration', args: [only(...UNTIMED)] },
-    { script: 'test:simulation' },
-    onSeries(parts, ['8.4'], 'test:tools', only('tools')),
-    onSeries(parts, ['8.4', '8.0'], 'test:mysqld', files(ON_8_4)),
-    onSeries(parts, ['9.7', '8.4'], 'test:mysqld', files(ON_9_7)),
-    onImageOf(parts, '8.4', 'test:upgrade', '--keep', only('compatibility')),
-    onImageOf(parts, '9', 'test:mysql', '--keep', only('kill-primary', 'kill-all')),
-    onImageOf(parts, '8.4', 'test:mysql', '--keep', only('token', 'tenant', 'velero', 'burst', 'node-power')),
-    onImageOf(parts, '8.4', 'test:cluster', '--keep', only('contract')),
+    ...localSteps(parts.servers, includes),
+    // The mutants run at a low priority, where a timeout must not be mistaken for a failed test.
+    { script: 'mutants', args: ['--sample'], env: { TEST_TIMEOUT_FACTOR: '5' } },
+    ...clusterSteps(parts, includes),
   ];
+}
+
+/** Returns the steps that run the included files without a cluster, each on its version in the gate. */
+export function localSteps(servers: readonly Server[], includes: Filter): readonly Step[] {
+  const included = (suite: string) => filesOf(suite).filter(includes);
+  const integration = Object.groupBy(included('integration'), (file) =>
+    UNTIMED.includes(file) ? 'untimed' : 'timed',
+  );
+  const mysqld = Object.groupBy(included('mysqld'), (file) => (ON_9_7.includes(file) ? '9.7' : '8.4'));
+  const simulation: Step = { script: 'test:simulation' };
+  return [
+    ...limitedTo(integration.timed, { script: 'test:integration', needs: 'cpu' }),
+    ...limitedTo(integration.untimed, { script: 'test:integration' }),
+    ...(filesOf('simulation').every(includes) ? [simulation] : limitedTo(included('simulation'), simulation)),
+    ...(['tools', 'apps', 'register'] as const).flatMap((suite) =>
+      limitedTo(included(suite), onSeries(servers, ['8.4'], `test:${suite}`)),
+    ),
+    ...limitedTo(mysqld['8.4'], onSeries(servers, ['8.4', '8.0'], 'test:mysqld')),
+    ...limitedTo(mysqld['9.7'], onSeries(servers, ['9.7', '8.4'], 'test:mysqld')),
+  ];
+}
+
+function clusterSteps(parts: Parts, includes: Filter): readonly Step[] {
+  const included = (suite: string) =>
+    clusterFilesOf(suite, '*').filter((file) => file.startsWith('test/e2e/') && includes(file));
+  const faults = [...new Set(included('mysql').flatMap(shortNamesIn))]
+    .filter((name) => !(name in EXCLUDED_FAULTS || FAULTS_ON_9_7.includes(name)))
+    .sort((a, b) => LAST_FAULTS.indexOf(a) - LAST_FAULTS.indexOf(b));
+  return [
+    ...(['upgrade', 'cluster', 'monitoring'] as const).flatMap((suite) =>
+      limitedTo(included(suite), onImageOf(parts, '8.4', `test:${suite}`, '--keep')),
+    ),
+    onImageOf(parts, '9', 'test:mysql', '--keep', only(...FAULTS_ON_9_7)),
+    // The contracts use only the API, so they can run while the pods of the previous step terminate.
+    onImageOf(parts, '8.4', 'test:mysql', '--keep', '--no-wait', only(...faults)),
+    onImageOf(parts, '8.4', 'test:cluster', '--keep', '--no-wait', only('contract')),
+  ];
+}
+
+/** Limits a step to these files. Returns no step if there are none. */
+function limitedTo(files: readonly string[] | undefined, step: Step): readonly Step[] {
+  const names = new Set(files?.map((file) => basename(file, '.test.ts')));
+  return names.size > 0 ? [{ ...step, args: [...(step.args ?? []), only(...names)] }] : [];
 }
 
 type Series = keyof typeof VERSIONS;
 
 /** `series`: the tested one, then the one from which its tests migrate. No other series stands in, except any 9.x for 9.7. */
 function onSeries(
-  { servers }: Parts,
+  servers: readonly Server[],
   series: readonly [Series, Series?],
   script: Step['script'],
-  ...args: string[]
 ): Step {
   const serverOf = (wanted: Series) =>
     servers.findLast(({ version }) => version.startsWith(wanted === '9.7' ? '9.' : `${wanted}.`));
@@ -51,7 +128,7 @@ function onSeries(
   const missing = wanted
     .filter((one) => !serverOf(one))
     .map((one) => `MySQL ${VERSIONS[one]} (test/env/mysql.sh ${one})`);
-  return { ...onServer(tested, before, script, ...args), missing };
+  return { ...onServer(tested, before, script), missing };
 }
 
 /** The tag must name the series: no other image stands in. */

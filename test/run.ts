@@ -3,7 +3,8 @@ import { existsSync, statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { join, matchesGlob } from 'node:path';
 import { command, Misused, type Values, wholeNumber } from '../src/tools/command.ts';
-import { filesOf, SUITES } from './suites.ts';
+import { longestFirst, recordDurations } from './durations.ts';
+import { concurrencyOf, filesOf, SUITES } from './suites.ts';
 import { scaled } from './support/eventually.ts';
 import { temporaryFolder } from './support/folder.ts';
 import { conclude, ROOT, runFiles } from './support/run-files.ts';
@@ -28,10 +29,6 @@ const together = (files: readonly string[]): readonly string[][] => {
   return TOGETHER.map((pattern) => groups.get(pattern)).filter((group) => group !== undefined);
 };
 
-/** Processes that keep two cores busy. Unit tests also wait for sockets and timers, and real servers for elections and joins. */
-const AT_ONCE: Readonly<Record<string, string>> = { unit: '3', mysqld: '4' };
-const atOnce = (suite: string): string => AT_ONCE[suite] ?? '2';
-
 const TMPFS = '/dev/shm';
 const MIN_TMPFS_BYTES = 10 * 2 ** 30;
 
@@ -55,8 +52,9 @@ Runs ${SUITES[suite]?.join(' and ')}${suite === 'unit' ? ', except the files of 
 
   --only NAME,...    only files called NAME.test.ts
   --name PATTERN     only tests whose name matches
-  --concurrency N    processes at once (${atOnce(suite)})
+  --concurrency N    processes at once (${concurrencyOf(suite)})
   --verbose          print each test with its time
+  --record           write the time of each file into test/durations.json, if all pass
   --help             this text
 
 SHARD=2/3 runs the second of every three files.`;
@@ -67,9 +65,17 @@ const OPTIONS = {
   name: { type: 'string' },
   concurrency: { type: 'string' },
   verbose: { type: 'boolean', default: false },
+  record: { type: 'boolean', default: false },
 } as const;
 
-async function main({ suite, only, name, concurrency, verbose }: Values<typeof OPTIONS>): Promise<number> {
+async function main({
+  suite,
+  only,
+  name,
+  concurrency,
+  verbose,
+  record,
+}: Values<typeof OPTIONS>): Promise<number> {
   if (!Object.hasOwn(SUITES, suite))
     throw new Misused(`--suite is one of ${Object.keys(SUITES).join(', ')}, not ${suite}`);
   const isOnFakes = ON_FAKES.includes(suite);
@@ -80,21 +86,27 @@ async function main({ suite, only, name, concurrency, verbose }: Values<typeof O
     return files;
   });
   const [shard = 1, shards = 1] = process.env.SHARD?.split('/').map(Number) ?? [];
-  const files = (chosen ?? all).filter((_, index) => index % shards === shard - 1);
+  const share = (chosen ?? all).filter((_, index) => index % shards === shard - 1);
+  const files = suite === 'mysqld' ? longestFirst(share) : share;
   if (suite === 'mysqld') preferTmpfs();
   // for test/mysqld/support/template.ts
   using templates = temporaryFolder();
   process.env.TEST_TEMPLATES = templates.path;
   if (suite === 'mysqld') await useBundles(join(templates.path, 'bundles'));
+  const durations: Record<string, number> = {};
   const code = conclude(
     await runFiles({
       files: isOnFakes && name === undefined ? together(files) : files,
-      concurrency: wholeNumber('concurrency', concurrency ?? atOnce(suite)),
+      concurrency: wholeNumber('concurrency', concurrency ?? `${concurrencyOf(suite)}`),
       pattern: name,
       timeout: scaled(900_000),
       isVerbose: verbose,
+      onFileEnd: (file, milliseconds) => {
+        durations[file] = Math.ceil(milliseconds / 1_000);
+      },
     }),
   );
+  if (record && code === 0) recordDurations(durations);
   if (suite === 'unit' && !process.send)
     console.log(
       'Left out: most of the simulation, integration tests, benchmarks, real servers and the cluster (npm run test:all)',

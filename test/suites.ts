@@ -28,3 +28,9 @@ export function filesOf(suite: string): readonly string[] {
     .flatMap((pattern) => globSync(pattern, { cwd: ROOT }).sort())
     .filter((file) => !taken.has(file));
 }
+
+/** Unit tests also wait for sockets and timers, and real servers for elections and joins. */
+const CONCURRENCY: Readonly<Record<string, number>> = { unit: 3, mysqld: 4 };
+
+/** The number of a suite's processes that keeps two cores busy. */
+export const concurrencyOf = (suite: string): number => CONCURRENCY[suite] ?? 2;

@@ -30,9 +30,17 @@ export function clusterFilesOf(suite: string, name: string): readonly string[] {
   return suite === 'cluster' && ['*', 'contract'].includes(name) ? [...found, ...CONTRACTS] : found;
 }
 
-/** Whether the name of a test there begins so. The end of a name may be computed, as in create-3. */
-const hasTest = (file: string, begin: string): boolean =>
+/** The names of a file's tests, each up to its first computed part: `create-` for `create-${size}`. */
+const testNamesIn = (file: string): readonly string[] =>
   Array.from(
     readFileSync(join(ROOT, file), 'utf8').matchAll(/\be2eTest\(\s*['`]([^'`$]+)/g),
     ([, name = '']) => name,
-  ).some((name) => name.startsWith(begin) || begin.startsWith(name));
+  );
+
+/** The first word of each test's name, such as `kill-all`, by which `--only` selects the test. */
+export const shortNamesIn = (file: string): readonly string[] =>
+  testNamesIn(file).flatMap((name) => name.match(/^[\w-]+/) ?? []);
+
+/** True if the name of a test in the file may begin with `begin`. */
+const hasTest = (file: string, begin: string): boolean =>
+  testNamesIn(file).some((name) => name.startsWith(begin) || begin.startsWith(name));

@@ -1,10 +1,11 @@
 /** The gate holds what docs/design/failure-model.md promises, on the versions that it names. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { basename, join, matchesGlob } from 'node:path';
 import { test } from 'node:test';
-import { clusterFilesOf } from '../e2e/files.ts';
-import { gate } from '../gate.ts';
+import { clusterFilesOf, shortNamesIn } from '../e2e/files.ts';
+import { gate, ON_9_7, UNTIMED } from '../gate.ts';
+import { EXCLUDED_FAULTS, EXCLUDED_FILES } from '../gate-exclusions.ts';
 import { nameOf, type Step } from '../steps.ts';
 import { filesOf } from '../suites.ts';
 import { ROOT } from '../support/run-files.ts';
@@ -53,6 +54,24 @@ function faultsOutside(steps: readonly Step[]) {
 
 test('each guarantee about data or access cites a test that the gate runs', () => {
   assert.deepEqual(faultsOutside(STEPS), EXEMPT);
+});
+
+const ALL_FILES = new Set(globSync('{src,functions,test}/**/*.test.ts', { cwd: ROOT }));
+const filesOutside = (steps: readonly Step[]) =>
+  ALL_FILES.difference(new Set([...filesOf('unit'), ...steps.flatMap(filesIn)]));
+
+test('the gate runs each test file that is not excluded, and each excluded file exists', () => {
+  assert.deepEqual([...filesOutside(STEPS)].sort(), EXCLUDED_FILES.flatMap(({ files }) => files).sort());
+});
+
+test('a file of any suite joins the gate when it has no exclusion', () => {
+  assert.deepEqual([...filesOutside(gate({ servers: [], images: [], cluster: [] }, () => true))], []);
+});
+
+test('the other tables of the gate name tests that exist', () => {
+  for (const file of [...ON_9_7, ...UNTIMED]) assert.ok(ALL_FILES.has(file), file);
+  const faults = clusterFilesOf('mysql', '*').flatMap(shortNamesIn);
+  for (const name of Object.keys(EXCLUDED_FAULTS)) assert.ok(faults.includes(name), name);
 });
 
 test('the gate runs each integration test once', () => {

@@ -25,6 +25,7 @@ export interface Run {
   readonly timeout?: number;
   /** Prints each test, too. */
   readonly isVerbose?: boolean;
+  readonly onFileEnd?: (file: string, milliseconds: number) => void;
 }
 
 export interface Tally {
@@ -70,7 +71,7 @@ export async function runFiles(options: Run): Promise<Tally> {
 
 async function runProcess(
   files: Files,
-  { pattern, timeout, isVerbose = false }: Run,
+  { pattern, timeout, isVerbose = false, onFileEnd }: Run,
   signal: AbortSignal,
 ): Promise<Tally> {
   const tally = emptyTally();
@@ -87,6 +88,7 @@ async function runProcess(
     const end = endOfFile(event, files);
     if (!end) continue;
     unfinished.delete(end.file);
+    onFileEnd?.(end.file, end.milliseconds);
     console.log(`${end.hasPassed ? '✔' : '✖'} ${seconds(end.milliseconds)}  ${end.file}`);
   }
   // a test that ends its process must not hide the files behind it

@@ -3,6 +3,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { scaled } from '../../support/eventually.ts';
 import type { Guard } from './areas/guard.ts';
 
 /** Begins a killer that is a choice of scenarios: `plans WORKLOADS KINDS`. */
@@ -55,7 +56,7 @@ export class Copy implements Disposable {
 
   #run(killer: string, { testPattern, isForOlderServer }: Guard): Promise<number> {
     const [, only, kinds] = killer.startsWith(SCENARIOS) ? killer.split(' ') : [];
-    const timeScale = killer.startsWith('test/mysqld/') ? 10 : 1;
+    const timeScale = Math.ceil(scaled(killer.startsWith('test/mysqld/') ? 10 : 1));
     const filter = testPattern ? [`--test-name-pattern=${testPattern}`] : [];
     const args =
       only && kinds

@@ -1,0 +1,78 @@
+/** Finds the installed servers and runs steps, for `test:all` and `test:changed`. */
+import { fork, spawnSync } from 'node:child_process';
+import { addAbortListener, once } from 'node:events';
+import { globSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import project from '../package.json' with { type: 'json' };
+import { installationIn } from '../src/dev/fakes/processes/index.ts';
+import { compareVersions } from '../src/mysql/dialect.ts';
+import { Misused } from '../src/tools/command.ts';
+import { buildImage, WORK } from './e2e/support/operator.ts';
+import { type Result, Results } from './results.ts';
+import { nameOf, type Server, type Step } from './steps.ts';
+import { ROOT, TOOL_IS_MISSING } from './support/run-files.ts';
+import { TEST_TOOLS } from './support/tools.ts';
+
+/** The folders that test/env/mysql.sh has filled. 5.7 is left out, because its only test finds it itself. */
+export const installedServers = (): string[] => globSync(`${TEST_TOOLS}/[89]*/bin/mysqld`).map(dirname);
+
+export function serversIn(folders: readonly string[]): Server[] {
+  return folders
+    .map((folder) => {
+      const version = installationIn(folder)?.version;
+      if (!version)
+        throw new Misused(`${folder} has no mysqld that runs: correct --mysqld, or run test/env/mysql.sh`);
+      return { folder, version };
+    })
+    .sort((a, b) => compareVersions(a.version, b.version));
+}
+
+/** Opens the results in a folder below the root, for the current commit. */
+export function resultsIn(folder: string): Results {
+  const commit = spawnSync('git', ['describe', '--always', '--dirty'], {
+    cwd: ROOT,
+    encoding: 'utf8',
+  }).stdout;
+  return new Results(join(ROOT, folder), commit?.trim() ?? '');
+}
+
+/** Resolves with whether a signal has ended the run. */
+export async function runSteps(
+  steps: readonly Step[],
+  results: Results,
+  image: string | undefined,
+): Promise<boolean> {
+  process.env.PATH += `:${TEST_TOOLS}/tools/bin`;
+  const interrupted = new AbortController();
+  for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => interrupted.abort());
+  let built = image;
+  for (const step of steps) {
+    if (interrupted.signal.aborted) break;
+    console.log(`\n=== ${nameOf(step)}`);
+    const began = performance.now();
+    results.record(step, { outcome: 'unfinished', seconds: 0, missing: [] });
+    // one image for all suites, which also spares each of them a new revision of the functions
+    if (step.needs === 'cluster') built ??= buildImage(WORK);
+    const args = [...(step.args ?? []), ...(step.needs === 'cluster' ? [`--image=${built}`] : [])];
+    const env = { ...step.env, TEST_CHECKPOINT: results.checkpointOf(step) };
+    const ended = await run({ ...step, args, env }, interrupted.signal);
+    results.record(step, { ...ended, seconds: (performance.now() - began) / 1_000 });
+  }
+  return interrupted.signal.aborted;
+}
+
+async function run(
+  { script, args = [], env }: Step,
+  interrupted: AbortSignal,
+): Promise<Omit<Result, 'seconds' | 'commits'>> {
+  const [, file = '', ...own] = project.scripts[script].split(' ');
+  const child = fork(file, [...own, ...args], { cwd: ROOT, env: { ...process.env, ...env } });
+  using _ = addAbortListener(interrupted, () => child.kill());
+  let told: Pick<Result, 'missing' | 'failed'> = { missing: [] };
+  child.on('message', (message: typeof told) => {
+    told = message;
+  });
+  const [code] = await once(child, 'close');
+  if (code === TOOL_IS_MISSING || interrupted.aborted) return { outcome: 'unfinished', ...told };
+  return { outcome: code === 0 ? 'passed' : 'failed', ...told };
+}
