@@ -1,0 +1,120 @@
+/** Maps each part of the repository to the tests that a change there needs in addition to `npm test`. */
+import { filesOf } from '../suites.ts';
+
+const SIMULATION = filesOf('simulation');
+const RECONCILER = [...SIMULATION, 'test/integration/function', 'test/mysqld/group/healing.test.ts'];
+const SLEEP = ['test/mysqld/sleep', 'test/e2e/faults/sleep.test.ts'];
+const MEMBER = [
+  'test/mysqld/group/planned.test.ts',
+  'test/mysqld/group/routing.test.ts',
+  'test/mysqld/group/sessions.test.ts',
+  'test/mysqld/group/shutdown.test.ts',
+  'test/mysqld/group/standalone.test.ts',
+];
+
+/**
+ * Keys and values are files or folders, as paths from the root. Only the longest key that contains a changed
+ * file applies, so a new folder inherits the tests of its parent.
+ */
+export const TESTS_BY_PATH: Readonly<Record<string, readonly string[]>> = {
+  '.ci': ['test/integration/shellcheck.test.ts'],
+  '.github': ['test/integration/workflows.test.ts'],
+  Dockerfile: ['test/integration/packaging.test.ts'],
+  'README.md': ['test/integration/first-minutes.test.ts', 'test/integration/commands.test.ts'],
+  'package.json': ['test/integration'],
+  'package-lock.json': ['test/integration', 'test/mysqld/sql'],
+  crds: [
+    'test/integration/crd.test.ts',
+    'test/integration/kubectl.test.ts',
+    'test/gitops',
+    'test/e2e/upgrade',
+  ],
+  docs: ['test/integration/first-minutes.test.ts', 'test/integration/commands.test.ts', 'test/gitops'],
+  functions: ['test/integration', 'test/mysqld/agent/agent-bundle.test.ts'],
+  knative: [
+    'test/integration/alerts.test.ts',
+    'test/integration/release.test.ts',
+    'test/gitops',
+    'test/e2e/operator',
+  ],
+  src: [...SIMULATION, 'test/integration'],
+  'src/agent': [...SIMULATION, ...MEMBER, 'test/mysqld/agent', 'test/integration/agent-memory.test.ts'],
+  'src/agent/adapters/accounts': ['test/mysqld/accounts'],
+  'src/agent/adapters/config': ['test/mysqld/config'],
+  'src/agent/adapters/follow': ['test/mysqld/follow'],
+  'src/agent/tasks/accounts': [...SIMULATION, 'test/mysqld/accounts'],
+  'src/agent/tasks/applier': [...SIMULATION, 'test/mysqld/group/applier.test.ts'],
+  'src/agent/tasks/config': [...SIMULATION, 'test/mysqld/config'],
+  'src/agent/tasks/follow': [...SIMULATION, 'test/mysqld/follow'],
+  'src/api': [...RECONCILER, 'test/integration/crd.test.ts'],
+  'src/backup': ['src/backup', 'test/integration/backup-program.test.ts', 'test/mysqld/backup'],
+  'src/backup/store': [
+    'src/backup',
+    'test/integration/azure.test.ts',
+    'test/integration/store.test.ts',
+    'test/integration/store-heap.test.ts',
+    'test/mysqld/backup/backup.test.ts',
+  ],
+  'src/controller': [...RECONCILER, 'test/e2e/faults/failover.test.ts', 'test/e2e/faults/outage.test.ts'],
+  'src/controller/desired': [...RECONCILER, 'test/mysqld/upgrade/released.test.ts', 'test/e2e/upgrade'],
+  'src/controller/features/backup': [
+    ...SIMULATION,
+    'test/mysqld/backup/backup.test.ts',
+    'test/mysqld/backup/lost-cluster.test.ts',
+  ],
+  'src/controller/features/follow': [...SIMULATION, 'test/mysqld/follow'],
+  'src/controller/features/pooler': [...SIMULATION, 'test/mysqld/pooler'],
+  'src/controller/features/sleep': [...SIMULATION, ...SLEEP],
+  'src/controller/features/unlogged': [...SIMULATION, 'test/mysqld/agent/unlogged.test.ts'],
+  'src/controller/sharing': [...SIMULATION, 'test/mysqld/accounts', 'test/e2e/faults/tenants.test.ts'],
+  'src/dev/fakes/processes': [
+    'test/mysqld/backup/lost-cluster.test.ts',
+    'test/mysqld/sleep',
+    'test/mysqld/pod',
+  ],
+  'src/dev/local': ['test/integration'],
+  'src/doorbell': SLEEP,
+  'src/kubernetes': RECONCILER,
+  'src/mysql': [...SIMULATION, ...MEMBER, 'test/mysqld/agent', 'test/mysqld/sql'],
+  'src/mysql/accounts': ['test/mysqld/accounts'],
+  'src/mysql/binlog': ['src/backup', 'test/mysqld/backup'],
+  'src/mysql/checksum': [
+    'test/mysqld/follow/checksum.test.ts',
+    'test/mysqld/backup/restore-comparison.test.ts',
+    'test/mysqld/agent/unlogged.test.ts',
+  ],
+  'src/mysql/client': ['test/mysqld/group'],
+  'src/mysql/config': ['test/mysqld/config', 'test/integration/function/upgrade.test.ts'],
+  'src/mysql/full-text': ['test/mysqld/backup/full-text.test.ts'],
+  'src/mysql/group': [...SIMULATION, 'test/mysqld/group'],
+  'src/mysql/locks': ['test/mysqld/accounts/locks.test.ts', 'test/mysqld/group/applier.test.ts'],
+  'src/mysql/pooler': ['test/mysqld/pooler'],
+  'src/mysql/scripts': [
+    ...MEMBER,
+    'test/integration/scripts.test.ts',
+    'test/integration/shellcheck.test.ts',
+    'test/integration/start-script.test.ts',
+    'test/integration/throughput.test.ts',
+    'test/mysqld/config',
+    'test/mysqld/pod',
+    'test/mysqld/upgrade/own-scripts.test.ts',
+  ],
+  'src/mysql/scripts/job': ['test/integration/shellcheck.test.ts', 'test/mysqld/backup'],
+  'src/mysql/source': ['test/mysqld/follow'],
+  'src/mysql/tenants': [...SIMULATION, 'test/mysqld/accounts'],
+  'src/plugin': [
+    'test/integration/plugin.test.ts',
+    'test/integration/commands.test.ts',
+    'test/mysqld/plugin',
+  ],
+  'src/pooler': ['test/mysqld/pooler', 'test/e2e/faults/pooler.test.ts'],
+  'src/private-server': ['test/mysqld/backup', 'test/mysqld/follow/copy.test.ts'],
+  'src/runtime': RECONCILER,
+  'src/seed': ['test/mysqld/follow'],
+  'src/tools': ['test/integration'],
+  'test/env': ['test/integration/shellcheck.test.ts'],
+  'test/gitops': ['test/gitops'],
+  'test/linearizability': ['test/bench/tools.test.ts'],
+  'test/simulation': [...SIMULATION, 'test/bench/tools.test.ts'],
+  'test/support/fixtures': ['test/integration/function/adapter.test.ts', 'test/mysqld/plugin'],
+};

@@ -1,0 +1,89 @@
+/** `npm run test:changed`: runs `npm test` and the slower tests that the changed files need. */
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { relative, resolve } from 'node:path';
+import { command, Misused, type Values } from '../../src/tools/command.ts';
+import { localSteps } from '../gate.ts';
+import { installedServers, resultsIn, runSteps, serversIn } from '../run-steps.ts';
+import { nameOf, type Step } from '../steps.ts';
+import { ROOT, TOOL_IS_MISSING } from '../support/run-files.ts';
+import { changedFiles } from './git.ts';
+import { estimatedMinutes, type Plan, planFor } from './plan.ts';
+
+const HELP = `npm run test:changed -- [options]
+
+Runs npm test, and then the tests that test/changed/folders.ts lists for the changed files.
+Exits with 1 if a test fails, and with ${TOOL_IS_MISSING} if a server or tool is missing. It never uses a cluster.
+
+  --base REF            compare the working tree with the commit at which it branched off REF (main)
+  --paths PATH,...      treat these files or folders as changed, instead of asking git
+  --mysqld FOLDER,...   real servers (those of test/env/mysql.sh)
+  --dry-run             print the plan, and run nothing
+  --help                this text`;
+
+const OPTIONS = {
+  base: { type: 'string', default: 'main' },
+  paths: { type: 'string' },
+  mysqld: { type: 'string' },
+  'dry-run': { type: 'boolean', default: false },
+} as const;
+
+function pathFromRoot(path: string): string {
+  const fromRoot = relative(ROOT, resolve(ROOT, path));
+  if (fromRoot === '' || fromRoot.startsWith('..') || !existsSync(resolve(ROOT, path)))
+    throw new Misused(`--paths: "${path}" is not a file or folder inside the repository`);
+  return fromRoot;
+}
+
+function printList(title: string, lines: readonly string[]): void {
+  if (lines.length > 0) console.log([`\n${title}:`, ...lines].join('\n  '));
+}
+
+function printOmissions({ excluded, onCluster }: Plan, steps: readonly Step[]): void {
+  const blocked = steps.filter(({ missing }) => missing?.length);
+  printList('Related, but excluded from the gate (name one in --paths to run it)', excluded);
+  printList('Related, but only run on a cluster', onCluster);
+  printList(
+    'Cannot run on this machine',
+    blocked.map((step) => `${nameOf(step)} needs ${step.missing?.join(', ')}`),
+  );
+}
+
+/** Returns the exit code. */
+async function run(steps: readonly Step[]): Promise<number> {
+  if (spawnSync('npm', ['test'], { cwd: ROOT, stdio: 'inherit' }).status !== 0) {
+    printList('Not run, because npm test failed', steps.map(nameOf));
+    return 1;
+  }
+  const results = resultsIn('.cache/changed');
+  for (const step of steps) results.forget(step);
+  const isInterrupted = await runSteps(steps, results, undefined);
+  printList(
+    'Results',
+    steps.map((step) => results.lineOf(step)),
+  );
+  const outcomes = steps.map((step) => results.of(step)?.outcome);
+  if (isInterrupted || outcomes.includes('failed')) return 1;
+  return outcomes.every((outcome) => outcome === 'passed') ? 0 : TOOL_IS_MISSING;
+}
+
+async function main({ base, paths, mysqld, 'dry-run': isDryRun }: Values<typeof OPTIONS>): Promise<number> {
+  const changed = paths?.split(',').map(pathFromRoot) ?? changedFiles(ROOT, base);
+  const plan = planFor(changed);
+  const steps = localSteps(serversIn(mysqld?.split(',') ?? installedServers()), (file) =>
+    plan.files.includes(file),
+  );
+  const runnable = steps.filter(({ missing }) => !missing?.length);
+  if (changed.length === 0)
+    console.log(`No file differs from ${base}. Use --base to name an earlier commit.`);
+  printList('Changed', changed);
+  printList(`Plan (about ${estimatedMinutes(plan.files)} minutes on two cores)`, [
+    'npm test',
+    ...steps.map(nameOf),
+  ]);
+  const code = isDryRun ? 0 : await run(runnable);
+  printOmissions(plan, steps);
+  return code === 0 && !isDryRun && runnable.length < steps.length ? TOOL_IS_MISSING : code;
+}
+
+await command({ help: HELP, options: OPTIONS, main });
