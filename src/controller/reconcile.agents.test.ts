@@ -11,7 +11,10 @@ import { endpointsOf } from '../dev/fakes/kubernetes/index.ts';
 import type { Texts } from '../mysql/protocol/values.ts';
 
 const MINUTE = 60_000;
-const [OLD, NEW, UNPULLABLE, CRASHING] = ['operator:1', 'operator:2', 'operator:missing', 'operator:crash'];
+const OLD = 'operator:1';
+const NEW = 'operator:2';
+const UNPULLABLE = 'operator:missing';
+const CRASHING = 'operator:crash';
 
 const podsOf = ({ cluster: { api } }: Stage) =>
   api.list(api.kindOf('v1', 'Pod')).filter((pod) => agentContainerOf(pod.spec as never));
@@ -102,7 +105,9 @@ describe('an upgrade of the operator', () => {
   ] as const)
     test(`replaces the agents of ${spec.size} in place, one at a time and the primary's last`, async () => {
       await using stage = await aConvergedStage(spec);
-      const [uids, readers, seen] = [uidsOf(stage), readersOf(stage), watch(stage)];
+      const uids = uidsOf(stage);
+      const readers = readersOf(stage);
+      const seen = watch(stage);
       install(stage, NEW);
       assert.equal(doubtOf(stage, NEW), 'the operator was upgraded');
 
@@ -142,7 +147,9 @@ describe('an upgrade of the operator', () => {
     for (const size of [1, 3])
       test(`to ${image} stops at the first of ${size}, which serves on and is repaired first`, async () => {
         await using stage = await aConvergedStage({ size });
-        const [uids, readers, seen] = [uidsOf(stage), readersOf(stage), watch(stage)];
+        const uids = uidsOf(stage);
+        const readers = readersOf(stage);
+        const seen = watch(stage);
         const first = `db-${size - 1}`;
         install(stage, image);
         assert.deepEqual((await rollOut(stage)).slice(-2), ['Healthy', 'AgentFailing']);
@@ -210,7 +217,9 @@ describe('an upgrade of the operator', () => {
 
   test('by two versions that overlap goes one way, and the one that stays has the last word', async () => {
     await using stage = await aConvergedStage();
-    const [earlier, later, seen] = [install(stage, OLD), install(stage, NEW), watch(stage)];
+    const earlier = install(stage, OLD);
+    const later = install(stage, NEW);
+    const seen = watch(stage);
     for (let round = 0; round < 6; round += 1) {
       Object.assign(stage.ports, round % 2 ? earlier : later);
       for (let reconciles = 0; reconciles < 5; reconciles += 1) {

@@ -21,7 +21,8 @@ async function pooled(spec: Partial<MysqlSpec> = {}) {
   const requests: PoolerRequest[] = [];
   /** Overrides for the pooler setup that the simulated primary reports. */
   const setup: { -readonly [K in keyof PoolerSetup]?: PoolerSetup[K] } = {};
-  const [setUp, setupOf] = [members.setUpPooler.bind(members), model.poolerSetupOf.bind(model)];
+  const setUp = members.setUpPooler.bind(members);
+  const setupOf = model.poolerSetupOf.bind(model);
   model.poolerSetupOf = (server) => ({ ...setupOf(server), ...setup });
   members.setUpPooler = (primary, access, request) => {
     requests.push(request);
@@ -101,7 +102,8 @@ test('the start of a group and a switchover are announced on the primary, but on
   await using stage = await pooled();
   const { members } = stage.cluster;
   const given: string[] = [];
-  const [leave, setPrimary] = [members.leave.bind(members), members.setPrimary.bind(members)];
+  const leave = members.leave.bind(members);
+  const setPrimary = members.setPrimary.bind(members);
   const note = (command: string, { announceOn }: Member) => given.push(`${command} ${announceOn?.name}`);
   members.leave = (member) => leave(member).then(() => void note('leave', member));
   members.setPrimary = (via, ...rest) => setPrimary(via, ...rest).then(() => void note('setPrimary', via));

@@ -45,7 +45,9 @@ const answers = (stage: Stage, login: () => PoolerLogin) =>
 test('a pooler comes and goes without a change of the members or of existing keys', async () => {
   await using stage = await pooled({});
   const members = () => [stage.live('Pod', 'db-0').metadata.uid, stage.live('StatefulSet').spec];
-  const [before, objects, { data }] = [members(), stage.objects(), stage.live('Secret', 'db-app')];
+  const before = members();
+  const objects = stage.objects();
+  const { data } = stage.live('Secret', 'db-app');
   const poolerUri = () => textIn(stage.live('Secret', 'db-app'), 'pooler-uri');
   assert.equal(poolerUri(), '');
 
@@ -76,7 +78,8 @@ test('a pooler comes and goes without a change of the members or of existing key
 
 test('its pods outlive a rolling update of the members, and their certificate', async () => {
   await using stage = await pooled();
-  const [before, { serialNumber }] = [podsOf(stage), certificateOf(stage)];
+  const before = podsOf(stage);
+  const { serialNumber } = certificateOf(stage);
   await change(stage, { pooler: {}, podTemplate: { annotations: { restarted: 'now' } } });
   stage.advance(61 * 86_400_000);
   await stage.converged();

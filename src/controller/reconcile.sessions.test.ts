@@ -61,7 +61,8 @@ describe('a switchover', () => {
     await using stage = await aConvergedStage();
     const { generation } = stage.live('StatefulSet').metadata;
     stage.apply({ primary: 1, transactionGracePeriodSeconds: 7 });
-    let [last, rounds] = [begin(stage, 0, IDLE), 0];
+    let last = begin(stage, 0, IDLE);
+    let rounds = 0;
     for (; rounds < 9 && isPrimary(stage, 0); rounds += 1) {
       const next = begin(stage, 0, IDLE);
       last.end();
@@ -163,7 +164,8 @@ describe('the reader that DDL waits for is named and then ended', () => {
 describe('a fence', () => {
   test('waits for a write lock and ends it, but leaves an idle transaction', async () => {
     await using stage = await aConvergedStage({ size: 2 });
-    const [idle, lock] = [begin(stage, 0, IDLE), begin(stage, 0, WRITE_LOCK)];
+    const idle = begin(stage, 0, IDLE);
+    const lock = begin(stage, 0, WRITE_LOCK);
     stage.apply({ size: 2, readOnly: true });
     await stage.reconcile();
     assert.match(said(stage), /read-only\. Waiting on db-0 for table locks of app/);

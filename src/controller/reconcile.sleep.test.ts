@@ -15,7 +15,8 @@ import { formatGtidSet } from '../mysql/gtid.ts';
 import { issue } from './issuer.ts';
 
 const sleep = { afterIdle: '1m', ignoreUsers: ['monitor'] };
-const [MINUTE, DAY] = [60_000, 86_400_000];
+const MINUTE = 60_000;
+const DAY = 86_400_000;
 const stateOf = (stage: Stage) => condition(stage, 'Ready')?.reason;
 const keptAwakeBy = (stage: Stage) => stage.live('Mysql').status.sleep.keptAwakeBy;
 const replicas = (stage: Stage) => stage.live('StatefulSet').spec.replicas;

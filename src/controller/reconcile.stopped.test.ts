@@ -7,7 +7,9 @@ import { ANNOTATION, API_VERSION, KIND } from '../api/names.ts';
 import { archiverStatusOn } from '../backup/status/archiver-status.ts';
 import { formatGtidSet } from '../mysql/gtid.ts';
 
-const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
+const MINUTE = 60_000;
+const HOUR = 3_600_000;
+const DAY = 86_400_000;
 const archived = { store: STORE };
 /** A daily backup at 03:30. The test clock starts at 03:04. */
 const nightly = { store: STORE, continuous: false, schedule: '30 3 * * *' };

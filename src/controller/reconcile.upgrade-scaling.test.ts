@@ -7,7 +7,8 @@ import { test } from 'node:test';
 import { GROUP_NAME } from '../../test/contract/group.ts';
 import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';
 
-const [OLD, NEW] = ['mysql:8.0.40', 'mysql:8.4.3'];
+const OLD = 'mysql:8.0.40';
+const NEW = 'mysql:8.4.3';
 const servers = ({ cluster }: Stage) => cluster.model.clusterOf(REF.namespace, REF.name);
 
 async function withPurgedLogs(size: number): Promise<Stage> {

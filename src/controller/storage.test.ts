@@ -79,10 +79,8 @@ describe('volumes', () => {
   });
 
   test('do not grow while an expansion is pending, unless no pod runs on that claim', () => {
-    const [full, pending] = [
-      { used: 90, request: 15 },
-      { request: 15, capacity: 10 },
-    ];
+    const full = { used: 90, request: 15 };
+    const pending = { request: 15, capacity: 10 };
     assert.deepEqual(decideOnce([full, pending], growing).sizes, []);
     assert.equal(decideOnce([full, full, pending], growing).sizes[0], '23Gi');
   });

@@ -67,10 +67,12 @@ export class Bell {
       if (await greets()) greeted.resolve(true);
       dials -= 1;
     };
-    for (let [notifyAt, wait] = [0, FIRST_PAUSE]; performance.now() < this.#until; ) {
+    let wait = FIRST_PAUSE;
+    for (let notifyAt = 0; performance.now() < this.#until; ) {
       if (performance.now() >= notifyAt) {
         void notify();
-        [notifyAt, wait] = [performance.now() + wait, Math.min(2 * wait, LONGEST_PAUSE)];
+        notifyAt = performance.now() + wait;
+        wait = Math.min(2 * wait, LONGEST_PAUSE);
       }
       if (dials < MOST_DIALS) void dial();
       if (await withTimeout(greeted.promise, DIAL_EVERY, false))

@@ -38,7 +38,8 @@ export const logStatusOf = (version: string): string =>
 
 /** Compares two versions by major, minor and patch number. The result is negative if `a` is older. */
 export function compareVersions(a: string, b: string): number {
-  const [ours, theirs] = [numbersOf(a), numbersOf(b)];
+  const ours = numbersOf(a);
+  const theirs = numbersOf(b);
   const differing = [0, 1, 2].find((part) => ours[part] !== theirs[part]) ?? 0;
   return (ours[differing] ?? 0) - (theirs[differing] ?? 0);
 }

@@ -1,6 +1,7 @@
 /** SQL for the table that records which scheduled events are enabled on the primary (docs/adr/0028). */
 
-const [SCHEMA, TABLE] = ['mysql_operator', 'enabled_events'];
+const SCHEMA = 'mysql_operator';
+const TABLE = 'enabled_events';
 
 export const EVENT_RECORD = `${SCHEMA}.${TABLE}`;
 

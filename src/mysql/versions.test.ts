@@ -235,7 +235,8 @@ describe('versions.sh and the dialects of the operator', () => {
     test(`say the same to MySQL ${version}`, () => {
       const dialect = dialectFor(version);
       for (const [name, inBash, inDialect] of SHARED) {
-        const [ours, theirs] = [inBash(linesFor(version, name)), inDialect(dialect)];
+        const ours = inBash(linesFor(version, name));
+        const theirs = inDialect(dialect);
         if (theirs === undefined) continue;
         assert.equal(
           ours,

@@ -46,7 +46,8 @@ export async function compareMembers(kubectl: Kubectl, mysql: Mysql, database?: 
   if (secondaries.length === 0) return { members, equal: 0, different: [], notCompared: absent };
 
   const serverOf = (name: string) => ({ name, db: new ReopeningSession(kubectl, name, prepareSession) });
-  const [original, copies] = [serverOf(primary), secondaries.map(serverOf)];
+  const original = serverOf(primary);
+  const copies = secondaries.map(serverOf);
   let progress = 'Waiting for the secondaries';
   const { equal, others, accounts } = await withProgress(
     () => progress,

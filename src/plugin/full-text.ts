@@ -129,7 +129,8 @@ export async function rebuildFullText(kubectl: Kubectl, mysql: Mysql, database?:
   const db = new ReopeningSession(kubectl, primaryOf(kubectl, mysql), (own) =>
     own.query(REBUILD_SESSION, QUERY_TIMEOUT),
   );
-  let [rebuilt, failed] = [0, 0];
+  let rebuilt = 0;
+  let failed = 0;
   try {
     const tables = await tablesOn(db, database);
     const ofServer = stopwordsIn(`${await db.query(SERVER_STOPWORDS)}`);

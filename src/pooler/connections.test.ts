@@ -40,7 +40,8 @@ function aPod(t: TestContext) {
 
 test("an account's limit is final for each client after it has waited that long", (t) => {
   const pod = aPod(t);
-  const [first, second] = [pod.client(), pod.client()];
+  const first = pod.client();
+  const second = pod.client();
   assert.deepEqual(
     [first(0), first(2_499), first(2_500), second(2_600), second(5_100)],
     [false, false, true, false, true],

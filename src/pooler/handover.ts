@@ -235,7 +235,8 @@ export async function prepareAgain(
   statement: Statement,
 ): Promise<SqlError | undefined> {
   if (session.isContextStale) await refreshContext(server, session);
-  const [then, now] = [statement.context, session.context];
+  const then = statement.context;
+  const now = session.context;
   if (session.isContextStale || (then.database !== now.database && !(then.database && now.database)))
     return notSupported(
       'the statement cannot be prepared again in its original database and settings. Prepare it anew',

@@ -5,7 +5,8 @@
 import { notify } from '../doorbell/function.ts';
 import type { PoolerSettings } from './settings.ts';
 
-const [FIRST_PAUSE_MS, LONGEST_PAUSE_MS] = [2_000, 3_600_000];
+const FIRST_PAUSE_MS = 2_000;
+const LONGEST_PAUSE_MS = 3_600_000;
 /**
  * The backoff of a cause for notifications is reset if the cause does not recur within twice its current
  * delay plus this time.

@@ -50,7 +50,8 @@ const RELEASE_LIMITED_AFTER_MS = 500;
  * connections, instead of repeating the failed attempt at once.
  */
 const COOL_DOWN_MS = 100;
-const [BUSY_TICK_MS, TICK_MS] = [2, 250];
+const BUSY_TICK_MS = 2;
+const TICK_MS = 250;
 
 export class Pool {
   readonly gate: Gate;
@@ -85,7 +86,10 @@ export class Pool {
         changed: () => this.#tick(),
       },
     );
-    [this.#settings, this.#connections, this.#queue, this.gate] = [settings, connections, queue, gate];
+    this.#settings = settings;
+    this.#connections = connections;
+    this.#queue = queue;
+    this.gate = gate;
     this.releaseAfterMs = settings.releaseAfterMs ?? RELEASE_AFTER_MS;
     this.#need = {
       get isPaused() {

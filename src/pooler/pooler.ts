@@ -66,7 +66,8 @@ export async function startPooler(settings: PoolerSettings, log: (message: strin
   const { loginTimeoutMs = LOGIN_TIMEOUT_MS, graceSeconds = 0 } = settings;
   // The heap limit is half of the pod's memory limit.
   const { heapBytes = getHeapStatistics().heap_size_limit } = settings;
-  const [passwords, texts] = [new Passwords(), new StatementTexts(heapBytes / 4)];
+  const passwords = new Passwords();
+  const texts = new StatementTexts(heapBytes / 4);
   const serveCommands = servingCommands(clients, heapBytes / 2);
   const options = { pool, certificates, passwords, texts, loginTimeoutMs, notify: notifying(settings) };
 

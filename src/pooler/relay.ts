@@ -95,8 +95,10 @@ async function relayBytes(
  * packet of maximum length, which it only terminates.
  */
 async function relayFile(client: Wire, server: Wire): Promise<void> {
-  for (let [last, length] = [0, 1]; length > 0 || last === FULL_PACKET_BYTES; ) {
-    [last, length] = [length, await relayPacket(client, server)];
+  let length = 1;
+  for (let last = 0; length > 0 || last === FULL_PACKET_BYTES; ) {
+    last = length;
+    length = await relayPacket(client, server);
     if (server.ended) throw new Closed('the server has closed the connection');
   }
 }

@@ -108,7 +108,8 @@ export class ServerConnection {
     this.wire.write(Buffer.concat(payloads.map((payload) => packet(0, payload))));
     const replies: Reply[] = [];
     for (const payload of payloads) {
-      const [rows, bytes]: [Row[], Buffer[]] = [[], []];
+      const rows: Row[] = [];
+      const bytes: Buffer[] = [];
       const response = new Response(SHAPES.get(payload[0] ?? 0) ?? 'result', this.capabilities, {
         ...listener,
         row: (row) => void rows.push(parseRow(row)),

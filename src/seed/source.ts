@@ -24,7 +24,8 @@ const CONNECT_TIMEOUT_MS = 10_000;
 export function readSourceLogin({ host, port, verifies }: FollowSettings, secrets: string): Source {
   const read = (key: string): string =>
     existsSync(join(secrets, key)) ? readFileSync(join(secrets, key), 'utf8').replace(/\n+$/, '') : '';
-  const [user, password] = [read('username'), read('password')];
+  const user = read('username');
+  const password = read('password');
   if (!user || !password)
     throw new Permanent(
       'the Secret that spec.follow.credentialsSecret names is missing or incomplete: it needs the keys username and password',

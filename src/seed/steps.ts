@@ -90,7 +90,8 @@ export class ServerSteps implements SeedSteps {
   }
 
   async copy(source: Source, { excludedSchemas }: Preflight): Promise<readonly string[]> {
-    const [server, say] = [this.#server, this.#say];
+    const server = this.#server;
+    const say = this.#say;
     const connectTarget = () => server.connect();
     const connectSource = () =>
       connectTo(source).catch((cause: unknown) =>

@@ -8,7 +8,8 @@ import { join } from 'node:path';
 import type { CrashesPort } from '../tasks/crashes.ts';
 import type { Pod } from './pod.ts';
 
-const [PID, LINK] = ['mysqld.pid', 'agent/watched.pid'];
+const PID = 'mysqld.pid';
+const LINK = 'agent/watched.pid';
 
 /**
  * Removes the hard link to the pid file, so that the exit of the running server will not count as a crash.

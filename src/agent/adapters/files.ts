@@ -55,7 +55,8 @@ export function rememberedIn(run: string): Context['remembered'] {
         const next = value === undefined ? undefined : JSON.stringify(value);
         const isNew = next !== text;
         if (!isNew && isStored) return;
-        [text, isStored] = [next, false];
+        text = next;
+        isStored = false;
         const path = join(folder, name);
         try {
           if (next === undefined) rmSync(path, { force: true });

@@ -20,10 +20,14 @@ import { peerLogin } from './peer.ts';
 import type { Pod } from './pod.ts';
 
 /**
- * The timeouts of the switchover's statements, of stopping the event scheduler, and of session queries. They
- * are short so that a hung server still has time to shut down.
+ * The timeout of the switchover's statements. All timeouts here are short, so that a hung server still has
+ * time to shut down.
  */
-const [TIMEOUT, SCHEDULER_TIMEOUT, SESSIONS_TIMEOUT] = [15_000, 2_000, 2_000];
+const TIMEOUT = 15_000;
+/** The timeout of stopping the event scheduler. */
+const SCHEDULER_TIMEOUT = 2_000;
+/** The timeout of a query about the clients' sessions. */
+const SESSIONS_TIMEOUT = 2_000;
 /**
  * How long a shutdown stays announced to the poolers. The server normally shuts down within this time after
  * the preStop hook.

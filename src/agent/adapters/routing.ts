@@ -17,10 +17,13 @@ import { readLine, readText } from './files.ts';
 import type { Pod } from './pod.ts';
 
 /**
- * The timeouts of connecting to the API server, of an API request, and of confirming the group view. The
- * connect timeout is short because one of several API servers may have been on the lost node.
+ * The timeout of connecting to the API server. It is short because one of several API servers may have been
+ * on a lost node.
  */
-const [CONNECT_TIMEOUT, REQUEST_TIMEOUT, PROOF_TIMEOUT] = [2_000, 5_000, 8_000];
+const CONNECT_TIMEOUT = 2_000;
+const REQUEST_TIMEOUT = 5_000;
+/** The timeout of confirming the group view. */
+const PROOF_TIMEOUT = 8_000;
 
 /**
  * A read with BEFORE consistency, which returns only after a round trip through the group's majority. A view

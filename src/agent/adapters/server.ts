@@ -18,8 +18,10 @@ import type { PublishPort } from '../tasks/publisher.ts';
 import { Disconnected, type Status } from '../tasks/task.ts';
 import { localLogin } from './local-login.ts';
 
-/** The timeout of a statement within a tick, and the default timeout of one in the background. */
-const [TICK_TIMEOUT, BACKGROUND_TIMEOUT] = [2_000, 10_000];
+/** The timeout of a statement within a tick of the agent's loop. */
+const TICK_TIMEOUT = 2_000;
+/** The default timeout of a statement that runs in the background. */
+const BACKGROUND_TIMEOUT = 10_000;
 /**
  * The wait_timeout of the agent's persistent session. If the agent hangs, the server closes the session after
  * this time, which removes the stale published values.

@@ -41,10 +41,9 @@ export interface Outcome {
   readonly errors: string;
 }
 
-/**
- * The first and the longest interval between polls for a tool's result. The interval doubles after each poll.
- */
-const [FIRST_POLL, LONGEST_POLL] = [10, 250];
+/** The first interval between polls for a tool's result. It doubles after each poll, up to the maximum. */
+const FIRST_POLL = 10;
+const LONGEST_POLL = 250;
 
 export class Tools {
   readonly #run: string;

@@ -15,11 +15,10 @@ export interface FirstStartPort {
  * must report.
  */
 const TIMEOUT = 5_000;
-/**
- * The interval between checks for the socket, and the extra wait for the init_file, which the server runs
- * after it has created the socket.
- */
-const [POLL_EVERY, INIT_FILE] = [100, 400];
+/** The interval between checks for the server's socket. */
+const POLL_EVERY = 100;
+/** The extra wait for the init_file, which the server runs after it has created the socket. */
+const INIT_FILE = 400;
 
 export async function afterFirstStart(
   clock: Pick<Clock, 'now' | 'sleep'>,

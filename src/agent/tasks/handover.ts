@@ -60,13 +60,15 @@ const SESSIONS_POLL = 500;
  */
 const SAME_LAG_SECONDS = 2;
 const LEAVE_TIMEOUT = 15_000;
-const [DRAINS, DRAIN_EVERY] = [6, 500];
+const DRAINS = 6;
+const DRAIN_EVERY = 500;
 /**
- * How long the agent waits for the preStop hook's request after SIGTERM, and how often it polls. The kubelet
+ * How long the agent waits for the preStop hook's request after SIGTERM. The kubelet
  * sends the same SIGTERM when it replaces only the agent. When the pod terminates, the hook starts at the
  * same moment, but may be slow on a busy node.
  */
-const [HOOK_TIMEOUT, HOOK_POLL] = [5_000, 25];
+const HOOK_TIMEOUT = 5_000;
+const HOOK_POLL = 25;
 
 export function handingOver(
   { clock, log, publish }: Context,

@@ -82,6 +82,7 @@ test('the time begins anew with a new agent, new settings, a failed check and a 
 
 test('without spec.sleep the server is not asked', async () => {
   const { server, after } = await anIdleMember();
-  [server.line, server.queries] = ['', 0];
+  server.line = '';
+  server.queries = 0;
   assert.deepEqual([await after(100), server.queries], [[], 0]);
 });

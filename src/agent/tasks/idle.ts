@@ -87,7 +87,8 @@ export function watchingIdle({ publish, published }: Context, port: IdlePort): T
   return async ({ state, isFull, now }) => {
     const mounted = isFull ? port.settings() : line;
     if (state !== 'ONLINE' || mounted !== line) {
-      [line, history] = [mounted, undefined];
+      line = mounted;
+      history = undefined;
       settings = line ? idleSettingsLine.read(line) : undefined;
       publish('sleep', line);
       publish('idle', undefined);

@@ -36,7 +36,8 @@ test('the operator hears of a start, a new role and news, and of nothing at rest
 });
 
 test('lasting trouble is repeated less and less often, and so is what nobody took', async () => {
-  const [troubled, unheard] = [aMember(), aMember()];
+  const troubled = aMember();
+  const unheard = aMember();
   await troubled.run.ticks(1_000, OFFLINE);
   assert.deepEqual(troubled.sent, [0, 10, 30, 70, 150, 310, 610, 910]);
   unheard.world.listens = false;

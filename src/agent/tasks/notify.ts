@@ -27,8 +27,11 @@ export function notifying(
   publisher: { readonly writtenNews: number },
 ): Task {
   const request = new Background();
-  let [notified, deferred] = ['', ''];
-  let [sentAt, backoff, hasFailed] = [0, context.repeat, false];
+  let notified = '';
+  let deferred = '';
+  let sentAt = 0;
+  let backoff = context.repeat;
+  let hasFailed = false;
 
   return ({ state, role, unreachable, now }) => {
     const isInTrouble = state !== 'ONLINE' || unreachable > 0;
@@ -46,7 +49,9 @@ export function notifying(
         return;
       }
       if (request.isRunning) return;
-      [notified, deferred, backoff] = [news, '', context.repeat];
+      notified = news;
+      deferred = '';
+      backoff = context.repeat;
     } else {
       deferred = '';
       if (!(isInTrouble || hasFailed) || request.isRunning || now - sentAt < backoff) return;

@@ -16,7 +16,8 @@ export interface PacingPort {
   isSuperReadOnly(): Promise<boolean>;
 }
 
-const [POLLS, POLL_EVERY] = [13, 50];
+const POLLS = 13;
+const POLL_EVERY = 50;
 /**
  * The number of shortened ticks after this member is elected. It is limited because other tasks measure their
  * timeouts in ticks.
@@ -48,7 +49,10 @@ export function pacing(
     if (isTakingOver && takeoverTicks <= QUICK_TICKS) return clock.sleep(2 * POLL_EVERY);
     if (state !== 'ONLINE' || total <= 1) return clock.sleep(port.interval);
     const digest = isFull ? await port.executedDigest().catch(() => executed) : executed;
-    if (digest !== executed) [executed, alertUntil] = [digest, clock.now() + port.alertFor];
+    if (digest !== executed) {
+      executed = digest;
+      alertUntil = clock.now() + port.alertFor;
+    }
     if (unreachable === 0 && clock.now() >= alertUntil) return clock.sleep(port.interval);
 
     const until = clock.now() + LONGEST_POLLING;

@@ -40,7 +40,8 @@ export class Publisher implements Pick<Context, 'publish' | 'published' | 'notif
     return async ({ state, connection }) => {
       if (state === 'DOWN') return;
       // Capture the state before the write, because background work may publish more while it runs.
-      const [news, isWritten] = [this.news, this.#writtenTo === connection];
+      const news = this.news;
+      const isWritten = this.#writtenTo === connection;
       this.#writtenTo = connection;
       try {
         if (!isWritten) await port.setPublished({ ...this.#texts });

@@ -62,7 +62,8 @@ const TRIES = 3;
 
 export async function claimLabels(api: RoutingApi, claimant: Claimant): Promise<ClaimResult> {
   for (let tried = 0; tried < TRIES; tried += 1) {
-    const [isPaused, pods] = [await api.isPaused(), await readPods(api, claimant)];
+    const isPaused = await api.isPaused();
+    const pods = await readPods(api, claimant);
     if (isPaused) return 'declined';
     // Confirm the role after reading the pods, because a frozen or partitioned member still reports itself as
     // the primary for some seconds.

@@ -53,7 +53,8 @@ function aMember() {
   );
   return { run, world, roles, patches, labels: () => Object.values(roles).join() };
 }
-const [BEFORE, MOVED] = ['primary,secondary,secondary', ',primary,secondary'];
+const BEFORE = 'primary,secondary,secondary';
+const MOVED = ',primary,secondary';
 
 test('an elected primary moves the labels once, its own first, and changes every pod under a precondition', async () => {
   const { run, labels, patches } = aMember();
@@ -93,7 +94,8 @@ test('a new agent moves the labels to a primary that was elected while none ran,
 });
 
 test('a member that has left its group, or whose Mysql was paused, leaves the labels to the reconciler', async () => {
-  const [left, paused] = [aMember(), aMember()];
+  const left = aMember();
+  const paused = aMember();
   await left.run.ticks(1, SECONDARY);
   await left.run.ticks(1, OFFLINE);
   await left.run.ticks(5, PRIMARY);

@@ -54,13 +54,18 @@ export function routing(context: Context, port: RoutingPort): Task {
   let isClaiming = false;
   let checkedToken = '';
   let recheckAt = 0;
-  let [claimAt, checkAt, backoff] = [0, 0, FIRST_BACKOFF];
+  let claimAt = 0;
+  let checkAt = 0;
+  let backoff = FIRST_BACKOFF;
   const stamp = (): string =>
     `${pod}/${Math.floor(clock.date() / 1_000)}/${Math.floor(Math.random() * 2 ** 30)}`;
 
   async function noteRole(tick: Tick): Promise<void> {
     if (tick.role !== 'SECONDARY') {
-      if (isPrimary(tick) && secondaryOn !== undefined) [claimAt, backoff] = [0, FIRST_BACKOFF];
+      if (isPrimary(tick) && secondaryOn !== undefined) {
+        claimAt = 0;
+        backoff = FIRST_BACKOFF;
+      }
       if (!isPrimary(tick) || tick.standalone) secondaryIn.set(undefined);
       secondaryOn = undefined;
     } else if (secondaryOn !== tick.connection) {
@@ -84,7 +89,8 @@ export function routing(context: Context, port: RoutingPort): Task {
       checkedToken = '';
     }
     if (isClaiming) claimAt = now + backoff - FIRST_BACKOFF;
-    [checkAt, backoff] = [now + backoff, doubled(backoff)];
+    checkAt = now + backoff;
+    backoff = doubled(backoff);
   }
 
   return async (tick) => {

@@ -41,8 +41,10 @@ export interface Sessions {
   closeAll(signal?: AbortSignal): Promise<void>;
 }
 
-/** The levels of service that a member can offer, in ascending order. */
-const [NOTHING, READS, WRITES] = [0, 1, 2];
+/** The lowest of three levels of service that a member can offer: nothing, reads, or also writes. */
+const NOTHING = 0;
+const READS = 1;
+const WRITES = 2;
 const rankOf = (status: Status): number =>
   isPrimary(status) ? WRITES : status.state === 'ONLINE' ? READS : NOTHING;
 const rankOfLabel = (label: string): number =>
@@ -67,7 +69,8 @@ export function closingSessions(context: Context, port: SessionsPort): Sessions 
   const { clock, log } = context;
   const remembered = context.remembered<Service>('service');
   let service = remembered.get() ?? { serves: NOTHING, promised: NOTHING };
-  const [closing, closingRefused] = [new Background(), new Background()];
+  const closing = new Background();
+  const closingRefused = new Background();
   let refusals = 0;
 
   function note(change: Partial<Service>): void {

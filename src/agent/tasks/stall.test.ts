@@ -7,7 +7,8 @@ import type { Status } from './task.ts';
 const ALONE = { ...PRIMARY, total: 1 };
 
 async function killsIn(ticks: number, status: Status, isHalted: (check: number) => boolean) {
-  let [checks, kills] = [0, 0];
+  let checks = 0;
+  let kills = 0;
   const port = { isHalted: async () => isHalted(++checks), killServer: async () => void kills++ };
   await new TaskRun((context) => killingIfStalled(context, port)).ticks(ticks, status);
   return kills;

@@ -34,7 +34,8 @@ test('the certificate is loaded when it is mounted, when it changes and after a 
 });
 
 test('a pair that the server refuses is logged once, and another failure is tried again', async () => {
-  const [unfit, late] = [aMember('unfit'), aMember('late')];
+  const unfit = aMember('unfit');
+  const late = aMember('late');
   for (const { run } of [unfit, late]) await run.ticks(20, OFFLINE);
   assert.deepEqual([unfit.reloads, unfit.run.logged.length, late.reloads], [1, 1, 4]);
 });

@@ -61,7 +61,8 @@ test('a volume is full until it has room to spare and the waiting commits have e
   assert.deepEqual(await during(10, SECONDARY), ['none', 'DiskFull']);
   member.volume = 7 * MIB;
   assert.deepEqual(await during(20), ['DiskFull']);
-  [member.volume, member.committed] = [8 * MIB, '1'];
+  member.volume = 8 * MIB;
+  member.committed = '1';
   assert.deepEqual(await during(60), ['DiskFull']);
   member.committed = undefined;
   assert.deepEqual(await during(5), ['none']);
@@ -69,7 +70,8 @@ test('a volume is full until it has room to spare and the waiting commits have e
 
 test('a volume that hangs gets one probe, and has failed after a minute', async () => {
   const { member, during } = await aWritableMember();
-  [member.volume, member.probes] = [HUNG, 0];
+  member.volume = HUNG;
+  member.probes = 0;
   assert.deepEqual([await during(60), await during(100), member.probes], [['none'], ['DiskError'], 1]);
 });
 

@@ -71,7 +71,8 @@ test('in virtual-hosted style, the host with the bucket must be listed', () => {
 });
 
 test('ALLOWED_ENDPOINTS holds for all Mysqls, and grants no identity', () => {
-  const [own, endpoint] = [{ credentialsSecret: 's3' }, 'https://a.invalid'];
+  const own = { credentialsSecret: 's3' };
+  const endpoint = 'https://a.invalid';
   assert.equal(refusal(own, { ALLOWED_ENDPOINTS: 'aws' }), '');
   assert.equal(refusal({ ...own, endpoint }, { ALLOWED_ENDPOINTS: endpoint }), '');
   assert.match(refusal(own, { ALLOWED_ENDPOINTS: endpoint }), /ALLOWED_ENDPOINTS/);
@@ -109,7 +110,8 @@ test('a Mysql neither sees nor prunes the objects of one whose prefix begins lik
   );
   for (const key of keys) await store.put(key, Buffer.of(1), signal);
   const ref = { namespace: 'shop', name: 'db' };
-  const [backups, log] = [new Catalogue(store, ref), new LogCatalogue(store, ref)];
+  const backups = new Catalogue(store, ref);
+  const log = new LogCatalogue(store, ref);
   assert.deepEqual([await backups.runs(signal), await log.timelines(signal)], [[], []]);
   await prune(backups, log, { keep: '1d', executed: '' }, new Date('2100-01-01'), signal);
   await log.prune(new Date('2100-01-01'), signal);

@@ -39,7 +39,8 @@ export async function recoveryAfter(
     if (!manifest) return { missingBackup: backup };
     if (counted) return counted;
     const { server, dataBytes, time } = manifest;
-    let [logBytes, segments] = [0, 0];
+    let logBytes = 0;
+    let segments = 0;
     for await (const { rawBytes, last } of log.segments(point.history, new Date(time), signal)) {
       if (Date.parse(last) >= Date.parse(time)) logBytes += rawBytes;
       if (++segments === MOST_COUNTED) break;

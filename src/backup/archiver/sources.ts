@@ -41,7 +41,8 @@ export function sourcesIn(members: readonly Member[], reports: readonly MemberRe
   const online = members.flatMap((member, index) => {
     const answer = group?.reporters.find((reporter) => reporter === reports[index]);
     if (answer?.state !== 'ONLINE') return [];
-    const [executed, received] = [parseGtidSet(answer.executed), parseGtidSet(answer.received)];
+    const executed = parseGtidSet(answer.executed);
+    const received = parseGtidSet(answer.received);
     return { member, version: answer.version, isPrimary: answer.uuid === group?.primary, executed, received };
   });
   const [first, ...others] = online.map(({ executed }) => executed);

@@ -37,7 +37,8 @@ export const liveChecksums = (member: LiveMember): Promise<Checksums> =>
     });
     const started = clock();
     const tables: TableSum[] = [];
-    let [resumed, reported] = [started.getTime(), started.getTime()];
+    let resumed = started.getTime();
+    let reported = started.getTime();
     const afterChunk = async (): Promise<void> => {
       // Release the table's metadata lock. Otherwise DDL would wait until the snapshot ends, and all clients
       // of the table would queue behind the DDL.

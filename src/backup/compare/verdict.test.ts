@@ -68,7 +68,9 @@ test('thousands of differing tables fit into the share of one of seven container
 
 test('the live data are read once more after DDL or an error, and no more often', async () => {
   const job = { say: () => undefined, signal: new AbortController().signal };
-  const [good, doubtful, lost] = [live([]), live([], true), new Error('connection lost')];
+  const good = live([]);
+  const doubtful = live([], true);
+  const lost = new Error('connection lost');
   const after = (...attempts: (typeof good | Error)[]) =>
     withRetry(async (attempt) => {
       const result = attempts[attempt] ?? assert.fail();

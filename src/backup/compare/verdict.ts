@@ -52,7 +52,8 @@ export function verdictOf(backup: Verified, live: Checksums, restored: Restored)
     const leftOut = live.tables.filter(({ checksum }) => checksum === undefined).length;
     return { verified: { ...backup, equal: { time, tables: live.tables.length - leftOut, leftOut } } };
   }
-  const [tables, count] = [firstNames(names), names.length];
+  const tables = firstNames(names);
+  const count = names.length;
   if (live.hadDdl)
     return notCompared(
       backup,

@@ -46,10 +46,12 @@ const UNITS = ['kB', 'MB', 'GB', 'TB'];
 
 /** Formats a byte count, for example as "2.1 GB". */
 export function size(bytes: number): string {
-  let [value, unit] = [bytes, 'bytes'];
+  let value = bytes;
+  let unit = 'bytes';
   for (const next of UNITS) {
     if (value < 999.5) break;
-    [value, unit] = [value / 1_000, next];
+    value = value / 1_000;
+    unit = next;
   }
   return `${value < 9.95 && unit !== 'bytes' ? value.toFixed(1) : Math.round(value)} ${unit}`;
 }

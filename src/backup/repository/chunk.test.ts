@@ -50,7 +50,8 @@ test('no changed, cut or longer object passes for the one that was stored', asyn
 test('without a key, any zstd reads an object; with one, nobody finds the data in it', async () => {
   const plain = Buffer.from('some rows '.repeat(1_000));
   assert.deepEqual(zstdDecompressSync((await stored(plain, undefined)).bytes), plain);
-  const [one, other] = [await stored(plain, KEY), await stored(plain, KEY)];
+  const one = await stored(plain, KEY);
+  const other = await stored(plain, KEY);
   assert.throws(() => zstdDecompressSync(one.bytes));
   // Reusing a nonce would break the security of AES-GCM.
   assert.notDeepEqual(one.bytes.subarray(0, 12), other.bytes.subarray(0, 12));

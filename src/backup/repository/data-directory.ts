@@ -59,7 +59,8 @@ const isKept = (found: Dirent): boolean =>
 
 /** Returns the total size of the files to back up, and the approximate size of their tar stream. */
 export async function lengthOf(data: string): Promise<{ readonly bytes: number; readonly inTar: number }> {
-  let [bytes, inTar] = [0, 0];
+  let bytes = 0;
+  let inTar = 0;
   for await (const { size } of entriesToKeep(data)) {
     bytes += size;
     inTar += BLOCK + Math.ceil(size / BLOCK) * BLOCK;

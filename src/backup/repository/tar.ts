@@ -29,7 +29,8 @@ export async function* tarOf(data: string): AsyncGenerator<Uint8Array> {
     bytes += chunk.length;
     if (bytes < CHUNK) continue;
     yield held.length === 1 ? chunk : Buffer.concat(held);
-    [held, bytes] = [[], 0];
+    held = [];
+    bytes = 0;
   }
   yield Buffer.concat(held);
 }

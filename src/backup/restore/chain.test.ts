@@ -209,7 +209,8 @@ describe('a restore to a moment', () => {
   });
 
   test('has data as they were at some moment, also when the clocks of the primaries are wrong', () => {
-    let [cut, late] = [0, 0];
+    let cut = 0;
+    let late = 0;
     fc.assert(
       fc.property(
         worlds({ skews: skewed, lost: 0 }),

@@ -8,8 +8,12 @@ import type { Job } from '../job/job.ts';
 import { planExactly, type RestorePlan } from './plan.ts';
 import type { Unusables } from './unusable.ts';
 
-/** The backoff between checks of the archive, in seconds. Each check reads all indexes since the backup. */
-const [FIRST_PAUSE, LONGEST_PAUSE] = [1, 30];
+/**
+ * The first delay between checks of the archive. It grows, because each check reads all indexes since the
+ * backup.
+ */
+const FIRST_PAUSE = 1;
+const LONGEST_PAUSE = 30;
 
 /**
  * Waits until the archive reaches the GTID set of the checksums, and returns the plan. Returns undefined if
@@ -25,7 +29,8 @@ export async function planForChecksums(
   const checksums = await readChecksums(settings.volume);
   if (!checksums || 'why' in checksums) return undefined;
   const wanted = parseGtidSet(checksums.executed);
-  for (let [waited, next] = [0, FIRST_PAUSE]; ; next = Math.min(2 * next, LONGEST_PAUSE)) {
+  let waited = 0;
+  for (let next = FIRST_PAUSE; ; next = Math.min(2 * next, LONGEST_PAUSE)) {
     const plan = await planExactly(job, wanted, unusable);
     if (!('why' in plan)) return plan;
     if (!plan.mayCome || waited >= settings.timeout) {

@@ -29,7 +29,10 @@ export async function* partsOf(
     for (let taken = 0; taken < chunk.length; ) {
       if (filled === size) {
         yield { bytes: filling, last: false };
-        [filling, other, filled] = [other, filling, 0];
+        const sent = filling;
+        filling = other;
+        other = sent;
+        filled = 0;
       }
       const piece = chunk.subarray(taken, taken + size - filled);
       filling.set(piece, filled);

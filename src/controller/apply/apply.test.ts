@@ -109,7 +109,8 @@ describe('the action', () => {
   test('setPrimary makes another member the primary', async () => {
     await using stage = await aConvergedStage();
     const observed = await decideOnce(stage);
-    const [via, target] = [memberIn(observed, 0), memberIn(observed, 2)];
+    const via = memberIn(observed, 0);
+    const target = memberIn(observed, 2);
     await carryOut(stage, observed, [{ do: 'setPrimary', via, target, uuid: stage.server(2).volume.uuid }]);
     assert.equal(stage.server(2).role, 'PRIMARY');
   });
@@ -198,7 +199,8 @@ describe('a StatefulSet that has just changed', () => {
         metadata: { name, namespace, labels, annotations, ownerReferences },
         spec: { ...spec, replicas },
       };
-      const [via, target] = [memberIn(observed, 0), memberIn(observed, 1)];
+      const via = memberIn(observed, 0);
+      const target = memberIn(observed, 1);
       await carryOut(stage, observed, [
         { do: 'apply', kind: 'StatefulSet', object, live: identityOf('StatefulSet', { metadata }) },
         { do: 'delete', target: podIn(observed, 2) },
@@ -274,7 +276,8 @@ describe('more than five seconds after the observation', () => {
   const DISRUPTIVE = ['bootstrap', 'leave', 'rebuild', 'setPrimary', 'delete'] as const;
 
   function anAction(what: (typeof DISRUPTIVE)[number] | 'join', stage: Stage, observed: Observed): Action {
-    const [first, member] = [memberIn(observed, 0), memberIn(observed, 1)];
+    const first = memberIn(observed, 0);
+    const member = memberIn(observed, 1);
     switch (what) {
       case 'bootstrap':
         return { do: what, member, data: { expected: '' } };

@@ -24,7 +24,8 @@ describe('a hibernated cluster', () => {
   describe('with an archive', () => {
     const backup = { store: { bucket: 'backups' } };
     const record = { history: TIMELINE, since: secondsAgo(600), last: secondsAgo(60), at: secondsAgo(60) };
-    const [all, some] = [gtids('1-10'), gtids('1-9')];
+    const all = gtids('1-10');
+    const some = gtids('1-9');
     /**
      * Returns the decision for a hibernating cluster whose primary is read-only, and whose status recorded
      * `executed` the given number of seconds ago.

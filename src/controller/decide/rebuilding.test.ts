@@ -24,7 +24,8 @@ const stuck = (more: Says = {}): Says => ({
 const without2 = () => aCluster().inView('v', [0, 1], { primary: 0 }).offline(2);
 const asked = (name = 'db-2') => without2().annotated({ [ANNOTATION.rebuild]: name });
 const NOW = aCluster().observed().at.getTime();
-const [CLONE, JOIN] = [['rebuild db-2 from db-0'], ['join db-2 to db-0, db-1']];
+const CLONE = ['rebuild db-2 from db-0'];
+const JOIN = ['join db-2 to db-0, db-1'];
 
 function reconcile(cluster: ClusterBuilder, says: readonly Says[], minutes = 0) {
   const observed = cluster.observed();

@@ -15,7 +15,8 @@ export function rootWarnings({ name, spec, members }: Facts): readonly string[] 
   const secret = `the Secret ${spec.credentialsSecret ?? secretName(name)}`;
   const on = (outcome: RootLogin): string =>
     names(members.filter(({ answer }) => readValue(answer?.agent, 'root') === outcome));
-  const [missing, denied] = [on('missing'), on('denied')];
+  const missing = on('missing');
+  const denied = on('denied');
   const policy = "If MySQL has refused to set a password, as validate_password may, the pod's log says so.";
   return [
     ...(missing ? [`root@% is missing on ${missing}. Each start creates it from ${secret}. ${policy}`] : []),

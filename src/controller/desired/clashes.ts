@@ -85,6 +85,7 @@ const isSamePort = (ours: Port, { name, containerPort, protocol = 'TCP' }: Port)
   ours.name === name || (ours.containerPort === containerPort && protocol === 'TCP');
 
 function overlap(a: string, b: string): boolean {
-  const [one, other] = [posix.normalize(`${a}/`), posix.normalize(`${b}/`)];
+  const one = posix.normalize(`${a}/`);
+  const other = posix.normalize(`${b}/`);
   return one.startsWith(other) || other.startsWith(one);
 }

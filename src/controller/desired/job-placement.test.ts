@@ -44,7 +44,8 @@ test('a backup requests little CPU, and never more than a member', () => {
 
 test('a restore is placed as a member, without waiting for one; other Jobs take the node affinity', () => {
   const nodeAffinity = { [REQUIRED]: { nodeSelectorTerms: [] } };
-  const [members, web] = [term({ [LABEL.cluster]: 'db' }), term({ app: 'web' })];
+  const members = term({ [LABEL.cluster]: 'db' });
+  const web = term({ app: 'web' });
   const affinity = {
     nodeAffinity,
     podAntiAffinity: { [REQUIRED]: [members] },

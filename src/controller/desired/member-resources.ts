@@ -56,7 +56,8 @@ export interface MemberResources {
 export function memberResources(spec: MysqlSpec): MemberResources {
   const whole = spec.resources as ResourceRequirements | undefined;
   const given = spec.agent?.resources as ResourceRequirements | undefined;
-  const [cpu, memory] = [shareOf('cpu', whole), shareOf('memory', whole)];
+  const cpu = shareOf('cpu', whole);
+  const memory = shareOf('memory', whole);
   const isBestEffort = [cpu, memory].every(({ requests, limits }) => !requests && !limits);
   if (given || isBestEffort) return { server: whole, agent: given, env: [] };
 
@@ -70,7 +71,8 @@ export function memberResources(spec: MysqlSpec): MemberResources {
     ['memory', memory],
   ] as const) {
     for (const field of ['requests', 'limits'] as const) {
-      const [all, part] = [unitsOf(name, whole?.[field]), share[field]];
+      const all = unitsOf(name, whole?.[field]);
+      const part = share[field];
       if (all === undefined || part === undefined) continue;
       server[field] = { ...server[field], [name]: RESOURCES[name].text(all - part) };
       agent[field] = { ...agent[field], [name]: RESOURCES[name].text(part) };
@@ -88,7 +90,8 @@ export function withMinimum(spec: MysqlSpec, minimum: ContainerMinimum): MysqlSp
   if (!resources) return spec;
   for (const amounts of [resources.requests, resources.limits]) {
     for (const name of ['cpu', 'memory'] as const) {
-      const [own, least] = [unitsOf(name, amounts), unitsOf(name, minimum)];
+      const own = unitsOf(name, amounts);
+      const least = unitsOf(name, minimum);
       if (amounts && own !== undefined && least && own < least) amounts[name] = RESOURCES[name].text(least);
     }
   }
@@ -97,7 +100,8 @@ export function withMinimum(spec: MysqlSpec, minimum: ContainerMinimum): MysqlSp
 
 /** Returns the agent's share of the request and the limit of one resource, in bytes or millicores. */
 function shareOf(name: Name, whole: ResourceRequirements | undefined) {
-  const [request, limit] = [unitsOf(name, whole?.requests), unitsOf(name, whole?.limits)];
+  const request = unitsOf(name, whole?.requests);
+  const limit = unitsOf(name, whole?.limits);
   if (!limit) return { requests: request && RESOURCES[name].shareOf(request), limits: limit };
   const limits = RESOURCES[name].shareOf(limit);
   return { requests: request && Math.ceil(limits * (request / limit)), limits };

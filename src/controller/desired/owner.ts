@@ -24,10 +24,8 @@ type Marked = Pick<ObjectMeta, 'labels' | 'annotations'>;
 
 /** Merges spec.commonMetadata with an object's `own` labels and annotations, which take precedence. */
 export function withCommonMetadata({ spec: { commonMetadata: common } }: Mysql, own: Marked = {}): Marked {
-  const [labels, annotations] = [
-    { ...common?.labels, ...own.labels },
-    { ...common?.annotations, ...own.annotations },
-  ];
+  const labels = { ...common?.labels, ...own.labels };
+  const annotations = { ...common?.annotations, ...own.annotations };
   return {
     ...(Object.keys(labels).length > 0 && { labels }),
     ...(Object.keys(annotations).length > 0 && { annotations }),

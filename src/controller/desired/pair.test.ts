@@ -50,7 +50,8 @@ describe('the certificate in a Secret', () => {
   });
 
   test('is not good when a part is missing or belongs to another one, and this is told in words', async () => {
-    const [pair, other] = [await newPair(), await newPair()];
+    const pair = await newPair();
+    const other = await newPair();
     const expired = await newPair(new Date('2025-06-01T00:00:00Z'));
     const reported = (secret: Secret) => pairIn(secret, now);
     assert.equal(typeof reported(secretOf(pair)), 'object', 'a check that has passed excuses no later one');

@@ -111,7 +111,8 @@ describe('the certificate of the members', () => {
 
 describe('the certificate that spec.tlsSecret names', () => {
   test('takes the place of the operator’s own, and so does each one that follows it', async () => {
-    const [first, second] = [await newPair(), await newPair()];
+    const first = await newPair();
+    const second = await newPair();
     const before = await reconcile();
     const taken = await reconcile(given, before, secretWith(first));
     assert.equal(textIn(taken, 'tls.crt'), first.certificate);

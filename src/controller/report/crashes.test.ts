@@ -34,14 +34,16 @@ function reconcile(cluster: ClusterBuilder, crashes: string, killedAt?: number) 
 test('each crash counts once, and the count outlives the pod', () => {
   const cluster = aCluster().online();
   assert.deepEqual(reconcile(cluster, ''), [undefined, 0]);
-  const [published, twice] = ['1:10:Crashed 10:20:OOMKilled', 'db-0 2 1970-01-01T00:00:20Z OOMKilled'];
+  const published = '1:10:Crashed 10:20:OOMKilled';
+  const twice = 'db-0 2 1970-01-01T00:00:20Z OOMKilled';
   assert.deepEqual(reconcile(cluster, published), [twice, 1]);
   for (const text of [published, '', 'nonsense']) assert.deepEqual(reconcile(cluster, text), [twice, 0]);
   assert.deepEqual(reconcile(cluster, '30:40:Crashed'), ['db-0 3 1970-01-01T00:00:40Z Crashed', 1]);
 });
 
 test('a killed container counts once, although its agent tells of it too', () => {
-  const [cluster, once] = [aCluster().online(), 'db-0 1 1970-01-01T00:00:05Z OOMKilled'];
+  const cluster = aCluster().online();
+  const once = 'db-0 1 1970-01-01T00:00:05Z OOMKilled';
   assert.deepEqual(reconcile(cluster, '', 5), [once, 1]);
   assert.deepEqual(reconcile(cluster, '1:10:Crashed', 5), [once, 0]);
   assert.deepEqual(reconcile(aCluster().online(), '1:10:Crashed', 5), [once, 1]);

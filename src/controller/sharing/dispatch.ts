@@ -18,7 +18,8 @@ export async function dispatchDatabases(
   signal: AbortSignal,
 ): Promise<ReconcileResult> {
   const survey = await DatabaseSurvey.begin(sources.cluster, signal);
-  let [changed, writes] = [0, 0];
+  let changed = 0;
+  let writes = 0;
   for await (const page of survey ? sources.cluster.pages('Mysql', { limit: PAGE }, signal) : [])
     for (const mysql of page) {
       if ((await survey?.check(mysql, signal)) !== 'changed') continue;

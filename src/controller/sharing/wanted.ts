@@ -108,7 +108,9 @@ export function tenantsOf(
 
   function usersOf(object: MysqlDatabase, database: string) {
     const { namespace } = object.metadata;
-    const [users, untouched, troubles]: [WantedUser[], string[], TenantProblem[]] = [[], [], []];
+    const users: WantedUser[] = [];
+    const untouched: string[] = [];
+    const troubles: TenantProblem[] = [];
     for (const user of object.spec.users) {
       const { name, access = 'owner' } = user;
       const leaveOut = (reason: TenantProblem['reason'], why: string) =>

@@ -27,11 +27,12 @@ interface Doorbell {
   held: number;
 }
 
-/**
- * The doorbell's timing in milliseconds: the interval between attempts to reach the primary, the longest time
- * that it holds a client, and the longest pause between its notifications.
- */
-const [DIAL_EVERY, HOLD, LONGEST_PAUSE] = [250, 120_000, 15_000];
+/** The interval between the doorbell's attempts to reach the primary. */
+const DIAL_EVERY = 250;
+/** The longest time that the doorbell holds a client. */
+const HOLD = 120_000;
+/** The longest pause between the doorbell's notifications to the reconciler. */
+const LONGEST_PAUSE = 15_000;
 
 export class ModelledClients implements Runtime {
   /**
@@ -100,7 +101,8 @@ export class ModelledClients implements Runtime {
 
   #hold(doorbell: Doorbell, serve: (server: Server | undefined) => void): void {
     const began = this.#model.now;
-    let [notifyAt, pause] = [began, 1_000];
+    let notifyAt = began;
+    let pause = 1_000;
     const dial = (): void => {
       const { now } = this.#model;
       const primary = this.#primaryOf(doorbell);
@@ -111,7 +113,8 @@ export class ModelledClients implements Runtime {
       }
       if (now >= notifyAt) {
         this.#notify(doorbell.mysql.namespace, doorbell.mysql.name);
-        [notifyAt, pause] = [now + pause, Math.min(2 * pause, LONGEST_PAUSE)];
+        notifyAt = now + pause;
+        pause = Math.min(2 * pause, LONGEST_PAUSE);
       }
       this.#model.after(DIAL_EVERY, dial);
     };

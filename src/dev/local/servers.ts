@@ -76,7 +76,8 @@ async function startServers(
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   cleanup.defer(() => rmSync(folder, { recursive: true, force: true }));
   const store = cleanup.use(await serveStore({ buckets: (name) => buckets.find(name) }));
-  let [api, names]: [Api | undefined, Readonly<Record<string, string>>] = [undefined, {}];
+  let api: Api | undefined;
+  let names: Readonly<Record<string, string>> = {};
   const ports = new Map<string, Promise<ServicePort>>();
   const reach = async (namespace: string, service: string, first = 0): Promise<number> => {
     if (!api) throw new Error('there is no cluster yet');
@@ -122,7 +123,8 @@ async function startServers(
     read: (member, ...rest) =>
       readFrom(() => processes.book.of(member.address).sql)({ ...member, address: HERE }, ...rest),
     connect(served, known) {
-      [api, names] = [served, known];
+      api = served;
+      names = known;
     },
     primaryPort: ({ namespace, name }) => reach(namespace, primaryServiceName(name), FIRST_PORT),
     readPort: ({ namespace, name }) => reach(namespace, readServiceName(name)),

@@ -35,7 +35,8 @@ function shaCrypt(password: Buffer, salt: Buffer, rounds: number): Buffer {
     .map((bit) => (bit === '1' ? alternate : password));
   let digest = sha256([password, salt, Buffer.alloc(password.length, alternate), ...byBits]);
   const sequence = (of: Buffer, times: number) => Buffer.alloc(of.length, sha256(Array(times).fill(of)));
-  const [p, s] = [sequence(password, password.length), sequence(salt, 16 + digest.readUInt8(0))];
+  const p = sequence(password, password.length);
+  const s = sequence(salt, 16 + digest.readUInt8(0));
   for (let round = 0; round < rounds; round += 1) {
     const middle = [...(round % 3 ? [s] : []), ...(round % 7 ? [p] : [])];
     digest = sha256(round % 2 ? [p, ...middle, digest] : [digest, ...middle, p]);

@@ -14,7 +14,8 @@ const activity = (id: number, kind: Activity['kind'], seconds: number, more: Par
   blocksReadOnly: false,
   ...more,
 });
-const [OWN, WRITES] = [{ isOwn: true }, { blocksReadOnly: true }];
+const OWN = { isOwn: true };
+const WRITES = { blocksReadOnly: true };
 
 function aServer(
   change: Change,

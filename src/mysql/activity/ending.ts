@@ -36,10 +36,11 @@ export interface Ending {
 type Sleep = (milliseconds: number) => Promise<unknown>;
 
 /**
- * How many times, and at which interval, to check that killed sessions are gone. A killed session keeps its
- * locks until it has rolled back.
+ * How many times to check that killed sessions are gone. A killed session keeps its locks until it has rolled
+ * back.
  */
-const [POLLS, POLL_EVERY] = [20, 50];
+const POLLS = 20;
+const POLL_EVERY = 50;
 
 /**
  * Kills the sessions whose grace period is over. While the change still waits for work on any server, only

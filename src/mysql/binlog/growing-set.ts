@@ -21,7 +21,8 @@ export class GrowingSet {
     if (intervals.length === 0) this.#sources.set(source, intervals);
     let place = intervals.length;
     while (number < (intervals[place - 1]?.[0] ?? 0)) place -= 1;
-    const [before, after] = [intervals[place - 1], intervals[place]];
+    const before = intervals[place - 1];
+    const after = intervals[place];
     if (before && number <= before[1]) return;
     const follows = before?.[1] === number - 1;
     const leads = after?.[0] === number + 1;

@@ -49,7 +49,8 @@ export function queryIn(event: Buffer): Query {
   const databaseAt = VARIABLES_AT + event.readUInt16LE(VARIABLES_LENGTH_AT);
   const databaseEnd = databaseAt + event.readUInt8(DATABASE_LENGTH_AT);
   const end = event.readUInt32LE(LENGTH_AT) - CHECKSUM;
-  let [isAtomic, backslashEscapes] = [false, true];
+  let isAtomic = false;
+  let backslashEscapes = true;
   for (let at = VARIABLES_AT; at < databaseAt; at = nextVariable(event, at)) {
     isAtomic ||= event[at] === CODE.ddlXid;
     if (event[at] === CODE.sqlMode) backslashEscapes = !(event.readUInt32LE(at + 1) & NO_BACKSLASH_ESCAPES);

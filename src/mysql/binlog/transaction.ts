@@ -96,7 +96,11 @@ function tagged(event: Buffer): Fields {
   const message = new Message(event, HEADER);
   // Skip the header: the encoding version, the length, and the id of the last mandatory field.
   for (let head = 0; head < 3; head += 1) message.integer();
-  let [source, number, time, original, flags] = ['', 0, 0, 0, 0];
+  let source = '';
+  let number = 0;
+  let time = 0;
+  let original = 0;
+  let flags = 0;
   let field = message.integer();
   for (; field < FIELD.length; field = message.integer()) {
     if (field === FIELD.flags) flags = message.integer();

@@ -130,7 +130,8 @@ async function mismatches(servers: Servers, query: string) {
   for (const { name: server, db } of servers.copies) {
     const theirs = await read(db);
     for (const account of [...own.keys(), ...theirs.keys()].sort()) {
-      const [a, b] = [own.get(account), theirs.get(account)];
+      const a = own.get(account);
+      const b = theirs.get(account);
       if (a !== b) found.set(`${server} ${account}`, { account, server, digests: `${a} ${b}` });
     }
   }

@@ -31,8 +31,10 @@ export class Undecided extends Error {
 
 /** How many seconds to wait for the copies to catch up. `locked` applies while a lock blocks writers. */
 export const WAIT = { unlocked: 60, locked: 1 };
-/** The maximum number of rows to lock at once, and the number of parts into which a larger range is split. */
-const [MOST_LOCKED, PARTS] = [100, 16];
+/** The maximum number of rows to lock at once. */
+const MOST_LOCKED = 100;
+/** The number of parts into which a range is split if it has too many rows to lock. */
+const PARTS = 16;
 /** The maximum number of rows to lock at once in a range that cannot be split by its key. */
 const MOST_UNCUT = 100_000;
 

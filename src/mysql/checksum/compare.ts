@@ -105,7 +105,9 @@ export async function compareServers(request: CompareRequest): Promise<Compariso
   const tables = [...new Map(listed.map((table) => [quoteTable(table), table])).values()];
 
   const others: TableOutcome[] = [];
-  let [done, equal, rows] = [0, 0, 0];
+  let done = 0;
+  let equal = 0;
+  let rows = 0;
   const pace = pacer(request);
   const advance = async (more: number): Promise<void> => {
     rows += more;

@@ -41,7 +41,8 @@ export async function* ranges(
   if (!table.key) return yield within;
   const { index, columns } = table.key;
   const names = columns.map(({ name }) => quoteName(name));
-  for (let [after, size] = [within.after, rows]; ; ) {
+  let size = rows;
+  for (let after = within.after; ; ) {
     const rest = rangeOf(names, after, within.upTo);
     const [bound, next] = await db.query(
       `SELECT ${columns.map(asBound)} FROM ${quoteTable(table)} FORCE INDEX (${quoteName(index)}) WHERE ${rest.condition}
@@ -58,7 +59,8 @@ export async function* ranges(
     // cause an endless loop.
     if (`${upTo}` === `${after}`) return yield rest;
     yield rangeOf(names, after, upTo);
-    [after, size] = [upTo, rows];
+    after = upTo;
+    size = rows;
   }
 }
 

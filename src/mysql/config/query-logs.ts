@@ -12,7 +12,9 @@ export type QueryLog = keyof typeof LOG_TABLES;
  */
 export const QUERY_LOGS = Object.keys(LOG_TABLES) as readonly QueryLog[];
 
-/** The percentage of the volume that each query log may use, as a file and as a table. */
-export const [LOG_FILE_PERCENT, LOG_TABLE_PERCENT] = [1, 5];
+/** The percentage of the volume that each query log may use as a file. */
+export const LOG_FILE_PERCENT = 1;
+/** The percentage of the volume that each query log may use as a table. */
+export const LOG_TABLE_PERCENT = 5;
 
 export const rotatedName = (file: string): string => `${file}.1`;

@@ -120,7 +120,8 @@ export async function readSettings(session: MemberSession): Promise<ServerSettin
 async function readBinlogSettings({ server }: MemberSession, logStatus: string): Promise<BinlogSettings> {
   const [status] = await server.rows(logStatus);
   if (!status) return { running: { log_bin: 'OFF' }, isComplete: false };
-  const [only, ignored] = [String(status.Binlog_Do_DB ?? ''), String(status.Binlog_Ignore_DB ?? '')];
+  const only = String(status.Binlog_Do_DB ?? '');
+  const ignored = String(status.Binlog_Ignore_DB ?? '');
   const running = { ...(only && { binlog_do_db: only }), ...(ignored && { binlog_ignore_db: ignored }) };
   if (only || !ignored) return { running, isComplete: !only };
   const databases = await server.rows(

@@ -13,9 +13,11 @@ const DAY = 86_400;
 /** The value of TO_SECONDS('1970-01-01') in MySQL. */
 const EPOCH = 719_528 * DAY;
 /**
- * The first and last time to sample, because CONVERT_TZ does not convert values outside the TIMESTAMP range.
+ * The first time to sample. All samples stay within the TIMESTAMP range, because CONVERT_TZ does not convert
+ * other values.
  */
-const [FIRST, LAST] = [DAY, 2 ** 31 - DAY];
+const FIRST = DAY;
+const LAST = 2 ** 31 - DAY;
 
 const every = (days: number): number[] =>
   Array.from({ length: Math.ceil((LAST - FIRST) / (days * DAY)) }, (_, index) => FIRST + index * days * DAY);

@@ -65,7 +65,8 @@ export async function chooseGroupPort(
   const own = await interfaceOf(session, { host, port });
   if (!own) return;
   const { server } = session;
-  const [usual, admin] = [endpoint(host, port), endpoint(host, adminPortOf(port))];
+  const usual = endpoint(host, port);
+  const admin = endpoint(host, adminPortOf(port));
   // Switch only between these two ports. A member that uses XCom has a third port, and keeps it.
   if (own.groupAddress === (isOpen ? usual : admin))
     await server.query(`SET GLOBAL group_replication_local_address = ${quoteText(isOpen ? admin : usual)}`);

@@ -20,7 +20,8 @@ export interface Group {
 
 /** True if `one` is a later view id of the same group than `other`, as `group:8` is after `group:7`. */
 export function isLaterView(one: string, other: string): boolean {
-  const [[group, number], [otherGroup, otherNumber]] = [one.split(':'), other.split(':')];
+  const [group, number] = one.split(':');
+  const [otherGroup, otherNumber] = other.split(':');
   return group === otherGroup && Number(number) > Number(otherNumber);
 }
 

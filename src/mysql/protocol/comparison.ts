@@ -17,7 +17,8 @@ const KINDS: readonly Difference['kind'][] = ['table', 'account', 'setting', 'ev
  * the value within the 16,000 characters that the reconciler reads (src/mysql/report/agent.ts).
  */
 export const MOST_LISTED = 10;
-const [LONGEST_NAME, LONGEST_DETAIL] = [140, 400];
+const LONGEST_NAME = 140;
+const LONGEST_DETAIL = 400;
 
 export interface Listed {
   readonly count: number;
@@ -102,7 +103,8 @@ export const comparison: Codec<Comparison> = {
     const fields = parse(text);
     const { percent, id } = fields;
     const state = STATES.find((one) => one === fields.state);
-    const [differences, unknown] = [readListed(fields.differences), readListed(fields.unknown)];
+    const differences = readListed(fields.differences);
+    const unknown = readListed(fields.unknown);
     const validUntil = fields.validUntil === undefined ? undefined : new Date(String(fields.validUntil));
     if (!state || !differences || !unknown || !isCount(percent) || Number.isNaN(validUntil?.getTime()))
       return undefined;

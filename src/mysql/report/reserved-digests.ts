@@ -8,8 +8,10 @@ import { serverError } from '../sql/failure.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
 import type { Digest, readSigns, SignsReading } from './unlogged.ts';
 
-/** The spellings of sql_log_bin in the statement digests of myloader and mysqldump. */
-const [MYLOADER, MYSQLDUMP] = ['`SQL_LOG_BIN`', '@@SESSION . `SQL_LOG_BIN`'];
+/** The spelling of sql_log_bin in the statement digests of myloader. */
+const MYLOADER = '`SQL_LOG_BIN`';
+/** The spelling of sql_log_bin in the statement digests of mysqldump. */
+const MYSQLDUMP = '@@SESSION . `SQL_LOG_BIN`';
 /**
  * The common spellings of sql_log_bin, each of which gets a reserved digest row. They are reserved in order,
  * so the row of the last one shows that all have a row.

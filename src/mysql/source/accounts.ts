@@ -80,7 +80,8 @@ class Comparison {
 
   /** Returns how an account differs between the source and the follower, or undefined if it does not. */
   differenceOf(name: string): Pick<Difference, 'detail' | 'isDeclarable'> | undefined {
-    const [there, here] = [this.#theirs.all.get(name), this.#ours.all.get(name)];
+    const there = this.#theirs.all.get(name);
+    const here = this.#ours.all.get(name);
     if (!there) return here && !isHostName(here.host) ? DROPPED : undefined;
     if (!here) return MISSING;
     if (this.#isShutOut(there)) return AT_HOST_NAME;
@@ -119,7 +120,8 @@ class Comparison {
   }
 
   #differingAspects(there: Account, here: Account, hasLogins: boolean): (Aspect | 'lock')[] {
-    const [theirSums, ourSums] = [there.checksums.split(','), here.checksums.split(',')];
+    const theirSums = there.checksums.split(',');
+    const ourSums = here.checksums.split(',');
     const differs = (aspect: Aspect, index: number): boolean => {
       if (!hasLogins && LOGIN_ASPECTS.some((one) => one === aspect)) return false;
       if (theirSums[index] !== ourSums[index]) return true;

@@ -119,7 +119,8 @@ function offsetOf(minutes: number): string {
  * any zone and UTC has many names, so the offsets are compared too.
  */
 function differingZone(theirs: GlobalVariables, ours: GlobalVariables): Difference[] {
-  const [zone, clock] = [theirs.get('time_zone'), theirs.get('clock')];
+  const zone = theirs.get('time_zone');
+  const clock = theirs.get('clock');
   const isSameName = zone === ours.get('time_zone');
   const hasClocks = clock !== undefined && ours.has('clock');
   // Treat the same named zone as equal. The servers may have different versions of its rules, but no setting
@@ -142,7 +143,8 @@ function differingZone(theirs: GlobalVariables, ours: GlobalVariables): Differen
  */
 function differingMandatoryRoles(theirs: GlobalVariables, ours: GlobalVariables): Difference[] {
   const name = 'activate_mandatory_roles';
-  const [there = 'OFF', here = 'OFF'] = [theirs.get(name), ours.get(name)];
+  const there = theirs.get(name) ?? 'OFF';
+  const here = ours.get(name) ?? 'OFF';
   const matters = theirs.get('mandatory_roles') && theirs.get('activate_all_roles_on_login') === 'OFF';
   return matters && there !== here ? setting(name, cureOf(name, there, theirs)) : [];
 }
@@ -154,7 +156,8 @@ function differingMandatoryRoles(theirs: GlobalVariables, ours: GlobalVariables)
 export const differingSettings = (theirs: GlobalVariables, ours: GlobalVariables): Difference[] => [
   ...differingZone(theirs, ours),
   ...Object.entries(MEANINGS).flatMap(([name, meaningOf]) => {
-    const [there, here] = [theirs.get(name), ours.get(name)];
+    const there = theirs.get(name);
+    const here = ours.get(name);
     if (there === undefined || here === undefined || meaningOf(there) === meaningOf(here)) return [];
     return setting(name, cureOf(name, there, theirs));
   }),

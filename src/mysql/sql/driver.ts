@@ -170,14 +170,16 @@ export class Driver {
 function limitReplies(fields: PrivateFields, limit: number, isPerStatement: boolean): () => void {
   const { packetParser, handlePacket, addCommand } = fields;
   const mostItems = limit / ITEM_BYTES;
-  let [bytes, items] = [0, 0];
+  let bytes = 0;
+  let items = 0;
   const countItem = (): void => {
     items += 1;
     if (items > mostItems) throw new Error(`its replies exceed ${mostItems} packets and values`);
   };
   if (isPerStatement)
     fields.addCommand = (command) => {
-      [bytes, items] = [0, 0];
+      bytes = 0;
+      items = 0;
       return addCommand.call(fields, command);
     };
   fields.handlePacket = (packet) => {

@@ -57,7 +57,8 @@ function isEscaped(text: string, from: number, at: number): boolean {
 const SKIPPED = String.raw`/\*!\d*|/\*[^]*?(?:\*/|$)|${LINE_COMMENT}[^\n]*|\*/(?!\*)`;
 const tokenPattern = (backslashEscapes: boolean): RegExp =>
   new RegExp(String.raw`${SKIPPED}|(${quotedPattern(backslashEscapes)}|[\w$\x80-\uffff]+|\S)`, 'g');
-const [WITH_ESCAPES, WITHOUT_ESCAPES] = [tokenPattern(true), tokenPattern(false)];
+const WITH_ESCAPES = tokenPattern(true);
+const WITHOUT_ESCAPES = tokenPattern(false);
 
 /**
  * Yields the words, names, strings and punctuation of SQL text, without comments. Quoted tokens keep their

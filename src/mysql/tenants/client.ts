@@ -18,10 +18,12 @@ import { readState } from './state.ts';
 import { carryOut } from './steps.ts';
 
 /**
- * The budget is the time after which no further tenant request is begun, and the timeout ends the whole
- * session. Both are short, because a failover may be waiting for the reconcile.
+ * The time after which no further tenant's request is begun. It is short, like the timeout below, because a
+ * failover may be waiting for the reconcile.
  */
-const [BUDGET, TIMEOUT] = [3_000, 8_000];
+const BUDGET = 3_000;
+/** The timeout of the whole session that applies the tenants' changes. */
+const TIMEOUT = 8_000;
 /**
  * A query that returns 1 if the server is writable and this session gets the tenants' lock. The lock keeps
  * two reconciler processes from assigning the same name.

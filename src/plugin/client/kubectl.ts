@@ -115,7 +115,8 @@ export class Kubectl {
           ),
         );
       }, deadline);
-      const [output, errors]: [Buffer[], Buffer[]] = [[], []];
+      const output: Buffer[] = [];
+      const errors: Buffer[] = [];
       child.stdout.on('data', (chunk: Buffer) => output.push(chunk));
       child.stderr.on('data', (chunk: Buffer) => errors.push(chunk));
       child.stdin.on('error', () => undefined);

@@ -123,7 +123,8 @@ test('a client with short pauses gets the time for another one', () => {
 });
 
 test('a busy client yields after its time slice or for a change of the primary, unless it is pinned', () => {
-  const [busy, pinned] = [holder(undefined), holder(undefined, { pin: () => 'transaction' })];
+  const busy = holder(undefined);
+  const pinned = holder(undefined, { pin: () => 'transaction' });
   assert.deepEqual(
     [
       mustYield(busy, false, need(1), 10),

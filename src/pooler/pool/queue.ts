@@ -169,7 +169,8 @@ export class Queue<W extends Waiter> {
   #fairest(): W | undefined {
     let best: { readonly first: W; readonly held: number } | undefined;
     for (const [name, { waiting, logins, held }] of this.#accounts) {
-      const [[earliest], [login]] = [waiting, logins];
+      const [earliest] = waiting;
+      const [login] = logins;
       if (!earliest || !this.#hasRoom(name)) continue;
       const first = login && login.since - LOGIN_LEAD_MS <= earliest.since ? login : earliest;
       if (!best || (held - best.held || first.since - best.first.since) < 0) best = { first, held };

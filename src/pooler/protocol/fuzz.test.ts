@@ -157,7 +157,8 @@ const response = fc
 function fed(parser: Response, sent: Buffer, sizes: readonly number[]) {
   const out: Buffer[] = [];
   let unread = EMPTY;
-  for (let [at, index] = [0, 0]; at < sent.length; index += 1) {
+  let at = 0;
+  for (let index = 0; at < sent.length; index += 1) {
     const size = sizes[index % sizes.length] ?? 1;
     unread = Buffer.concat([unread, sent.subarray(at, at + size)]);
     at += size;

@@ -37,8 +37,13 @@ export interface Proof {
 export function parseGreeting(payload: Buffer): Greeting {
   const reader = new Reader(payload);
   if (reader.int(1) !== PROTOCOL_VERSION) throw new ProtocolError('the greeting is not that of MySQL');
-  const [version, id, start] = [reader.terminated(), reader.int(4), reader.bytes(9).subarray(0, 8)];
-  const [low, collation, status, high] = [reader.int(2), reader.int(1), reader.int(2), reader.int(2)];
+  const version = reader.terminated();
+  const id = reader.int(4);
+  const start = reader.bytes(9).subarray(0, 8);
+  const low = reader.int(2);
+  const collation = reader.int(1);
+  const status = reader.int(2);
+  const high = reader.int(2);
   reader.bytes(11);
   const nonce = Buffer.concat([start, reader.bytes(13)], NONCE_BYTES);
   return {
@@ -98,7 +103,9 @@ export function parseLogin(payload: Buffer, offered: number): [Login, Proof] {
  */
 export function parseChangeUser(payload: Buffer, before: Login): [Login, Proof] {
   const reader = new Reader(payload, 1);
-  const [user, answer, database] = [reader.terminated(), reader.bytes(reader.int(1)), reader.terminated()];
+  const user = reader.terminated();
+  const answer = reader.bytes(reader.int(1));
+  const database = reader.terminated();
   const collation = (reader.isAtEnd ? 0 : reader.int(2)) || before.collation;
   const [plugin, attributes] = pluginAndAttributes(reader, before.capabilities);
   return [

@@ -78,7 +78,8 @@ export function parseOk(payload: Buffer): Ok {
   reader.length();
   reader.length();
   const head = payload.subarray(0, reader.at);
-  const [status, warnings] = [reader.int(2), reader.int(2)];
+  const status = reader.int(2);
+  const warnings = reader.int(2);
   const info = reader.isAtEnd ? EMPTY : reader.counted();
   const changes = status & STATUS.STATE_CHANGED && !reader.isAtEnd ? parseChanges(reader.counted()) : [];
   return { head, status, warnings, info, changes };
@@ -87,7 +88,9 @@ export function parseOk(payload: Buffer): Ok {
 function parseChanges(all: Buffer): Change[] {
   const changes: Change[] = [];
   for (const reader = new Reader(all); !reader.isAtEnd; ) {
-    const [from, kind, data] = [reader.at, reader.int(1), reader.counted()];
+    const from = reader.at;
+    const kind = reader.int(1);
+    const data = reader.counted();
     const fields = new Reader(data);
     const subject = kind === STATE_CHANGE || kind === GTIDS ? '' : fields.counted().toString('latin1');
     const value = kind === TRACKED.VARIABLE ? fields.counted().toString('latin1') : '';

@@ -68,7 +68,8 @@ export class Response {
    * consumed; the caller must pass the rest again with more data.
    */
   feed(bytes: Buffer, out: Buffer[]): number {
-    let [from, at] = [0, 0];
+    let from = 0;
+    let at = 0;
     while (at < bytes.length && !this.isDone && !this.awaitsFile) {
       const passed = Math.min(this.#passing, bytes.length - at);
       this.#passing -= passed;
@@ -179,7 +180,9 @@ export class Response {
 
   #prepared(payload: Buffer): Buffer {
     const reader = new Reader(payload, 1);
-    const [id, columns, parameters] = [reader.int(4), reader.int(2), reader.int(2)];
+    const id = reader.int(4);
+    const columns = reader.int(2);
+    const parameters = reader.int(2);
     reader.bytes(1);
     this.warnings = reader.int(2);
     const eofs = this.#hasEof ? Math.sign(columns) + Math.sign(parameters) : 0;

@@ -23,7 +23,8 @@ export async function createObjects(
   for (const object of objects.filter(({ kind }) => kind !== 'VIEW')) {
     // A stored program keeps the collation that its database had at its creation, so set that collation
     // temporarily.
-    const [then, now] = [object.databaseCollation, collations.get(object.schema)];
+    const then = object.databaseCollation;
+    const now = collations.get(object.schema);
     const collate = (collation = '') =>
       then === now ||
       session.query(`ALTER DATABASE ${quoteName(object.schema)} COLLATE ${quoteName(collation)}`);
@@ -109,7 +110,8 @@ async function inOwnCharset(
   { statement, utf8Parts, charset }: StoredObject,
 ): Promise<Bytes> {
   if (charset.startsWith('utf8') || charset === 'binary') return statement;
-  let [done, rest] = ['', statement];
+  let done = '';
+  let rest = statement;
   for (const letters of utf8Parts.match(/\P{ASCII}+/gu) ?? []) {
     const utf8 = bytesOf(letters);
     const at = rest.indexOf(utf8);

@@ -75,7 +75,9 @@ export function respelled(number: string, isNegative: boolean): string {
   return number;
 }
 
-const [QUOTE, BACKSLASH, MINUS] = [0x22, 0x5c, 0x2d];
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+const MINUS = 0x2d;
 const isDigit = (byte: number): boolean => byte >= 0x30 && byte <= 0x39;
 const IN_NUMBER = Buffer.from('.e+-');
 

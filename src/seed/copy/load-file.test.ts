@@ -28,7 +28,8 @@ function convert(rows: (Uint8Array | null)[][], size: number, recoder?: MakeReco
   const answer = Buffer.concat(
     [...HEAD, ...rows.map((row) => row.flatMap(encoded)), last].map((payload, at) => packet(payload, at + 1)),
   );
-  const [pieces, passed]: [Buffer[], Buffer[]] = [[], []];
+  const pieces: Buffer[] = [];
+  const passed: Buffer[] = [];
   const file = new LoadFile([recoder, undefined], (piece) => pieces.push(piece));
   const packets = new RowPackets(file, { execute: (data) => passed.push(data) });
   for (let at = 0; at < answer.length; at += size) packets.execute(answer.subarray(at, at + size));

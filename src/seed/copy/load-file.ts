@@ -13,7 +13,10 @@ export interface Recoder {
 }
 export type MakeRecoder = (put: (byte: number) => void) => Recoder;
 
-const [TAB, NEWLINE, BACKSLASH, LETTER_N] = [0x09, 0x0a, 0x5c, 0x4e];
+const TAB = 0x09;
+const NEWLINE = 0x0a;
+const BACKSLASH = 0x5c;
+const LETTER_N = 0x4e;
 const NULL = 0xfb;
 /** Maps the first byte of a length-encoded integer to the number of bytes that follow. */
 const LENGTH_BYTES: Readonly<Record<number, number>> = { 252: 2, 253: 3, 254: 8 };

@@ -12,7 +12,8 @@ export interface RowSink {
 const HEADER_BYTES = 4;
 /** The maximum payload length. A packet of this length continues in the next packet. */
 const FULL = 0xffffff;
-const [EOF, ERROR] = [0xfe, 0xff];
+const EOF = 0xfe;
+const ERROR = 0xff;
 /** The maximum length of an EOF packet. A row that begins with the same byte is always longer. */
 const LONGEST_EOF = 8;
 

@@ -24,7 +24,8 @@ test('a server counts as having the Secret only when it has started since the la
     server: new Server(settings.socket, assert.fail),
     tools: new Tools(run.path),
   });
-  const [password, start] = [join(secret.path, 'operator-password'), join(run.path, 'start.sql')];
+  const password = join(secret.path, 'operator-password');
+  const start = join(run.path, 'start.sql');
   writeFileSync(password, 'a');
   assert.equal(port.lastStart().hasSecret, false);
   writeFileSync(start, '');

@@ -35,7 +35,8 @@ export async function setGlobal(sql: Sql, assignments: Assignments): Promise<Set
 }
 
 export function resultOfError(error: unknown): SetResult {
-  const [code, why] = [serverError(error), messageOf(error)];
+  const code = serverError(error);
+  const why = messageOf(error);
   if (code === undefined || BUSY.includes(code) || / ongoing| in progress/.test(why)) return { is: 'busy' };
   if (code === UNKNOWN_VARIABLE) return { is: 'unknown' };
   return STATIC.includes(code) ? { is: 'static' } : { is: 'refused', why };

@@ -47,7 +47,8 @@ const failedTransaction = (sql: Sql) =>
 export async function readChannel(sql: Sql): Promise<ChannelStatus | undefined> {
   const [row] = (await sql.rows(`SHOW REPLICA STATUS ${FOR_CHANNEL}`).catch(ignoreMissingChannel)) ?? [];
   if (!row) return undefined;
-  const [receiverError, applierError] = [Number(row.Last_IO_Errno), Number(row.Last_SQL_Errno)];
+  const receiverError = Number(row.Last_IO_Errno);
+  const applierError = Number(row.Last_SQL_Errno);
   const [failed] = applierError ? await failedTransaction(sql) : [];
   const isPurged = /error 1236 .*(purged|missing transactions)/s.test(row.Last_IO_Error ?? '');
   const receiver = row.Replica_IO_Running;

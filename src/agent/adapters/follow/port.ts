@@ -22,7 +22,8 @@ export function followPort(pod: Pod): FollowPort {
     followerGroup: () => followerGroupIn(readLine(config, 'my.cnf')),
     settings: () => parseFollowKeys(readLine(config, 'follow'), readLine(config, 'promotion')),
     login({ verifies }) {
-      const [user, password] = [readLine(follow, 'username'), readLine(follow, 'password')];
+      const user = readLine(follow, 'username');
+      const password = readLine(follow, 'password');
       return user && password && (!verifies || readCa()) ? { user, password } : undefined;
     },
     volumeBytes: () => storageSettingsLine.read(readLine(config, 'storage'))?.claimBytes ?? 0,

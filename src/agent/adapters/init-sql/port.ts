@@ -15,7 +15,8 @@ import { readLine } from '../files.ts';
 import type { Pod } from '../pod.ts';
 import { chunksOf, statementsOf, unloggedLine } from './text.ts';
 
-const [SCHEMA, TABLE] = ['mysql_operator', 'init_sql'];
+const SCHEMA = 'mysql_operator';
+const TABLE = 'init_sql';
 const RECORD = `${SCHEMA}.${TABLE}`;
 const CREATE_RECORD =
   `CREATE DATABASE IF NOT EXISTS ${SCHEMA}; CREATE TABLE IF NOT EXISTS ${RECORD} (file VARCHAR(253) PRIMARY KEY,` +

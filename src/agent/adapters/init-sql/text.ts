@@ -31,7 +31,8 @@ const KEPT = 32;
  * binary log. It always reads to the end, so that a corrupt file causes an error.
  */
 export async function unloggedLine(chunks: Chunks): Promise<number | undefined> {
-  let [number, unfinished] = [1, ''];
+  let number = 1;
+  let unfinished = '';
   let found: number | undefined;
   for await (const chunk of chunks) {
     if (found !== undefined) continue;

@@ -16,8 +16,10 @@ import { peerLogin, readPeers } from '../peer.ts';
 import type { Pod } from '../pod.ts';
 import { HAS_ZONES } from '../time-zones.ts';
 
-/** The timeouts of a login or a quick statement, and of a statement that may wait for a lock. */
-const [TIMEOUT, LOCK_TIMEOUT] = [10_000, 90_000];
+/** The timeout of a login or a quick statement. */
+const TIMEOUT = 10_000;
+/** The timeout of a statement that may wait for a lock. */
+const LOCK_TIMEOUT = 90_000;
 /**
  * The size of each batch of time zone statements. All zones take 1.6 MB, and a single string of that size
  * would grow the heap permanently.

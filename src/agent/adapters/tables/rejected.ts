@@ -3,11 +3,10 @@ import { faultyTablesIn } from '../../../mysql/protocol/tables.ts';
 import { REJECTED_TICKS, type RejectedPort } from '../../tasks/tables/rejected.ts';
 import type { Pod } from '../pod.ts';
 
-/**
- * The error log codes of "Table %s does not use the InnoDB storage engine" and "Table %s does not have any
- * PRIMARY KEY". Neither message names the database.
- */
-const [NOT_INNODB, NO_KEY] = ["'MY-011541'", "'MY-011542'"];
+/** The error log code of "Table %s does not use the InnoDB storage engine", which names no database. */
+const NOT_INNODB = "'MY-011541'";
+/** The error log code of "Table %s does not have any PRIMARY KEY", which names no database. */
+const NO_KEY = "'MY-011542'";
 /** The error log code of "Transaction of size %llu exceeds specified limit". */
 const TOO_LARGE = "'MY-011608'";
 

@@ -41,7 +41,8 @@ test('root is not tried during a rotation, and again when the server gave no ans
   member.rotation.isRunning = true;
   await member.run.ticks(20, SECONDARY);
   assert.equal(member.logins, 0);
-  [member.rotation.isRunning, member.root] = [false, undefined];
+  member.rotation.isRunning = false;
+  member.root = undefined;
   await member.run.ticks(20, SECONDARY);
   member.root = 'missing';
   await member.run.ticks(5, SECONDARY);

@@ -21,7 +21,8 @@ export function checkingRoot(
 ): Task {
   const login = new Background();
   const last = context.remembered<RootLogin>('root');
-  let [seen, tried] = ['', ''];
+  let seen = '';
+  let tried = '';
   // Publish a remembered failure at once. Otherwise the warning would disappear until this new agent has
   // tried the login.
   if (last.get() !== 'ok') context.publish('root', last.get());

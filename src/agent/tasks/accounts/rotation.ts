@@ -62,11 +62,9 @@ export class Rotation {
     // secondary. A changed Secret is tried at once.
     if (secret !== this.attempted) this.#resetBackoff();
     if (tick.now < this.#retryAt) return;
-    [this.attempted, this.#retryAt, this.#backoff] = [
-      secret,
-      tick.now + this.#backoff,
-      doubled(this.#backoff),
-    ];
+    this.attempted = secret;
+    this.#retryAt = tick.now + this.#backoff;
+    this.#backoff = doubled(this.#backoff);
     // A partly refused Secret still changes some accounts. Forget the old digest, so that reverting to the
     // old Secret counts as a change.
     this.#applied.set({ start });
@@ -103,6 +101,7 @@ export class Rotation {
   }
 
   #resetBackoff(): void {
-    [this.#retryAt, this.#backoff] = [0, this.#context.repeat];
+    this.#retryAt = 0;
+    this.#backoff = this.#context.repeat;
   }
 }

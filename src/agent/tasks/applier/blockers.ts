@@ -42,7 +42,8 @@ export class Blockers {
   #known = new Map<number, Blocker>();
 
   constructor(context: Context, port: ApplierPort) {
-    [this.#context, this.#port] = [context, port];
+    this.#context = context;
+    this.#port = port;
     this.#cloneBlockedAt = context.remembered('clone-blocked');
   }
 

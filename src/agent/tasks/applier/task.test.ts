@@ -123,7 +123,8 @@ describe('a session that blocks the applier', () => {
   ] as const)
     test(`of a follower ${when}`, async () => {
       const { writes, server, killed, run } = aMember();
-      [server.holders, server.isFollower] = [[7], true];
+      server.holders = [7];
+      server.isFollower = true;
       run.publisher.publish('follow', follow.read(channel));
       await writes(7, 0, PRIMARY);
       assert.deepEqual(killed, ended);
@@ -143,7 +144,8 @@ describe('a session that blocks the applier', () => {
 
   test('of a follower is named for as long as it holds up the channel', async () => {
     const { writes, server, run, lag } = aMember({ applierGracePeriodSeconds: 600 });
-    [server.holders, server.isFollower] = [[7], true];
+    server.holders = [7];
+    server.isFollower = true;
     run.publisher.publish('follow', follow.read('running 30 - - -'));
     await writes(7, 0, PRIMARY);
     assert.match(lag()?.blockedBy ?? '', /^session 7 of app/);

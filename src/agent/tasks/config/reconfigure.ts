@@ -86,7 +86,8 @@ function changeOf(
   current: DryRun,
   touched: readonly string[],
 ): Change {
-  const [before, after] = [byVariable(kept, current), byVariable(wanted, current)];
+  const before = byVariable(kept, current);
+  const after = byVariable(wanted, current);
   const differing = [...before.keys(), ...after.keys()].filter(
     (name) => before.get(name)?.join('\n') !== after.get(name)?.join('\n'),
   );

@@ -60,7 +60,9 @@ const LIVE_POOL_SHARE = 3 / 4;
  */
 export async function setVariables(port: ConfigPort, change: Change, target: DryRun): Promise<SetOutcome> {
   const lines = byVariable(target.lines, target);
-  const [statics, refusals, again]: [string[], string[], string[]] = [[], [], []];
+  const statics: string[] = [];
+  const refusals: string[] = [];
+  const again: string[] = [];
 
   /** Returns true if the variable must be changed by a restart, even though SET GLOBAL might accept it. */
   async function needsRestart(name: string): Promise<boolean> {

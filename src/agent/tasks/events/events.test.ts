@@ -58,7 +58,8 @@ test('an event that has completed, or may have, is disabled', async () => {
 });
 
 test('the record is created only for an enabled event', async () => {
-  const [off, on] = [aMember([anEvent('a', 'disabled')], false), aMember([anEvent('a', 'enabled')], false)];
+  const off = aMember([anEvent('a', 'disabled')], false);
+  const on = aMember([anEvent('a', 'enabled')], false);
   for (const { run } of [off, on]) await run.ticks(5, PRIMARY);
   assert.deepEqual([off.writes, on.writes], [[], ['own: create']]);
 });

@@ -36,14 +36,16 @@ export function managingEvents(context: Context, port: EventsPort): Task {
    */
   let seen: string | undefined;
   let retryAt: number | undefined;
-  let [count, backoff] = [0, repeat];
+  let count = 0;
+  let backoff = repeat;
 
   async function checkPrimary({ isFull }: Tick): Promise<void> {
     if (count > FEW_EVENTS && !isFull) return;
     const summary = await port.summary();
     if (summary.isReadOnly || summary.checksum === seen) return;
     const isNew = seen === undefined;
-    [seen, count] = [summary.checksum, summary.count];
+    seen = summary.checksum;
+    count = summary.count;
     if (count > 0) work.start((signal) => synchronize(isNew, signal));
   }
 
@@ -83,7 +85,10 @@ export function managingEvents(context: Context, port: EventsPort): Task {
     if (!result) return;
     if (!result.ok) log(`scheduled events could not be checked: ${messageOf(result.error)}`);
     if (result.ok && result.value) backoff = repeat;
-    else [retryAt, backoff] = [now + backoff, doubled(backoff)];
+    else {
+      retryAt = now + backoff;
+      backoff = doubled(backoff);
+    }
   }
 
   return (tick) => {
@@ -91,11 +96,17 @@ export function managingEvents(context: Context, port: EventsPort): Task {
     const current = `${state} ${role}`;
     if (current !== membership) {
       work.cancel();
-      [membership, seen, retryAt, count] = [current, undefined, undefined, 0];
+      membership = current;
+      seen = undefined;
+      retryAt = undefined;
+      count = 0;
     }
     if (state !== 'ONLINE' || !port.isSupported() || work.isRunning) return;
     takeResult(now);
-    if (retryAt !== undefined && now >= retryAt) [seen, retryAt] = [undefined, undefined];
+    if (retryAt !== undefined && now >= retryAt) {
+      seen = undefined;
+      retryAt = undefined;
+    }
     return role === 'PRIMARY' ? checkPrimary(tick) : checkSecondary();
   };
 }

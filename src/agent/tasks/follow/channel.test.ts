@@ -130,7 +130,8 @@ test('nothing is received from a source with our identity, or on a new timeline'
 });
 
 test('no channel is made or resumed for a source that lacks what was replicated', async () => {
-  const [fresh, resumed] = [new FollowerRun(), await FollowerRun.following()];
+  const fresh = new FollowerRun();
+  const resumed = await FollowerRun.following();
   for (const run of [fresh, resumed]) {
     run.source.set({ isAway: true });
     run.source.executed = EMPTY;

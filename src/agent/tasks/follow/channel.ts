@@ -12,11 +12,9 @@ import { STARTING, type Trouble } from './report.ts';
 import { isAhead } from './source.ts';
 import type { Workers } from './workers.ts';
 
-/**
- * The first and the longest delay between attempts to start the channel. The delay doubles after each
- * attempt.
- */
-const [FIRST_BACKOFF, LONGEST_BACKOFF] = [1_000, 60_000];
+/** The first delay between attempts to start the channel. It doubles after each one, up to the maximum. */
+const FIRST_BACKOFF = 1_000;
+const LONGEST_BACKOFF = 60_000;
 
 /** The observations of one check in which the source responded and was found safe to replicate from. */
 export interface Check {

@@ -4,7 +4,8 @@ import { FollowerRun } from '../../../../test/support/follower.ts';
 
 async function isKilledWithin(seconds: number, stuckAt: (check: number) => string | undefined) {
   const run = await FollowerRun.following();
-  let [checks, kills] = [0, 0];
+  let checks = 0;
+  let kills = 0;
   run.port.channel.stuckAt = async () => stuckAt(checks++);
   run.port.member.killServer = async () => void kills++;
   // The follower's check may hang along with the workers, so detection must not depend on it.

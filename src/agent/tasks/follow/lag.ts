@@ -36,7 +36,8 @@ export class Lag {
   }
 
   sample(source: Source, member: Member): void {
-    const [at, last] = [this.#clock.now(), this.#samples.at(-1)];
+    const at = this.#clock.now();
+    const last = this.#samples.at(-1);
     if (last && at - last.at < spacingAt(this.#samples.length)) return;
     this.#samples.push({ at, missing: subtract(source.executed, member.executed) });
   }

@@ -107,7 +107,8 @@ test('a large table that differs is read for a quarter of the time at most', asy
 
 test('a table that differs is not cured by taking the name of one that was equal', async () => {
   const { run, rows } = await asked([differing('staged')]);
-  [rows.found, rows.ddlCount] = [[differing('live')], 1];
+  rows.found = [differing('live')];
+  rows.ddlCount = 1;
   assert.equal(await isPromotedByFence(run, 40), false);
   assert.deepEqual(namesIn(run), ['app.live']);
 });

@@ -114,7 +114,9 @@ export class PromotionGate {
   /** Cancels the comparison and discards its results. */
   end(): void {
     this.#rows.forget();
-    [this.report, this.#accepted, this.#unreadSince] = [IDLE, undefined, undefined];
+    this.report = IDLE;
+    this.#accepted = undefined;
+    this.#unreadSince = undefined;
   }
 
   #stateOf(keys: readonly string[], accepted: string): Comparison['state'] {

@@ -100,7 +100,8 @@ test('the promotion records the events that the source had enabled last, also wh
   const run = new FollowerRun();
   const { member } = run.port;
   const { promote } = member;
-  let [saved, recorded]: (readonly string[] | undefined)[] = [];
+  let saved: readonly string[] | undefined;
+  let recorded: readonly string[] | undefined;
   run.sourceHas({ events: { enabled: ['61.62'], replicated: ['61.63'] } });
   member.saveSourceEvents = async (events) => {
     saved = events;

@@ -40,11 +40,16 @@ export class QuiescenceCheck {
   async check(seconds: number): Promise<boolean> {
     const { position, hasWrites } = await this.#member.logSince(this.#position);
     const now = this.#clock.now();
-    if (hasWrites) [this.#checks, this.#since, this.#checkedAt] = [0, now, now];
+    if (hasWrites) {
+      this.#checks = 0;
+      this.#since = now;
+      this.#checkedAt = now;
+    }
     // Count the quiet time only up to the previous check, because the source was read at some unknown moment
     // after that.
     const provenMs = this.#checkedAt - this.#since;
-    [this.#position, this.#checkedAt] = [position, now];
+    this.#position = position;
+    this.#checkedAt = now;
     this.#checks += 1;
     return this.#checks >= STILL_CHECKS && provenMs >= 1_000 * seconds;
   }

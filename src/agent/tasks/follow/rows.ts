@@ -126,7 +126,9 @@ export class RowComparison {
   #begin(original: string | undefined): void {
     this.stop();
     this.#remembered.set(undefined);
-    [this.#original, this.#last, this.#ddlCount] = [original, undefined, undefined];
+    this.#original = original;
+    this.#last = undefined;
+    this.#ddlCount = undefined;
     this.#scheduler = new ComparisonScheduler(this.#context.repeat);
   }
 

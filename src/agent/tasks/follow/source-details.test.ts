@@ -14,7 +14,8 @@ type Step = Partial<SourceSetup> | ((run: FollowerRun) => unknown);
 async function enabledAfter(steps: readonly Step[], run = new FollowerRun()): Promise<unknown> {
   const { member } = run.port;
   const { promote } = member;
-  let [saved, enabled]: (readonly string[] | undefined)[] = [];
+  let saved: readonly string[] | undefined;
+  let enabled: readonly string[] | undefined;
   member.saveSourceEvents = async (events) => {
     saved = events;
   };

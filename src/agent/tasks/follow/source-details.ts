@@ -55,7 +55,8 @@ export class SourceDetails {
     const hasTakenOver = isWritable && !this.#wasWritable && this.#wasReplica.get();
     this.#wasWritable = isWritable;
     if (clock.now() < this.#dueAt && mode === this.#mode && !hasTakenOver) return;
-    [this.#dueAt, this.#mode] = [clock.now() + READ_EVERY * repeat, mode];
+    this.#dueAt = clock.now() + READ_EVERY * repeat;
+    this.#mode = mode;
     await this.read(connection);
   }
 
@@ -78,7 +79,8 @@ export class SourceDetails {
 
   async #compare(connection: Connection): Promise<Difference[]> {
     const { source, member } = this.#port;
-    const [theirs, ours] = [await source.setup(connection), await member.setup()];
+    const theirs = await source.setup(connection);
+    const ours = await member.setup();
     const resolvesNames = theirs.settings.get('skip_name_resolve') !== 'ON';
     const accounts = differingAccounts(theirs.accounts, ours.accounts, resolvesNames);
     this.differingAccounts = accounts.slice(0, MAX_DIFFERING_ACCOUNTS).map(({ name }) => name);

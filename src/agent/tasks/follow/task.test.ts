@@ -24,7 +24,8 @@ test('a Mysql that was not created as a follower is never checked', async () => 
 
 test('a channel that runs is checked every five seconds, and is no news', async () => {
   const run = await FollowerRun.following();
-  const [checks, { news }] = [countingChecks(run), run.publisher];
+  const checks = countingChecks(run);
+  const { news } = run.publisher;
   for (let second = 0; second < 30; second += 1) {
     run.source.write(`row-${second}`);
     await run.seconds(1);

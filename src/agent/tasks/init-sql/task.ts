@@ -16,7 +16,8 @@ export function runningInitSql(context: Context, port: InitSqlPort): Task {
   const { log, publish, published, repeat } = context;
   const run: InitSqlRun = { port, current: context.remembered('init-sql-file'), report };
   const work = new Background();
-  let [nextAt, pause] = [-Infinity, 0];
+  let nextAt = -Infinity;
+  let pause = 0;
   /** True if the volume has yet to be marked as having joined a group. */
   let mustMark = false;
   /** The `Status.connection` during which the volume was last marked as joined. */
@@ -30,7 +31,8 @@ export function runningInitSql(context: Context, port: InitSqlPort): Task {
 
   async function mark(connection: number): Promise<void> {
     await port.markJoined();
-    [mustMark, markedIn] = [false, connection];
+    mustMark = false;
+    markedIn = connection;
   }
 
   return (tick) => {
@@ -42,13 +44,15 @@ export function runningInitSql(context: Context, port: InitSqlPort): Task {
 
     const result = work.take();
     if (result) {
-      [nextAt, pause] = [now + pause, Math.min(pause + PAUSE_STEP, repeat)];
+      nextAt = now + pause;
+      pause = Math.min(pause + PAUSE_STEP, repeat);
       if (!result.ok) throw result.error;
     } else if (run.current.get() !== undefined) {
       work.start(async () => void (await awaitClient(run)));
     } else if (!isPrimary(tick)) {
       publish('init_sql', undefined);
-      [nextAt, pause] = [-Infinity, 0];
+      nextAt = -Infinity;
+      pause = 0;
       if (mustMark) work.start(() => mark(connection));
     } else if (now >= nextAt) {
       work.start(async () => {

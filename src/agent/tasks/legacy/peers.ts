@@ -40,7 +40,9 @@ export function aligningPeers({ log, remembered }: Context, port: PeersPort): Ta
   const work = new Background();
   /** The peer whose time zones are being loaded, and on which super_read_only may therefore be off. */
   const loading = remembered<Peer>('loading-zones');
-  let [membership, lastFailure, backoff] = ['', '', FIRST_BACKOFF];
+  let membership = '';
+  let lastFailure = '';
+  let backoff = FIRST_BACKOFF;
   let dueAt: number | undefined;
 
   async function protectAgain(signal: AbortSignal): Promise<void> {
@@ -80,11 +82,16 @@ export function aligningPeers({ log, remembered }: Context, port: PeersPort): Ta
 
   return ({ state, role, unreachable, total, now }) => {
     const current = `${state} ${role} ${unreachable} ${total}`;
-    if (current !== membership) [membership, dueAt, backoff] = [current, now, FIRST_BACKOFF];
+    if (current !== membership) {
+      membership = current;
+      dueAt = now;
+      backoff = FIRST_BACKOFF;
+    }
     if (work.isRunning) return;
     const result = work.take();
     if (result && !result.ok) {
-      [dueAt, backoff] = [now + backoff, doubled(backoff)];
+      dueAt = now + backoff;
+      backoff = doubled(backoff);
       const failure = messageOf(result.error);
       if (failure !== lastFailure)
         log(`the time zones and settings of another member could not be checked: ${failure}`);

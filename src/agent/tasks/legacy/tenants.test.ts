@@ -4,7 +4,8 @@ import { OFFLINE, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
 import { lockingTenants, type TenantsPort } from './tenants.ts';
 
 function aMember(changes: Partial<TenantsPort> = {}) {
-  const [unlocked, calls] = [['shop'], [] as string[]];
+  const unlocked = ['shop'];
+  const calls = [] as string[];
   const port: TenantsPort = {
     followerGroup: () => 'group',
     unlocked: async () => [...unlocked],

@@ -30,7 +30,8 @@ const CHECK_EVERY = 6;
 
 export function lockingTenants({ log, repeat }: Context, port: TenantsPort): Task {
   const work = new Background();
-  let [checkedConnection, dueAt] = [0, 0];
+  let checkedConnection = 0;
+  let dueAt = 0;
 
   async function check(group: string): Promise<void> {
     const users = await port.unlocked(group);
@@ -50,7 +51,8 @@ export function lockingTenants({ log, repeat }: Context, port: TenantsPort): Tas
     // Check at once after a server restart, because the data may now be a clone of a member whose accounts
     // are still unlocked.
     if (connection === checkedConnection && now < dueAt) return;
-    [checkedConnection, dueAt] = [connection, now + CHECK_EVERY * repeat];
+    checkedConnection = connection;
+    dueAt = now + CHECK_EVERY * repeat;
     const group = port.followerGroup();
     if (group) work.start(() => check(group));
   };

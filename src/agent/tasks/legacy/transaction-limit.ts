@@ -27,7 +27,8 @@ export interface TransactionLimitPort {
 
 const MIB = 2 ** 20;
 const DEFAULT_LIMIT_BYTES = 150_000_000;
-const [LEAST_LIMIT_BYTES, STEP_BYTES] = [32 * MIB, 8 * MIB];
+const LEAST_LIMIT_BYTES = 32 * MIB;
+const STEP_BYTES = 8 * MIB;
 /** The number of copies of a transaction that the server may hold in memory at once. */
 const COPIES = 5;
 const POOL_OVERHEAD = 1.1;
@@ -45,7 +46,8 @@ export function limitingTransactions({ log, remembered }: Context, port: Transac
 
   async function lower(bytes: number): Promise<void> {
     const use = await port.memoryUse();
-    const [from, to] = [use.transactionLimit, survivableBytes(bytes, use)];
+    const from = use.transactionLimit;
+    const to = survivableBytes(bytes, use);
     const isSetByHand = from !== DEFAULT_LIMIT_BYTES && !ownLimits.get()?.includes(from);
     if (isSetByHand || to >= from) return;
     // Remember both the old and the new limit as the agent's own, because the SET may fail.

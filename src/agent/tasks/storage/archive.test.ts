@@ -43,7 +43,8 @@ test('the primary calls the archiver when it has new transactions, and lets it s
   member.executed = 'a:1-3';
   assert.equal(await callsIn(200, SECONDARY), 0);
   assert.deepEqual([await callsIn(5), await callsIn(5)], [0, 1], 'a new primary waits a moment');
-  [member.executed, member.hasArchive] = ['a:1-4', false];
+  member.executed = 'a:1-4';
+  member.hasArchive = false;
   assert.equal(await callsIn(200), 0);
 });
 

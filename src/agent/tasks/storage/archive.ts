@@ -29,11 +29,10 @@ export interface ArchiveTiming {
 
 export const ARCHIVE_TIMING: ArchiveTiming = { every: 45_000, late: ARCHIVE_LATE };
 
-/**
- * The timeout of a call, which is long because the archiver uploads before it responds, and the initial
- * backoff of calls ahead of the schedule.
- */
-const [TIMEOUT, FIRST_EARLY_BACKOFF] = [60_000, 1_000];
+/** The timeout of a call to the archiver. It is long because the archiver uploads before it responds. */
+const TIMEOUT = 60_000;
+/** The initial backoff between calls to the archiver that are made ahead of the schedule. */
+const FIRST_EARLY_BACKOFF = 1_000;
 
 export function callingArchiver(
   context: Context,
@@ -50,8 +49,12 @@ export function callingArchiver(
   let behindSince = memory.get();
   const scheduled = { at: 0, backoff: every };
   const early = { at: 0, backoff: FIRST_EARLY_BACKOFF };
-  let [offered, archived, offeredBefore] = ['', '', 0];
-  let [hasArchive, wasEarly, connection] = [false, false, 0];
+  let offered = '';
+  let archived = '';
+  let offeredBefore = 0;
+  let hasArchive = false;
+  let wasEarly = false;
+  let connection = 0;
 
   function take(result: Result<Answer>, now: number): void {
     if (!result.ok) {
@@ -64,12 +67,15 @@ export function callingArchiver(
     }
     scheduled.backoff = every;
     if (result.value === 'working') return;
-    [archived, behindSince, early.backoff] = [offered, undefined, FIRST_EARLY_BACKOFF];
+    archived = offered;
+    behindSince = undefined;
+    early.backoff = FIRST_EARLY_BACKOFF;
     progress.archivedBefore = offeredBefore;
   }
 
   function start(isEarly: boolean): void {
-    [wasEarly, offeredBefore] = [isEarly, progress.newest];
+    wasEarly = isEarly;
+    offeredBefore = progress.newest;
     call.start((signal) => port.callArchiver(TIMEOUT, signal));
   }
 

@@ -5,11 +5,10 @@
 import type { Held, StorageSettings } from '../../../mysql/protocol/storage.ts';
 import { type BinaryLog, MIB, newestOf, percentOf, sizeOf, type Volume } from './volume.ts';
 
-/**
- * The percentage of the volume to keep free, and the percentage below which even logs that are still needed
- * are purged.
- */
-const [ROOM, LAST_ROOM] = [15, 12];
+/** The percentage of the volume to keep free. */
+const ROOM = 15;
+/** The percentage of free space below which even binary logs that are still needed are purged. */
+const LAST_ROOM = 12;
 const MOST_LAST_ROOM = 1_024 * MIB;
 
 export interface PurgeInput {

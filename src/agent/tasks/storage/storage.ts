@@ -107,7 +107,9 @@ export function managingStorage(
   const work = new Background<Measurement | undefined>();
   const memory = context.remembered<Usage>('storage');
   const usage = new SmoothedUsage(memory.get(), settles, context.clock.now());
-  let [line, measuredWith, dueAt] = ['', '', 0];
+  let line = '';
+  let measuredWith = '';
+  let dueAt = 0;
   let connection: number | undefined;
   /** True if the agent has stayed connected to the server since the running measurement began. */
   let isCurrent = false;
@@ -119,7 +121,8 @@ export function managingStorage(
 
   async function measure({ now, version }: Tick): Promise<Measurement | undefined> {
     line = port.settings();
-    [dueAt, measuredWith] = [now + every, `${line} ${progress.archivedBefore}`];
+    dueAt = now + every;
+    measuredWith = `${line} ${progress.archivedBefore}`;
     const settings = line ? storageSettingsLine.read(line) : undefined;
     if (!settings) return undefined;
     return manageVolume(context, port, settings, {
@@ -147,8 +150,10 @@ export function managingStorage(
       if (!(result.error instanceof Disconnected))
         context.log(`could not measure the volume: ${messageOf(result.error)}`);
     } else if (result.value) {
-      if (isCurrent)
-        [progress.newest, progress.wantedBefore] = [result.value.newest, result.value.wantedBefore];
+      if (isCurrent) {
+        progress.newest = result.value.newest;
+        progress.wantedBefore = result.value.wantedBefore;
+      }
       usage.add(result.value.usage, now);
       publish();
     }
@@ -160,7 +165,9 @@ export function managingStorage(
     // clone.
     if (tick.state === 'DOWN' || tick.connection !== connection) {
       progress.newest = progress.wantedBefore = 0;
-      [connection, isCurrent, dueAt] = [tick.connection, false, 0];
+      connection = tick.connection;
+      isCurrent = false;
+      dueAt = 0;
     }
     const result = work.take();
     if (result) take(result, tick.now);

@@ -49,7 +49,8 @@ async function recoveredTables(
 export function reportingFullText(context: Context, port: FullTextPort, findings: TableFindings): Task {
   const check = new Background<RecoveredTables | undefined>();
   let checked: { readonly connection: number; readonly scans: number } | undefined;
-  let [retryAt, backoff] = [0, context.repeat];
+  let retryAt = 0;
+  let backoff = context.repeat;
 
   function take(now: number): void {
     const result = check.take();
@@ -57,7 +58,9 @@ export function reportingFullText(context: Context, port: FullTextPort, findings
     if (!result || result.ok) return;
     if (!(result.error instanceof Disconnected))
       context.log(`the full-text indexes are not checked: ${messageOf(result.error)}`);
-    [checked, retryAt, backoff] = [undefined, now + backoff, doubled(backoff)];
+    checked = undefined;
+    retryAt = now + backoff;
+    backoff = doubled(backoff);
   }
 
   return ({ state, version, connection, now }) => {

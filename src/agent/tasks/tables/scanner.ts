@@ -111,12 +111,15 @@ export class Scanner {
     const known = this.#known;
     const counters = await this.#port.counters(this.isDue);
     const hasCounted = counters.ddlCount !== known.ddlCount || counters.optimizations !== known.optimizations;
-    [known.ddlCount, known.optimizations] = [counters.ddlCount, counters.optimizations];
+    known.ddlCount = counters.ddlCount;
+    known.optimizations = counters.optimizations;
     this.#findings.logWrittenAt = counters.logWrittenAt;
     this.#findings.rollbacks = counters.rollbacks;
     if (known.dueTicks === undefined) {
-      if (hasCounted) [known.dueTicks, known.incompatible] = [0, undefined];
-      else known.digest &&= { ...known.digest, covers: counters.executed };
+      if (hasCounted) {
+        known.dueTicks = 0;
+        known.incompatible = undefined;
+      } else known.digest &&= { ...known.digest, covers: counters.executed };
       return;
     }
     known.dueTicks += 1;

@@ -29,14 +29,16 @@ export function watchingTables(context: Context, port: TablesPort, findings: Tab
     // result.
     const list = incompatible ? incompatibleText.write(incompatible) : toldIncompatible;
     if ((digest && digest.digest !== toldDigest) || list !== toldIncompatible) context.notify();
-    [toldDigest, toldIncompatible] = [digest?.digest, list];
+    toldDigest = digest?.digest;
+    toldIncompatible = list;
   }
 
   return async (tick) => {
     // Discard the earlier results, because a restart resets the counters and a clone replaces the tables.
     if (tick.state !== 'ONLINE' || tick.connection !== connection) {
       scanner.forget();
-      [connection, canCompare] = [tick.connection, dialectFor(tick.version).hasDataDictionary];
+      connection = tick.connection;
+      canCompare = dialectFor(tick.version).hasDataDictionary;
     }
     scanner.countTick();
     const isHealthy =

@@ -42,7 +42,9 @@ export function reportingWriteSet(
     const failed = await port.failedWrites();
     const seconds = Math.ceil((now - checkedAt) / 1_000) + 1;
     const error = failed === failedWrites ? undefined : await port.lastError(seconds);
-    [rollbacks, failedWrites, checkedAt] = [findings.rollbacks, failed, now];
+    rollbacks = findings.rollbacks;
+    failedWrites = failed;
+    checkedAt = now;
     if (!error || error === lastError) return false;
     lastError = error;
     return true;

@@ -32,11 +32,10 @@ export interface ComparingPort {
 
 /** The minimum pause before a comparison is repeated, as a multiple of its duration. */
 const PAUSE_FACTOR = 10;
-/**
- * The interval between progress reports is the longer of a fixed minimum and a fraction of the elapsed time,
- * because each report wakes the reconciler.
- */
-const [PROGRESS_PAUSE_MS, PROGRESS_SHARE] = [10_000, 0.2];
+/** The minimum interval between progress reports, each of which wakes the reconciler. */
+const PROGRESS_PAUSE_MS = 10_000;
+/** In a long comparison, the interval between progress reports grows to this fraction of the elapsed time. */
+const PROGRESS_SHARE = 0.2;
 /** The maximum length of the published reason for a failed comparison. */
 const LONGEST_REASON = 300;
 

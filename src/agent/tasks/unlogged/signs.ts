@@ -54,8 +54,9 @@ export interface WatchingSigns {
   finish(): Promise<void>;
 }
 
-/** The pause after a scan as a multiple of the scan's duration, and the maximum pause. */
-const [PAUSE_FACTOR, LONGEST_PAUSE] = [50, 30_000];
+/** The pause after a scan, as a multiple of the scan's duration. */
+const PAUSE_FACTOR = 50;
+const LONGEST_PAUSE = 30_000;
 /** The maximum time by which the final scan may delay the pod's termination. */
 const FINISH_TIMEOUT = 2_000;
 /**
@@ -84,7 +85,8 @@ export function watchingSigns(context: Context, port: SignsPort, findings: Table
   function notifyIfDue(): void {
     const now = clock.now();
     if (!hasNews || refilledAt - now > (NOTIFICATION_BURST - 1) * LONGEST_BACKOFF) return;
-    [hasNews, refilledAt] = [false, Math.max(refilledAt, now) + LONGEST_BACKOFF];
+    hasNews = false;
+    refilledAt = Math.max(refilledAt, now) + LONGEST_BACKOFF;
     notify();
   }
 

@@ -62,7 +62,8 @@ describe('the resources of the server and the agent', () => {
   });
 
   test('are both as given with spec.agent.resources', () => {
-    const [server, agent] = [both({ cpu: '2', memory: '2Gi' }), both({ cpu: '100m', memory: '128Mi' })];
+    const server = both({ cpu: '2', memory: '2Gi' });
+    const agent = both({ cpu: '100m', memory: '128Mi' });
     assert.deepEqual(resourcesOf({ resources: server, agent: { resources: agent } }), [server, agent]);
   });
 

@@ -30,7 +30,8 @@ export function dueBy(schedule: string | undefined, good: Good, since: number): 
 
 /** True if the last backup is known to contain every transaction that the members had when they stopped. */
 export function isBackedUp({ status }: Mysql, good: Good = status?.backup?.lastSuccessfulBackup): boolean {
-  const [held, written] = [good?.gtidExecuted, status?.shutdown?.executed];
+  const held = good?.gtidExecuted;
+  const written = status?.shutdown?.executed;
   if (held === undefined || written === undefined || ![held, written].every(isGtidSet)) return false;
   return contains(parseGtidSet(held), parseGtidSet(written));
 }

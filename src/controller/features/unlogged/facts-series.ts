@@ -21,10 +21,11 @@ const SPACING = MINUTE;
 const LONGEST_GAP = 120 * MINUTE;
 const DEFERS_AT = 5;
 /**
- * The bounds of the quiet period after which a series of indicators counts as ended. The period is twice the
- * gap between the last two indicators.
+ * The minimum time without new evidence of unlogged writes after which a recurring series counts as ended.
+ * Between this minimum and the maximum, that time is twice the gap between the last two indicators.
  */
-const [SHORTEST_QUIET, LONGEST_QUIET] = [10 * MINUTE, 24 * 60 * MINUTE];
+const SHORTEST_QUIET = 10 * MINUTE;
+const LONGEST_QUIET = 24 * 60 * MINUTE;
 
 const gapAt = (series: Series | undefined, at: Date): number => at.getTime() - millisOf(series?.lastAt);
 

@@ -32,7 +32,8 @@ async function aGroup(hooks: AgentHooks = {}) {
     }
     return notified.map((at) => (at - began) / 1_000);
   };
-  const [first, second] = [start('db-0'), start('db-1')];
+  const first = start('db-0');
+  const second = start('db-1');
   await pass(1);
   model.bootstrap(first.server);
   model.join(second.server, [first.server.host]);

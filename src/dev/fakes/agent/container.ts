@@ -37,11 +37,10 @@ export interface Node {
   changed(server: Server): void;
 }
 
-/**
- * How many milliseconds the preStop hook, stop.sh, waits: in total, and for an agent that has stopped
- * ticking.
- */
-const [HOOK_TIMEOUT, HOOK_GIVES_UP] = [45_000, 5_000];
+/** How long the preStop hook, stop.sh, waits in total. */
+const HOOK_TIMEOUT = 45_000;
+/** How long the preStop hook waits for an agent whose loop has stopped. */
+const HOOK_GIVES_UP = 5_000;
 
 export class AgentContainer implements Pod {
   readonly server: Server;

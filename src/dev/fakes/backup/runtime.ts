@@ -62,7 +62,8 @@ export class ModelledJobs implements Runtime {
     environments: Environments,
   ): Running | undefined {
     const labels = (label: string) => textAt(pod, 'metadata', 'labels', label);
-    const [kind, cluster] = [labels(LABEL.job), labels(LABEL.jobOf)];
+    const kind = labels(LABEL.job);
+    const cluster = labels(LABEL.jobOf);
     if (!kind || !cluster) return undefined;
     const left = this.#left.get(volume) ?? {};
     this.#left.set(volume, left);

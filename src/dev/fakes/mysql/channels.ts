@@ -6,11 +6,12 @@ import { contains, EMPTY, type GtidSet, subtract, union } from '../../../mysql/g
 import { OutsideServer } from './outside.ts';
 import type { Rows, Server, Volume } from './server.ts';
 
-/**
- * The MySQL errors that can stop a channel: CR_CONN_HOST_ERROR, ER_SOURCE_FATAL_ERROR_READING_BINLOG and
- * ER_RUN_HOOK_ERROR.
- */
-export const [UNREACHABLE, PURGED, TOO_LARGE] = [2003, 13114, 3100];
+/** MySQL's CR_CONN_HOST_ERROR: the channel cannot connect to its source. */
+export const UNREACHABLE = 2003;
+/** MySQL's ER_SOURCE_FATAL_ERROR_READING_BINLOG: the source has purged a needed binary log. */
+export const PURGED = 13114;
+/** MySQL's ER_RUN_HOOK_ERROR: the group refuses a transaction that is over its size limit. */
+export const TOO_LARGE = 3100;
 
 /**
  * A follower's replication channel. The channel and its relay log belong to the volume, so they survive a

@@ -19,7 +19,9 @@ function threeServers() {
       image: 'mysql:8.4',
       volume: pod,
     });
-  const [a, b, c] = [start('db-0'), start('db-1'), start('db-2')];
+  const a = start('db-0');
+  const b = start('db-1');
+  const c = start('db-2');
   const reconcile = (milliseconds: number) => model.advance(model.now + milliseconds);
   reconcile(model.times.start);
   return { model, a, b, c, reconcile };

@@ -38,7 +38,8 @@ export function spawnGuarded(
   return child;
 }
 
-const [FIRST_BACKOFF_MS, LONGEST_BACKOFF_MS] = [10_000, 300_000];
+const FIRST_BACKOFF_MS = 10_000;
+const LONGEST_BACKOFF_MS = 300_000;
 
 /** Returns the delay before a container's next restart, given the previous delay, both in milliseconds. */
 export const nextBackoff = (last: number): number =>

@@ -32,7 +32,9 @@ export class Mount {
   update(files: Files): void {
     if (isSame(files, this.#files)) return;
     this.#version += 1;
-    const [next, link, current] = [`..${this.#version}`, `${CURRENT}.new`, join(this.folder, CURRENT)];
+    const next = `..${this.#version}`;
+    const link = `${CURRENT}.new`;
+    const current = join(this.folder, CURRENT);
     mkdirSync(join(this.folder, next), { mode: 0o700 });
     for (const [name, content] of Object.entries(files))
       writeFileSync(join(this.folder, next, name), content, { mode: 0o600 });

@@ -16,10 +16,11 @@ export interface Ports {
 }
 
 /**
- * The range of ports to allocate. It lies below the ephemeral ports of Linux and macOS, which any process
- * could take while a server is down.
+ * The start of the range of ports to allocate. The range lies below the ephemeral ports of Linux and macOS,
+ * which any process could take while a server is down.
  */
-const [FIRST_PORT, LAST_PORT] = [20_000, 29_999];
+const FIRST_PORT = 20_000;
+const LAST_PORT = 29_999;
 const BLOCK_PORTS = 50;
 
 function listenOn(port: number): Promise<Server | undefined> {

@@ -39,7 +39,8 @@ test('the end of a container is told in words', () => {
 });
 
 test('an end is told once, and only of backup Jobs', () => {
-  const [before, after] = [podWith(''), podWith('', '')];
+  const before = podWith('');
+  const after = podWith('', '');
   assert.deepEqual(
     stepEnds(after, before, log).map(({ subject, text }) => `${subject} ${text}`),
     ['Pod shop/db-backup-x step-1: copied 7 transactions'],

@@ -133,7 +133,8 @@ export async function cutAtRows(
 ): Promise<{ readonly texts: readonly string[]; readonly tables: readonly Table[] }> {
   const byName = new Map(known.map((table) => [`${table.schema}.${table.name}`, table]));
   const lines = frame.toString('latin1').split(/(?<=\n)/);
-  const [starts, tables]: [number[], Table[]] = [[0], []];
+  const starts: number[] = [0];
+  const tables: Table[] = [];
   for await (const statement of new DumpReader(database).statements([frame])) {
     if (statement.kind !== 'alter table' || !statement.sql.is(/\bENABLE KEYS\s*$/)) continue;
     const name = tableOf(statement);
@@ -168,7 +169,9 @@ export async function* withRows(
   );
   client.stdin.write(`${SNAPSHOT}\n${script.join('')}`, 'latin1');
   if (writers.length === 0) client.stdin.end();
-  let [done, partial, text] = [0, '', texts[0] ?? ''];
+  let done = 0;
+  let partial = '';
+  let text = texts[0] ?? '';
   for await (const chunk of client.stdout as AsyncIterable<Buffer>) {
     const lines = chunk.toString('latin1').split('\n');
     lines[0] = partial + lines[0];

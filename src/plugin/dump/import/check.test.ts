@@ -36,10 +36,13 @@ const dumped = (sql: string): string => `-- MySQL dump 10\n${sql};\n-- Dump comp
 /** Does the dry run of an import against a fake server that accepts every statement. */
 async function checked(dump: string, database = 'shop') {
   const statements = () => new DumpReader(database).statements([Buffer.from(dump, 'latin1')]);
-  const [keys, notes, obstacles] = [new LateKeys(), new Notes(), new Notes()];
+  const keys = new LateKeys();
+  const notes = new Notes();
+  const obstacles = new Notes();
   for await (const statement of statements()) keys.see(statement);
   const variables = new Map<string, string>();
-  const [parsed, executed]: [string[], string[]] = [[], []];
+  const parsed: string[] = [];
+  const executed: string[] = [];
   async function errorOf(sql: string): Promise<undefined> {
     const [, name, hex = ''] = /^SET @(\w+) = x'(.*)'$/.exec(sql) ?? [];
     const text = variables.get(/\w+$/.exec(sql)?.[0] ?? '') ?? '';

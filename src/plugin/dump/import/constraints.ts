@@ -116,7 +116,8 @@ export class ConstraintNames {
   }
 
   #take({ database, table, name, type }: Constraint): void {
-    const [key, owner] = [keyOf(database, type, name), `${database}.${table}`];
+    const key = keyOf(database, type, name);
+    const owner = `${database}.${table}`;
     this.#taken.add(key);
     this.#ofTable.set(owner, [...(this.#ofTable.get(owner) ?? []), key]);
   }

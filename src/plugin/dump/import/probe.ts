@@ -17,7 +17,9 @@ export interface ServerError {
 }
 export type ProbeResult = Promise<ServerError | undefined>;
 
-const [PARSE_ERROR, NOT_PREPARABLE, NO_SUCH_FUNCTION] = [1064, 1295, 1305];
+const PARSE_ERROR = 1064;
+const NOT_PREPARABLE = 1295;
+const NO_SUCH_FUNCTION = 1305;
 /**
  * The errors that depend only on a statement's text, and not on objects that earlier statements would have
  * created: bad syntax, and unknown or overlong names.

@@ -121,10 +121,10 @@ function until(tokens: readonly Token[], words: readonly string[]): readonly Tok
  */
 function joined(tokens: readonly Token[]): readonly string[] {
   const found: string[] = [];
-  /**
-   * The parenthesis depths at which the current join condition and subquery began, or Infinity outside one.
-   */
-  let [condition, subquery] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
+  /** The parenthesis depth at which the current join condition began, or Infinity outside one. */
+  let condition = Number.POSITIVE_INFINITY;
+  /** The parenthesis depth at which the current subquery began, or Infinity outside one. */
+  let subquery = Number.POSITIVE_INFINITY;
   for (const [at, { word, qualifier, depth, isAll }] of tokens.entries()) {
     const before = tokens[at - 1]?.word;
     if (depth >= subquery) continue;

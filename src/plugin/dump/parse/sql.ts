@@ -24,7 +24,8 @@ export const IDENTIFIER = '(?:`_*`|"_*"|[\\w$]+)';
 const COMMENTS = String.raw`${PLAIN_COMMENT}[^]*?(?:\*/|$)|/\*!\d*|\*/|${LINE_COMMENT}[^\n]*`;
 const hidden = (backslashEscapes: boolean): RegExp =>
   new RegExp(`(${quotedPattern(backslashEscapes)})|${COMMENTS}`, 'g');
-const [WITH_ESCAPES, WITHOUT_ESCAPES] = [hidden(true), hidden(false)];
+const WITH_ESCAPES = hidden(true);
+const WITHOUT_ESCAPES = hidden(false);
 /** Matches the fractional part of a number in a list of values, with the comma or parenthesis after it. */
 const FRACTION = /\.\d+(?:e[+-]?\d+)?[,)]/iy;
 
@@ -104,7 +105,8 @@ export class Sql {
   }
 
   replace(pattern: RegExp, by: (groups: Groups) => string): Sql {
-    let [text, at] = ['', 0];
+    let text = '';
+    let at = 0;
     for (const match of this.mask.matchAll(pattern)) {
       text += this.text.slice(at, match.index) + by(this.#groups(match));
       at = match.index + match[0].length;
@@ -150,7 +152,9 @@ export class Sql {
   list(from: number): { readonly items: readonly Sql[]; readonly end: number } {
     const mask = this.mask.trimEnd();
     const items: Sql[] = [];
-    for (let [at, start, depth] = [from, from, 0]; ; at += 1) {
+    let start = from;
+    let depth = 0;
+    for (let at = from; ; at += 1) {
       if (mask[at] === '(') depth += 1;
       if (mask[at] === ')') depth -= 1;
       const isLast = depth < 0 || at >= mask.length;

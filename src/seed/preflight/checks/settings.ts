@@ -29,7 +29,8 @@ export const checkReplayVariables: Check = ({ source, own }) => {
   const wanted = [...REPLAY_VARIABLES.keys()]
     .filter((name) => !HARMLESS.includes(name))
     .flatMap((name) => {
-      const [theirs, ours] = [source.variables.get(name) ?? '', own.variables.get(name) ?? ''];
+      const theirs = source.variables.get(name) ?? '';
+      const ours = own.variables.get(name) ?? '';
       return theirs.toLowerCase() === ours.toLowerCase() ? [] : `${name}: "${theirs}"`;
     });
   return wanted.length === 0

@@ -68,9 +68,11 @@ export const elementsOf = (path: Path): string[] => path.split(SEPARATOR);
  * fields.
  */
 export function byDepth(a: Path, b: Path): number {
-  const [left, right] = [elementsOf(a), elementsOf(b)];
+  const left = elementsOf(a);
+  const right = elementsOf(b);
   const at = left.findIndex((element, index) => element !== right[index]);
-  const [leftEnds, rightEnds] = [at === left.length - 1, at === right.length - 1];
+  const leftEnds = at === left.length - 1;
+  const rightEnds = at === right.length - 1;
   if (leftEnds !== rightEnds) return leftEnds ? -1 : 1;
   return (left[at] ?? '') < (right[at] ?? '') ? -1 : 1;
 }

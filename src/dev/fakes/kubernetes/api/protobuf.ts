@@ -104,7 +104,8 @@ function jsonFrom(value: Value | undefined, type: string): Json {
 /** Decodes a protobuf timestamp to RFC 3339 with `digits` fractional digits. Returns null if it is unset. */
 function timeFrom(value: Value | undefined, digits: number): Json {
   const parts = new Map(valuesOf(value).map((part) => [part.number, Number(part.value)]));
-  const [seconds, nanos = 0] = [parts.get(1), parts.get(2)];
+  const seconds = parts.get(1);
+  const nanos = parts.get(2) ?? 0;
   if (seconds === undefined) return null;
   const fraction = digits > 0 ? `.${`${nanos}`.padStart(9, '0').slice(0, digits)}` : '';
   return `${new Date(seconds * 1_000).toISOString().slice(0, 19)}${fraction}Z`;

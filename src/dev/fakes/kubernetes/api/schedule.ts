@@ -57,7 +57,8 @@ function partFault(part: string, index: number): string | undefined {
     return `failed to parse int from ${wrong}: strconv.Atoi: parsing "${wrong}": invalid syntax`;
   if (step !== undefined && Number(step) === 0) return `step of range should be a positive number: ${part}`;
   if (any) return undefined;
-  const [start, end] = [numberOf(first), numberOf(last ?? first)];
+  const start = numberOf(first);
+  const end = numberOf(last ?? first);
   if (start < least) return `beginning of range (${start}) below minimum (${least}): ${part}`;
   if (end > most) return `end of range (${end}) above maximum (${most}): ${part}`;
   return start > end ? `beginning of range (${start}) beyond end of range (${end}): ${part}` : undefined;

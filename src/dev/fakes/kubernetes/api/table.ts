@@ -106,7 +106,8 @@ const BUILT_IN: Readonly<Record<string, readonly PrintedColumn[]>> = {
         `${String(at(job, 'status', 'succeeded') ?? 0)}/${String(at(job, 'spec', 'completions') ?? 1)}`,
     ),
     column('Duration', (job, now) => {
-      const [start, end] = [textAt(job, 'status', 'startTime'), textAt(job, 'status', 'completionTime')];
+      const start = textAt(job, 'status', 'startTime');
+      const end = textAt(job, 'status', 'completionTime');
       return start ? duration(start, end ? new Date(end) : now) : '';
     }),
   ],

@@ -33,7 +33,8 @@ export class DeploymentController {
   #sync(key: string): void {
     const api = this.#api;
     const [namespace = '', name = ''] = key.split('/');
-    const [kind, podKind] = [api.kindOf('apps/v1', 'Deployment'), api.kindOf('v1', 'Pod')];
+    const kind = api.kindOf('apps/v1', 'Deployment');
+    const podKind = api.kindOf('v1', 'Pod');
     const deployment = api.find(kind, namespace, name);
     if (!deployment || isLeaving(deployment)) return;
     const owned = api.store

@@ -23,7 +23,8 @@ export function environmentsOf(
     if (path) return path === 'status.podIP' ? address : textAt(pod, ...path.split('.'));
     const wanted = at(variable, 'valueFrom', 'secretKeyRef');
     if (!wanted) return textAt(variable, 'value') ?? '';
-    const [name = '', key = ''] = [textAt(wanted, 'name'), textAt(wanted, 'key')];
+    const name = textOrEmpty(wanted, 'name');
+    const key = textOrEmpty(wanted, 'key');
     const secret = secretNamed(name);
     const value = textAt(secret, 'data', key);
     if (value !== undefined) return Buffer.from(value, 'base64').toString();
@@ -47,3 +48,5 @@ export function environmentsOf(
   );
   return trouble[0] ?? environments;
 }
+
+const textOrEmpty = (object: JsonObject, field: string): string => textAt(object, field) ?? '';

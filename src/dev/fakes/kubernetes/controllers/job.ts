@@ -149,7 +149,8 @@ export class JobController {
   }
 
   #release({ metadata }: JsonObject): void {
-    const [namespace, name] = [textAt(metadata, 'namespace') ?? '', textAt(metadata, 'name') ?? ''];
+    const namespace = textAt(metadata, 'namespace') ?? '';
+    const name = textAt(metadata, 'name') ?? '';
     const pod = this.#api.find(this.#kinds.pod, namespace, name);
     if (!pod || !isTracked(pod)) return;
     const finalizers = textsAt(pod, 'metadata', 'finalizers').filter((one) => one !== TRACKING);

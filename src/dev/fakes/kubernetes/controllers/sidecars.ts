@@ -29,7 +29,8 @@ function syncSidecar(
   running: Running | undefined,
   now: string,
 ): JsonObject {
-  const [name = '', image = ''] = [textAt(container, 'name'), textAt(container, 'image')];
+  const name = textAt(container, 'name') ?? '';
+  const image = textAt(container, 'image') ?? '';
   const before = objectsAt(pod, 'status', 'containerStatuses').find((one) => one.name === name);
   const previousId = textAt(before, 'containerID');
   const previousStart = textAt(before, 'state', 'running', 'startedAt');
