@@ -26,7 +26,7 @@ ${help(archiveVariables())}`;
  * The timeout for a query to a member. It is generous, because archiving is less urgent than a failover, and
  * the archiver reads responses late while it compresses the binary logs of other Mysqls.
  */
-const MEMBER_DEADLINE = 3_000;
+const MEMBER_TIMEOUT_MS = 3_000;
 
 async function main(): Promise<void> {
   if (readFlags(process.argv.slice(2), ['help']).has('help')) {
@@ -40,7 +40,7 @@ async function main(): Promise<void> {
   await serve(log, async () => {
     const send = sender(await credentialsFor(config));
     const cluster = new KubernetesClient({ send, clock, instance: config.instance });
-    const members = new MysqlMembers({ deadline: MEMBER_DEADLINE });
+    const members = new MysqlMembers({ deadline: MEMBER_TIMEOUT_MS });
     return startArchive({ config, log, clock, cluster, members, env });
   });
 }

@@ -13,7 +13,7 @@ import { passedProxy } from '../../src/backup/job/proxy.ts';
 import { emptyScratch } from '../../src/backup/job/scratch.ts';
 import { readSettings, settingsHelp, volumeIn } from '../../src/backup/job/settings.ts';
 import { fetchBackup } from '../../src/backup/restore/fetch.ts';
-import { layFullTextRebuild } from '../../src/backup/restore/full-text.ts';
+import { writeFullTextRebuild } from '../../src/backup/restore/full-text.ts';
 import type { FailureReason, TerminationMessage } from '../../src/backup/status/termination-message.ts';
 import { storeFrom } from '../../src/backup/store/from-env.ts';
 import { Retryable } from '../../src/errors.ts';
@@ -54,7 +54,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   compare: withStore(compare),
   // This command must work without an object store, because a restore from a running server has none.
   'full-text': async (env, run) =>
-    void layFullTextRebuild({ volume: volumeIn(env), config: env.CONFIG || '/etc/mysql-operator' }, run),
+    void writeFullTextRebuild({ volume: volumeIn(env), config: env.CONFIG || '/etc/mysql-operator' }, run),
 };
 
 const reasonFor = (command: string, adopt: string | undefined): FailureReason => {

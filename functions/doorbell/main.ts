@@ -8,14 +8,14 @@ and then relays the connections to the primary.
 The operator runs it for each Mysql with spec.sleep, and sets DATABASE, PRIMARY and NUDGE_URL.`;
 
 /** How long kube-proxy may keep routing new clients to this pod after SIGTERM. */
-const ROUTE_LAG = 2_000;
+const ROUTE_LAG_MS = 2_000;
 
 async function main(): Promise<void> {
   if (process.argv.includes('--help')) return console.log(HELP);
   const doorbell = await startDoorbell(settingsFrom(process.env), log);
   log(`listening on port ${doorbell.sqlPort}`);
   // After SIGTERM, exit only when no client is left. Clients have the pod's grace period to finish.
-  process.once('SIGTERM', () => setInterval(() => doorbell.clients === 0 && process.exit(0), ROUTE_LAG));
+  process.once('SIGTERM', () => setInterval(() => doorbell.clients === 0 && process.exit(0), ROUTE_LAG_MS));
 }
 
 main().catch((error: Error) => {

@@ -10,14 +10,14 @@ The operator runs it for each Mysql with spec.pooler, and sets DATABASE, PRIMARY
   --status   print the report of the pooler that runs in this pod`;
 
 const STATUS_TIMEOUT_MS = 5_000;
-const MOST_REPORT_BYTES = 64 * 1024;
+const MAX_REPORT_BYTES = 64 * 1024;
 
 async function main(): Promise<void> {
   if (process.argv.includes('--help')) return console.log(HELP);
   if (process.argv.includes('--status')) {
     const url = new URL(`http://127.0.0.1:${statusPortFrom(process.env)}/`);
     return console.log(
-      (await send(url, { timeoutMs: STATUS_TIMEOUT_MS, maxBodyBytes: MOST_REPORT_BYTES })).body,
+      (await send(url, { timeoutMs: STATUS_TIMEOUT_MS, maxBodyBytes: MAX_REPORT_BYTES })).body,
     );
   }
   const pooler = await startPooler(settingsFrom(process.env), log);

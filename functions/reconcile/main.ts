@@ -3,13 +3,13 @@
  * MySQL clients, and serves events until SIGTERM.
  */
 
-import { startFunction } from '../../src/controller/function.ts';
+import { startReconciler } from '../../src/controller/function.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { credentialsFor } from '../../src/kubernetes/credentials.ts';
 import { sender } from '../../src/kubernetes/request.ts';
 import { MysqlMembers } from '../../src/mysql/client/client.ts';
 import { clusterDomainOf } from '../../src/runtime/cluster-domain.ts';
-import { functionVariables, help, readConfig, readFlags } from '../../src/runtime/config.ts';
+import { help, readConfig, readFlags, reconcilerVariables } from '../../src/runtime/config.ts';
 import { createLog } from '../../src/runtime/log.ts';
 import { run } from '../../src/runtime/run.ts';
 import { ownNamespace, serve } from '../../src/runtime/serve.ts';
@@ -20,7 +20,7 @@ Options:
   --help                 this text
 
 Environment:
-${help(functionVariables())}`;
+${help(reconcilerVariables())}`;
 
 async function main(): Promise<void> {
   if (readFlags(process.argv.slice(2), ['help']).has('help')) {
@@ -35,7 +35,7 @@ async function main(): Promise<void> {
   await serve(log, async () => {
     const send = sender(await credentialsFor(config));
     const cluster = new KubernetesClient({ send, clock, instance: config.instance });
-    return startFunction({ config, log, clock, cluster, members: new MysqlMembers() });
+    return startReconciler({ config, log, clock, cluster, members: new MysqlMembers() });
   });
 }
 

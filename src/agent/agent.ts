@@ -2,12 +2,12 @@
 import { once } from 'node:events';
 import { clock } from './adapters/clock.ts';
 import { rememberedIn } from './adapters/files.ts';
-import type { Pod } from './adapters/pod.ts';
-import { Server } from './adapters/server.ts';
+import type { PodContext } from './adapters/pod.ts';
+import { LocalServer } from './adapters/server.ts';
 import type { AgentSettings } from './adapters/settings.ts';
 import { Tools } from './adapters/tools.ts';
 import { checkUid } from './adapters/uid.ts';
-import { memberOf } from './member.ts';
+import { agentTasksOf } from './member.ts';
 import { ticking } from './tasks/loop.ts';
 import { Publisher } from './tasks/publisher.ts';
 import type { Context } from './tasks/task.ts';
@@ -19,7 +19,11 @@ export async function runAgent(
 ): Promise<void> {
   const { folders, socket, duration } = settings;
   checkUid(folders.run, process.geteuid?.());
-  const pod: Pod = { ...settings, server: new Server(socket, log), tools: new Tools(folders.run) };
+  const pod: PodContext = {
+    ...settings,
+    server: new LocalServer(socket, log),
+    tools: new Tools(folders.run),
+  };
   const publisher = new Publisher();
   const { publish, published, notify } = publisher;
   const remembered = rememberedIn(folders.run);
@@ -32,7 +36,7 @@ export async function runAgent(
     notify,
     remembered,
   };
-  const { tasks, untilNextTick, finish } = memberOf(context, publisher, pod);
+  const { tasks, untilNextTick, finish } = agentTasksOf(context, publisher, pod);
   const tick = ticking(context, pod.server, tasks);
 
   let isOver = false;

@@ -17,13 +17,13 @@ import { peersPort } from './adapters/legacy/peers.ts';
 import { tenantsPort } from './adapters/legacy/tenants.ts';
 import { offlineModePort } from './adapters/offline-mode.ts';
 import { pacingPort } from './adapters/pacing.ts';
-import type { Pod } from './adapters/pod.ts';
+import type { PodContext } from './adapters/pod.ts';
 import { notifyPort } from './adapters/post.ts';
 import { writingProbeState } from './adapters/probe-state.ts';
 import { probesPort } from './adapters/probes.ts';
 import { routingPort } from './adapters/routing.ts';
 import { sessionsPort } from './adapters/sessions.ts';
-import { sparePort } from './adapters/spare.ts';
+import { reservedConnectionPort } from './adapters/spare.ts';
 import { staleReadersPort } from './adapters/stale-readers.ts';
 import { stallPort } from './adapters/stall.ts';
 import { archivePort, archiveTiming } from './adapters/storage/archive.ts';
@@ -35,8 +35,8 @@ import { tablesPort } from './adapters/tables/tables.ts';
 import { writeSetPort } from './adapters/tables/write-set.ts';
 import { timeZonesPort } from './adapters/time-zones.ts';
 import { tlsPort } from './adapters/tls.ts';
-import { comparingPort } from './adapters/unlogged/comparing.ts';
-import { signsPort } from './adapters/unlogged/signs.ts';
+import { memberComparisonPort } from './adapters/unlogged/comparing.ts';
+import { evidencePort } from './adapters/unlogged/signs.ts';
 import { StatementCount } from './adapters/unlogged/statement-count.ts';
 import { writablePort } from './adapters/writable.ts';
 import { checkingRoot } from './tasks/accounts/root.ts';
@@ -64,7 +64,7 @@ import { probing } from './tasks/probes.ts';
 import type { Publisher } from './tasks/publisher.ts';
 import { routing } from './tasks/routing.ts';
 import { closingSessions } from './tasks/sessions.ts';
-import { keepingSpare } from './tasks/spare.ts';
+import { reservingConnection } from './tasks/spare.ts';
 import { killingIfStalled } from './tasks/stall.ts';
 import { callingArchiver } from './tasks/storage/archive.ts';
 import { ArchiveProgress } from './tasks/storage/progress.ts';
@@ -78,34 +78,34 @@ import { reportingWriteSet } from './tasks/tables/write-set.ts';
 import { afterTakeover, type Context, type Task, type Tick } from './tasks/task.ts';
 import { confirmingTimeZones } from './tasks/time-zones.ts';
 import { reloadingTls } from './tasks/tls.ts';
-import { comparing } from './tasks/unlogged/comparing.ts';
-import { watchingSigns } from './tasks/unlogged/signs.ts';
+import { comparingMembers } from './tasks/unlogged/comparing.ts';
+import { watchingEvidence } from './tasks/unlogged/signs.ts';
 import { checkingWritable } from './tasks/writable.ts';
 
-export interface Member {
+export interface AgentTasks {
   readonly tasks: Readonly<Record<string, Task>>;
   readonly untilNextTick: (last: Tick) => Promise<void>;
   /** Called after SIGTERM. Resolves when the agent may exit. */
   readonly finish: () => Promise<void>;
 }
 
-export function memberOf(context: Context, publisher: Publisher, pod: Pod): Member {
+export function agentTasksOf(context: Context, publisher: Publisher, pod: PodContext): AgentTasks {
   const sessions = closingSessions(context, sessionsPort(pod));
   const statements = new StatementCount();
   const findings = new TableFindings();
-  const signs = watchingSigns(context, signsPort(pod, statements), findings);
-  const handover = handingOver(context, handoverPort(pod), sessions, signs.finish);
+  const evidence = watchingEvidence(context, evidencePort(pod, statements), findings);
+  const handover = handingOver(context, handoverPort(pod), sessions, evidence.finish);
   const progress = new ArchiveProgress();
   const rotation = new Rotation(context, rotationPort(pod));
 
   const tasks = {
     routing: afterTakeover(routing(context, routingPort(pod))),
-    hang: restartingIfHung(context, hangPort(pod), signs.finish),
+    hang: restartingIfHung(context, hangPort(pod), evidence.finish),
     offlineMode: leavingOfflineMode(offlineModePort(pod)),
     stall: killingIfStalled(context, stallPort(pod)),
     crashes: reportingCrashes(context, crashesPort(pod)),
     config: applyingConfig(context, configPort(pod)),
-    spare: keepingSpare(context, sparePort(pod)),
+    spare: reservingConnection(context, reservedConnectionPort(pod)),
     settings: watchingSettings(context, settingsPort(pod, statements)),
     ...(pod.env.INIT_SQL_KIND && { initSql: afterTakeover(runningInitSql(context, initSqlPort(pod))) }),
     probeState: writingProbeState(pod),
@@ -123,8 +123,8 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     fullText: afterTakeover(reportingFullText(context, fullTextPort(pod), findings)),
     transactionLimit: afterTakeover(limitingTransactions(context, transactionLimitPort(pod))),
     awaitsRestart: afterTakeover(reportingAwaitedRestart(context, awaitingRestartPort(pod))),
-    signs: signs.task,
-    comparison: afterTakeover(comparing(context, comparingPort(pod))),
+    signs: evidence.task,
+    comparison: afterTakeover(comparingMembers(context, memberComparisonPort(pod))),
     idle: watchingIdle(context, idlePort(pod)),
     follow: afterTakeover(following(context, followPort(pod))),
     tenants: afterTakeover(lockingTenants(context, tenantsPort(pod))),

@@ -10,7 +10,7 @@ import { ANNOTATION } from './names.ts';
  * The record of an in-place change of the agent's image. It is written as a pod annotation, in the same
  * request that changes the image.
  */
-export interface Replacement {
+export interface AgentReplacement {
   /** The new image as the operator requested it, before any webhook rewrote it. */
   readonly image: string;
   readonly at: string;
@@ -29,7 +29,7 @@ export function agentStatusOf({ spec, status }: Pod): ContainerStatus | undefine
  * Returns the record of the last in-place replacement of the pod's agent. Returns undefined if there was
  * none, or if the image was reverted manually.
  */
-export function replacementOn(pod: Pod): Replacement | undefined {
+export function replacementOn(pod: Pod): AgentReplacement | undefined {
   const replacement = parse(pod.metadata?.annotations?.[ANNOTATION.agentReplaced]);
   const isUndone =
     replacement?.previousImage === agentContainerOf(pod.spec)?.image &&
@@ -44,15 +44,15 @@ export function replacementOn(pod: Pod): Replacement | undefined {
 export function agentImageOn(pod: Pod): string | undefined {
   const inSpec = agentContainerOf(pod.spec)?.image;
   const { annotations = {} } = pod.metadata ?? {};
-  const asked =
+  const requested =
     ANNOTATION.agentReplaced in annotations ? replacementOn(pod)?.image : annotations[ANNOTATION.agentImage];
-  return inSpec && (asked ?? inSpec);
+  return inSpec && (requested ?? inSpec);
 }
 
-function parse(text: string | undefined): Replacement | undefined {
+function parse(text: string | undefined): AgentReplacement | undefined {
   if (text === undefined) return undefined;
   try {
-    const replacement: Replacement = JSON.parse(text);
+    const replacement: AgentReplacement = JSON.parse(text);
     return typeof replacement.image === 'string' ? replacement : undefined;
   } catch {
     return undefined;

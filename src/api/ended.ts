@@ -3,7 +3,7 @@
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 
 /** Returns the statuses of a pod's init containers, followed by those of its regular containers. */
-export const containersOf = ({ status }: Pod): readonly ContainerStatus[] => [
+export const containerStatusesOf = ({ status }: Pod): readonly ContainerStatus[] => [
   ...(status?.initContainerStatuses ?? []),
   ...(status?.containerStatuses ?? []),
 ];
@@ -12,10 +12,10 @@ export const containersOf = ({ status }: Pod): readonly ContainerStatus[] => [
  * Returns when a pod succeeded or failed, in milliseconds since the epoch, or 0 if it has not finished. An
  * evicted pod may have no terminated containers, so the times of its conditions are the fallback.
  */
-export function endOf(pod: Pod): number {
+export function finishedAtMs(pod: Pod): number {
   const { status } = pod;
   if (status?.phase !== 'Succeeded' && status?.phase !== 'Failed') return 0;
-  const ends = containersOf(pod).flatMap(({ state }) => state?.terminated?.finishedAt ?? []);
+  const ends = containerStatusesOf(pod).flatMap(({ state }) => state?.terminated?.finishedAt ?? []);
   const changes = (status.conditions ?? []).flatMap(({ lastTransitionTime }) => lastTransitionTime ?? []);
   return Math.max(1, ...(ends.length > 0 ? ends : changes).map((time) => Date.parse(time) || 0));
 }
@@ -24,7 +24,7 @@ export function endOf(pod: Pod): number {
  * Returns the end of a terminating pod's grace period, in milliseconds since the epoch. Returns undefined if
  * the pod is not being deleted or has finished. A pod on a lost node never finishes.
  */
-export function dueToEnd(pod: Pod): number | undefined {
+export function terminationDeadlineMs(pod: Pod): number | undefined {
   const time = pod.metadata?.deletionTimestamp;
-  return time && endOf(pod) === 0 ? Date.parse(time) : undefined;
+  return time && finishedAtMs(pod) === 0 ? Date.parse(time) : undefined;
 }

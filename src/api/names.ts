@@ -30,7 +30,7 @@ export const ADMIN_PORT = 33062;
  */
 export const adminPortOf = (sqlPort: number): number => (sqlPort === SQL_PORT ? ADMIN_PORT : sqlPort + 1);
 /** The maximum number of members that Group Replication allows in a group. */
-export const MOST_MEMBERS = 9;
+export const MAX_MEMBERS = 9;
 /** The HTTP port on which a restore Job reports the progress of its download. */
 export const PROGRESS_PORT = 8_081;
 /**
@@ -280,7 +280,7 @@ export const clusterOfJob = (job: string): string | undefined =>
  * Extracts the Mysql's name from the name of a doorbell or pooler pod. Kubernetes may have truncated the
  * pod's hash suffix.
  */
-export const clusterOfDeployed = (pod: string): string | undefined =>
+export const clusterOfDeploymentPod = (pod: string): string | undefined =>
   /^(.+)-(?:doorbell|pooler)-[a-z0-9-]{7,}$/.exec(pod)?.[1];
 
 /** The stable DNS name of a member, by which the other members know it (`report_host`). */

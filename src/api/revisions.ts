@@ -8,7 +8,7 @@ import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Live } from './live.ts';
 import { ANNOTATION } from './names.ts';
 
-export interface RevisionNote {
+export interface RevisionRecord {
   /** A digest of the pod template that the operator wrote. */
   readonly template: string;
   /** A digest of all spec fields that affect the pod template. */
@@ -36,10 +36,10 @@ export interface RevisionNote {
  * Legacy (data of 256a944): StatefulSets of that release have no revision record, so its absence is not an
  * error.
  */
-export function noteOn({ metadata }: Live<StatefulSet>): RevisionNote | undefined {
+export function revisionRecordOn({ metadata }: Live<StatefulSet>): RevisionRecord | undefined {
   try {
-    const note: RevisionNote = JSON.parse(metadata.annotations?.[ANNOTATION.revisions] ?? '');
-    return Array.isArray(note.alike) ? note : undefined;
+    const record: RevisionRecord = JSON.parse(metadata.annotations?.[ANNOTATION.revisions] ?? '');
+    return Array.isArray(record.alike) ? record : undefined;
   } catch {
     return undefined;
   }
@@ -59,9 +59,9 @@ export const newestRevision = ({ metadata, status }: Live<StatefulSet>): string 
  * Returns the revisions whose pods need no restart, or undefined until the StatefulSet controller has
  * observed the current template.
  */
-export function revisionsAsAsked(set: Live<StatefulSet>): readonly string[] | undefined {
+export function upToDateRevisions(set: Live<StatefulSet>): readonly string[] | undefined {
   const newest = newestRevision(set);
-  const note = noteOn(set);
-  const alike = note?.restartedAt === restartedAt(set) ? note.alike : [];
+  const record = revisionRecordOn(set);
+  const alike = record?.restartedAt === restartedAt(set) ? record.alike : [];
   return newest === undefined ? undefined : [newest, ...alike];
 }

@@ -36,12 +36,12 @@ export const passwordKey = (user: string): SecretKey => `password.${user}`;
  * Removes trailing newlines, which kubectl keeps when it creates a Secret from a file. The pod's scripts
  * remove them too.
  */
-export const withoutFinalBreaks = (value: string): string => value.replace(/\n+$/, '');
+export const withoutTrailingNewlines = (value: string): string => value.replace(/\n+$/, '');
 
 /** The decoded value of a key; undefined when it is absent or empty. */
 export function valueIn(secret: Secret | undefined, key: SecretKey): string | undefined {
   const value = secret?.data?.[key];
-  return value ? withoutFinalBreaks(Buffer.from(value, 'base64').toString('utf8')) : undefined;
+  return value ? withoutTrailingNewlines(Buffer.from(value, 'base64').toString('utf8')) : undefined;
 }
 
 export const PAIR_KEY = { certificate: 'tls.crt', key: 'tls.key', authority: 'ca.crt' } as const;
@@ -54,16 +54,16 @@ export const textIn = (secret: Secret | undefined, key: string): string =>
  * slowly.
  */
 const parsed = new Map<string, X509Certificate | undefined>();
-const MOST_PARSED = 32;
-const MOST_CACHED_PEM_CHARACTERS = 8_192;
+const MAX_CACHED_CERTIFICATES = 32;
+const MAX_CACHED_PEM_CHARACTERS = 8_192;
 
 /** Returns the first certificate in a PEM text, or undefined if it cannot be parsed. */
 export function certificateIn(pem: string): X509Certificate | undefined {
-  if (pem.length > MOST_CACHED_PEM_CHARACTERS) return parse(pem);
+  if (pem.length > MAX_CACHED_PEM_CHARACTERS) return parse(pem);
   // The cache key is a hash, because a substring would keep the whole text of its Secret in memory.
   const key = hash('sha256', pem);
   if (!parsed.has(key)) {
-    if (parsed.size >= MOST_PARSED) parsed.clear();
+    if (parsed.size >= MAX_CACHED_CERTIFICATES) parsed.clear();
     parsed.set(key, parse(pem));
   }
   return parsed.get(key);
@@ -81,7 +81,7 @@ function parse(pem: string): X509Certificate | undefined {
  * The Secret key that lists the fingerprints of previous certificates, newest first. They stay trusted
  * because a member presents the last certificate that it could load.
  */
-export const EARLIER = 'earlier';
+export const EARLIER_CERTIFICATES_KEY = 'earlier';
 
 /**
  * Returns the SHA-256 fingerprints of the certificates that a member may present, in the format of
@@ -96,6 +96,6 @@ export const knownCertificates = (live: Secret | undefined): readonly string[] =
  */
 export function pinnedIn(textOf: (key: string) => string): readonly string[] {
   const newest = certificateIn(textOf(PAIR_KEY.certificate));
-  const earlier = textOf(EARLIER).split('\n').filter(Boolean);
+  const earlier = textOf(EARLIER_CERTIFICATES_KEY).split('\n').filter(Boolean);
   return newest ? [newest.fingerprint256, ...earlier] : earlier;
 }

@@ -8,7 +8,7 @@ import { ANNOTATION } from './names.ts';
 
 const PHASES = ['FallingAsleep', 'Asleep', 'Waking'] as const;
 
-export interface SleepNote {
+export interface SleepRecord {
   readonly phase: (typeof PHASES)[number];
   /** When the phase began. */
   readonly since: string;
@@ -28,12 +28,12 @@ export interface SleepNote {
  * Returns the StatefulSet's sleep record, or undefined if it has none. A malformed annotation counts as none,
  * so the members start.
  */
-export function sleepNoteOn(set: KubernetesObject | undefined): SleepNote | undefined {
+export function sleepRecordOn(set: KubernetesObject | undefined): SleepRecord | undefined {
   const text = set?.metadata?.annotations?.[ANNOTATION.sleep];
   try {
-    const note = text && JSON.parse(text);
-    return PHASES.includes(note?.phase) && Number.isInteger(note.members) && note.members > 0
-      ? note
+    const record = text && JSON.parse(text);
+    return PHASES.includes(record?.phase) && Number.isInteger(record.members) && record.members > 0
+      ? record
       : undefined;
   } catch {
     return undefined;
@@ -41,8 +41,8 @@ export function sleepNoteOn(set: KubernetesObject | undefined): SleepNote | unde
 }
 
 /** True if the Mysql is asleep or waking, so that its members are stopped or not all running yet. */
-export const isStopped = (note: SleepNote | undefined): boolean =>
-  note !== undefined && note.phase !== 'FallingAsleep';
+export const isStopped = (record: SleepRecord | undefined): boolean =>
+  record !== undefined && record.phase !== 'FallingAsleep';
 
 /** True if the Ready condition reports the state Asleep. */
 export const isAsleep = ({ status }: Mysql): boolean => conditionOf(status, 'Ready')?.reason === 'Asleep';
@@ -50,7 +50,7 @@ export const isAsleep = ({ status }: Mysql): boolean => conditionOf(status, 'Rea
 /**
  * The doorbell's response to a status request of the reconciler. Only `/check` returns the `reaches…` fields.
  */
-export interface DoorbellAnswer {
+export interface DoorbellStatus {
   /** True if a client is waiting for the Mysql to wake, or disconnected before a primary was available. */
   readonly ringing: boolean;
   readonly reachesPrimary?: boolean;

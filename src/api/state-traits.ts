@@ -4,7 +4,7 @@
  */
 import type { State } from './reasons.ts';
 
-export interface Traits {
+export interface StateTraits {
   /**
    * How the state sets the conditions. With `ready`, Ready is True. With `degraded`, Degraded is True. With
    * `pending`, Ready is False and Degraded depends on the members.
@@ -47,7 +47,7 @@ export interface Traits {
   readonly holdsSpec?: true;
 }
 
-export const TRAITS: Readonly<Record<State, Traits>> = {
+export const TRAITS: Readonly<Record<State, StateTraits>> = {
   Paused: { health: 'pending', mayLast: true, isSuspended: true, holdsSpec: true },
   Invalid: { health: 'degraded', namesUnsafe: true, holdsSpec: true },
   NameConflict: { health: 'degraded', holdsSpec: true },
@@ -94,5 +94,5 @@ const isState = (reason: string): reason is State => Object.hasOwn(TRAITS, reaso
  * Returns the traits of a Ready reason read from a status, or undefined for an unknown state, such as one of
  * a later release.
  */
-export const traitsOf = (reason: string): Traits | undefined =>
+export const traitsOf = (reason: string): StateTraits | undefined =>
   isState(reason) ? TRAITS[reason] : undefined;

@@ -43,8 +43,8 @@ async function labelNewPrimary(
   ports: Ports,
   signal: AbortSignal,
 ): Promise<number> {
-  const { access, sleepNote } = facts.observed;
-  const command = sleepNote ? 'bootstrap' : 'setPrimary';
+  const { access, sleepRecord } = facts.observed;
+  const command = sleepRecord ? 'bootstrap' : 'setPrimary';
   const given = decision.actions.find((action) => action.do === command);
   if (!access || !given) return 0;
   const { members, pause } = ports;
@@ -55,7 +55,7 @@ async function labelNewPrimary(
     facts.memberViews.flatMap(({ member }) => member ?? []),
     access,
     signal,
-    { withoutSigns: true, duringBootstrap: given.do === 'bootstrap' },
+    { withoutEvidence: true, duringBootstrap: given.do === 'bootstrap' },
   );
   const after = factsOf({ ...facts.observed, reports });
   if (!after.primary) return 0;

@@ -17,20 +17,20 @@ import { agentBuild } from '../runtime/agent-build.ts';
 import type { Config } from '../runtime/config.ts';
 import { keepAlive } from '../runtime/server/keep-alive.ts';
 import { type RunningServer, startServer } from '../runtime/server/start.ts';
-import { type AskPooler, askPooler, type PoolerPasswords } from './features/pooler/observe.ts';
+import { type PoolerPasswords, type TestPoolerLogin, testPoolerLogin } from './features/pooler/observe.ts';
 import { poolerPasswords } from './features/pooler/observe-passwords.ts';
-import { type AskDoorbell, askDoorbell } from './features/sleep/observe-doorbells.ts';
+import { type QueryDoorbell, queryDoorbell } from './features/sleep/observe-doorbells.ts';
 import { issue } from './issuer.ts';
 import { jobOwnerFrom } from './observe/job-owner.ts';
 import { ownImageFrom } from './observe/own-image.ts';
-import { askProgress, type Progress } from './observe/progress.ts';
-import { Recent } from './observe/recent.ts';
+import { type QueryRestoreProgress, queryRestoreProgress } from './observe/progress.ts';
+import { ObjectCache } from './observe/recent.ts';
 import { reconcile } from './reconcile.ts';
 import type { ReconcileResult } from './result.ts';
 import { findMissed } from './resync/missed.ts';
-import { dispatchDatabases } from './sharing/dispatch.ts';
+import { dispatchTenants } from './sharing/dispatch.ts';
 
-export interface FunctionOptions {
+export interface ReconcilerOptions {
   readonly config: Config;
   readonly cluster: Cluster;
   readonly members: Members;
@@ -39,18 +39,18 @@ export interface FunctionOptions {
   readonly clock?: () => Date;
   readonly host?: string;
   /** Replaces the HTTP request for a restore's progress, because the embedded cluster has no real pods. */
-  readonly progress?: Progress;
+  readonly progress?: QueryRestoreProgress;
   /**
    * This option and the next two replace the requests to doorbell and pooler pods, for the embedded cluster.
    */
-  readonly doorbell?: AskDoorbell;
-  readonly pooler?: AskPooler;
+  readonly doorbell?: QueryDoorbell;
+  readonly pooler?: TestPoolerLogin;
   readonly poolerPasswords?: PoolerPasswords;
   /** Called after every reconcile, so that the caller can display the result. */
   readonly onReconcile?: (ref: MysqlRef, result: ReconcileResult) => void;
 }
 
-const CLASSES = ['ABCDEFGHIJKLMNOPQRSTUVWXYZ', 'abcdefghijklmnopqrstuvwxyz', '0123456789'];
+const CHARACTER_CLASSES = ['ABCDEFGHIJKLMNOPQRSTUVWXYZ', 'abcdefghijklmnopqrstuvwxyz', '0123456789'];
 const pick = (letters: string): string => letters[randomInt(letters.length)] ?? '';
 
 /**
@@ -58,9 +58,13 @@ const pick = (letters: string): string => letters[randomInt(letters.length)] ?? 
  * character of each class that MySQL's validate_password requires by default.
  */
 export const newPassword = (): string =>
-  [...CLASSES.map(pick), '-', ...Array.from({ length: 21 }, () => pick(CLASSES.join('')))].join('');
+  [
+    ...CHARACTER_CLASSES.map(pick),
+    '-',
+    ...Array.from({ length: 21 }, () => pick(CHARACTER_CLASSES.join(''))),
+  ].join('');
 
-export async function startFunction(options: FunctionOptions): Promise<RunningServer> {
+export async function startReconciler(options: ReconcilerOptions): Promise<RunningServer> {
   const {
     config,
     cluster,
@@ -70,9 +74,9 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     clock = () => new Date(),
     host,
     onReconcile,
-    progress = askProgress,
-    doorbell = askDoorbell,
-    pooler = askPooler,
+    progress = queryRestoreProgress,
+    doorbell = queryDoorbell,
+    pooler = testPoolerLogin,
   } = options;
   const {
     image,
@@ -111,11 +115,11 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     doorbell,
     pooler,
     poolerPasswords: options.poolerPasswords ?? poolerPasswords(),
-    recent: new Recent(settings.scripts),
+    cache: new ObjectCache(settings.scripts),
   };
   const stayUp = keepAlive(notifyUrl, clock);
-  const enqueueShared = (mysql: Mysql): void => {
-    ports.recent.forget(mysql.metadata.uid);
+  const enqueueForTenants = (mysql: Mysql): void => {
+    ports.cache.evict(mysql.metadata.uid);
     server.enqueue(refOf(mysql), 'MysqlDatabase');
   };
   /**
@@ -133,7 +137,7 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     scan: (job, signal) => {
       switch (job.kind) {
         case 'scanTenants':
-          return dispatchDatabases(ports, enqueueShared, signal);
+          return dispatchTenants(ports, enqueueForTenants, signal);
         case 'scanMissedEvents':
           return findMissed(cluster, (ref) => server.enqueue(ref, 'missed event'), signal);
       }
@@ -141,7 +145,7 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     reconcile: async (ref, signal) => {
       const comparesSecrets = resynced.delete(refKey(ref));
       const result = await reconcile(ref, { ...ports, comparesSecrets }, signal);
-      if (result.owesComparison && (result.again || result.failure)) resynced.add(refKey(ref));
+      if (result.defersSecretCheck && (result.again || result.failure)) resynced.add(refKey(ref));
       if (result.hasTimeout) stayUp();
       onReconcile?.(ref, result);
       return result;

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { describe, test } from 'node:test';
-import type { Pair } from './desired/pair.ts';
+import type { TlsKeyPair } from './desired/pair.ts';
 import { issue } from './issuer.ts';
 
 const now = new Date('2026-01-02T03:04:05Z');
 const request = { name: 'db', hosts: ['db', '*.db-nodes.shop.svc'], authority: undefined, now };
-const read = ({ certificate, authority }: Pair) =>
+const read = ({ certificate, authority }: TlsKeyPair) =>
   [new X509Certificate(certificate), new X509Certificate(authority)] as const;
 
 describe('a new certificate', () => {

@@ -1,6 +1,6 @@
 /** Issues TLS certificates: a CA for each Mysql, and one server certificate that all its members share. */
 import { createPrivateKey, KeyObject, type webcrypto } from 'node:crypto';
-import type { Issue } from './desired/pair.ts';
+import type { IssueCertificate } from './desired/pair.ts';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
 const RSA = {
@@ -9,20 +9,20 @@ const RSA = {
   publicExponent: new Uint8Array([1, 0, 1]),
   hash: 'SHA-256',
 };
-const DAY = 86_400_000;
+const DAY_MS = 86_400_000;
 /** The lifetimes of the CA's and the members' certificates. */
-const VALID = { authority: 3_650 * DAY, member: 90 * DAY };
+const LIFETIME_MS = { authority: 3_650 * DAY_MS, member: 90 * DAY_MS };
 /** How far certificates are backdated, in case the clock of a member or a client is behind. */
-const LATE = DAY;
+const CLOCK_SKEW_MS = DAY_MS;
 
-export const issue: Issue = async ({ name, hosts, addresses = [], authority, now, needsRsa }) => {
+export const issue: IssueCertificate = async ({ name, hosts, addresses = [], authority, now, needsRsa }) => {
   // These modules are loaded on demand, because a Mysql needs a certificate only when it is new and then
   // every two months. The x509 library requires reflect-metadata to be loaded first.
   await import('reflect-metadata');
   const x509 = await import('@peculiar/x509');
   const newKeys = (algorithm: typeof ALGORITHM | typeof RSA = ALGORITHM) =>
     crypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
-  const notBefore = new Date(now.getTime() - LATE);
+  const notBefore = new Date(now.getTime() - CLOCK_SKEW_MS);
   const until = (milliseconds: number) => new Date(now.getTime() + milliseconds);
 
   const newAuthority = async () => {
@@ -32,7 +32,7 @@ export const issue: Issue = async ({ name, hosts, addresses = [], authority, now
       keys,
       signingAlgorithm: ALGORITHM,
       notBefore,
-      notAfter: until(VALID.authority),
+      notAfter: until(LIFETIME_MS.authority),
       extensions: [
         new x509.BasicConstraintsExtension(true, 0, true),
         new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign, true),
@@ -51,7 +51,7 @@ export const issue: Issue = async ({ name, hosts, addresses = [], authority, now
     signingKey: createPrivateKey(signer.key).toCryptoKey(ALGORITHM, false, ['sign']),
     signingAlgorithm: ALGORITHM,
     notBefore,
-    notAfter: until(VALID.member),
+    notAfter: until(LIFETIME_MS.member),
     extensions: [
       new x509.BasicConstraintsExtension(false, undefined, true),
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),

@@ -10,7 +10,7 @@ import type { Decided } from './observe-and-decide.ts';
 import type { Ports } from './ports.ts';
 import { announceEnded } from './report/ended-sessions.ts';
 import { type ReportResult, report } from './report/report.ts';
-import { reconcileSharing, type Shared } from './sharing/reconcile.ts';
+import { reconcileTenants, type TenantsResult } from './sharing/reconcile.ts';
 
 interface StepContext extends Decided {
   readonly applied: Applied;
@@ -19,16 +19,16 @@ interface StepContext extends Decided {
 }
 
 /** The combined result of the steps that have run. `writes` and `failures` add up over all of them. */
-export interface Written {
+export interface WritesResult {
   readonly writes: number;
   readonly failures: readonly Failure[];
-  readonly tenants: Shared;
+  readonly tenants: TenantsResult;
   readonly report: ReportResult;
   readonly annotationWrites: number;
 }
 
-type StepResult = Partial<Written>;
-type Step = (context: StepContext, earlier: Written) => Promise<StepResult>;
+type StepResult = Partial<WritesResult>;
+type Step = (context: StepContext, earlier: WritesResult) => Promise<StepResult>;
 
 /**
  * The writes that follow the actions, in order. The tenants come before the status, which summarises them. A
@@ -42,10 +42,10 @@ const STEPS: readonly Step[] = [
   removeRequestAnnotations,
 ];
 
-export async function runLaterWrites(context: StepContext): Promise<Written> {
+export async function runWritesAfterActions(context: StepContext): Promise<WritesResult> {
   const { mysql } = context.facts.observed;
   const nothing = { writes: 0, failures: [] };
-  let written: Written = {
+  let written: WritesResult = {
     ...nothing,
     tenants: { ...nothing, status: mysql.status?.sharing, again: false },
     report: { ...nothing, mysql },
@@ -74,13 +74,13 @@ async function sendPoolerPasswords({ facts, ports }: StepContext): Promise<StepR
 }
 
 async function serveTenants({ facts, decision, ports, signal }: StepContext): Promise<StepResult> {
-  const tenants = await reconcileSharing({ facts, decision }, ports, signal);
+  const tenants = await reconcileTenants({ facts, decision }, ports, signal);
   return { writes: tenants.writes, failures: tenants.failures, tenants };
 }
 
 async function writeStatus(
   { facts, decision, applied, ports, signal }: StepContext,
-  { tenants }: Written,
+  { tenants }: WritesResult,
 ): Promise<StepResult> {
   // The status keeps the old resource versions until the work is done, so that the resync sees a difference
   // and requests another reconcile.
@@ -104,7 +104,7 @@ async function writeStatus(
  */
 async function removeRequestAnnotations(
   { facts, decision, ports, signal }: StepContext,
-  { report: { mysql, failures } }: Written,
+  { report: { mysql, failures } }: WritesResult,
 ): Promise<StepResult> {
   const target = identityOf('Mysql', mysql);
   const removals = failures.length > 0 ? [] : decision.actions.filter(isAnnotationRemoval);

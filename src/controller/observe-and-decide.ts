@@ -7,7 +7,7 @@ import type { MysqlRef } from '../api/names.ts';
 import { decide } from './decide/decide.ts';
 import type { Decision } from './decide/decision.ts';
 import { type Facts, factsOf } from './facts/facts.ts';
-import { hasBriefReports, withFullReports } from './observe/brief.ts';
+import { hasPartialReports, withFullReports } from './observe/brief.ts';
 import { observe } from './observe/observe.ts';
 import type { Observed } from './observe/observed.ts';
 import type { Ports } from './ports.ts';
@@ -30,8 +30,8 @@ export async function observeAndDecide(
   // The members' reports contradict each other while a group changes its view. Observe once more, or each
   // election would be reported as QuorumLost.
   if (decided?.decision.unsure) decided = await decideOnce(ref, ports, signal);
-  if (decided?.facts.observed.isPartlyRemembered && !mayUseCache(decided))
-    return decideOnce(ref, { ...ports, recent: undefined }, signal);
+  if (decided?.facts.observed.usedCache && !mayUseCache(decided))
+    return decideOnce(ref, { ...ports, cache: undefined }, signal);
   return decided;
 }
 
@@ -39,12 +39,12 @@ export async function observeAndDecide(
  * Updates the cache of the objects that a Mysql owns, at the end of a reconcile. `written` is the Mysql with
  * the status that this reconcile gave it.
  */
-export function updateCache(decided: Decided, written: Mysql, update: CacheUpdate, { recent }: Ports): void {
+export function updateCache(decided: Decided, written: Mysql, update: CacheUpdate, { cache }: Ports): void {
   const { observed } = decided.facts;
-  if (update === 'drop' || !mayUseCache(decided)) return recent?.forget(written.metadata.uid);
-  if (update === 'keep' && !observed.isPartlyRemembered) return recent?.keep(observed, written);
-  recent?.follow(written);
-  if (update === 'expire') recent?.soonForget(observed);
+  if (update === 'drop' || !mayUseCache(decided)) return cache?.evict(written.metadata.uid);
+  if (update === 'keep' && !observed.usedCache) return cache?.store(observed, written);
+  cache?.updateVersion(written);
+  if (update === 'expire') cache?.expireSoon(observed);
 }
 
 /**
@@ -60,7 +60,7 @@ async function decideOnce(ref: MysqlRef, ports: Ports, signal: AbortSignal): Pro
   const observed = await observe(ref, ports, signal);
   if (!observed) return undefined;
   const decided = decideFrom(observed, ports);
-  if (!hasBriefReports(observed) || changesNothing(decided)) return decided;
+  if (!hasPartialReports(observed) || changesNothing(decided)) return decided;
   return decideFrom(await withFullReports(observed, ports.members, signal), ports);
 }
 

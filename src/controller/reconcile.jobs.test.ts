@@ -5,7 +5,7 @@ import { deleteObject, editObject, runNow } from '../../test/support/hands.ts';
 import { aConvergedStage, aStage, REF, type Stage, signal } from '../../test/support/stage.ts';
 import { conditionOf, type MysqlSpec, type MysqlStatus } from '../api/mysql.ts';
 import { ANNOTATION, API_VERSION, claimName, KIND } from '../api/names.ts';
-import { record } from '../dev/fakes/kubernetes/controllers/record.ts';
+import { recordEvent } from '../dev/fakes/kubernetes/controllers/record.ts';
 import { type JsonObject, nameOf, uidOf } from '../dev/fakes/kubernetes/index.ts';
 import { startServer } from '../runtime/server/start.ts';
 import { jobOwnerFrom } from './observe/job-owner.ts';
@@ -28,7 +28,7 @@ const create = ({ cluster }: Stage, kind: string, name: string, rest: object) =>
 const allowPods = (stage: Stage, pods: number) =>
   create(stage, 'ResourceQuota', 'few', { spec: { hard: { pods: `${pods}` } } });
 const warn = ({ cluster, ports }: Stage, about: JsonObject, reason: string, message: string): void =>
-  record(cluster.api, about, { manager: 'test', component: 'test', reason, message }, ports.clock());
+  recordEvent(cluster.api, about, { manager: 'test', component: 'test', reason, message }, ports.clock());
 
 function run({ cluster }: Stage, kind: string, job: string): void {
   runNow(cluster, { ...REF, name: `db-${kind}` }, job);

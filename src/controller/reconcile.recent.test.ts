@@ -3,12 +3,12 @@ import { describe, test } from 'node:test';
 import { stillHeld } from '../../test/support/garbage.ts';
 import { aConvergedStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import { LABEL } from '../api/names.ts';
-import { Recent } from './observe/recent.ts';
+import { ObjectCache } from './observe/recent.ts';
 import { reconcile } from './reconcile.ts';
 
 /** Simulates one reconciler process with its own object cache. */
 function processOf(stage: Stage) {
-  const ports = { ...stage.ports, recent: new Recent() };
+  const ports = { ...stage.ports, cache: new ObjectCache() };
   return async () => {
     stage.requests.length = 0;
     const result = await reconcile(REF, ports, signal());
@@ -101,10 +101,10 @@ describe('reconciles that follow a change', () => {
     };
     cluster.get = (...args) => get(...args).then(noted);
     cluster.list = (...args) => list(...args).then(noted);
-    const { hasNews = assert.fail('it does not wait for the members alone') } = await reconcile();
+    const { pollForChanges = assert.fail('it does not wait for the members alone') } = await reconcile();
     assert.ok(read.length > 3);
     assert.deepEqual(await stillHeld(read), []);
-    assert.equal(await hasNews(signal()), false);
+    assert.equal(await pollForChanges(signal()), false);
   });
 
   test('read everything once the Mysql is at rest, as nothing is kept of it', async () => {

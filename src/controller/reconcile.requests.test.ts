@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { annotateMysql, applyMysql, deleteObject } from '../../test/support/hands.ts';
 import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';
 import { ANNOTATION, API_VERSION, KIND } from '../api/names.ts';
-import { unanswered } from './resync/unanswered.ts';
+import { unreconciledEdit } from './resync/unanswered.ts';
 
 const REBUILD = { [ANNOTATION.rebuild]: 'db-1' };
 const LOSS = { [ANNOTATION.acceptDataLoss]: 'db-2' };
@@ -57,7 +57,7 @@ test('a rebuild that Git applies again erases nothing, rests, and says how to as
   sync(stage, REBUILD);
   assert.match(await outcome(stage), /^Errant.*rebuild is ignored.*set it to db-1@2\./);
   assert.equal((await stage.reconcile()).writes, 0);
-  assert.equal(unanswered(stage.live('Mysql')), undefined);
+  assert.equal(unreconciledEdit(stage.live('Mysql')), undefined);
   sync(stage, { [ANNOTATION.rebuild]: 'db-1@2' });
   assert.match(await outcome(stage), /^Healthy/);
   stray(stage);

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aProtectedStage, condition, STORE, until } from '../../test/support/protected.ts';
 import { aConvergedStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
-import type { Work } from '../dev/fakes/mysql/index.ts';
+import type { SessionActivity } from '../dev/fakes/mysql/index.ts';
 
-const IDLE: Work = { kind: 'transaction' };
-const ALTER: Work = { kind: 'ddl', statement: 'ALTER TABLE' };
-const WRITE_LOCK: Work = { kind: 'lock', blocksReadOnly: true };
+const IDLE: SessionActivity = { kind: 'transaction' };
+const ALTER: SessionActivity = { kind: 'ddl', statement: 'ALTER TABLE' };
+const WRITE_LOCK: SessionActivity = { kind: 'lock', blocksReadOnly: true };
 
 /** Begins a client session on a member, and lets it run for two seconds. */
-function begin(stage: Stage, ordinal: number, work: Work) {
+function begin(stage: Stage, ordinal: number, work: SessionActivity) {
   const { sessions } = stage.server(ordinal);
   const session = sessions.begin('app', work, stage.ports.clock().getTime());
   stage.advance(2_000);

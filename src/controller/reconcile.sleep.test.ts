@@ -111,7 +111,7 @@ test('a client that a slow kube-proxy still sends to a member calls the sleep of
   const client = connect(stage, 'app', 'db-nodes');
   assert.deepEqual([replicas(stage), client.state], [3, 'served']);
   assert.equal((await stage.converged()).state, 'Healthy');
-  assert.ok(client.server?.answers);
+  assert.ok(client.server?.isResponsive);
 });
 
 test('a reader of a secondary and a short login keep it awake and are named; an ignored user does not', async () => {

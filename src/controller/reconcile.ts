@@ -7,8 +7,8 @@
 import type { MysqlRef } from '../api/names.ts';
 import type { Failure } from '../errors.ts';
 import { applyDecision } from './apply-decision.ts';
-import { runLaterWrites } from './later-writes.ts';
-import { newsSince } from './observe/news.ts';
+import { runWritesAfterActions } from './later-writes.ts';
+import { pollForChangesSince } from './observe/news.ts';
 import { observeAndDecide, updateCache } from './observe-and-decide.ts';
 import type { Ports } from './ports.ts';
 import { planRequeue } from './requeue-plan.ts';
@@ -38,7 +38,7 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
   const applied = await applyDecision(decided, ports, signal);
 
   // Stage 5 reports the status, along with the other writes that must follow the actions.
-  const written = await runLaterWrites({ ...decided, applied, ports, signal });
+  const written = await runWritesAfterActions({ ...decided, applied, ports, signal });
 
   const plan = planRequeue({
     decision,
@@ -46,8 +46,8 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
     statusWrites: written.report.writes,
     annotationWrites: written.annotationWrites,
     hasPendingTenants: written.tenants.again,
-    wakesForTenants: observed.sleepNote?.forTenants === true,
-    usedCache: observed.isPartlyRemembered,
+    wakesForTenants: observed.sleepRecord?.forTenants === true,
+    usedCache: observed.usedCache,
   });
   updateCache(decided, written.report.mysql, plan.cache, ports);
   return {
@@ -57,8 +57,8 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
     writes: applied.writes + applied.earlyLabelWrites + written.writes,
     failure: failureToReturn([...applied.failures, ...written.failures]),
     ...plan.requeue,
-    ...(plan.pollsMembers && { hasNews: newsSince(observed, ports.members) }),
-    ...(ports.comparesSecrets && !written.tenants.hasCompared && { owesComparison: true }),
+    ...(plan.pollsMembers && { pollForChanges: pollForChangesSince(observed, ports.members) }),
+    ...(ports.comparesSecrets && !written.tenants.hasCompared && { defersSecretCheck: true }),
   };
 }
 

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { primaryOf } from '../../test/support/hands.ts';
 import { aProtectedStage, condition, STORE, until, write } from '../../test/support/protected.ts';
 import { isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
-import { archive, type Ports } from '../backup/archiver/run.ts';
+import { type ArchiverPorts, archive } from '../backup/archiver/run.ts';
 import { archiveOn } from '../dev/fakes/archive.ts';
 import { contains, formatGtidSet, parseGtidSet, subtract } from '../mysql/gtid.ts';
 
@@ -28,7 +28,7 @@ function convert(stage: Stage): string {
 function bring(stage: Stage, gtid: string, lost?: string) {
   const ports = archiveOn(stage.cluster);
   const unsafe = { kind: 'engine', gtid, committedAt: stage.ports.clock().toISOString() };
-  const read: Ports['read'] = (...wanted) => {
+  const read: ArchiverPorts['read'] = (...wanted) => {
     const log = ports.read(...wanted);
     const isIn = () => contains(log.result().added, parseGtidSet(gtid));
     return { ...log, result: () => ({ ...log.result(), ...(isIn() && { unsafe }) }) };

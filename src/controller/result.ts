@@ -16,5 +16,5 @@ export interface ReconcileResult extends ServedResult {
    * True if this reconcile should have checked the tenants' Secrets for changes, but leaves that to the next
    * one.
    */
-  readonly owesComparison?: true;
+  readonly defersSecretCheck?: true;
 }

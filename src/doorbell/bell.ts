@@ -14,18 +14,18 @@ export interface BellOptions {
 }
 
 /** The interval between connection attempts to the primary. One loop makes them for all waiting clients. */
-const DIAL_EVERY = 50;
+const DIAL_INTERVAL_MS = 50;
 /**
  * The maximum number of concurrent connection attempts. They must overlap, because a node rejects only one
  * connection a second to a Service without endpoints, and silently drops the others.
  */
-const MOST_DIALS = 5;
+const MAX_DIALS = 5;
 /**
  * The first delay before the reconciler is notified again, in case a notification was lost. It doubles each
  * time.
  */
-const FIRST_PAUSE = 1_000;
-const LONGEST_PAUSE = 15_000;
+const INITIAL_BACKOFF_MS = 1_000;
+const MAX_BACKOFF_MS = 15_000;
 
 export class Bell {
   readonly #options: BellOptions;
@@ -67,15 +67,15 @@ export class Bell {
       if (await greets()) greeted.resolve(true);
       dials -= 1;
     };
-    let wait = FIRST_PAUSE;
+    let wait = INITIAL_BACKOFF_MS;
     for (let notifyAt = 0; performance.now() < this.#until; ) {
       if (performance.now() >= notifyAt) {
         void notify();
         notifyAt = performance.now() + wait;
-        wait = Math.min(2 * wait, LONGEST_PAUSE);
+        wait = Math.min(2 * wait, MAX_BACKOFF_MS);
       }
-      if (dials < MOST_DIALS) void dial();
-      if (await withTimeout(greeted.promise, DIAL_EVERY, false))
+      if (dials < MAX_DIALS) void dial();
+      if (await withTimeout(greeted.promise, DIAL_INTERVAL_MS, false))
         return log(`the primary answers after ${Math.round(performance.now() - began)} ms`);
     }
     log('the primary did not answer');

@@ -7,7 +7,7 @@ import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { createConnection } from 'mysql2/promise';
 import { eventually } from '../../test/support/eventually.ts';
-import { askDoorbellAt } from '../controller/features/sleep/observe-doorbells.ts';
+import { queryDoorbellAt } from '../controller/features/sleep/observe-doorbells.ts';
 import { concernOf } from '../runtime/event/concern.ts';
 import { startDoorbell } from './doorbell.ts';
 import { type DoorbellSettings, settingsFrom } from './settings.ts';
@@ -52,7 +52,7 @@ async function aDoorbell(settings: Partial<DoorbellSettings> = {}) {
     doorbell,
     dial: () => connect(doorbell.sqlPort, host).on('error', () => undefined),
     login: () => createConnection({ host, port: doorbell.sqlPort, connectTimeout: 60_000 }),
-    ask: (check = false) => askDoorbellAt(host, doorbell.statusPort, check, new AbortController().signal),
+    ask: (check = false) => queryDoorbellAt(host, doorbell.statusPort, check, new AbortController().signal),
     async [Symbol.asyncDispose]() {
       await doorbell[Symbol.asyncDispose]();
       for (const server of [primary, operator]) server.close();
@@ -119,7 +119,7 @@ test('a driver shows the error after the timeout, and beyond the limit', async (
     errno: 1053,
     message: /shop\/db did not wake within 0.3 s.*describe mysql db -n shop/,
   });
-  await using full = await aDoorbell({ mostHeld: 1 });
+  await using full = await aDoorbell({ maxHeld: 1 });
   full.dial();
   await eventually('one is held', 30, async () => full.doorbell.clients === 1);
   await assert.rejects(full.login(), { errno: 1053, message: /1 connections wait already/ });

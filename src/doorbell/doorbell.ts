@@ -6,15 +6,15 @@
 import { once } from 'node:events';
 import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import type { DoorbellAnswer } from '../api/sleep.ts';
+import type { DoorbellStatus } from '../api/sleep.ts';
 import { Bell } from './bell.ts';
-import { notify, reachesFunction } from './function.ts';
+import { notify, reachesReconciler } from './function.ts';
 import { hold, refuse } from './hold.ts';
 import { Primary } from './primary.ts';
 import type { DoorbellSettings } from './settings.ts';
 
-const TIMEOUT = 120_000;
-const MOST_HELD = 1_000;
+const HOLD_TIMEOUT_MS = 120_000;
+const MAX_HELD = 1_000;
 
 export interface Doorbell extends AsyncDisposable {
   readonly sqlPort: number;
@@ -27,7 +27,7 @@ export async function startDoorbell(
   settings: DoorbellSettings,
   log: (message: string) => void,
 ): Promise<Doorbell> {
-  const { mysql, host, timeout = TIMEOUT, mostHeld = MOST_HELD } = settings;
+  const { mysql, host, timeout = HOLD_TIMEOUT_MS, maxHeld = MAX_HELD } = settings;
   const primary = new Primary(settings.primary);
   const bell = new Bell({ greets: () => primary.greets(), notify: () => notify(settings), timeout, log });
   const [namespace, name] = mysql.split('/');
@@ -37,7 +37,7 @@ export async function startDoorbell(
   const sql = createServer({ noDelay: true, keepAlive: true }, async (client) => {
     clients.add(client);
     client.on('error', () => undefined).once('close', () => clients.delete(client));
-    if (held >= mostHeld)
+    if (held >= maxHeld)
       return refuse(client, `Mysql ${mysql} is waking, and ${held} connections wait already. Try again`);
     held += 1;
     const isInTime = await hold(client, primary, bell, timeout);
@@ -49,17 +49,17 @@ export async function startDoorbell(
       );
   });
 
-  const check = async (): Promise<DoorbellAnswer> => {
-    const [toPrimary, toFunction] = await Promise.all([primary.greets(), reachesFunction(settings)]);
-    return { ringing: bell.isRinging, reachesPrimary: toPrimary, reachesFunction: toFunction };
+  const check = async (): Promise<DoorbellStatus> => {
+    const [toPrimary, toReconciler] = await Promise.all([primary.greets(), reachesReconciler(settings)]);
+    return { ringing: bell.isRinging, reachesPrimary: toPrimary, reachesFunction: toReconciler };
   };
   const status = createHttpServer(async ({ url }, response) => {
-    const answer = url === '/check' ? await check() : { ringing: bell.isRinging };
-    response.setHeader('content-type', 'application/json').end(JSON.stringify(answer));
+    const body = url === '/check' ? await check() : { ringing: bell.isRinging };
+    response.setHeader('content-type', 'application/json').end(JSON.stringify(body));
   });
 
   const listen = async (server: Server, port: number): Promise<number> => {
-    await once(server.listen({ port, host, backlog: mostHeld }), 'listening');
+    await once(server.listen({ port, host, backlog: maxHeld }), 'listening');
     return (server.address() as AddressInfo).port;
   };
   return {

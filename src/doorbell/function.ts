@@ -26,7 +26,7 @@ export const notify = ({
  * Returns true if the reconciler's health endpoint responds. A notification would not do as a test, because
  * its response would wait for the very reconcile that requested this check.
  */
-export const reachesFunction = ({ notifyUrl }: DoorbellSettings): Promise<boolean> =>
+export const reachesReconciler = ({ notifyUrl }: DoorbellSettings): Promise<boolean> =>
   succeeds(new URL('/healthz', notifyUrl), { timeoutMs: CHECK_TIMEOUT_MS });
 
 const succeeds = (url: URL, request: HttpRequest): Promise<boolean> =>

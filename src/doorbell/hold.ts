@@ -8,7 +8,7 @@ import type { Bell } from './bell.ts';
 import type { Primary } from './primary.ts';
 
 /** How long a client must stay connected before it wakes the Mysql. A TCP health probe disconnects sooner. */
-const RING_AFTER = 100;
+const RING_AFTER_MS = 100;
 /** The error number ER_SERVER_SHUTDOWN. Drivers treat it as a lost connection, and retry. */
 const SHUTDOWN = 1053;
 
@@ -30,7 +30,7 @@ export async function hold(client: Socket, primary: Primary, bell: Bell, timeout
   client.once('close', end);
   try {
     while (!over.signal.aborted) {
-      const stayed = pause(RING_AFTER);
+      const stayed = pause(RING_AFTER_MS);
       const server = await primary.dial();
       if (server) {
         relay(client.off('data', drop), server);

@@ -11,13 +11,13 @@ import type { Address } from './settings.ts';
  * The timeout of a TCP connect. It is short because a Service without endpoints may drop the packets, and TCP
  * would retransmit only after a second.
  */
-const CONNECT_TIMEOUT = 250;
-const GREETING_TIMEOUT = 5_000;
+const CONNECT_TIMEOUT_MS = 250;
+const GREETING_TIMEOUT_MS = 5_000;
 /**
  * How long the Service's resolved IP address is cached. A waiting doorbell connects many times a second, and
  * the address is stable.
  */
-const ADDRESS_TTL = 10_000;
+const ADDRESS_TTL_MS = 10_000;
 
 export class Primary {
   readonly #service: Address;
@@ -41,8 +41,8 @@ export class Primary {
         keepAlive: true,
       });
       socket.on('error', () => undefined);
-      await once(socket, 'connect', { signal: AbortSignal.timeout(CONNECT_TIMEOUT) });
-      await once(socket, 'readable', { signal: AbortSignal.timeout(GREETING_TIMEOUT) });
+      await once(socket, 'connect', { signal: AbortSignal.timeout(CONNECT_TIMEOUT_MS) });
+      await once(socket, 'readable', { signal: AbortSignal.timeout(GREETING_TIMEOUT_MS) });
       if (socket.readableLength > 0) return socket;
     } catch {
       // The primary is asleep or unreachable. The caller retries.
@@ -61,7 +61,7 @@ export class Primary {
     address.catch(() => {
       this.#known = undefined;
     });
-    this.#known = { address, until: performance.now() + ADDRESS_TTL };
+    this.#known = { address, until: performance.now() + ADDRESS_TTL_MS };
     return address;
   }
 }

@@ -21,7 +21,7 @@ export interface DoorbellSettings {
   readonly statusPort: number;
   /** How long a client may wait for the Mysql to wake, in milliseconds. */
   readonly timeout?: number;
-  readonly mostHeld?: number;
+  readonly maxHeld?: number;
 }
 
 /**

@@ -13,7 +13,7 @@ import type {
   Kinds,
   KubernetesObject,
   Live,
-  Marks,
+  MetadataPatch,
   Named,
   SpecPatch,
 } from './cluster.ts';
@@ -36,7 +36,7 @@ const METADATA = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1';
  * The maximum size of an Event's `note`. The API server was observed to count UTF-8 bytes, although its error
  * message says characters.
  */
-const NOTE_LIMIT = 1_024;
+const MAX_EVENT_NOTE_BYTES = 1_024;
 
 interface List<T> {
   readonly items: readonly T[];
@@ -91,8 +91,11 @@ export class KubernetesClient implements Cluster {
     signal: AbortSignal,
   ): Promise<Live<Kinds[K]>[]> {
     const query = { labelSelector: selector(labels) };
-    const answer = await this.#send({ method: 'GET', path: collectionPath(kind, namespace), query }, signal);
-    return withKind(kind, (answer as List<Kinds[K]>).items);
+    const response = await this.#send(
+      { method: 'GET', path: collectionPath(kind, namespace), query },
+      signal,
+    );
+    return withKind(kind, (response as List<Kinds[K]>).items);
   }
 
   async *pages<K extends Kind>(
@@ -127,8 +130,8 @@ export class KubernetesClient implements Cluster {
 
   async events(kind: Kind, namespace: string, name: string, signal: AbortSignal): Promise<CoreEvent[]> {
     const query = { fieldSelector: `involvedObject.kind=${kind},involvedObject.name=${name}` };
-    const answer = await this.#send({ method: 'GET', path: coreEventsPath(namespace), query }, signal);
-    return [...(answer as List<CoreEvent>).items].sort((a, b) => lastSeen(a) - lastSeen(b)).slice(-20);
+    const response = await this.#send({ method: 'GET', path: coreEventsPath(namespace), query }, signal);
+    return [...(response as List<CoreEvent>).items].sort((a, b) => lastSeen(a) - lastSeen(b)).slice(-20);
   }
 
   async apply<K extends Kind>(
@@ -139,7 +142,7 @@ export class KubernetesClient implements Cluster {
   ) {
     const { namespace, name } = object.metadata;
     const query = { fieldManager: FIELD_MANAGER, ...(live ? { force: 'true' } : {}) };
-    const body = live ? pinned(object, live) : object;
+    const body = live ? withPreconditions(object, live) : object;
     const path = objectPath(kind, namespace, name);
     const request = { method: 'PATCH', path, query, body, contentType: APPLY } as const;
     return asLive(kind, await this.#guarded(live, request, signal));
@@ -156,7 +159,7 @@ export class KubernetesClient implements Cluster {
     status: NonNullable<T['status']>,
     signal: AbortSignal,
   ): Promise<T> {
-    const body = pinned(
+    const body = withPreconditions(
       { apiVersion: API_VERSION, kind: live.kind, metadata: identified(live), status },
       live,
     );
@@ -166,21 +169,25 @@ export class KubernetesClient implements Cluster {
     return asLive(live.kind, await this.#guarded(live, request, signal)) as T;
   }
 
-  patchMetadata(live: Identity, marks: Marks, signal: AbortSignal): Promise<void> {
-    return this.#merge(live, marks, undefined, signal);
+  patchMetadata(live: Identity, metadataPatch: MetadataPatch, signal: AbortSignal): Promise<void> {
+    return this.#merge(live, metadataPatch, undefined, signal);
   }
 
-  patchSpec(live: Identity, { spec, ...marks }: SpecPatch, signal: AbortSignal): Promise<void> {
-    return this.#merge(live, marks, spec, signal);
+  patchSpec(live: Identity, { spec, ...metadataPatch }: SpecPatch, signal: AbortSignal): Promise<void> {
+    return this.#merge(live, metadataPatch, spec, signal);
   }
 
-  setImage(pod: Identity, { container, image, ...marks }: ImagePatch, signal: AbortSignal): Promise<void> {
-    return this.#merge(pod, marks, { containers: [{ name: container, image }] }, signal, STRATEGIC);
+  setImage(
+    pod: Identity,
+    { container, image, ...metadataPatch }: ImagePatch,
+    signal: AbortSignal,
+  ): Promise<void> {
+    return this.#merge(pod, metadataPatch, { containers: [{ name: container, image }] }, signal, STRATEGIC);
   }
 
   async #merge(
     live: Identity,
-    marks: Marks,
+    metadataPatch: MetadataPatch,
     spec: object | undefined,
     signal: AbortSignal,
     contentType: string = MERGE,
@@ -189,7 +196,7 @@ export class KubernetesClient implements Cluster {
     const body = {
       apiVersion: apiVersionOf(kind),
       kind,
-      metadata: { uid, resourceVersion, ...marks },
+      metadata: { uid, resourceVersion, ...metadataPatch },
       ...(spec && { spec }),
     };
     const path = objectPath(live.kind, live.namespace, live.name);
@@ -231,7 +238,7 @@ export class KubernetesClient implements Cluster {
       type,
       reason,
       action,
-      note: cut(note),
+      note: truncateNote(note),
       regarding: { apiVersion: API_VERSION, kind: KIND, namespace, name, uid },
     };
     await this.#send({ method: 'POST', path: eventsPath(namespace), body }, signal);
@@ -261,11 +268,11 @@ export class KubernetesClient implements Cluster {
 const isReplaced = ({ code, message }: Permanent): boolean =>
   code === 404 || (code === 422 && message.includes('metadata.uid: '));
 
-function cut(note: string): string {
-  if (Buffer.byteLength(note) <= NOTE_LIMIT) return note;
+function truncateNote(note: string): string {
+  if (Buffer.byteLength(note) <= MAX_EVENT_NOTE_BYTES) return note;
   // Leave three bytes for the ellipsis. A character that is cut in two decodes as U+FFFD, and is removed.
   const kept = Buffer.from(note)
-    .subarray(0, NOTE_LIMIT - 3)
+    .subarray(0, MAX_EVENT_NOTE_BYTES - 3)
     .toString()
     .replace(/\uFFFD+$/, '');
   return `${kept}…`;
@@ -284,17 +291,17 @@ const withKind = <K extends Kind>(kind: K, items: readonly Kinds[K][]): Live<Kin
  * Checks that a response has the namespace, name, uid and resourceVersion on which all callers rely. It
  * throws a plain Error otherwise, because a real API server never omits them.
  */
-function asLive<K extends Kind>(kind: K, answer: unknown): Live<Kinds[K]> {
-  const { namespace, name, uid, resourceVersion } = (answer as KubernetesObject).metadata ?? {};
+function asLive<K extends Kind>(kind: K, response: unknown): Live<Kinds[K]> {
+  const { namespace, name, uid, resourceVersion } = (response as KubernetesObject).metadata ?? {};
   if ((!namespace && kind !== 'Namespace') || !name || !uid || !resourceVersion) {
     throw new Error(`${kind} ${namespace}/${name} has no uid or resourceVersion: not a live object`);
   }
-  return answer as Live<Kinds[K]>;
+  return response as Live<Kinds[K]>;
 }
 
 const identified = ({ namespace, name }: Identity) => ({ namespace, name });
 
-const pinned = <T extends KubernetesObject>(object: T, { uid, resourceVersion }: Identity): T => ({
+const withPreconditions = <T extends KubernetesObject>(object: T, { uid, resourceVersion }: Identity): T => ({
   ...object,
   metadata: { ...object.metadata, uid, resourceVersion },
 });

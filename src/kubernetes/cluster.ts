@@ -68,17 +68,17 @@ export interface Identity {
 }
 
 /** The labels and annotations to set on an object. A null value removes the key. */
-export interface Marks {
+export interface MetadataPatch {
   readonly labels?: Readonly<Record<string, string | null>>;
   readonly annotations?: Readonly<Record<string, string | null>>;
 }
 
 /** A JSON merge patch of an object's spec, and optionally of its annotations. */
-export interface SpecPatch extends Pick<Marks, 'annotations'> {
+export interface SpecPatch extends Pick<MetadataPatch, 'annotations'> {
   readonly spec: object;
 }
 
-export interface ImagePatch extends Pick<Marks, 'annotations'> {
+export interface ImagePatch extends Pick<MetadataPatch, 'annotations'> {
   readonly container: string;
   readonly image: string;
 }
@@ -167,7 +167,7 @@ export interface Cluster {
    * It uses a merge patch, because a server-side apply could not remove keys that another field manager has
    * set.
    */
-  patchMetadata(live: Identity, marks: Marks, signal: AbortSignal): Promise<void>;
+  patchMetadata(live: Identity, patch: MetadataPatch, signal: AbortSignal): Promise<void>;
 
   /**
    * Changes some fields of the spec, if the uid and resourceVersion still match. It uses a merge patch,

@@ -6,7 +6,7 @@ import { Permanent } from '../errors.ts';
 import type { Cluster } from './cluster.ts';
 import { selects } from './selector.ts';
 
-const PAGE = 1_000;
+const PAGE_SIZE = 1_000;
 
 interface Scope {
   /** The namespace to list, or undefined for all namespaces. */
@@ -28,7 +28,7 @@ export async function readDatabases(
   try {
     const pages = namespace
       ? [await cluster.list('MysqlDatabase', namespace, {}, signal)]
-      : cluster.pages('MysqlDatabase', { limit: PAGE }, signal);
+      : cluster.pages('MysqlDatabase', { limit: PAGE_SIZE }, signal);
     for await (const page of pages)
       for (const one of page.filter(only)) {
         const { managedFields: _, ...metadata } = one.metadata;
@@ -59,7 +59,7 @@ export async function byConsent(
   if (selector && !databases.every(isAdmitted)) {
     // Match the selector here and not on the API server, where a label's text could be parsed as a selector
     // expression.
-    for await (const page of cluster.pages('Namespace', { limit: PAGE }, signal))
+    for await (const page of cluster.pages('Namespace', { limit: PAGE_SIZE }, signal))
       for (const { name, labels = {} } of page.map((one) => one.metadata))
         if (selects(selector, labels)) allowed.add(name);
   }

@@ -24,7 +24,7 @@ export interface Request {
  */
 export type Send = (request: Request, signal: AbortSignal) => Promise<unknown>;
 
-interface Answer {
+interface ApiResponse {
   readonly status: number;
   /** The Retry-After header in seconds, or NaN if the response has none. */
   readonly retryAfter: number;
@@ -36,7 +36,7 @@ interface Answer {
  * handshake costs it more time than waiting for a free connection. The later limit allows several reconciles
  * with 7 parallel requests each. If that is too much, the API server's priority and fairness throttles it.
  */
-const SOCKETS = { atFirst: 2, later: 32 };
+const MAX_SOCKETS = { atFirst: 2, later: 32 };
 /** The number of requests after which the cold start counts as over. It is what one reconcile needs. */
 const FIRST_REQUESTS = 8;
 
@@ -44,23 +44,24 @@ export function sender(credentials: Credentials): Send {
   const { server } = credentials;
   const agent = new (server.protocol === 'https:' ? https : http).Agent({
     keepAlive: true,
-    maxSockets: SOCKETS.atFirst,
+    maxSockets: MAX_SOCKETS.atFirst,
   });
   let sent = 0;
   return async (request, signal) => {
     sent += 1;
-    if (sent > FIRST_REQUESTS) agent.maxSockets = SOCKETS.later;
+    if (sent > FIRST_REQUESTS) agent.maxSockets = MAX_SOCKETS.later;
     const what = `${request.method} ${request.path}`;
     try {
-      let answer = await exchange(request, credentials, agent, signal);
-      if (answer.status === 429 && answer.retryAfter >= 0) {
+      let response = await exchange(request, credentials, agent, signal);
+      if (response.status === 429 && response.retryAfter >= 0) {
         // The API server has not processed a throttled request, so even a write is safe to retry. Retry once,
         // within the deadline.
-        await pause(answer.retryAfter * 1_000, undefined, { signal });
-        answer = await exchange(request, credentials, agent, signal);
+        await pause(response.retryAfter * 1_000, undefined, { signal });
+        response = await exchange(request, credentials, agent, signal);
       }
-      if (answer.status < 200 || answer.status >= 300) throw toFailure(what, answer.status, answer.text);
-      return JSON.parse(answer.text);
+      if (response.status < 200 || response.status >= 300)
+        throw toFailure(what, response.status, response.text);
+      return JSON.parse(response.text);
     } catch (cause) {
       if (cause instanceof Permanent || cause instanceof Retryable) throw cause;
       const why = signal.aborted ? 'deadline exceeded' : messageOf(cause);
@@ -78,27 +79,27 @@ async function exchange(
   credentials: Credentials,
   agent: http.Agent,
   signal: AbortSignal,
-): Promise<Answer> {
+): Promise<ApiResponse> {
   try {
-    return await once(request, credentials, agent, signal);
+    return await sendOnce(request, credentials, agent, signal);
   } catch (error) {
     if (!(error instanceof StaleConnection)) throw error;
-    return once(request, credentials, agent, signal);
+    return sendOnce(request, credentials, agent, signal);
   }
 }
 
 class StaleConnection extends Error {}
 
-async function once(
+async function sendOnce(
   { method, path, query, body, contentType = 'application/json', accept = 'application/json' }: Request,
   { server, options }: Credentials,
   agent: http.Agent,
   signal: AbortSignal,
-): Promise<Answer> {
+): Promise<ApiResponse> {
   const tls = server.protocol === 'https:';
   const { headers, ...rest } = await options();
   const payload = body === undefined ? undefined : Buffer.from(JSON.stringify(body));
-  return new Promise<Answer>((resolve, reject) => {
+  return new Promise<ApiResponse>((resolve, reject) => {
     const request = (tls ? https : http).request(
       {
         agent,

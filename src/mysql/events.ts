@@ -50,7 +50,7 @@ const ALTER = `CONCAT('ALTER DEFINER = ', ${backquoted(USER)}, '@', ${backquoted
  * Returns a query for the beginning of an event's ALTER EVENT statement, encoded in `charset`, as hex. The
  * query returns no row if the character set cannot represent the names. `from` is a FROM clause with a WHERE.
  */
-export function spelledAlteration(from: string, charset: string): string {
-  const spelled = `CONVERT(${ALTER} USING ${charset})`;
-  return `SELECT HEX(${spelled}) ${from} AND HEX(CONVERT(${spelled} USING utf8mb4)) = HEX(${ALTER})`;
+export function alterEventPrefixQuery(from: string, charset: string): string {
+  const encoded = `CONVERT(${ALTER} USING ${charset})`;
+  return `SELECT HEX(${encoded}) ${from} AND HEX(CONVERT(${encoded} USING utf8mb4)) = HEX(${ALTER})`;
 }

@@ -9,11 +9,11 @@
  */
 
 import type { Activity } from './activity/activity.ts';
-import type { Ending } from './activity/ending.ts';
-import type { Change, Wait } from './activity/grace-period.ts';
+import type { EndSessionsResult } from './activity/ending.ts';
+import type { GraceWait, PlannedChange } from './activity/grace-period.ts';
 import type { HeldLock } from './activity/lock-holders.ts';
 import type { Blocker } from './protocol/blocker.ts';
-import type { Signs } from './protocol/unlogged.ts';
+import type { ServerEvidence } from './protocol/unlogged.ts';
 import type { ServerSettings } from './server-settings.ts';
 
 /** The pod of a member, and how to reach it. */
@@ -71,7 +71,7 @@ export interface Peer {
 
 export type StartKind = 'group' | 'standalone';
 
-export interface Refusals {
+export interface StartFailures {
   readonly times: number;
   /** The seconds since the last attempt to start, whether it has failed or is still in progress. */
   readonly secondsAgo: number;
@@ -89,7 +89,7 @@ export interface ApplierError {
  * The state that a member reports about itself. A single report does not prove the member's role, which takes
  * a majority: see `quorateGroup`.
  */
-export interface MemberAnswer {
+export interface SuccessfulReport {
   readonly answered: true;
   readonly name: string;
   readonly uuid: string;
@@ -154,12 +154,12 @@ export interface MemberAnswer {
   /** The error that stopped the member's applier or recovery. It is read only if the member is not ONLINE. */
   readonly applierError?: ApplierError;
   /** The failed starts of replication since the member was last ONLINE, or undefined if there are none. */
-  readonly refused: Refusals | undefined;
+  readonly refused: StartFailures | undefined;
   /**
    * The result of the last `setUsers` on any member of the group. Undefined if there was none, or the MySQL
    * version is too old.
    */
-  readonly users: SetUsers | undefined;
+  readonly users: SetUsersResult | undefined;
   /** True if the member's data has ever included a tenant. */
   readonly hasTenants?: true;
   /**
@@ -190,9 +190,9 @@ export interface MemberAnswer {
    * read only if the member is ONLINE or has an applier error, and is undefined if the server refuses the
    * query.
    */
-  readonly unlogged?: Signs | 'late' | undefined;
+  readonly unlogged?: ServerEvidence | 'late' | undefined;
   /** True if `unlogged` and `activities` were left out because of the option `allowPartial`. */
-  readonly isBrief?: true;
+  readonly isPartial?: true;
   /**
    * The sessions that a switchover or a fence would wait for. Undefined if the member is not ONLINE, or they
    * were not read in time.
@@ -220,7 +220,7 @@ export interface MemberAnswer {
 }
 
 /** The result for a member whose state could not be read, for example after a timeout or a refused login. */
-export interface MemberSilence {
+export interface FailedReport {
   readonly answered: false;
   readonly name: string;
   /** The reason as a phrase for messages, such as "does not listen yet". */
@@ -241,10 +241,10 @@ export interface MemberSilence {
   readonly busy?: 'leaving' | 'restarting';
 }
 
-export type MemberReport = MemberAnswer | MemberSilence;
+export type MemberReport = SuccessfulReport | FailedReport;
 
 /** The parameters of a bootstrap. */
-export interface BeginningData {
+export interface BootstrapOptions {
   /**
    * The gtid_executed on which the decision was based. If the server's has changed since, the bootstrap
    * throws Retryable and starts no group.
@@ -340,13 +340,13 @@ export interface WantedUsers {
 }
 
 /** The reason why each refused entry was not applied, by spec field, such as `spec.users[app]`. */
-export type Refused = Readonly<Record<string, string>>;
+export type RefusedEntries = Readonly<Record<string, string>>;
 
 /** The recorded result of a completed `setUsers` command. */
-export interface SetUsers {
+export interface SetUsersResult {
   /** The digest of the WantedUsers that were applied. */
   readonly digest: string;
-  readonly refused: Refused;
+  readonly refused: RefusedEntries;
   /** The ids of the drop requests that were carried out or refused, by spec field. */
   readonly drops?: WantedUsers['drops'];
   /** The entries that a lock kept from being applied, and when, in milliseconds since the epoch. */
@@ -404,12 +404,12 @@ export interface ReportOptions {
    * Leaves out `activities` and `unlogged`, which can take tenths of a second on a server with many digests
    * or connections. No planned change may be based on such reports.
    */
-  readonly withoutSigns?: boolean;
+  readonly withoutEvidence?: boolean;
   /**
    * Leaves out `activities` and `unlogged` for the members whose agent publishes the evidence of unlogged
    * writes.
    */
-  readonly mayBeBrief?: boolean;
+  readonly allowPartial?: boolean;
   /**
    * True to report a bootstrap member as soon as it is ONLINE, without waiting for its START to return. No
    * join may be based on such reports.
@@ -422,8 +422,8 @@ export interface ReportOptions {
 
 /** The members whose sessions hold up a planned change, with the next primary first, and the grace period. */
 export interface SessionsToEnd {
-  readonly on: readonly { readonly member: Member; readonly change: Change }[];
-  readonly wait: Wait;
+  readonly on: readonly { readonly member: Member; readonly change: PlannedChange }[];
+  readonly wait: GraceWait;
 }
 
 export interface Members {
@@ -450,7 +450,7 @@ export interface Members {
   ): Promise<boolean>;
 
   /** Starts the group on this member alone. Does nothing when the member is already in a group. */
-  bootstrap(member: Member, access: Access, data: BeginningData, signal: AbortSignal): Promise<void>;
+  bootstrap(member: Member, access: Access, data: BootstrapOptions, signal: AbortSignal): Promise<void>;
 
   /**
    * Starts replication on this member, so that it joins the others. The server chooses between recovery by
@@ -474,7 +474,7 @@ export interface Members {
   cancel(member: Member, access: Access, signal: AbortSignal): Promise<void>;
 
   /** Ends the sessions whose grace period is over, unless others are still to be waited for. */
-  endSessions(which: SessionsToEnd, access: Access, signal: AbortSignal): Promise<Ending>;
+  endSessions(which: SessionsToEnd, access: Access, signal: AbortSignal): Promise<EndSessionsResult>;
 
   /** Makes `target` (a server_uuid) the group's primary. The statement runs on `via`, an ONLINE member. */
   setPrimary(via: Member, access: Access, target: string, signal: AbortSignal): Promise<void>;

@@ -4,7 +4,7 @@ import type { Live } from '../api/live.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { certificateName, parsePodName, podHost, refOf } from '../api/names.ts';
 import type { Member } from './members.ts';
-import { canShowPair } from './upgrade.ts';
+import { canReloadCertificate } from './upgrade.ts';
 
 /** Returns the member that runs in the pod, or undefined if the pod has no IP address or no ordinal. */
 export function memberOf(mysql: Mysql, pod: Live<Pod>): Member | undefined {
@@ -13,7 +13,7 @@ export function memberOf(mysql: Mysql, pod: Live<Pod>): Member | undefined {
   const address = pod.status?.podIP;
   if (ordinal === undefined || !address) return undefined;
   const member = { name, ordinal, address, host: podHost(refOf(mysql), name) };
-  return canProve(mysql, pod) ? member : { ...member, skipCertificateCheck: true };
+  return canPresentCertificate(mysql, pod) ? member : { ...member, skipCertificateCheck: true };
 }
 
 /**
@@ -22,9 +22,9 @@ export function memberOf(mysql: Mysql, pod: Live<Pod>): Member | undefined {
  * Legacy (pods of 256a944): Pods of that release do not mount the TLS Secret, so their certificate is not
  * checked until they are replaced.
  */
-export function canProve({ metadata: { name } }: Mysql, { spec }: Live<Pod>): boolean {
+export function canPresentCertificate({ metadata: { name } }: Mysql, { spec }: Live<Pod>): boolean {
   const image = spec?.containers.find((container) => container.name === 'mysqld')?.image ?? '';
   const isMounted =
     spec?.volumes?.some(({ secret }) => secret?.secretName === certificateName(name)) ?? false;
-  return isMounted && canShowPair(image);
+  return isMounted && canReloadCertificate(image);
 }

@@ -26,9 +26,9 @@ const QUOTED = /\\.|'[^']*'|"(?:\\.|\$\([^()\n]*\)|[^"\\])*"/;
 /** Matches bash's `[[ ]]`, `(( ))` and `${ }`, which have their own syntax and must keep their spaces. */
 const BRACKETED = /\[\[ .*? \]\]|\(\(.*\)\)|\$\{.*?\}/;
 const AROUND_OPERATOR = / (?=(?:\|\|?|&&?)\s|;;|<<<)|(?<= \|\|?| &&?|;|\w\(\)) (?![;&])/;
-const SPARE = /^(?:#!.*)?\n|(?<=["'a-z]) (?=[<>][^(<])|(?<=^[^(\n]*\)) (?=[a-z[])/;
+const REDUNDANT = /^(?:#!.*)?\n|(?<=["'a-z]) (?=[<>][^(<])|(?<=^[^(\n]*\)) (?=[a-z[])/;
 const SQUEEZED = new RegExp(
-  `(${VERBATIM.source}|${QUOTED.source}|${BRACKETED.source})|${AROUND_OPERATOR.source}|${SPARE.source}`,
+  `(${VERBATIM.source}|${QUOTED.source}|${BRACKETED.source})|${AROUND_OPERATOR.source}|${REDUNDANT.source}`,
   'gm',
 );
 
@@ -62,12 +62,12 @@ export function scriptsIn(folder: string): Scripts {
   return scripts;
 }
 
-let known: Scripts | undefined;
+let cached: Scripts | undefined;
 
 export function readScripts(): Scripts {
   const built = join(import.meta.dirname, BUILT_SCRIPTS);
-  known ??= existsSync(built)
+  cached ??= existsSync(built)
     ? (JSON.parse(readFileSync(built, 'utf8')) as Scripts)
     : scriptsIn(join(import.meta.dirname, 'scripts'));
-  return known;
+  return cached;
 }

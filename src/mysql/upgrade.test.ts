@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { canOpen, obstacleTo, stepsBetween } from './upgrade.ts';
+import { canOpen, stepsBetween, upgradeObstacle } from './upgrade.ts';
 
 describe('data of another version', () => {
   test('is opened by its own series and by all up to the next long-term one', () => {
@@ -41,11 +41,11 @@ describe('an image', () => {
       `mysql:9.1@sha256:${'0'.repeat(64)}`,
     ])
       assert.equal(
-        obstacleTo(image, '8.0.36'),
+        upgradeObstacle(image, '8.0.36'),
         `${image} cannot open the data of MySQL 8.0.36: upgrade to 8.4 first`,
       );
-    assert.match(obstacleTo('mysql:9.1', '5.7.44') ?? '', /upgrade to 8\.0, then to 8\.4 first$/);
-    assert.match(obstacleTo('mysql:8.0', '8.4.3') ?? '', /: name an image of 8\.4\.3 or later$/);
+    assert.match(upgradeObstacle('mysql:9.1', '5.7.44') ?? '', /upgrade to 8\.0, then to 8\.4 first$/);
+    assert.match(upgradeObstacle('mysql:8.0', '8.4.3') ?? '', /: name an image of 8\.4\.3 or later$/);
   });
 
   test('with a calendar version comes after 9.7, unless the tag may be the date of a build', () => {
@@ -55,18 +55,18 @@ describe('an image', () => {
       'example.com/mysql/community-server:26.7',
     ]) {
       for (const data of ['8.4.3', '9.6.0'])
-        assert.match(obstacleTo(image, data) ?? '', /upgrade to 9\.7 first$/);
-      for (const data of ['9.7.4', '26.7.0']) assert.equal(obstacleTo(image, data), undefined);
+        assert.match(upgradeObstacle(image, data) ?? '', /upgrade to 9\.7 first$/);
+      for (const data of ['9.7.4', '26.7.0']) assert.equal(upgradeObstacle(image, data), undefined);
     }
-    assert.match(obstacleTo('mysql:26.7', '26.10.0') ?? '', /26\.10\.0 or later$/);
-    assert.equal(obstacleTo('acme/mysql:26.10', '8.4.3'), undefined);
+    assert.match(upgradeObstacle('mysql:26.7', '26.10.0') ?? '', /26\.10\.0 or later$/);
+    assert.equal(upgradeObstacle('acme/mysql:26.10', '8.4.3'), undefined);
   });
 
   test('is not judged when its tag leaves room for one that can open the data', () => {
     for (const image of ['mysql:8', 'mysql:8.0', 'mysql:8.4', 'mysql:8.0.36-28.1'])
-      assert.equal(obstacleTo(image, '8.0.36'), undefined, image);
+      assert.equal(upgradeObstacle(image, '8.0.36'), undefined, image);
     // The tag `8` may mean either 8.0 or 8.4.
-    assert.equal(obstacleTo('mysql:8', '5.7.44'), undefined);
+    assert.equal(upgradeObstacle('mysql:8', '5.7.44'), undefined);
   });
 
   test('is not judged when its tag names no series of MySQL', () => {
@@ -80,6 +80,6 @@ describe('an image', () => {
       'registry.example.com:9000/mysql',
       `mysql@sha256:${'9'.repeat(64)}`,
     ])
-      assert.equal(obstacleTo(image, '8.0.36'), undefined, image);
+      assert.equal(upgradeObstacle(image, '8.0.36'), undefined, image);
   });
 });

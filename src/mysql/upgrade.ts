@@ -49,14 +49,14 @@ export const canOpen = (data: string, server: string): boolean =>
     (seriesOf(data) === seriesOf(server) && compareVersions(server, '8.0.35') >= 0));
 
 /** The patch number that is assumed for an image tag without one, which means the newest patch release. */
-const NEWEST = 99;
+const NEWEST_PATCH = 99;
 
 /**
  * Returns the MySQL versions that an image may hold, judging by a tag such as `mysql:8.4.3-debian` or
  * `mysql:8`. The list is empty if the tag names no known series.
  */
 function versionsIn(image: string): readonly string[] {
-  const [, major, minor, patch = NEWEST] =
+  const [, major, minor, patch = NEWEST_PATCH] =
     /:v?(\d+)(?:\.(\d+))?(?:\.(\d+))?(?:[-_.][\w.-]*)?(?:@.*)?$/.exec(image) ?? [];
   const known = UPSTREAM.test(image) ? [...SERIES, ...CALENDAR_SERIES] : SERIES;
   return known
@@ -70,7 +70,7 @@ function versionsIn(image: string): readonly string[] {
  * True if the image's server can reload its certificate while it runs (8.0.16 and later). That is assumed if
  * the tag names no known version.
  */
-export function canShowPair(image: string): boolean {
+export function canReloadCertificate(image: string): boolean {
   const versions = versionsIn(image);
   return versions.length === 0 || versions.some((version) => compareVersions(version, '8.0.16') >= 0);
 }
@@ -79,12 +79,12 @@ export function canShowPair(image: string): boolean {
  * Returns why this image cannot open data of the MySQL version `data`, and what to do. Returns undefined if
  * it may be able to, which leaves the final check to the member's start.
  */
-export function obstacleTo(image: string, data: string): string | undefined {
+export function upgradeObstacle(image: string, data: string): string | undefined {
   const versions = versionsIn(image);
   const [server] = versions;
   if (!server || versions.some((version) => canOpen(data, version))) return undefined;
   const steps = stepsBetween(data, server);
-  const way =
+  const advice =
     steps.length > 0 ? `upgrade to ${steps.join(', then to ')} first` : `name an image of ${data} or later`;
-  return `${image} cannot open the data of MySQL ${data}: ${way}`;
+  return `${image} cannot open the data of MySQL ${data}: ${advice}`;
 }

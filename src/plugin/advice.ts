@@ -19,14 +19,14 @@ const isDegraded = ({ status }: Mysql): boolean => conditionOf(status, 'Degraded
  * Legacy (data of 3b61ee4): Member statuses of that release lack `crashed`, so the plugin suggests `kubectl
  * describe pod`, which also shows how mysqld exited.
  */
-function whyAway({ name: pod, state, crashed }: MemberStatus, cluster: string): string {
+function diagnosticCommand({ name: pod, state, crashed }: MemberStatus, cluster: string): string {
   if (state === 'Missing') return `kubectl describe statefulset ${cluster}`;
   return state === 'NotReady' && !crashed ? `kubectl describe pod ${pod}` : `kubectl logs ${pod} -c mysqld`;
 }
 
 const inspectMember: Advice = ({ status }, name) => {
-  const away = status?.members?.find(({ message }) => message !== undefined);
-  return away && whyAway(away, name);
+  const unhealthy = status?.members?.find(({ message }) => message !== undefined);
+  return unhealthy && diagnosticCommand(unhealthy, name);
 };
 
 /**

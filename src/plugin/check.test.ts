@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { lastResync, Note } from './check.ts';
+import { CheckWarning, lastResync } from './check.ts';
 import { Kubectl } from './client/kubectl.ts';
 
 const at = (time: string) => `2026-12-17T${time}:00Z`;
@@ -16,7 +16,7 @@ const said = (now: string, last?: string, schedule = '*/5 * * * *') =>
   );
 
 test('a new installation passes until its first resync is overdue', () => {
-  assert.throws(() => said('10:02'), Note);
+  assert.throws(() => said('10:02'), CheckWarning);
   assert.throws(() => said('10:16'), /none has succeeded yet: kubectl get job/);
 });
 
@@ -30,6 +30,7 @@ test('a schedule that only Kubernetes can read does not vouch for an old resync'
   assert.throws(
     () => said('23:00', '11:00', '@every 5m'),
     (error) =>
-      error instanceof Note && /T11:00.* unknown whether one is overdue .*"@every 5m"/.test(error.message),
+      error instanceof CheckWarning &&
+      /T11:00.* unknown whether one is overdue .*"@every 5m"/.test(error.message),
   );
 });

@@ -14,12 +14,12 @@ const NAMESPACE = 'mysql-operator';
 const RESYNC = 'mysql-operator-resync';
 const RESTART_ADAPTER = 'kubectl delete pod -l eventing.knative.dev/sourceName=mysql-operator';
 /** How long to wait for the Job that sends the test event. It allows time to pull an image. */
-const TIMEOUT = 120;
+const JOB_TIMEOUT_SECONDS = 120;
 /**
  * How long after its scheduled time a resync counts as overdue. With the default schedule, this tolerates one
  * failed run.
  */
-const RESYNC_ENDS_WITHIN = 600_000;
+const RESYNC_GRACE_MS = 600_000;
 
 interface Conditioned {
   readonly status?: {
@@ -32,19 +32,19 @@ interface Conditioned {
 }
 
 /** A finding that is printed but does not fail the check, because the operator still works. */
-export class Note extends CommandError {}
+export class CheckWarning extends CommandError {}
 
 /** Checks each component of the operator and prints a line for it. Resolves with true if no check failed. */
 export async function check(kubectl: Kubectl, paint: Paint): Promise<boolean> {
   let isGood = true;
-  const look = async (what: string, find: () => Promise<string>): Promise<void> => {
+  const runCheck = async (what: string, find: () => Promise<string>): Promise<void> => {
     try {
       console.log(`${paint('green', 'ok  ')}  ${what}: ${await find()}`);
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
-      const isNote = error instanceof Note;
-      if (!isNote) isGood = false;
-      console.log(`${isNote ? 'note' : paint('red', 'no  ')}  ${what}: ${error.message}`);
+      const isWarning = error instanceof CheckWarning;
+      if (!isWarning) isGood = false;
+      console.log(`${isWarning ? 'note' : paint('red', 'no  ')}  ${what}: ${error.message}`);
     }
   };
   const isReady = async (kind: string): Promise<string> => {
@@ -53,24 +53,24 @@ export async function check(kubectl: Kubectl, paint: Paint): Promise<boolean> {
     if (ready?.status !== 'True') throw new CommandError(ready?.message ?? 'not ready');
     return 'ready';
   };
-  await look('the definition of Mysql', async () => {
+  await runCheck('the definition of Mysql', async () => {
     await kubectl.text(['get', 'crd', 'mysqls.example.com']);
     return 'installed';
   });
-  await look('the definition of MysqlDatabase', async () => {
+  await runCheck('the definition of MysqlDatabase', async () => {
     await kubectl.text(['get', 'crd', DATABASE_RESOURCE]).catch((error: unknown) => {
       if (!(error instanceof Missing)) throw error;
-      throw new Note(
+      throw new CheckWarning(
         `${NO_DATABASE_CRD}. Mysqls work without it. Apply mysql-operator-crd.yaml, then restart the event adapter: ${kubectl.typed(RESTART_ADAPTER, NAMESPACE)}`,
       );
     });
     return 'installed';
   });
-  await look('the event source', () => isReady('apiserversource'));
-  await look('the reconciler', () => isReady('ksvc'));
+  await runCheck('the event source', () => isReady('apiserversource'));
+  await runCheck('the reconciler', () => isReady('ksvc'));
   const resync = kubectl.json<CronJob>('get', 'cronjob', RESYNC, `--namespace=${NAMESPACE}`);
-  await look('the last resync', async () => lastResync(await resync, kubectl, new Date()));
-  await look('an event to the reconciler', async () => wake(await resync, kubectl));
+  await runCheck('the last resync', async () => lastResync(await resync, kubectl, new Date()));
+  await runCheck('an event to the reconciler', async () => sendTestEvent(await resync, kubectl));
   return isGood;
 }
 
@@ -83,14 +83,14 @@ export function lastResync({ metadata, spec, status }: CronJob, kubectl: Kubectl
   const last = status?.lastSuccessfulTime;
   const next = spec && nextRun(spec.schedule, new Date(last ?? metadata?.creationTimestamp ?? 0));
   if (!next)
-    throw new Note(
+    throw new CheckWarning(
       `${last ?? 'none has succeeded yet'}; it is unknown whether one is overdue by the schedule "${spec?.schedule}"`,
     );
-  if (now.getTime() > next.getTime() + RESYNC_ENDS_WITHIN)
+  if (now.getTime() > next.getTime() + RESYNC_GRACE_MS)
     throw new CommandError(
       `none has succeeded ${last ? `since ${last}` : 'yet'}: ${kubectl.typed('kubectl get job', NAMESPACE)}`,
     );
-  if (!last) throw new Note('none has succeeded yet, as is usual in the first minutes');
+  if (!last) throw new CheckWarning('none has succeeded yet, as is usual in the first minutes');
   return last;
 }
 
@@ -98,8 +98,8 @@ export function lastResync({ metadata, spec, status }: CronJob, kubectl: Kubectl
  * Tests whether the reconciler starts and responds. It runs a Job from the resync CronJob's template, which
  * posts one event for a Mysql that does not exist.
  */
-async function wake({ spec }: CronJob, kubectl: Kubectl): Promise<string> {
-  const there = `--namespace=${NAMESPACE}`;
+async function sendTestEvent({ spec }: CronJob, kubectl: Kubectl): Promise<string> {
+  const namespaceOption = `--namespace=${NAMESPACE}`;
   const template = spec?.jobTemplate;
   const [container, ...others] = template?.spec?.template.spec?.containers ?? [];
   if (!template?.spec || !container) throw new CommandError(`the CronJob ${RESYNC} has no container`);
@@ -113,10 +113,10 @@ async function wake({ spec }: CronJob, kubectl: Kubectl): Promise<string> {
     spec: { ...template.spec, backoffLimit: 0, template: { ...pod, spec: { ...pod.spec, containers } } },
   };
   const started = performance.now();
-  await kubectl.text(['create', '-f', '-', there], { input: JSON.stringify(job) });
+  await kubectl.text(['create', '-f', '-', namespaceOption], { input: JSON.stringify(job) });
   try {
-    while (performance.now() - started < TIMEOUT * 1_000) {
-      const { status } = await kubectl.json<Job>('get', 'job', name, there);
+    while (performance.now() - started < JOB_TIMEOUT_SECONDS * 1_000) {
+      const { status } = await kubectl.json<Job>('get', 'job', name, namespaceOption);
       if (status?.succeeded)
         return `answered, ${Math.round((performance.now() - started) / 1_000)} s after the test Job was created`;
       if (status?.failed)
@@ -126,9 +126,9 @@ async function wake({ spec }: CronJob, kubectl: Kubectl): Promise<string> {
       await pause(1_000);
     }
     throw new CommandError(
-      `the Job ${name} did not end within ${TIMEOUT} s: ${kubectl.typed(`kubectl describe job ${name}`, NAMESPACE)}`,
+      `the Job ${name} did not end within ${JOB_TIMEOUT_SECONDS} s: ${kubectl.typed(`kubectl describe job ${name}`, NAMESPACE)}`,
     );
   } finally {
-    await kubectl.text(['delete', 'job', name, there, '--wait=false']).catch(() => undefined);
+    await kubectl.text(['delete', 'job', name, namespaceOption, '--wait=false']).catch(() => undefined);
   }
 }

@@ -14,26 +14,30 @@ import { primaryOf } from './client/sql-session.ts';
 import { table as layout } from './text.ts';
 
 /** The row count and checksum of one table on one member. Both are absent if the member lacks the table. */
-interface Sum {
+interface MemberChecksum {
   readonly member: string;
   readonly rows?: number;
   readonly checksum?: string;
 }
 
-export interface Comparison {
+export interface ChecksumResult {
   readonly members: readonly string[];
   readonly equal: number;
   readonly different: readonly {
     readonly table: string;
     readonly columnsDiffer?: boolean;
-    readonly members: readonly Sum[];
+    readonly members: readonly MemberChecksum[];
   }[];
   /** The accounts that differ from the primary's, each with the member concerned. Absent if none differs. */
   readonly differentAccounts?: readonly { readonly account: string; readonly member: string }[];
   readonly notCompared: readonly { readonly name: string; readonly reason: string }[];
 }
 
-export async function compareMembers(kubectl: Kubectl, mysql: Mysql, database?: string): Promise<Comparison> {
+export async function compareMembers(
+  kubectl: Kubectl,
+  mysql: Mysql,
+  database?: string,
+): Promise<ChecksumResult> {
   if (database && SYSTEM_SCHEMAS.includes(database))
     throw new CommandError(`--database: ${database} is a system schema, in which members may differ`);
   const primary = primaryOf(kubectl, mysql);
@@ -108,7 +112,7 @@ export function describeComparison({
   different,
   differentAccounts = [],
   notCompared,
-}: Comparison): string {
+}: ChecksumResult): string {
   const rows = different.flatMap(({ table, members: sums }) =>
     sums.map(({ member, rows: count, checksum }) => [
       table,

@@ -20,9 +20,9 @@ import {
 import { fromHex, toHex } from '../mysql/protocol/hex.ts';
 import { quoteTable, shownTable, type TableName } from '../mysql/sql/catalog.ts';
 import { prepared } from '../mysql/sql/client-text.ts';
-import { storesBySettings } from '../mysql/sql/create-table.ts';
+import { hasSettingDependentColumn } from '../mysql/sql/create-table.ts';
 import { isLockTimeout, serverError } from '../mysql/sql/failure.ts';
-import { QUERY_TIMEOUT, type Rows } from '../mysql/sql/queryable.ts';
+import { QUERY_TIMEOUT_MS, type Rows } from '../mysql/sql/queryable.ts';
 import { quoteBytes } from '../mysql/sql/quote.ts';
 import { messageOf } from '../util/message-of.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
@@ -96,7 +96,7 @@ async function rebuild(
 ): Promise<boolean> {
   const definition = (await run(db, ...prepared(`SHOW CREATE TABLE ${quoteTable(table)}`)))[0]?.[1] ?? '';
   if (!needsRebuild(definition)) return false;
-  if (storesBySettings(definition)) throw new CommandError(OBSTACLES.storedColumn);
+  if (hasSettingDependentColumn(definition)) throw new CommandError(OBSTACLES.storedColumn);
   await run(db, ...prepared(`SELECT 1 FROM ${quoteTable(table)} LIMIT 1`));
   const named = `SET @table = _utf8mb3 ${quoteBytes(`${table.schema}/${table.name}`)}`;
   const stopwords = stopwordsIn(`${await run(db, named, ...READ_STOPWORDS)}`);
@@ -127,7 +127,7 @@ export async function rebuildFullText(kubectl: Kubectl, mysql: Mysql, database?:
       `${mysql.metadata.name} follows a source, and takes no writes: rebuild the indexes there, or promote it first`,
     );
   const db = new ReopeningSession(kubectl, primaryOf(kubectl, mysql), (own) =>
-    own.query(REBUILD_SESSION, QUERY_TIMEOUT),
+    own.query(REBUILD_SESSION, QUERY_TIMEOUT_MS),
   );
   let rebuilt = 0;
   let failed = 0;

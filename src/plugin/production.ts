@@ -24,16 +24,16 @@ export interface Finding extends Verdict {
 }
 
 /** Adds the user's namespace and context to a command. */
-type Typed = (command: string) => string;
+type AddKubectlOptions = (command: string) => string;
 
 const POLICY = 'mysql-operator-member-agent';
 const ZONE = 'topology.kubernetes.io/zone';
-const SMALLEST_GROUP = 3;
+const MIN_GROUP_SIZE = 3;
 /**
  * How long after its scheduled time a backup verification counts as overdue. It may start an hour late, and
  * run for a day.
  */
-const VERIFIED_WITHIN = 25 * 3_600_000;
+const VERIFICATION_GRACE_MS = 25 * 3_600_000;
 
 const ok = (message: string): Verdict => ({ result: 'ok', message });
 const no = (message: string, remedy: string): Verdict => ({ result: 'no', message, remedy });
@@ -41,19 +41,19 @@ const unknown = (message: string, remedy: string): Verdict => ({ result: 'unknow
 const unread = ({ unreadable }: { readonly unreadable: string }, kind: string): Verdict =>
   unknown(unreadable, `Check again as someone who can list ${kind}`);
 
-type Judge = (facts: ProductionFacts, typed: Typed) => Verdict;
+type ProductionCheck = (facts: ProductionFacts, typed: AddKubectlOptions) => Verdict;
 
 /**
  * Wraps a check that reads the spec, so that it reports `unknown` instead of `ok` until the operator has
  * applied that spec.
  */
 const onceApplied =
-  (judge: Judge): Judge =>
+  (judge: ProductionCheck): ProductionCheck =>
   (facts, typed) => {
     const verdict = judge(facts, typed);
     if (verdict.result !== 'ok') return verdict;
     const { metadata, status } = facts.mysql;
-    if (status?.observedGeneration !== metadata.generation) return lagging(typed);
+    if (status?.observedGeneration !== metadata.generation) return notReconciled(typed);
     const state = conditionOf(status, 'Ready')?.reason ?? '';
     return traitsOf(state)?.holdsSpec
       ? unknown(
@@ -63,11 +63,11 @@ const onceApplied =
       : verdict;
   };
 
-const wait = (typed: Typed): string => `Wait, or run: ${typed('kubectl mysql check')}`;
-const lagging = (typed: Typed): Verdict =>
+const wait = (typed: AddKubectlOptions): string => `Wait, or run: ${typed('kubectl mysql check')}`;
+const notReconciled = (typed: AddKubectlOptions): Verdict =>
   unknown('the operator has not reconciled the current spec yet', wait(typed));
 
-const CHECKS: Readonly<Record<string, Judge>> = {
+const CHECKS: Readonly<Record<string, ProductionCheck>> = {
   'memory-limit': onceApplied((facts, typed) => onMembers(facts, typed, memoryLimit)),
   requests: onceApplied((facts, typed) => onMembers(facts, typed, requests)),
   nodes: (facts) => placement(facts, (hosts) => spread(hosts, 'node', 'kubernetes.io/hostname')),
@@ -84,7 +84,7 @@ const CHECKS: Readonly<Record<string, Judge>> = {
   'admission-policy': admissionPolicy,
 };
 
-export const judgeProduction = (facts: ProductionFacts, typed: Typed): readonly Finding[] =>
+export const judgeProduction = (facts: ProductionFacts, typed: AddKubectlOptions): readonly Finding[] =>
   Object.entries(CHECKS).map(([check, judge]) => ({ check, ...judge(facts, typed) }));
 
 /**
@@ -106,16 +106,16 @@ type Resources = MysqlSpec['resources'];
  */
 function onMembers(
   { mysql, members }: ProductionFacts,
-  typed: Typed,
+  typed: AddKubectlOptions,
   judge: (resources: Resources) => Verdict,
 ): Verdict {
-  const asked = judge(mysql.spec.resources);
-  if (asked.result !== 'ok') return asked;
+  const specVerdict = judge(mysql.spec.resources);
+  if (specVerdict.result !== 'ok') return specVerdict;
   if ('unreadable' in members) return unread(members, 'pods');
   const behind = members.find(
     ({ spec }) => judge(spec?.containers.find(({ name }) => name === 'mysqld')?.resources).result !== 'ok',
   );
-  if (!behind) return asked;
+  if (!behind) return specVerdict;
   return no(
     `${behind.metadata?.name} does not have spec.resources yet`,
     `Follow the rolling update with: ${typed(`kubectl mysql status ${mysql.metadata.name}`)}`,
@@ -145,8 +145,8 @@ function placement(
   judge: (hosts: readonly string[]) => Verdict,
 ): Verdict {
   const { size } = mysql.spec;
-  if (size < SMALLEST_GROUP)
-    return no(`a size of ${size} allows no failover`, `Set spec.size to ${SMALLEST_GROUP} or more`);
+  if (size < MIN_GROUP_SIZE)
+    return no(`a size of ${size} allows no failover`, `Set spec.size to ${MIN_GROUP_SIZE} or more`);
   if ('unreadable' in members) return unread(members, 'pods');
   const hosts = members.flatMap(({ spec }) => spec?.nodeName ?? []);
   if (hosts.length < size)
@@ -180,10 +180,13 @@ function spread(places: readonly string[], kind: string, topologyKey: string): V
   );
 }
 
-function backup({ mysql: { metadata, spec, status }, now }: ProductionFacts, typed: Typed): Verdict {
+function backup(
+  { mysql: { metadata, spec, status }, now }: ProductionFacts,
+  typed: AddKubectlOptions,
+): Verdict {
   if (!spec.backup) return no('there are no backups', 'Set spec.backup, with a store and a schedule');
   const condition = conditionOf(status, 'Protected');
-  if (!condition || status?.observedGeneration !== metadata.generation) return lagging(typed);
+  if (!condition || status?.observedGeneration !== metadata.generation) return notReconciled(typed);
   const due = status.backup?.due;
   if (condition.status === 'True' && due && now > new Date(due))
     return unknown(`the status has no result for the backup that was due by ${due}`, wait(typed));
@@ -194,7 +197,10 @@ function backup({ mysql: { metadata, spec, status }, now }: ProductionFacts, typ
   );
 }
 
-function restore({ mysql: { metadata, spec, status }, now }: ProductionFacts, typed: Typed): Verdict {
+function restore(
+  { mysql: { metadata, spec, status }, now }: ProductionFacts,
+  typed: AddKubectlOptions,
+): Verdict {
   const { lastVerified: passed, lastFailedVerification: failed, difference } = status?.backup ?? {};
   if (!spec.backup?.verify)
     return no(
@@ -220,7 +226,7 @@ function restore({ mysql: { metadata, spec, status }, now }: ProductionFacts, ty
     return unknown(`${verified}, but the status does not say with which store and key`, `Run: ${verify}`);
   const next = nextRun(spec.backup.verify, new Date(passed.time));
   if (!next) return unknown(`${verified}, and the schedule has no next run`, 'Correct spec.backup.verify');
-  if (now.getTime() <= next.getTime() + VERIFIED_WITHIN) return ok(verified);
+  if (now.getTime() <= next.getTime() + VERIFICATION_GRACE_MS) return ok(verified);
   if (!spec.sleep && spec.size > 0)
     return no(
       `${verified}, but not at ${timestamp(next)} or since`,
@@ -279,7 +285,10 @@ const AWAITED: Readonly<Record<string, string>> = {
   PreemptiveGarbageCollection: "a bound on certification's memory, which needs a restart of the whole group",
 } satisfies Record<RestartItem, string>;
 
-function restart({ mysql: { metadata, status }, members }: ProductionFacts, typed: Typed): Verdict {
+function restart(
+  { mysql: { metadata, status }, members }: ProductionFacts,
+  typed: AddKubectlOptions,
+): Verdict {
   const rollout = `Run: ${typed(`kubectl rollout restart statefulset ${metadata.name}`)}`;
   const waiting = status?.members?.filter(({ awaitsRestart }) => awaitsRestart) ?? [];
   const items = [...new Set(waiting.flatMap(({ awaitsRestart = [] }) => awaitsRestart))];

@@ -9,7 +9,7 @@ import type { State } from '../api/reasons.ts';
 import { stateMessageOf } from './wait.ts';
 
 /** Adds the user's namespace and context to a command. */
-type Typed = (command: string) => string;
+type AddKubectlOptions = (command: string) => string;
 
 /** The states in which a promotion request never reaches the members' agents. */
 const STUCK: readonly string[] = ['Invalid', 'NameConflict'] satisfies State[];
@@ -32,7 +32,7 @@ export function obstacleInSpec({ spec, metadata: { name } }: Mysql): string | un
  * Returns the problem in the follower's status that blocks a promotion, if any, whether or not one is
  * requested yet.
  */
-export function obstacleInState(mysql: Mysql, typed: Typed): string | undefined {
+export function obstacleInState(mysql: Mysql, typed: AddKubectlOptions): string | undefined {
   if (!isCurrent(mysql)) return undefined;
   const { status, metadata } = mysql;
   const { name } = metadata;
@@ -64,7 +64,7 @@ export const findingLines = (comparison: ReportedComparison): string[] => [
   ...lines('Not compared:', comparison.notCompared, comparison.notComparedCount),
 ];
 
-export function obstacleInComparison(mysql: Mysql, typed: Typed): string | undefined {
+export function obstacleInComparison(mysql: Mysql, typed: AddKubectlOptions): string | undefined {
   const { name } = mysql.metadata;
   const comparison = mysql.status?.follow?.comparison;
   const accepted = acceptedDifferences(mysql);

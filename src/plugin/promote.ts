@@ -18,7 +18,7 @@ const PROMOTION_TIMEOUT_SECONDS = 24 * 3_600;
 /**
  * The largest value of --writers-stopped. It equals the maximum of writersStoppedSeconds in crds/mysql.yaml.
  */
-const LONGEST_QUIET = 3_600;
+const MAX_WRITERS_STOPPED_SECONDS = 3_600;
 
 export interface PromoteOptions {
   /**
@@ -66,7 +66,7 @@ export async function promote(kubectl: Cluster, name: string, options: PromoteOp
       return undefined;
     },
     // Print nothing until the status reflects the current spec, because an older message would mislead.
-    says: (live) => (isCurrent(live) ? progressOf(live) : ''),
+    progress: (live) => (isCurrent(live) ? progressOf(live) : ''),
   });
   return `${name} is promoted: ${status?.primary} accepts writes.${remarksAfterPromotion(status?.follow)}`;
 }
@@ -95,9 +95,9 @@ function requestOf(mysql: Mysql, { accept, writersStopped }: PromoteOptions): Re
   const seconds = Number(writersStopped);
   if (
     writersStopped !== undefined &&
-    !(/^\d+$/.test(writersStopped) && seconds >= 1 && seconds <= LONGEST_QUIET)
+    !(/^\d+$/.test(writersStopped) && seconds >= 1 && seconds <= MAX_WRITERS_STOPPED_SECONDS)
   )
-    refuse(`--writers-stopped takes seconds from 1 to ${LONGEST_QUIET}, not ${writersStopped}`);
+    refuse(`--writers-stopped takes seconds from 1 to ${MAX_WRITERS_STOPPED_SECONDS}, not ${writersStopped}`);
   // Clear the options that a cancelled promotion left behind, because applications may be writing to the
   // source again.
   const withdrawn = (earlier: unknown) => (earlier && !spec.follow?.promote ? null : undefined);

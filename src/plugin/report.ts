@@ -16,14 +16,15 @@ import { shareableLog, withRedactedMessages } from './report-logs.ts';
 
 const OPERATOR = 'mysql-operator';
 /** The minimum length of a Secret value to redact. Shorter values would also match ordinary words. */
-const LEAST_SECRET = 6;
+const MIN_SECRET_LENGTH = 6;
 /**
  * Matches the keys of the operator's Secrets that are not redacted, because their values are not confidential
  * and appear in many other places.
  */
-const PUBLIC = /^(type|provider|username|host|read-host|port|database|group-name|ca\.crt|tls\.crt|earlier)$/;
+const PUBLIC_KEY_NAME =
+  /^(type|provider|username|host|read-host|port|database|group-name|ca\.crt|tls\.crt|earlier)$/;
 /** The number of lines to collect from the end of each container's log. */
-const TAIL = 5_000;
+const LOG_TAIL_LINES = 5_000;
 
 const NOT_READ = 'not read: ';
 
@@ -77,7 +78,7 @@ export async function collect(kubectl: Kubectl, name: string | undefined): Promi
       files[`logs/${pod.metadata?.name}.txt`] = await logsOf(kubectl, pod);
     }),
   );
-  return without(await secretsOf(kubectl), files);
+  return redactSecrets(await secretsOf(kubectl), files);
 }
 
 function notRead(error: unknown): string {
@@ -93,7 +94,9 @@ async function logsOf(kubectl: Kubectl, { metadata, spec }: Pod): Promise<string
   const logs = (spec?.containers ?? [])
     .filter(({ name }) => name === SERVER_CONTAINER || name === AGENT_CONTAINER)
     .map(({ name }) =>
-      kubectl.text(['logs', `${metadata?.name}`, '-c', name, `--tail=${TAIL}`]).then(shareableLog, notRead),
+      kubectl
+        .text(['logs', `${metadata?.name}`, '-c', name, `--tail=${LOG_TAIL_LINES}`])
+        .then(shareableLog, notRead),
     );
   return (await Promise.all(logs)).join('');
 }
@@ -106,13 +109,13 @@ async function secretsOf(kubectl: Kubectl): Promise<readonly string[]> {
   const secrets = await kubectl.list<Secret>('secret').catch(() => []);
   return secrets
     .flatMap(({ data = {} }) => Object.entries(data))
-    .filter(([key]) => !PUBLIC.test(key))
+    .filter(([key]) => !PUBLIC_KEY_NAME.test(key))
     .flatMap(([, value]) => [value, Buffer.from(value, 'base64').toString().trim()])
-    .filter((value) => value.length >= LEAST_SECRET)
+    .filter((value) => value.length >= MIN_SECRET_LENGTH)
     .sort((a, b) => b.length - a.length);
 }
 
-export const without = (secrets: readonly string[], files: Files): Files =>
+export const redactSecrets = (secrets: readonly string[], files: Files): Files =>
   Object.fromEntries(
     Object.entries(files).map(([name, text]) => [
       name,

@@ -5,7 +5,7 @@ import { refKey } from '../api/names.ts';
 import type { Databases } from './databases.ts';
 import type { Paint } from './text.ts';
 
-const SHOWN = 10;
+const MAX_LISTED = 10;
 
 /**
  * A summary of a Mysql's MysqlDatabases. It is part of the `-o json` output, so scripts may rely on its
@@ -53,8 +53,10 @@ export function databaseLines(
     incomplete
       ? `MysqlDatabases: ${admitted} admitted, ${count} visible: ${incomplete}.`
       : `MysqlDatabases: ${count - notReady.length} of ${count} Ready.`,
-    ...notReady.slice(0, SHOWN).map((one) => `  ${refKey(one)}: ${paint('red', one.reason)}`),
-    ...(notReady.length > SHOWN ? [`  and ${notReady.length - SHOWN} more, which -o json lists`] : []),
+    ...notReady.slice(0, MAX_LISTED).map((one) => `  ${refKey(one)}: ${paint('red', one.reason)}`),
+    ...(notReady.length > MAX_LISTED
+      ? [`  and ${notReady.length - MAX_LISTED} more, which -o json lists`]
+      : []),
     ...(pending
       ? [
           paint(

@@ -30,14 +30,14 @@ export async function readPoolerUsage(
   if (!spec.pooler) return undefined;
   const pods = await kubectl
     .list<Pod>('pods', '-n', namespace, `--selector=${LABEL.poolerOf}=${name}`)
-    .catch(whyNot);
+    .catch(errorMessage);
   if (typeof pods === 'string') return usageOf([pods]);
   const running = pods.filter(({ status }) => status?.phase === 'Running');
   if (running.length === 0) return undefined;
-  return usageOf(await Promise.all(running.map((pod) => reportOf(kubectl, pod).catch(whyNot))));
+  return usageOf(await Promise.all(running.map((pod) => reportOf(kubectl, pod).catch(errorMessage))));
 }
 
-function whyNot(error: unknown): string {
+function errorMessage(error: unknown): string {
   if (error instanceof CommandError) return error.message.split('\n')[0] ?? '';
   throw error;
 }
@@ -58,8 +58,8 @@ async function reportOf(kubectl: Kubectl, { metadata, spec }: Pod): Promise<Pool
 }
 
 /** Sums the reports of the pooler's pods. A string in the list is the error of a pod that gave no report. */
-export function usageOf(answers: readonly (PoolerReport | string)[]): PoolerUsage {
-  const reports = answers.filter((answer) => typeof answer !== 'string');
+export function usageOf(results: readonly (PoolerReport | string)[]): PoolerUsage {
+  const reports = results.filter((result) => typeof result !== 'string');
   const sum = (of: (report: PoolerReport) => number): number =>
     reports.reduce((total, report) => total + of(report), 0);
   const sumByKey = (of: (report: PoolerReport) => Counts): Counts =>
@@ -75,7 +75,7 @@ export function usageOf(answers: readonly (PoolerReport | string)[]): PoolerUsag
     pinned: sumByKey((one) => one.pinned),
     handovers: sum((one) => one.handovers),
     waitTimeouts: sum((one) => one.waitTimeouts),
-    incomplete: answers.find((answer) => typeof answer === 'string'),
+    incomplete: results.find((result) => typeof result === 'string'),
   };
 }
 

@@ -8,9 +8,10 @@ import { type DatabaseSummary, databaseLines } from './status-databases.ts';
 import { type PoolerUsage, usageLines } from './status-pooler.ts';
 import { age, type Paint, table } from './text.ts';
 
-const EVENTS = 8;
+const MAX_EVENTS = 8;
 
-const holds = ({ status }: Mysql, type: string): boolean => conditionOf(status, type)?.status === 'True';
+const isConditionTrue = ({ status }: Mysql, type: string): boolean =>
+  conditionOf(status, type)?.status === 'True';
 const isAvailabilityUnknown = ({ status }: Mysql): boolean =>
   conditionOf(status, 'Available')?.status === 'Unknown';
 const stateOf = (mysql: Mysql): string => conditionOf(mysql.status, 'Ready')?.reason ?? 'New';
@@ -19,14 +20,14 @@ const stateOf = (mysql: Mysql): string => conditionOf(mysql.status, 'Ready')?.re
  * because a Mysql can be serving while part of its spec is refused.
  */
 const messageOf = (mysql: Mysql): string =>
-  (holds(mysql, 'Degraded') && traitsOf(stateOf(mysql))?.isSteady
+  (isConditionTrue(mysql, 'Degraded') && traitsOf(stateOf(mysql))?.isSteady
     ? conditionOf(mysql.status, 'Degraded')
     : conditionOf(mysql.status, 'Ready')
   )?.message ?? 'The operator has not reconciled it yet.';
 const rejectionOf = ({ status }: Mysql): string | undefined => conditionOf(status, 'WritesRejected')?.message;
 /** True if the Mysql needs attention: it is not Ready, and was not suspended on purpose. */
-const isTroubled = (mysql: Mysql): boolean =>
-  !holds(mysql, 'Ready') && !traitsOf(stateOf(mysql))?.isSuspended;
+const needsAttention = (mysql: Mysql): boolean =>
+  !isConditionTrue(mysql, 'Ready') && !traitsOf(stateOf(mysql))?.isSuspended;
 
 /**
  * Returns the `-o json` output for a Mysql. Scripts may rely on its fields. `next` is the suggested command.
@@ -35,10 +36,10 @@ export const summaryOf = (mysql: Mysql, next: string) => ({
   namespace: mysql.metadata.namespace,
   name: mysql.metadata.name,
   state: stateOf(mysql),
-  ready: holds(mysql, 'Ready'),
-  available: holds(mysql, 'Available'),
+  ready: isConditionTrue(mysql, 'Ready'),
+  available: isConditionTrue(mysql, 'Available'),
   availabilityUnknown: isAvailabilityUnknown(mysql) || undefined,
-  protected: holds(mysql, 'Protected'),
+  protected: isConditionTrue(mysql, 'Protected'),
   message: messageOf(mysql),
   primary: mysql.status?.primary,
   members: mysql.status?.members ?? [],
@@ -56,26 +57,30 @@ const lagText = (seconds: number | undefined, isLagging: boolean | undefined): s
   `${seconds ? `${seconds}s+` : '-'}${isLagging ? ' (lagging)' : ''}`;
 
 /** Formats a table of Mysqls, with unhealthy ones first. `allNamespaces` adds a column for the namespace. */
-export function overview(all: readonly Mysql[], isEverywhere: boolean, paint: Paint): string {
+export function overview(all: readonly Mysql[], allNamespaces: boolean, paint: Paint): string {
   if (all.length === 0)
-    return isEverywhere
+    return allNamespaces
       ? 'There are no Mysqls.'
       : 'There are no Mysqls in this namespace. -A shows all others.';
-  const sorted = [...all].sort((a, b) => Number(isTroubled(b)) - Number(isTroubled(a)));
+  const sorted = [...all].sort((a, b) => Number(needsAttention(b)) - Number(needsAttention(a)));
   return table([
-    [...(isEverywhere ? ['NAMESPACE'] : []), 'NAME', 'STATE', 'ONLINE', 'PRIMARY', 'BACKUPS', 'MESSAGE'],
+    [...(allNamespaces ? ['NAMESPACE'] : []), 'NAME', 'STATE', 'ONLINE', 'PRIMARY', 'BACKUPS', 'MESSAGE'],
     ...sorted.map((mysql) => [
-      ...(isEverywhere ? [mysql.metadata.namespace] : []),
+      ...(allNamespaces ? [mysql.metadata.namespace] : []),
       mysql.metadata.name,
-      paint(isTroubled(mysql) ? 'red' : 'green', stateOf(mysql)),
+      paint(needsAttention(mysql) ? 'red' : 'green', stateOf(mysql)),
       `${isAvailabilityUnknown(mysql) ? '?' : (mysql.status?.nodes?.length ?? 0)}/${mysql.spec.size}`,
       mysql.status?.primary ?? (isAvailabilityUnknown(mysql) ? '?' : '-'),
-      mysql.spec.backup ? (holds(mysql, 'Protected') ? 'current' : paint('red', 'not current')) : 'none',
+      mysql.spec.backup
+        ? isConditionTrue(mysql, 'Protected')
+          ? 'current'
+          : paint('red', 'not current')
+        : 'none',
       [
         messageOf(mysql),
         rejectionOf(mysql),
         mysql.status?.storage?.warning,
-        ...(holds(mysql, 'PoolerReady') ? [] : poolerLines(mysql, paint)),
+        ...(isConditionTrue(mysql, 'PoolerReady') ? [] : poolerLines(mysql, paint)),
       ]
         .filter(Boolean)
         .join(' '),
@@ -83,7 +88,7 @@ export function overview(all: readonly Mysql[], isEverywhere: boolean, paint: Pa
   ]);
 }
 
-interface Surroundings {
+interface StatusContext {
   /** The Mysql's Events, or a message on why they could not be read. */
   readonly events: readonly Event[] | string;
   /** The command to suggest as the user's next step. */
@@ -95,7 +100,7 @@ interface Surroundings {
 
 export function details(
   mysql: Mysql,
-  { events, next, now, databases, poolerUsage }: Surroundings,
+  { events, next, now, databases, poolerUsage }: StatusContext,
   paint: Paint,
 ): string {
   const { metadata, status } = mysql;
@@ -103,9 +108,11 @@ export function details(
   const protection = conditionOf(status, 'Protected')?.message ?? '';
   const rejection = rejectionOf(mysql);
   // Members, conditions and Events often repeat the same message, so leave out those that are already shown.
-  const said = [headline, protection, rejection, status?.storage?.warning].join('\n');
-  const unsaid = (text = ''): string => (said.includes(text.replace(/[.\s]+$/, '')) ? '' : text);
-  const degraded = holds(mysql, 'Degraded') ? unsaid(conditionOf(status, 'Degraded')?.message) : '';
+  const shown = [headline, protection, rejection, status?.storage?.warning].join('\n');
+  const unlessShown = (text = ''): string => (shown.includes(text.replace(/[.\s]+$/, '')) ? '' : text);
+  const degraded = isConditionTrue(mysql, 'Degraded')
+    ? unlessShown(conditionOf(status, 'Degraded')?.message)
+    : '';
   const usage = status?.storage?.members;
   const hasLag = status?.members?.some(({ lagSeconds, lagging }) => lagSeconds || lagging);
   const volumeOf = (member: string): string => {
@@ -113,7 +120,7 @@ export function details(
     return own ? `${own.usedPercent}% (binlogs ${own.binlogPercent}%)` : '-';
   };
   const lines = [
-    `${paint('bold', metadata.name)}  ${paint(isTroubled(mysql) ? 'red' : 'green', stateOf(mysql))}`,
+    `${paint('bold', metadata.name)}  ${paint(needsAttention(mysql) ? 'red' : 'green', stateOf(mysql))}`,
     headline,
     '',
     table([
@@ -125,13 +132,13 @@ export function details(
         version ?? '-',
         ...(usage ? [volumeOf(name)] : []),
         ...(hasLag ? [lagText(lagSeconds, lagging)] : []),
-        unsaid(message),
+        unlessShown(message),
       ]),
     ]),
     '',
     ...(degraded ? [paint('red', `Degraded: ${degraded}`)] : []),
     ...(rejection ? [paint('red', rejection)] : []),
-    ...(protection ? [holds(mysql, 'Protected') ? protection : paint('red', protection)] : []),
+    ...(protection ? [isConditionTrue(mysql, 'Protected') ? protection : paint('red', protection)] : []),
     ...(status?.tls?.warning ? [paint('red', `Certificate: ${status.tls.warning}`)] : []),
     ...(status?.storage?.warning ? [paint('red', `Storage: ${status.storage.warning}`)] : []),
     ...crashLines(mysql, now),
@@ -147,8 +154,12 @@ export function details(
       : table(
           [...events]
             .sort((a, b) => timeOf(b) - timeOf(a))
-            .slice(0, EVENTS)
-            .map((event) => [age(now.getTime() - timeOf(event)), event.reason ?? '', unsaid(event.message)]),
+            .slice(0, MAX_EVENTS)
+            .map((event) => [
+              age(now.getTime() - timeOf(event)),
+              event.reason ?? '',
+              unlessShown(event.message),
+            ]),
         ) || 'There are no Events of the last hour.',
     '',
     `Next:  ${paint('bold', next)}`,

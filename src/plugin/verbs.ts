@@ -11,7 +11,7 @@ import { adviceFor } from './advice.ts';
 import { check } from './check.ts';
 import { compareMembers, describeComparison } from './checksum.ts';
 import { CommandError, type Kubectl, Missing } from './client/kubectl.ts';
-import { EVEN_IF_CROWDED } from './client/sql-session.ts';
+import { CLIENT_WRAPPER } from './client/sql-session.ts';
 import { databasesOf } from './databases.ts';
 import { exportDump } from './dump/export/export.ts';
 import { importDump } from './dump/import/import.ts';
@@ -26,11 +26,11 @@ import { details, eventsOf, overview, summaryOf } from './status.ts';
 import { databaseSummary } from './status-databases.ts';
 import { readPoolerUsage } from './status-pooler.ts';
 import { paintFor, table } from './text.ts';
-import { untilArchived } from './until-archived.ts';
+import { waitForArchive } from './until-archived.ts';
 import { stateMessageOf, waitFor } from './wait.ts';
-import { awake } from './wake.ts';
+import { ensureAwake } from './wake.ts';
 
-export interface Order {
+export interface Invocation {
   readonly kubectl: Kubectl;
   readonly args: readonly string[];
   /** The arguments after `--`. */
@@ -51,13 +51,13 @@ export interface Verb {
   readonly does: string;
   /** The RBAC permissions that the subcommand needs, as --help lists them. */
   readonly needs: string;
-  readonly run: (order: Order) => Promise<number>;
+  readonly run: (order: Invocation) => Promise<number>;
 }
 
 /** How long to wait for a backup or a restore. It equals the deadline of the Job. */
-const LONGEST_RUN = 24 * 3_600;
+const JOB_DEADLINE_SECONDS = 24 * 3_600;
 
-const say = (text: string): number => {
+const printResult = (text: string): number => {
   console.log(text);
   return 0;
 };
@@ -67,7 +67,7 @@ const required = (value: string | undefined, what: string): string => {
   return value;
 };
 
-async function status({ kubectl, args: [name], json, allNamespaces }: Order): Promise<number> {
+async function status({ kubectl, args: [name], json, allNamespaces }: Invocation): Promise<number> {
   const paint = paintFor(process.stdout.isTTY ?? false);
   if (name) {
     const mysql = await kubectl.json<Mysql>('get', 'mysql', name);
@@ -78,20 +78,21 @@ async function status({ kubectl, args: [name], json, allNamespaces }: Order): Pr
       readPoolerUsage(kubectl, mysql),
     ]);
     const databases = databaseSummary(mysql, found);
-    if (json) return say(JSON.stringify({ ...summaryOf(mysql, next), databases, poolerUsage }, undefined, 2));
-    return say(details(mysql, { events, databases, poolerUsage, next, now: new Date() }, paint));
+    if (json)
+      return printResult(JSON.stringify({ ...summaryOf(mysql, next), databases, poolerUsage }, undefined, 2));
+    return printResult(details(mysql, { events, databases, poolerUsage, next, now: new Date() }, paint));
   }
   const all = await kubectl.list<Mysql>('mysql', ...(allNamespaces ? ['--all-namespaces'] : []));
-  if (!json) return say(overview(all, allNamespaces, paint));
+  if (!json) return printResult(overview(all, allNamespaces, paint));
   const summaries = all.map((mysql) =>
     summaryOf(mysql, kubectl.typed(adviceFor(mysql), allNamespaces ? mysql.metadata.namespace : undefined)),
   );
-  return say(JSON.stringify(summaries, undefined, 2));
+  return printResult(JSON.stringify(summaries, undefined, 2));
 }
 
-async function connect({ kubectl, args, rest, read }: Order): Promise<number> {
+async function connect({ kubectl, args, rest, read }: Invocation): Promise<number> {
   const name = required(args[0], 'the name of the Mysql');
-  const { status: { members = [], primary } = {} } = await awake(kubectl, name);
+  const { status: { members = [], primary } = {} } = await ensureAwake(kubectl, name);
   const secondary = members.find(({ role, state }) => role === 'SECONDARY' && state === 'ONLINE')?.name;
   const pod = read ? (secondary ?? primary) : primary;
   if (!pod)
@@ -104,10 +105,10 @@ async function connect({ kubectl, args, rest, read }: Order): Promise<number> {
   // The image sets no LANG, so the client would otherwise read its input as latin1.
   client.push('--default-character-set=utf8mb4');
   const readOnly = read ? ['--init-command=SET SESSION TRANSACTION READ ONLY'] : [];
-  return kubectl.attached(pod, [...EVEN_IF_CROWDED, ...client, ...readOnly, ...rest]);
+  return kubectl.attached(pod, [...CLIENT_WRAPPER, ...client, ...readOnly, ...rest]);
 }
 
-async function primary({ kubectl, args: [name = '', pod = ''] }: Order): Promise<number> {
+async function primary({ kubectl, args: [name = '', pod = ''] }: Invocation): Promise<number> {
   const ordinal = parsePodName(pod)?.ordinal;
   if (!name || ordinal === undefined || pod !== podName(name, ordinal))
     throw new CommandError('name the Mysql and one of its pods, as in kubectl mysql primary shop shop-1');
@@ -116,19 +117,19 @@ async function primary({ kubectl, args: [name = '', pod = ''] }: Order): Promise
     read: () => kubectl.json<Mysql>('get', 'mysql', name),
     seconds: 180,
     isDone: ({ status: live }) => live?.primary === pod || undefined,
-    says: stateMessageOf,
+    progress: stateMessageOf,
   });
-  return say(`${pod} is the primary`);
+  return printResult(`${pod} is the primary`);
 }
 
-async function backup({ kubectl, args }: Order): Promise<number> {
+async function backup({ kubectl, args }: Invocation): Promise<number> {
   const name = required(args[0], 'the name of the Mysql');
   const { spec } = await kubectl.json<Mysql>('get', 'mysql', name);
   if (!spec.backup)
     throw new CommandError(
       `${name} has no spec.backup: ${kubectl.typed('kubectl explain mysql.spec.backup')}`,
     );
-  if (spec.sleep) await awake(kubectl, name);
+  if (spec.sleep) await ensureAwake(kubectl, name);
   const cronJob = backupName(name);
   const job = `${cronJob}-${Date.now().toString(36)}`;
   await kubectl.text(['create', 'job', job, `--from=cronjob/${cronJob}`]);
@@ -138,27 +139,27 @@ async function backup({ kubectl, args }: Order): Promise<number> {
   const end = await waitFor({
     read: () =>
       Promise.all([kubectl.json<Job>('get', 'job', job), kubectl.json<Mysql>('get', 'mysql', name)]),
-    seconds: LONGEST_RUN,
-    says: ([, mysql]) => mysql.status?.pendingJobs?.find((one) => one.name === job)?.message ?? '',
+    seconds: JOB_DEADLINE_SECONDS,
+    progress: ([, mysql]) => mysql.status?.pendingJobs?.find((one) => one.name === job)?.message ?? '',
     isDone: ([{ status: live }]) =>
       live?.conditions?.find(({ type, status: is }) => is === 'True' && /^(Complete|Failed)$/.test(type)),
   });
-  if (end.type === 'Complete') return say('the backup is complete');
+  if (end.type === 'Complete') return printResult('the backup is complete');
   throw new CommandError(`the backup failed. To see why: ${logs}`);
 }
 
-async function backups({ kubectl, args, json }: Order): Promise<number> {
+async function backups({ kubectl, args, json }: Invocation): Promise<number> {
   const name = required(args[0], 'the name of the Mysql');
   const { spec, status: live } = await kubectl.json<Mysql>('get', 'mysql', name);
   const found = live?.backup ?? {};
-  if (json) return say(JSON.stringify(found, undefined, 2));
+  if (json) return printResult(JSON.stringify(found, undefined, 2));
   const protection = conditionOf(live, 'Protected');
   const store = spec.backup?.store;
   // While archiving keeps up, the status is updated only every ten minutes, so its recovery point would look
   // too old.
-  const isFollowing =
+  const isArchiveCurrent =
     isArchived({ spec }) && (protection?.status === 'True' || protection?.reason === 'TablesLeftOut');
-  return say(
+  return printResult(
     [
       protection?.message ?? 'There are no backups.',
       table(
@@ -166,7 +167,7 @@ async function backups({ kubectl, args, json }: Order): Promise<number> {
           ['In', store ? [store.bucket, store.prefix].filter(Boolean).join('/') : undefined],
           ['Last successful backup', found.lastSuccessfulBackup?.name],
           ['Earliest recovery point', found.firstRecoverabilityPoint],
-          ['Latest recovery point', isFollowing ? 'about a minute ago' : found.lastRecoverabilityPoint],
+          ['Latest recovery point', isArchiveCurrent ? 'about a minute ago' : found.lastRecoverabilityPoint],
           ['Last verified', found.lastVerified?.time],
           ['Last equal to the live data', found.lastCompared?.time],
         ].flatMap(([what = '', value]) => (value ? [[what, value]] : [])),
@@ -181,7 +182,7 @@ async function backups({ kubectl, args, json }: Order): Promise<number> {
  */
 const STUCK: ReadonlySet<string> = new Set(['Restoring', 'Invalid', 'NameConflict', 'Refused']);
 
-async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Promise<number> {
+async function restore({ kubectl, args: [name = '', copy = ''], at }: Invocation): Promise<number> {
   if (!name || !copy)
     throw new CommandError(
       'name the Mysql to restore and the new Mysql, as in kubectl mysql restore shop shop-restored',
@@ -210,11 +211,11 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
     kubectl.text(['create', '-f', '-', ...options], { input: JSON.stringify(manifest) });
   // Do a dry run first, so that a name conflict is reported before the wait for the binary log archive.
   await create('--dry-run=server');
-  await untilArchived(kubectl, source, at);
+  await waitForArchive(kubectl, source, at);
   const uid = await create('-o', 'jsonpath={.metadata.uid}');
   await waitFor({
     read: () => kubectl.json<Mysql>('get', 'mysql', copy),
-    seconds: LONGEST_RUN,
+    seconds: JOB_DEADLINE_SECONDS,
     isDone: ({ status: live }) => {
       const degraded = conditionOf(live, 'Degraded');
       if (degraded?.status === 'True' && STUCK.has(degraded.reason))
@@ -228,7 +229,7 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
         );
       return conditionOf(live, 'Ready')?.status === 'True' || undefined;
     },
-    says: stateMessageOf,
+    progress: stateMessageOf,
   });
   const events = await kubectl
     .list<Event>('events', `--field-selector=involvedObject.uid=${uid},reason=Restored`)
@@ -237,20 +238,20 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
       throw error;
     });
   if (events.length > 0) console.error(events.at(-1)?.message);
-  return say(`${copy} has the data. Look at them: ${kubectl.typed(`kubectl mysql connect ${copy}`)}`);
+  return printResult(`${copy} has the data. Look at them: ${kubectl.typed(`kubectl mysql connect ${copy}`)}`);
 }
 
 /**
  * Throws CommandError for a surplus argument. Ignoring it would be unsafe, because it could be a second file,
  * or the database that the user meant.
  */
-function refuseMore([extra]: readonly string[]): void {
+function refuseExtraArguments([extra]: readonly string[]): void {
   if (extra !== undefined)
     throw new CommandError(`${extra} is one argument too many: kubectl mysql --help shows how`);
 }
 
 const mysqlCalled = (kubectl: Kubectl, name: string | undefined): Promise<Mysql> =>
-  awake(kubectl, required(name, 'the name of the Mysql'));
+  ensureAwake(kubectl, required(name, 'the name of the Mysql'));
 
 async function importFile({
   kubectl,
@@ -258,10 +259,12 @@ async function importFile({
   rest,
   database,
   keepsDefiners,
-}: Order): Promise<number> {
-  refuseMore([...more, ...rest]);
+}: Invocation): Promise<number> {
+  refuseExtraArguments([...more, ...rest]);
   const path = required(file, 'the file (- for standard input)');
-  return say(await importDump(kubectl, await mysqlCalled(kubectl, name), path, database, keepsDefiners));
+  return printResult(
+    await importDump(kubectl, await mysqlCalled(kubectl, name), path, database, keepsDefiners),
+  );
 }
 
 async function exportFile({
@@ -270,8 +273,8 @@ async function exportFile({
   rest,
   database,
   tables,
-}: Order): Promise<number> {
-  refuseMore(more);
+}: Invocation): Promise<number> {
+  refuseExtraArguments(more);
   const path = required(file, 'the file (- for standard output)');
   // Assume failure for now, because the process exits at once if the reader of its output closes the pipe
   // early.
@@ -282,43 +285,59 @@ async function exportFile({
   return 0;
 }
 
-async function checksum({ kubectl, args: [name, ...more], rest, database, json }: Order): Promise<number> {
-  refuseMore([...more, ...rest]);
+async function checksum({
+  kubectl,
+  args: [name, ...more],
+  rest,
+  database,
+  json,
+}: Invocation): Promise<number> {
+  refuseExtraArguments([...more, ...rest]);
   const found = await compareMembers(kubectl, await mysqlCalled(kubectl, name), database);
-  say(json ? JSON.stringify(found, undefined, 2) : describeComparison(found));
+  printResult(json ? JSON.stringify(found, undefined, 2) : describeComparison(found));
   return found.differentAccounts || found.different.length + found.notCompared.length > 0 ? 1 : 0;
 }
 
-async function fullText({ kubectl, args: [name, ...more], rest, database }: Order): Promise<number> {
-  refuseMore([...more, ...rest]);
-  return say(await rebuildFullText(kubectl, await mysqlCalled(kubectl, name), database));
+async function fullText({ kubectl, args: [name, ...more], rest, database }: Invocation): Promise<number> {
+  refuseExtraArguments([...more, ...rest]);
+  return printResult(await rebuildFullText(kubectl, await mysqlCalled(kubectl, name), database));
 }
 
 async function queryLog(
   log: QueryLog,
-  { kubectl, args: [name, pod, ...more], rest }: Order,
+  { kubectl, args: [name, pod, ...more], rest }: Invocation,
 ): Promise<number> {
-  refuseMore([...more, ...rest]);
+  refuseExtraArguments([...more, ...rest]);
   await printQueryLog(kubectl, await mysqlCalled(kubectl, name), log, pod);
   return 0;
 }
 
-async function checkMysqlOrOperator({ kubectl, args: [name, ...more], rest, json }: Order): Promise<number> {
-  refuseMore([...more, ...rest]);
+async function checkMysqlOrOperator({
+  kubectl,
+  args: [name, ...more],
+  rest,
+  json,
+}: Invocation): Promise<number> {
+  refuseExtraArguments([...more, ...rest]);
   const paint = paintFor(process.stdout.isTTY ?? false);
   if (name === undefined) return (await check(kubectl, paint)) ? 0 : 1;
   const facts = await productionFacts(kubectl, required(name, 'the name of the Mysql'));
   const findings = judgeProduction(facts, (command) => kubectl.typed(command));
-  say(json ? JSON.stringify(findings, undefined, 2) : describeFindings(findings, paint));
+  printResult(json ? JSON.stringify(findings, undefined, 2) : describeFindings(findings, paint));
   return exitStatusOf(findings);
 }
 
-async function promoteFollower({ kubectl, args: [name, ...more], rest, promotion }: Order): Promise<number> {
-  refuseMore([...more, ...rest]);
-  return say(await promote(kubectl, required(name, 'the name of the Mysql'), promotion));
+async function promoteFollower({
+  kubectl,
+  args: [name, ...more],
+  rest,
+  promotion,
+}: Invocation): Promise<number> {
+  refuseExtraArguments([...more, ...rest]);
+  return printResult(await promote(kubectl, required(name, 'the name of the Mysql'), promotion));
 }
 
-async function report({ kubectl, args: [name] }: Order): Promise<number> {
+async function report({ kubectl, args: [name] }: Invocation): Promise<number> {
   // Fail only if the Mysql does not exist. Other read errors are recorded in the report.
   if (name)
     await kubectl.text(['get', 'mysql', name]).catch((error: unknown) => {
@@ -326,7 +345,7 @@ async function report({ kubectl, args: [name] }: Order): Promise<number> {
     });
   const file = `mysql-report-${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}.tar.gz`;
   await archive(await collect(kubectl, name), file);
-  return say(
+  return printResult(
     `${file} has objects, Events and logs. The values of the Secrets that you may read are redacted; review it before you send it`,
   );
 }

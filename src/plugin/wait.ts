@@ -4,7 +4,7 @@ import { conditionOf, type Mysql } from '../api/mysql.ts';
 import { CommandError, Forbidden, Missing } from './client/kubectl.ts';
 
 /** The pause between two polls. */
-const PERIOD = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 interface Wait<Live, Done> {
   readonly read: () => Promise<Live>;
@@ -12,7 +12,7 @@ interface Wait<Live, Done> {
   /** Returns the result of the wait, or undefined to keep waiting. An error that it throws ends the wait. */
   readonly isDone: (live: Live) => Done | undefined;
   /** Returns a progress message, which is printed whenever it changes. */
-  readonly says?: (live: Live) => string;
+  readonly progress?: (live: Live) => string;
 }
 
 export const stateMessageOf = ({ status }: Mysql): string => conditionOf(status, 'Ready')?.message ?? '';
@@ -21,23 +21,32 @@ export const stateMessageOf = ({ status }: Mysql): string => conditionOf(status,
  * Polls until `isDone` returns a value, and resolves with it. After `seconds`, throws a CommandError with the
  * last progress message.
  */
-export async function waitFor<Live, Done>({ read, seconds, isDone, says }: Wait<Live, Done>): Promise<Done> {
-  let said = '';
-  const tell = (message: string): void => {
-    if (message && message !== said) console.error(message);
-    said = message;
+export async function waitFor<Live, Done>({
+  read,
+  seconds,
+  isDone,
+  progress,
+}: Wait<Live, Done>): Promise<Done> {
+  let lastMessage = '';
+  const printIfChanged = (message: string): void => {
+    if (message && message !== lastMessage) console.error(message);
+    lastMessage = message;
   };
-  for (const end = performance.now() + seconds * 1_000; performance.now() < end; await pause(PERIOD)) {
+  for (
+    const end = performance.now() + seconds * 1_000;
+    performance.now() < end;
+    await pause(POLL_INTERVAL_MS)
+  ) {
     const live = await read().catch((error: unknown) => {
       // Keep polling through a temporary API error, because the operation in the cluster continues too.
       if (!(error instanceof CommandError) || error instanceof Forbidden || error instanceof Missing)
         throw error;
-      tell(error.message);
+      printIfChanged(error.message);
     });
     if (live === undefined) continue;
     const done = isDone(live);
     if (done !== undefined) return done;
-    tell(says?.(live) ?? '');
+    printIfChanged(progress?.(live) ?? '');
   }
-  throw new CommandError(`timed out after ${seconds} s. Last status: ${said || 'nothing'}`);
+  throw new CommandError(`timed out after ${seconds} s. Last status: ${lastMessage || 'nothing'}`);
 }

@@ -7,7 +7,7 @@ import { ANNOTATION } from '../api/names.ts';
 import type { Kubectl } from './client/kubectl.ts';
 import { stateMessageOf, waitFor } from './wait.ts';
 
-export async function awake(kubectl: Kubectl, name: string): Promise<Mysql> {
+export async function ensureAwake(kubectl: Kubectl, name: string): Promise<Mysql> {
   const read = (): Promise<Mysql> => kubectl.json<Mysql>('get', 'mysql', name);
   const mysql = await read();
   if (!mysql.status?.sleep?.phase || mysql.spec.paused) return mysql;
@@ -18,6 +18,6 @@ export async function awake(kubectl: Kubectl, name: string): Promise<Mysql> {
     seconds: 180,
     isDone: (live) =>
       live.status?.primary && (live.status.sleep?.phase ?? 'Waking') === 'Waking' ? live : undefined,
-    says: stateMessageOf,
+    progress: stateMessageOf,
   });
 }

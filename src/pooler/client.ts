@@ -3,9 +3,9 @@
  */
 import type { Socket } from 'node:net';
 import { CLIENT_ATTRIBUTE } from '../mysql/pooler/routines.ts';
-import { OWN_TIMEOUT_MS } from './connections.ts';
+import { INTERNAL_TIMEOUT_MS } from './connections.ts';
 import { badHandshake, ERRNO } from './errors.ts';
-import { begin, isPlain, refuseIfTlsRequired, restore } from './handover.ts';
+import { begin, isPrintableAscii, refuseIfTlsRequired, restore } from './handover.ts';
 import { Lease } from './lease.ts';
 import { type Attempt, Handshake, type LoginOptions, moreAuth } from './login.ts';
 import type { Work } from './pool/queue.ts';
@@ -76,11 +76,11 @@ export class Client {
   async logIn(): Promise<void> {
     const greeting = await this.#wait((signal) => this.#options.pool.greeting(signal));
     this.#hasGreeted = true;
-    await this.#admit(await this.#inTime(this.#handshake.greet(greeting, this.id)));
+    await this.#admit(await this.#withLoginTimeout(this.#handshake.greet(greeting, this.id)));
   }
 
   async changeUser(payload: Buffer): Promise<void> {
-    const attempt = await this.#inTime(
+    const attempt = await this.#withLoginTimeout(
       this.#handshake.authenticate(...parseChangeUser(payload, this.credentials)),
     );
     await this.lease?.end();
@@ -88,7 +88,7 @@ export class Client {
   }
 
   /** Starts with fresh session state after the server has executed COM_RESET_CONNECTION. */
-  async beginAgain(lease: Lease): Promise<void> {
+  async resetSession(lease: Lease): Promise<void> {
     const { role, lastingPin } = this.session;
     lease.session = this.#newSession();
     await this.#begin(lease.server);
@@ -101,18 +101,18 @@ export class Client {
    * Returns the client's server connection. If the client has none, waits for one and restores the session on
    * it. With `mayYield`, the client may first have to give up its current connection and queue again.
    */
-  async attach({ isBrief, mayYield }: { isBrief: boolean; mayYield: boolean }): Promise<Lease> {
+  async attach({ isControl, mayYield }: { isControl: boolean; mayYield: boolean }): Promise<Lease> {
     await this.lease?.claim();
-    if (this.lease && mayYield && this.#options.pool.mustYield(this.lease, isBrief))
+    if (this.lease && mayYield && this.#options.pool.mustYield(this.lease, isControl))
       await this.lease.release();
     if (this.wire.ended) throw this.wire.ended;
     if (this.lease) return this.lease;
     const { database } = this.session.context;
     const [lease] = await this.#acquire(
-      { ...this.credentials, database: isPlain(database) ? database : '' },
-      isBrief ? 'control' : 'any',
+      { ...this.credentials, database: isPrintableAscii(database) ? database : '' },
+      isControl ? 'control' : 'any',
     );
-    await lease.server.within(OWN_TIMEOUT_MS, restore(lease.server, this.session));
+    await lease.server.within(INTERNAL_TIMEOUT_MS, restore(lease.server, this.session));
     return lease;
   }
 
@@ -130,9 +130,11 @@ export class Client {
 
   /** Disconnects the client. An SQL or protocol error is first sent to it as an error packet. */
   fail(error: unknown): void {
-    const told = error instanceof ProtocolError ? badHandshake(error.message) : error;
-    if (told instanceof SqlError)
-      this.wire.send((this.#hasGreeted ? told : new SqlError(told.errno, '', told.message)).payload);
+    const reported = error instanceof ProtocolError ? badHandshake(error.message) : error;
+    if (reported instanceof SqlError)
+      this.wire.send(
+        (this.#hasGreeted ? reported : new SqlError(reported.errno, '', reported.message)).payload,
+      );
     this.close();
   }
 
@@ -149,12 +151,12 @@ export class Client {
     const [lease, ok] = await this.#acquire(credentials, 'login');
     const { server } = lease;
     this.#options.passwords.accepted(credentials.user, credentials.password);
-    if (!this.#handshake.hasTls) await server.within(OWN_TIMEOUT_MS, refuseIfTlsRequired(server));
+    if (!this.#handshake.hasTls) await server.within(INTERNAL_TIMEOUT_MS, refuseIfTlsRequired(server));
     await this.#begin(server);
     if (wasCached) this.wire.send(moreAuth(int(1, SHA2.IS_CACHED)));
     this.session.announce(ok);
     this.wire.send(okPayload(this.session.shown(ok)));
-    lease.rest(performance.now(), PAUSE_AFTER_LOGIN_MS);
+    lease.markIdle(performance.now(), PAUSE_AFTER_LOGIN_MS);
   }
 
   #newSession(): Session {
@@ -167,7 +169,10 @@ export class Client {
   }
 
   async #begin(server: ServerConnection): Promise<void> {
-    const limit = await server.within(OWN_TIMEOUT_MS, begin(server, this.session, this.#handshake.hasTls));
+    const limit = await server.within(
+      INTERNAL_TIMEOUT_MS,
+      begin(server, this.session, this.#handshake.hasTls),
+    );
     this.#options.pool.limit(this.credentials.user, limit);
   }
 
@@ -216,7 +221,7 @@ export class Client {
     }
   }
 
-  async #inTime(exchange: Promise<Attempt>): Promise<Attempt> {
+  async #withLoginTimeout(exchange: Promise<Attempt>): Promise<Attempt> {
     const timer = setTimeout(() => this.wire.destroy(), this.#options.loginTimeoutMs);
     try {
       return await exchange;

@@ -7,7 +7,7 @@ import { closeStatement, prepare, sendLongData, useStatement } from './prepared.
 import { Reader } from './protocol/bytes.ts';
 import { SHAPES, sqlIn } from './protocol/commands.ts';
 import { CLIENT, COM } from './protocol/constants.ts';
-import { type Head, readHead, relayRest } from './relay.ts';
+import { type CommandHead, readHead, relayRest } from './relay.ts';
 import { traitsOf } from './session/traits.ts';
 
 /** The memory that the socket of a waiting client uses to buffer a long command, as measured with TLS. */
@@ -20,45 +20,45 @@ const LONG_COMMAND_BYTES = 400 * 1024;
 export function servingCommands(clients: Clients, budgetBytes: number): (client: Client) => Promise<void> {
   let longBytes = 0;
 
-  async function carryOutLong(client: Client, head: Head, handler: Handler): Promise<void> {
+  async function dispatchLong(client: Client, head: CommandHead, handler: Handler): Promise<void> {
     // Only a query or a prepare can be refused without ending the session. Dropping a prepared statement's
     // parameter data or types would corrupt its next execution.
-    const goesOn = head.payload[0] === COM.QUERY || head.payload[0] === COM.PREPARE;
+    const keepsSession = head.payload[0] === COM.QUERY || head.payload[0] === COM.PREPARE;
     if (longBytes >= budgetBytes && !client.lease)
-      throw goesOn ? new Refused(tooManyLarge()) : tooManyLarge();
+      throw keepsSession ? new Refused(tooManyLarge()) : tooManyLarge();
     longBytes += LONG_COMMAND_BYTES;
     await handler(client, head, clients).finally(() => {
       longBytes -= LONG_COMMAND_BYTES;
     });
   }
 
-  async function carryOut(client: Client, head: Head, pauseMs: number): Promise<void> {
+  async function dispatch(client: Client, head: CommandHead, pauseMs: number): Promise<void> {
     const code = head.payload[0] ?? 0;
-    const handler = HANDLERS.get(code) ?? passOn;
+    const handler = HANDLERS.get(code) ?? forward;
     // A ping does not reset the idle time, so that an application pool's pings do not keep a Mysql awake.
     const idleSince = code === COM.PING ? client.lease?.idleSince : undefined;
     try {
-      await (head.rest > 0 ? carryOutLong(client, head, handler) : handler(client, head, clients));
+      await (head.rest > 0 ? dispatchLong(client, head, handler) : handler(client, head, clients));
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
       await relayRest(head, client.wire);
       client.wire.send(error.error.payload);
     }
-    client.lease?.rest(idleSince ?? performance.now(), pauseMs);
+    client.lease?.markIdle(idleSince ?? performance.now(), pauseMs);
   }
 
   return async (client) => {
     for (const { wire } = client; ; ) {
       if (wire.isFull) await wire.drained(client.session.writeTimeoutMs);
-      const answeredAt = performance.now();
+      const respondedAt = performance.now();
       const head = await readHead(wire);
       if (head.payload[0] === COM.QUIT) return;
-      await carryOut(client, head, performance.now() - answeredAt);
+      await dispatch(client, head, performance.now() - respondedAt);
     }
   };
 }
 
-type Handler = (client: Client, head: Head, clients: Clients) => Promise<unknown>;
+type Handler = (client: Client, head: CommandHead, clients: Clients) => Promise<unknown>;
 
 const query: Handler = async (client, head, clients) => {
   const { session, credentials, wire } = client;
@@ -83,12 +83,12 @@ const ping: Handler = async (client, head) => {
   return client.sendOk(client.session.diagnostics.count);
 };
 
-const passOn: Handler = async (client, head) => {
+const forward: Handler = async (client, head) => {
   const [code = 0, option] = head.payload;
   if (!SHAPES.has(code)) throw new Refused(unknownCommand());
   const lease = await attach(client, undefined);
   const { error } = await exchange(client, lease, head, head.payload);
-  if (!error && code === COM.RESET_CONNECTION) await client.beginAgain(lease);
+  if (!error && code === COM.RESET_CONNECTION) await client.resetSession(lease);
   if (error || code !== COM.SET_OPTION) return;
   const toggled = (flags: number): number =>
     option === 0 ? flags | CLIENT.MULTI_STATEMENTS : flags & ~CLIENT.MULTI_STATEMENTS;

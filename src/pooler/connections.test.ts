@@ -28,7 +28,7 @@ function aPod(t: TestContext) {
      * client.
      */
     client() {
-      const isFinal = connections.judging('app', 2_500);
+      const isFinal = connections.finalErrorCheck('app', 2_500);
       return (ms: number) => {
         now = ms;
         return isFinal(FULL);

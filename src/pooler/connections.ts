@@ -22,12 +22,12 @@ interface Free {
 }
 
 /** The timeout for a login to the server, and for each command that the pooler itself issues. */
-export const OWN_TIMEOUT_MS = 30_000;
+export const INTERNAL_TIMEOUT_MS = 30_000;
 /**
  * How long an unused server connection stays open. The time is short, because the connection keeps a Mysql
  * awake and counts against the limit of its last account.
  */
-const FREE_MS = 1_000;
+const UNUSED_TIMEOUT_MS = 1_000;
 /**
  * How long to retry a login that fails on the account's connection limit. It exceeds the time for which
  * another pooler pod keeps an idle connection of such an account.
@@ -63,7 +63,7 @@ export class Connections {
    * account at its connection limit is retried while this pod has one of its connections, and otherwise for
    * `fullForMs`.
    */
-  judging(user: string, fullForMs: number = ACCOUNT_FULL_FOR_MS): (error: unknown) => boolean {
+  finalErrorCheck(user: string, fullForMs: number = ACCOUNT_FULL_FOR_MS): (error: unknown) => boolean {
     let firstRefusedAt: number | undefined;
     return (error) => {
       if (!isAccountFull(error))
@@ -105,8 +105,12 @@ export class Connections {
   }
 
   closeFree(isAll: boolean, now: number): void {
-    for (let [first] = this.#free; first && (isAll || now - first.since >= FREE_MS); [first] = this.#free)
-      this.#free.shift()?.server.quit(OWN_TIMEOUT_MS);
+    for (
+      let [first] = this.#free;
+      first && (isAll || now - first.since >= UNUSED_TIMEOUT_MS);
+      [first] = this.#free
+    )
+      this.#free.shift()?.server.quit(INTERNAL_TIMEOUT_MS);
   }
 
   destroy(which: (server: ServerConnection) => boolean): void {
@@ -128,7 +132,7 @@ export class Connections {
    */
   async #dialWithinCap(): Promise<ServerConnection> {
     while (this.#open.size + this.#dialling >= this.#cap) {
-      this.#free.shift()?.server.quit(OWN_TIMEOUT_MS);
+      this.#free.shift()?.server.quit(INTERNAL_TIMEOUT_MS);
       await this.#closing.promise;
     }
     this.#dialling += 1;
@@ -172,11 +176,11 @@ export class Connections {
 
   async #orClose(server: ServerConnection, login: Promise<Ok>): Promise<LoggedIn> {
     try {
-      const ok = await server.within(OWN_TIMEOUT_MS, login);
+      const ok = await server.within(INTERNAL_TIMEOUT_MS, login);
       this.#fullSince.delete(server.user);
       return { server, ok };
     } catch (error) {
-      server.quit(OWN_TIMEOUT_MS);
+      server.quit(INTERNAL_TIMEOUT_MS);
       throw error;
     }
   }

@@ -29,12 +29,12 @@ export const ERRNO = {
   NEEDS_TLS: 3159,
 } as const;
 
-const own = (errno: number, state: string, text: string): SqlError =>
+const poolerError = (errno: number, state: string, text: string): SqlError =>
   new SqlError(errno, state, `Pooler: ${text}`);
 
-export const notSupported = (text: string): SqlError => own(ERRNO.NOT_SUPPORTED, '42000', text);
+export const notSupported = (text: string): SqlError => poolerError(ERRNO.NOT_SUPPORTED, '42000', text);
 
-export const badHandshake = (text: string): SqlError => own(ERRNO.BAD_HANDSHAKE, '08S01', text);
+export const badHandshake = (text: string): SqlError => poolerError(ERRNO.BAD_HANDSHAKE, '08S01', text);
 
 export const accessDenied = (user: string, why: string): SqlError =>
   new SqlError(
@@ -44,28 +44,28 @@ export const accessDenied = (user: string, why: string): SqlError =>
   );
 
 export const needsTls = (): SqlError =>
-  own(
+  poolerError(
     ERRNO.NEEDS_TLS,
     'HY000',
     'connections without TLS are prohibited while require_secure_transport is ON',
   );
 
-export const tooManyClients = (most: number): SqlError =>
-  own(
+export const tooManyClients = (max: number): SqlError =>
+  poolerError(
     ERRNO.TOO_MANY_CONNECTIONS,
     '08004',
-    `this pod has ${most} clients already. Raise spec.pooler.replicas`,
+    `this pod has ${max} clients already. Raise spec.pooler.replicas`,
   );
 
 export const tooManyStatements = (): SqlError =>
-  own(
+  poolerError(
     ERRNO.TOO_MANY_STATEMENTS,
     '42000',
     'its memory for prepared statements is full. Close some, or cache fewer',
   );
 
 export const tooManyLarge = (): SqlError =>
-  own(
+  poolerError(
     ERRNO.TOO_MANY_CONNECTIONS,
     '08004',
     'too many long statements wait for a server connection. Try again, or raise the memory limit in spec.pooler.resources',
@@ -75,7 +75,11 @@ export const interrupted = (): SqlError =>
   new SqlError(ERRNO.INTERRUPTED, '70100', 'Query execution was interrupted');
 
 export const unknownCommand = (): SqlError =>
-  own(ERRNO.UNKNOWN_COMMAND, '08S01', 'unknown command. Replication and clone need a direct connection');
+  poolerError(
+    ERRNO.UNKNOWN_COMMAND,
+    '08S01',
+    'unknown command. Replication and clone need a direct connection',
+  );
 
 const DIAGNOSTICS: Readonly<Record<Diagnostic, string>> = {
   'row-count': 'ROW_COUNT()',
@@ -92,24 +96,24 @@ export const lost = (what: Diagnostic): SqlError =>
  * Returns the error for a client that timed out waiting for a server connection. `lastError` is the message
  * of the last failed attempt to reach the primary, or ''.
  */
-export function waitRanOut(
+export function waitTimedOut(
   seconds: number,
   cause: WaitCause,
   pinned: PoolerReport['pinned'],
-  trouble: string,
+  lastError: string,
 ): SqlError {
   const pins = Object.entries(pinned).map(
     ([reason, count]) => `${count} by ${PIN_REASONS[reason as PinReason]}`,
   );
   const details = [
     ...(cause !== 'no-primary' && pins.length > 0 ? [`Held: ${pins.join('; ')}`] : []),
-    ...(trouble ? [`Last error: ${trouble}`] : []),
+    ...(lastError ? [`Last error: ${lastError}`] : []),
   ];
   // Truncate the text, because clients limit the length of an error message.
   const text = [`no server connection within ${seconds} s: ${WAIT_CAUSES[cause]}`, ...details]
     .join('. ')
     .slice(0, 500);
-  return own(ERRNO.TOO_MANY_CONNECTIONS, '08004', text);
+  return poolerError(ERRNO.TOO_MANY_CONNECTIONS, '08004', text);
 }
 
 /**

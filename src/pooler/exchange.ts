@@ -9,7 +9,7 @@ import { SHAPES } from './protocol/commands.ts';
 import { COM } from './protocol/constants.ts';
 import { SqlError } from './protocol/replies.ts';
 import { type Listener, Response } from './protocol/response.ts';
-import { type Head, relayCommand, relayResponse } from './relay.ts';
+import { type CommandHead, relayCommand, relayResponse } from './relay.ts';
 import { LongStatement } from './session/long-statement.ts';
 import type { Session } from './session/session.ts';
 import { type Traits, withPiece } from './session/traits.ts';
@@ -49,7 +49,7 @@ export async function attach(client: Client, traits: Traits | undefined): Promis
   const gone = reads && client.session.diagnostics.lostFor(traits);
   if (gone) throw new Refused(lost(gone));
   try {
-    return await client.attach({ isBrief: traits?.isBrief ?? false, mayYield: !reads });
+    return await client.attach({ isControl: traits?.isControl ?? false, mayYield: !reads });
   } catch (error) {
     const hasWaited = error instanceof SqlError && WAIT_ERRORS.includes(error.errno) && !client.lease;
     throw hasWaited ? new Refused(error) : error;
@@ -63,7 +63,7 @@ export async function attach(client: Client, traits: Traits | undefined): Promis
 export async function sendText(
   { session, wire }: Client,
   { server }: Lease,
-  head: Head,
+  head: CommandHead,
   start: string,
   first: Traits,
 ): Promise<Traits> {
@@ -84,7 +84,7 @@ export async function sendText(
 export async function respond(
   { session, wire }: Client,
   { server }: Lease,
-  { payload }: Head,
+  { payload }: CommandHead,
   listener: Listener = session,
 ): Promise<Response> {
   const response = new Response(SHAPES.get(payload[0] ?? 0) ?? 'result', server.capabilities, listener);
@@ -111,7 +111,7 @@ const withOwnCount = (session: Session): Listener => ({
 export async function exchange(
   client: Client,
   lease: Lease,
-  head: Head,
+  head: CommandHead,
   payload: Buffer,
   traits?: Traits,
 ): Promise<Response> {

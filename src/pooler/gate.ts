@@ -7,7 +7,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { POOLER_USER } from '../api/accounts.ts';
-import { withoutFinalBreaks } from '../api/secrets.ts';
+import { withoutTrailingNewlines } from '../api/secrets.ts';
 import { GATE } from '../mysql/pooler/routines.ts';
 import { NEVER_WAIT_FOR_GROUP } from '../mysql/sql/preamble.ts';
 import { messageOf } from '../util/message-of.ts';
@@ -45,12 +45,12 @@ export interface GateOptions {
 }
 
 const POLL_MS = 100;
-const ANSWER_TIMEOUT_MS = 5_000;
+const RESPONSE_TIMEOUT_MS = 5_000;
 /**
  * How long to wait for open transactions after the gate has closed. A transaction that never ends must not
  * keep the pooler from finding the next primary.
  */
-const LONGEST_DRAIN_MS = 5_000;
+const MAX_DRAIN_MS = 5_000;
 /**
  * How long to wait before checking again on a server that lacks the pooler's account or the gate procedure,
  * as a follower does. It is also the minimum interval between log lines about failed connections.
@@ -75,16 +75,16 @@ export class Gate {
    * The number of clients that are waiting because this pod has not yet received any greeting from the
    * primary.
    */
-  ungreeted = 0;
+  awaitingGreeting = 0;
   /** The message of the last failed attempt to reach the primary, or '' after a success. */
-  trouble = '';
+  lastError = '';
   readonly #options: GateOptions;
   readonly #pool: GatedPool;
   #greeting: Greeting | undefined;
   #isRunning = false;
   #loggedAt = Number.NEGATIVE_INFINITY;
   #server: ServerConnection | undefined;
-  #turn: Promise<unknown> = Promise.resolve();
+  #lastQuery: Promise<unknown> = Promise.resolve();
 
   constructor(options: GateOptions, pool: GatedPool) {
     this.#options = options;
@@ -109,7 +109,7 @@ export class Gate {
    */
   async greeting(timeoutMs: number, signal: AbortSignal): Promise<Greeting | undefined> {
     const deadline = performance.now() + timeoutMs;
-    this.ungreeted += 1;
+    this.awaitingGreeting += 1;
     try {
       while (!this.#greeting && performance.now() <= deadline) {
         this.watch();
@@ -117,7 +117,7 @@ export class Gate {
       }
       return this.#greeting;
     } finally {
-      this.ungreeted -= 1;
+      this.awaitingGreeting -= 1;
     }
   }
 
@@ -125,11 +125,11 @@ export class Gate {
    * Runs a query in the pooler's monitoring session and returns the first row. Returns undefined if that
    * session is not open.
    */
-  ask(sql: string): Promise<Row | undefined> {
+  query(sql: string): Promise<Row | undefined> {
     const server = this.#server;
-    const answer = this.#turn.then(() => server?.within(ANSWER_TIMEOUT_MS, server.row(sql)));
-    this.#turn = answer.catch(() => undefined);
-    return answer;
+    const row = this.#lastQuery.then(() => server?.within(RESPONSE_TIMEOUT_MS, server.row(sql)));
+    this.#lastQuery = row.catch(() => undefined);
+    return row;
   }
 
   /**
@@ -137,10 +137,10 @@ export class Gate {
    * go on sharing the remaining ones.
    */
   failed(error: unknown): void {
-    this.trouble = messageOf(error);
+    this.lastError = messageOf(error);
     if (performance.now() - this.#loggedAt >= RETRY_MS) {
       this.#loggedAt = performance.now();
-      this.#options.log(`no connection to the primary: ${this.trouble}`);
+      this.#options.log(`no connection to the primary: ${this.lastError}`);
     }
     if (!this.#server && !this.#pool.hasConnections()) this.#set(false);
   }
@@ -148,7 +148,7 @@ export class Gate {
   async #run(): Promise<void> {
     this.#isRunning = true;
     while (this.#pool.isInUse()) {
-      const hasGate = await this.#visit().catch((error: unknown) => void this.failed(error));
+      const hasGate = await this.#runSession().catch((error: unknown) => void this.failed(error));
       const until = performance.now() + (hasGate === false ? RETRY_MS : 0);
       do await pause(POLL_MS);
       while (this.isOpen && performance.now() < until && this.#pool.isInUse());
@@ -161,7 +161,7 @@ export class Gate {
    * Runs one monitoring session, from connect to close. Returns false if the pooler's account or the gate
    * procedure is unavailable, in which case the pool uses the server unmonitored.
    */
-  async #visit(): Promise<boolean> {
+  async #runSession(): Promise<boolean> {
     const server = await this.#options.dial();
     try {
       this.#greeting = server.greeting;
@@ -171,7 +171,7 @@ export class Gate {
       return false;
     } finally {
       this.#server = undefined;
-      server.quit(ANSWER_TIMEOUT_MS / 5);
+      server.quit(RESPONSE_TIMEOUT_MS / 5);
       await server.closed;
     }
   }
@@ -188,11 +188,14 @@ export class Gate {
       capabilities: CLIENT.MULTI_RESULTS,
     };
     try {
-      await server.within(ANSWER_TIMEOUT_MS, server.logIn(login, this.#options.certificates.keys.forServer));
+      await server.within(
+        RESPONSE_TIMEOUT_MS,
+        server.logIn(login, this.#options.certificates.keys.forServer),
+      );
       // A server without Group Replication rejects this setting. That is harmless, because `run` returns SQL
       // errors instead of throwing them.
       const [first] = await server.within(
-        ANSWER_TIMEOUT_MS,
+        RESPONSE_TIMEOUT_MS,
         server.run([server.query(NEVER_WAIT_FOR_GROUP)]),
       );
       return first?.response.error?.errno !== ERRNO.INIT_CONNECT_FAILED;
@@ -206,16 +209,16 @@ export class Gate {
     this.#server = server;
     let openAt: number | undefined;
     for (; this.#pool.isInUse(); await pause(POLL_MS)) {
-      const answer = await this.#call();
-      if (!answer) return false;
-      const [isOpen, uuid] = answer;
+      const row = await this.#call();
+      if (!row) return false;
+      const [isOpen, uuid] = row;
       const wasClosed = !this.isOpen;
       if (isOpen === '1' && uuid) {
-        if (openAt === undefined) await this.#found(uuid);
+        if (openAt === undefined) await this.#adoptPrimary(uuid);
         openAt = performance.now();
       }
       this.#set(isOpen === '1');
-      const isOverdue = performance.now() - (openAt ?? Number.NEGATIVE_INFINITY) > LONGEST_DRAIN_MS;
+      const isOverdue = performance.now() - (openAt ?? Number.NEGATIVE_INFINITY) > MAX_DRAIN_MS;
       if (!this.isOpen && (isOverdue || (wasClosed && this.#pool.isDrained()))) break;
     }
     return true;
@@ -226,7 +229,7 @@ export class Gate {
    * error, as during an election, gives an empty row, which counts as a closed gate.
    */
   #call(): Promise<Row | undefined> {
-    return this.ask(`CALL ${GATE}()`).catch((error: unknown) => {
+    return this.query(`CALL ${GATE}()`).catch((error: unknown) => {
       if (!(error instanceof SqlError)) throw error;
       return NO_GATE.includes(error.errno) ? undefined : [];
     });
@@ -236,9 +239,9 @@ export class Gate {
    * Records the current primary, and drops the connections to other servers or from before its last restart.
    * They could otherwise hang, because a node that loses power closes no connections.
    */
-  async #found(uuid: string): Promise<void> {
+  async #adoptPrimary(uuid: string): Promise<void> {
     const askedAt = performance.now();
-    const [, uptime] = (await this.ask("SHOW GLOBAL STATUS LIKE 'Uptime'")) ?? [];
+    const [, uptime] = (await this.query("SHOW GLOBAL STATUS LIKE 'Uptime'")) ?? [];
     this.uuid = uuid;
     this.#pool.keepOnly(uuid, askedAt - Number(uptime) * 1_000 - UPTIME_SLACK_MS);
   }
@@ -246,7 +249,7 @@ export class Gate {
   #set(isOpen: boolean): void {
     if (isOpen === this.isOpen) return;
     this.isOpen = isOpen;
-    if (isOpen) this.trouble = '';
+    if (isOpen) this.lastError = '';
     else this.#options.log('the primary is changing or unreachable, so new statements wait');
     this.#pool.changed();
   }
@@ -254,7 +257,7 @@ export class Gate {
   #password(): string | undefined {
     try {
       const { passwordFile } = this.#options;
-      return passwordFile && withoutFinalBreaks(readFileSync(passwordFile, 'latin1'));
+      return passwordFile && withoutTrailingNewlines(readFileSync(passwordFile, 'latin1'));
     } catch {
       // The file may not exist yet, because the kubelet mounts a new Secret key after a delay.
       return undefined;

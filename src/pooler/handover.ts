@@ -39,7 +39,7 @@ const AT_LOGIN = [
   "@@session_track_transaction_info<>'OFF'",
 ];
 const AT_PROBE = [ROLE, 'LAST_INSERT_ID()', IS_TRACKED];
-const MOST_WARNINGS_BYTES = 16 * 1024;
+const MAX_WARNINGS_BYTES = 16 * 1024;
 
 const set = (server: ServerConnection, all: readonly string[]): Buffer =>
   server.query(`SET SESSION ${all.join(',')}`);
@@ -151,7 +151,7 @@ const withoutProbesOwn = (ending: Ending): Ending =>
 
 function saved(reply: Reply | undefined): Buffer | undefined {
   const bytes = Buffer.concat(reply?.bytes ?? []);
-  return reply && !reply.response.error && bytes.length <= MOST_WARNINGS_BYTES ? bytes : undefined;
+  return reply && !reply.response.error && bytes.length <= MAX_WARNINGS_BYTES ? bytes : undefined;
 }
 
 function verdict(session: Session, [called, selected]: readonly Reply[]): PinReason | undefined {
@@ -199,7 +199,7 @@ export async function refreshContext(server: ServerConnection, session: Session)
  * True if the database name is printable ASCII. Only such a name is safe in a login packet, which uses the
  * client's character set, whereas `Context` holds the name in UTF-8.
  */
-export const isPlain = (database: string): boolean => /^[ -~]*$/.test(database);
+export const isPrintableAscii = (database: string): boolean => /^[ -~]*$/.test(database);
 
 const use = (server: ServerConnection, database: string): Buffer[] => [
   set(server, ["character_set_client='utf8mb4'"]),
@@ -213,7 +213,7 @@ const use = (server: ServerConnection, database: string): Buffer[] => [
 export async function restore(server: ServerConnection, session: Session): Promise<void> {
   const { context, statements, lastInsertId } = session;
   const replies = await server.run([
-    ...(isPlain(context.database) ? [] : use(server, context.database)),
+    ...(isPrintableAscii(context.database) ? [] : use(server, context.database)),
     set(server, [TRACK, ...assignments(context), `last_insert_id=${lastInsertId}`]),
   ]);
   const error = firstError(replies);

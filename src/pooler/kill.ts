@@ -9,7 +9,7 @@ import type { Client } from './client.ts';
 import { interrupted } from './errors.ts';
 import { attach, exchange } from './exchange.ts';
 import type { Gate } from './gate.ts';
-import type { Head } from './relay.ts';
+import type { CommandHead } from './relay.ts';
 import { type Traits, traitsOf } from './session/traits.ts';
 
 /** The lowest connection id that the pooler assigns to a client. It is above the ids that servers reach. */
@@ -42,7 +42,7 @@ export class Clients {
     this.#all.delete(id);
   }
 
-  async kill(killer: Client, head: Head, { id, isQuery }: NonNullable<Traits['kill']>): Promise<void> {
+  async kill(killer: Client, head: CommandHead, { id, isQuery }: NonNullable<Traits['kill']>): Promise<void> {
     if (this.#killWithoutServer(killer, id, isQuery)) return killer.sendOk();
     const lease = await attach(killer, KILL);
     const serverId = await this.#serverIdOf(id);
@@ -75,7 +75,7 @@ export class Clients {
     const local = this.#all.get(id);
     if (local) return local.lease?.server.greeting?.id ?? id;
     const row = await this.#gate
-      .ask(
+      .query(
         `SELECT PROCESSLIST_ID FROM performance_schema.session_connect_attrs WHERE ATTR_NAME = '${CLIENT_ATTRIBUTE}'` +
           ` AND ATTR_VALUE LIKE '${id}:%' ORDER BY LENGTH(ATTR_VALUE) DESC, ATTR_VALUE DESC LIMIT 1`,
       )

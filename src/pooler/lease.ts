@@ -3,7 +3,7 @@
  * to the pool or the client disconnects.
  */
 import type { PinReason } from '../api/pooler-report.ts';
-import { OWN_TIMEOUT_MS } from './connections.ts';
+import { INTERNAL_TIMEOUT_MS } from './connections.ts';
 import { probe } from './handover.ts';
 import type { Slot } from './pool/queue.ts';
 import type { Granted, Holder, Pool } from './pool.ts';
@@ -79,7 +79,7 @@ export class Lease implements Holder {
    * Marks the connection as idle after a command. `lastPauseMs` is how long the client paused before that
    * command.
    */
-  rest(since: number, lastPauseMs: number): void {
+  markIdle(since: number, lastPauseMs: number): void {
     this.lastPauseMs = lastPauseMs;
     this.#isBusy = false;
     this.idleSince = since;
@@ -106,21 +106,21 @@ export class Lease implements Holder {
     if (!wasBusy && !session.lastingPin && (await this.#reset()))
       return this.#pool.takeBack(this, server, false);
     if (wasBusy) server.wire.end(this.#pool.gate.hasSession ? undefined : ABANDONED_TIMEOUT_MS);
-    else server.quit(OWN_TIMEOUT_MS);
-    this.#pool.writeOff(this, server);
+    else server.quit(INTERNAL_TIMEOUT_MS);
+    this.#pool.discard(this, server);
   }
 
   async #release(): Promise<void> {
     const { server, session, idleSince } = this;
     this.idleSince = undefined;
     try {
-      const reason = await server.within(OWN_TIMEOUT_MS, probe(server, session));
+      const reason = await server.within(INTERNAL_TIMEOUT_MS, probe(server, session));
       // Do not cache a pin by a transaction or table lock, because its end is visible without another probe.
       session.probed(reason === session.transaction.hold ? undefined : reason, performance.now());
       if (reason === 'no-probe') this.#events.lacksProbe();
       if (reason && !this.#isBusy) this.idleSince = idleSince;
       if (reason) return;
-      if (session.role !== 'NONE') await server.within(OWN_TIMEOUT_MS, server.row(NO_ROLE));
+      if (session.role !== 'NONE') await server.within(INTERNAL_TIMEOUT_MS, server.row(NO_ROLE));
       this.isOver = true;
       session.statements.forgetServer();
       this.#pool.takeBack(this, server, true);
@@ -137,7 +137,7 @@ export class Lease implements Holder {
   async #reset(): Promise<boolean> {
     const { server } = this;
     const commands = [command(COM.RESET_CONNECTION), server.query(NO_ROLE)];
-    const replies = await server.within(OWN_TIMEOUT_MS, server.run(commands)).catch(() => undefined);
+    const replies = await server.within(INTERNAL_TIMEOUT_MS, server.run(commands)).catch(() => undefined);
     return replies?.every(({ response }) => !response.error) ?? false;
   }
 }

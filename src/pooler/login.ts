@@ -9,7 +9,7 @@ import { accessDenied, badHandshake } from './errors.ts';
 import type { Passwords } from './passwords.ts';
 import { CACHING_SHA2, decryptPassword, SHA2 } from './protocol/auth.ts';
 import { int, Reader, raw } from './protocol/bytes.ts';
-import { CLIENT, FIRST, SUPPORTED } from './protocol/constants.ts';
+import { CLIENT, FIRST_BYTE, SUPPORTED } from './protocol/constants.ts';
 import {
   authSwitchPayload,
   type Greeting,
@@ -39,11 +39,11 @@ export interface Attempt {
   readonly wasCached: boolean;
 }
 
-const MOST_PACKET_BYTES = 16 * 1024;
+const MAX_PACKET_BYTES = 16 * 1024;
 /** The maximum size of a MySQL user name: 32 characters of up to four bytes. */
-const MOST_USER_BYTES = 128;
+const MAX_USER_BYTES = 128;
 
-export const moreAuth = (data: Buffer): Buffer => Buffer.concat([int(1, FIRST.MORE_AUTH), data]);
+export const moreAuth = (data: Buffer): Buffer => Buffer.concat([int(1, FIRST_BYTE.MORE_AUTH), data]);
 
 export class Handshake {
   hasTls = false;
@@ -65,19 +65,19 @@ export class Handshake {
     const wire = this.#wire;
     const capabilities = (primary.capabilities & SUPPORTED) | CLIENT.SSL;
     wire.send(greetingPayload({ ...primary, id, capabilities, nonce: this.#nonce, plugin: CACHING_SHA2 }));
-    let payload = await wire.read(MOST_PACKET_BYTES);
+    let payload = await wire.read(MAX_PACKET_BYTES);
     if (payload.length === TLS_REQUEST_BYTES && payload.readUInt32LE(0) & CLIENT.SSL) {
       const secureContext = this.#options.certificates.keys.forClients;
       wire.secure((socket) => new TLSSocket(socket, { isServer: true, secureContext }));
       this.hasTls = true;
-      payload = await wire.read(MOST_PACKET_BYTES);
+      payload = await wire.read(MAX_PACKET_BYTES);
     }
     return this.authenticate(...parseLogin(payload, capabilities));
   }
 
   async authenticate(login: Login, proof: Proof): Promise<Attempt> {
-    if (login.user.length > MOST_USER_BYTES) throw accessDenied(login.user, 'the name is too long');
-    const scrambled = proof.plugin === CACHING_SHA2 ? proof.answer : await this.#switchPlugin(login);
+    if (login.user.length > MAX_USER_BYTES) throw accessDenied(login.user, 'the name is too long');
+    const scrambled = proof.plugin === CACHING_SHA2 ? proof.authResponse : await this.#switchPlugin(login);
     if (scrambled.length <= 1) return { credentials: { ...login, password: '' }, wasCached: false };
     const cached = this.#options.passwords.find(login.user, this.#nonce, scrambled);
     const password = cached ?? (await this.#askForPassword(login.user));
@@ -99,10 +99,10 @@ export class Handshake {
       }
       throw error;
     };
-    const answer = await this.#exchange(moreAuth(int(1, SHA2.SEND_PASSWORD))).catch(giveUp);
-    if (this.hasTls) return new Reader(answer).terminated();
-    const wantsKey = answer.length === 1 && answer[0] === SHA2.SEND_KEY;
-    const encrypted = wantsKey ? await this.#exchange(moreAuth(raw(publicPem))) : answer;
+    const response = await this.#exchange(moreAuth(int(1, SHA2.SEND_PASSWORD))).catch(giveUp);
+    if (this.hasTls) return new Reader(response).terminated();
+    const wantsKey = response.length === 1 && response[0] === SHA2.SEND_KEY;
+    const encrypted = wantsKey ? await this.#exchange(moreAuth(raw(publicPem))) : response;
     return (
       decryptPassword(secret, this.#nonce, encrypted) ??
       giveUp(accessDenied(user, "use TLS, or the pooler's public key"))
@@ -111,6 +111,6 @@ export class Handshake {
 
   #exchange(payload: Buffer): Promise<Buffer> {
     this.#wire.send(payload);
-    return this.#wire.read(MOST_PACKET_BYTES);
+    return this.#wire.read(MAX_PACKET_BYTES);
   }
 }

@@ -5,14 +5,14 @@
 import { notify } from '../doorbell/function.ts';
 import type { PoolerSettings } from './settings.ts';
 
-const FIRST_PAUSE_MS = 2_000;
-const LONGEST_PAUSE_MS = 3_600_000;
+const INITIAL_BACKOFF_MS = 2_000;
+const MAX_BACKOFF_MS = 3_600_000;
 /**
  * The backoff of a cause for notifications is reset if the cause does not recur within twice its current
  * delay plus this time.
  */
 const FORGET_AFTER_MS = 60_000;
-const MOST_CAUSES = 1_000;
+const MAX_CAUSES = 1_000;
 
 /**
  * Returns a function that notifies the reconciler, with exponential backoff for each cause. A lasting cause,
@@ -24,12 +24,12 @@ export function notifying({ notifyUrl, mysql }: PoolerSettings): (cause: string)
   return (cause) => {
     const now = performance.now();
     const last = causes.get(cause);
-    if (!notifyUrl || now - sentAt < FIRST_PAUSE_MS || (last && now - last.at < last.pauseMs)) return;
+    if (!notifyUrl || now - sentAt < INITIAL_BACKOFF_MS || (last && now - last.at < last.pauseMs)) return;
     const lasts = last && now - last.at < 2 * last.pauseMs + FORGET_AFTER_MS;
-    if (causes.size >= MOST_CAUSES) causes.clear();
+    if (causes.size >= MAX_CAUSES) causes.clear();
     causes.set(cause, {
       at: now,
-      pauseMs: lasts ? Math.min(2 * last.pauseMs, LONGEST_PAUSE_MS) : FIRST_PAUSE_MS,
+      pauseMs: lasts ? Math.min(2 * last.pauseMs, MAX_BACKOFF_MS) : INITIAL_BACKOFF_MS,
     });
     sentAt = now;
     void notify({ notifyUrl, mysql });

@@ -4,16 +4,16 @@
  * verifies every login.
  */
 import { timingSafeEqual } from 'node:crypto';
-import { answerTo, CACHING_SHA2 } from './protocol/auth.ts';
+import { authResponseFor, CACHING_SHA2 } from './protocol/auth.ts';
 
 /** The maximum number of cached passwords for one account, which has two during a rotation. */
-const MOST_OF_ACCOUNT = 2;
-const MOST_ACCOUNTS = 10_000;
+const MAX_PER_ACCOUNT = 2;
+const MAX_ACCOUNTS = 10_000;
 /**
  * The maximum number of users to report as missing from the cache. Unauthenticated clients can send any name,
  * so the list must be bounded.
  */
-const MOST_LACKING = 20;
+const MAX_LACKING = 20;
 const LACKING_FOR_MS = 60_000;
 
 export class Passwords {
@@ -35,7 +35,7 @@ export class Passwords {
    */
   find(user: string, nonce: Buffer, scrambled: Buffer): string | undefined {
     return this.#known.get(user)?.find((password) => {
-      const expected = answerTo(CACHING_SHA2, nonce, password);
+      const expected = authResponseFor(CACHING_SHA2, nonce, password);
       return expected.length === scrambled.length && timingSafeEqual(expected, scrambled);
     });
   }
@@ -45,8 +45,8 @@ export class Passwords {
     renew(
       this.#known,
       user,
-      [password, ...this.#others(user, password)].slice(0, MOST_OF_ACCOUNT),
-      MOST_ACCOUNTS,
+      [password, ...this.#others(user, password)].slice(0, MAX_PER_ACCOUNT),
+      MAX_ACCOUNTS,
     );
   }
 
@@ -55,7 +55,7 @@ export class Passwords {
   }
 
   lacks(user: string): void {
-    renew(this.#lacking, user, performance.now(), MOST_LACKING);
+    renew(this.#lacking, user, performance.now(), MAX_LACKING);
   }
 
   #others(user: string, password: string): string[] {
@@ -64,9 +64,9 @@ export class Passwords {
 }
 
 /** Sets a key as the newest entry of the map, and evicts the oldest entry if the map is then too large. */
-function renew<Value>(map: Map<string, Value>, key: string, value: Value, most: number): void {
+function renew<Value>(map: Map<string, Value>, key: string, value: Value, maxSize: number): void {
   map.delete(key);
   map.set(key, value);
   const [oldest = key] = map.keys();
-  if (map.size > most) map.delete(oldest);
+  if (map.size > maxSize) map.delete(oldest);
 }

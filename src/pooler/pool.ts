@@ -3,11 +3,11 @@
  * following the policies in the folder pool/.
  */
 import type { PinReason, PoolerReport, WaitCause } from '../api/pooler-report.ts';
-import { Connections, type LoggedIn, OWN_TIMEOUT_MS } from './connections.ts';
-import { isAccountFull, waitRanOut } from './errors.ts';
+import { Connections, INTERNAL_TIMEOUT_MS, type LoggedIn } from './connections.ts';
+import { isAccountFull, waitTimedOut } from './errors.ts';
 import { Gate, type GateOptions } from './gate.ts';
 import { Queue, type Slot, type Waiter, type Work } from './pool/queue.ts';
-import { delaysSwitch, type Holding, mustYield, type Need, toRelease } from './pool/release.ts';
+import { delaysSwitch, type Holding, mustYield, type PoolDemand, toRelease } from './pool/release.ts';
 import type { Greeting } from './protocol/handshake.ts';
 import type { SqlError } from './protocol/replies.ts';
 import type { Credentials, ServerConnection } from './server.ts';
@@ -60,7 +60,7 @@ export class Pool {
   readonly #queue: Queue<Waiting>;
   readonly #connections: Connections;
   readonly #holders = new Set<Holder>();
-  readonly #need: Need;
+  readonly #need: PoolDemand;
   /** The number of clients that have been granted a slot and are still logging in to the server. */
   #loggingIn = 0;
   #counts = { handovers: 0, waitTimeouts: 0 };
@@ -106,7 +106,7 @@ export class Pool {
 
   async greeting(signal: AbortSignal): Promise<Greeting> {
     const greeting = await this.gate.greeting(this.#waitTimeoutMs, signal);
-    if (!greeting) throw this.#ranOut('');
+    if (!greeting) throw this.#timedOut('');
     return greeting;
   }
 
@@ -117,14 +117,14 @@ export class Pool {
   async acquire(credentials: Credentials, work: Work, signal: AbortSignal): Promise<Granted> {
     const since = performance.now();
     const waiter = { account: credentials.user, since, work, deadline: since + this.#waitTimeoutMs };
-    const isFinal = this.#connections.judging(credentials.user, this.#settings.accountFullMs);
+    const isFinal = this.#connections.finalErrorCheck(credentials.user, this.#settings.accountFullMs);
     for (;;) {
       const slot = await this.#slotFor(waiter, signal);
       try {
         const loggedIn = await this.#connections.logIn(credentials, this.gate);
-        this.gate.trouble = '';
+        this.gate.lastError = '';
         if (!signal.aborted) return { slot, ...loggedIn };
-        loggedIn.server.quit(OWN_TIMEOUT_MS);
+        loggedIn.server.quit(INTERNAL_TIMEOUT_MS);
         this.#vacate(slot);
       } catch (error) {
         if (isFinal(error)) {
@@ -134,7 +134,7 @@ export class Pool {
         setTimeout(() => this.#vacate(slot), COOL_DOWN_MS);
         if (isAccountFull(error)) this.#queue.renewLimit(waiter.account, performance.now());
         else this.gate.failed(error);
-        if (performance.now() >= waiter.deadline) throw this.#ranOut(waiter.account);
+        if (performance.now() >= waiter.deadline) throw this.#timedOut(waiter.account);
       } finally {
         this.#loggingIn -= 1;
       }
@@ -155,9 +155,9 @@ export class Pool {
     this.#queue.setLimit(account, share, performance.now());
   }
 
-  mustYield(holder: Holder, isBrief: boolean): boolean {
-    if (holder.slot.isReserved && !isBrief) this.#queue.promote(holder.slot);
-    return mustYield(holder, isBrief, this.#need, performance.now());
+  mustYield(holder: Holder, isControl: boolean): boolean {
+    if (holder.slot.isReserved && !isControl) this.#queue.promote(holder.slot);
+    return mustYield(holder, isControl, this.#need, performance.now());
   }
 
   /**
@@ -175,7 +175,7 @@ export class Pool {
    * Removes a closing connection from the pool. Its slot is freed only once the server has closed it, because
    * a statement may still be running.
    */
-  writeOff(holder: Holder, server: ServerConnection): void {
+  discard(holder: Holder, server: ServerConnection): void {
     this.#holders.delete(holder);
     void server.closed.then(() => this.#vacate(holder.slot));
   }
@@ -192,7 +192,8 @@ export class Pool {
 
   report(): Omit<PoolerReport, 'clients' | 'lacksPassword'> {
     const waiting = tally(this.#queue.waiters().map(({ account }) => this.#causeFor(account)));
-    if (this.gate.ungreeted > 0) waiting['no-primary'] = (waiting['no-primary'] ?? 0) + this.gate.ungreeted;
+    if (this.gate.awaitingGreeting > 0)
+      waiting['no-primary'] = (waiting['no-primary'] ?? 0) + this.gate.awaitingGreeting;
     return {
       serverConnections: this.#connections.size + Number(this.gate.hasSession),
       maxServerConnections: this.#settings.serverConnections,
@@ -211,7 +212,7 @@ export class Pool {
   get #isInUse(): boolean {
     return (
       !this.#isClosed &&
-      this.#connections.size + this.#queue.waiting + this.#loggingIn + this.gate.ungreeted > 0
+      this.#connections.size + this.#queue.waiting + this.#loggingIn + this.gate.awaitingGreeting > 0
     );
   }
 
@@ -260,7 +261,7 @@ export class Pool {
       this.#sweptAt = now;
       this.#queue.lapseLimits(now);
       for (const waiter of this.#queue.waiters())
-        if (now >= waiter.deadline) waiter.settle(this.#ranOut(waiter.account));
+        if (now >= waiter.deadline) waiter.settle(this.#timedOut(waiter.account));
     }
     this.#grant();
   }
@@ -295,13 +296,13 @@ export class Pool {
     return tally(this.#holders.values().flatMap((one) => [one.pin(now) ?? []].flat()));
   }
 
-  #ranOut(account: string): SqlError {
+  #timedOut(account: string): SqlError {
     this.#counts.waitTimeouts += 1;
-    return waitRanOut(
+    return waitTimedOut(
       this.#waitTimeoutMs / 1_000,
       this.#causeFor(account),
       this.#pinned(),
-      this.gate.trouble,
+      this.gate.lastError,
     );
   }
 }

@@ -11,7 +11,7 @@ import { Primary } from '../doorbell/primary.ts';
 import { Certificates } from './certificates.ts';
 import { Client } from './client.ts';
 import { servingCommands } from './commands.ts';
-import { OWN_TIMEOUT_MS } from './connections.ts';
+import { INTERNAL_TIMEOUT_MS } from './connections.ts';
 import { tooManyClients } from './errors.ts';
 import { Clients } from './kill.ts';
 import { notifying } from './notify.ts';
@@ -38,7 +38,7 @@ export interface Pooler extends AsyncDisposable {
   drain(): Promise<void>;
 }
 
-const MOST_CLIENTS = 5_000;
+const MAX_CLIENTS = 5_000;
 /**
  * How long a client may take for its handshake, as with MySQL's default connect_timeout. The wait for a
  * server connection does not count.
@@ -51,7 +51,7 @@ const ROUTE_LAG_MS = 5_000;
  * The final part of the termination grace period, in which clients are disconnected as soon as they are
  * between transactions.
  */
-const LAST_CALL_MS = 10_000;
+const FINAL_DRAIN_MS = 10_000;
 /**
  * The idle time after which a terminating pod releases a server connection. It is short, because the
  * replacement pods may already use the whole connection budget.
@@ -74,7 +74,7 @@ export async function startPooler(settings: PoolerSettings, log: (message: strin
   async function serve(socket: Socket): Promise<void> {
     const client = clients.add((id) => new Client(id, socket, options));
     try {
-      if (clients.all.size > MOST_CLIENTS) throw tooManyClients(MOST_CLIENTS);
+      if (clients.all.size > MAX_CLIENTS) throw tooManyClients(MAX_CLIENTS);
       await client.logIn();
       await serveCommands(client);
       client.close();
@@ -95,7 +95,7 @@ export async function startPooler(settings: PoolerSettings, log: (message: strin
   const sql = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEPALIVE_MS }, serve);
   const status = statusServer(report);
   const listen = async (server: Server, port: number): Promise<number> => {
-    await once(server.listen({ port, host: settings.host, backlog: MOST_CLIENTS }), 'listening');
+    await once(server.listen({ port, host: settings.host, backlog: MAX_CLIENTS }), 'listening');
     return (server.address() as AddressInfo).port;
   };
 
@@ -106,12 +106,13 @@ export async function startPooler(settings: PoolerSettings, log: (message: strin
     report,
     releaseIdle: () => pool.releaseIdle(),
     async drain() {
-      const lastCall = performance.now() + Math.max(graceSeconds * 500, graceSeconds * 1_000 - LAST_CALL_MS);
+      const disconnectFrom =
+        performance.now() + Math.max(graceSeconds * 500, graceSeconds * 1_000 - FINAL_DRAIN_MS);
       pool.releaseAfterMs = DRAINING_RELEASE_MS;
       await pause(Math.min(ROUTE_LAG_MS, graceSeconds * 500));
       sql.close();
       for (; clients.all.size > 0; await pause(DRAIN_POLL_MS))
-        if (performance.now() >= lastCall)
+        if (performance.now() >= disconnectFrom)
           for (const client of clients.all.values()) if (client.isBetweenTransactions) client.close();
     },
     async [Symbol.asyncDispose]() {
@@ -129,7 +130,7 @@ function dialling({ primary: service }: PoolerSettings): () => Promise<ServerCon
     const socket = await primary.dial();
     if (!socket) throw new Closed(`no MySQL server responds at ${service.host}`);
     const server = new ServerConnection(socket.setKeepAlive(true, KEEPALIVE_MS));
-    await server.within(OWN_TIMEOUT_MS, server.readGreeting()).catch((error: unknown) => {
+    await server.within(INTERNAL_TIMEOUT_MS, server.readGreeting()).catch((error: unknown) => {
       server.wire.destroy();
       throw error;
     });

@@ -10,13 +10,13 @@ import type { Lease } from './lease.ts';
 import { int, packet, Reader } from './protocol/bytes.ts';
 import { COM, FULL_PACKET_BYTES } from './protocol/constants.ts';
 import type { SqlError } from './protocol/replies.ts';
-import { type Head, relayCommand, relayRest } from './relay.ts';
+import { type CommandHead, relayCommand, relayRest } from './relay.ts';
 import { bound, type Statement } from './session/statements.ts';
 import { traitsOf } from './session/traits.ts';
 
-const idIn = ({ payload }: Head): number => new Reader(payload, 1).int(4);
+const idIn = ({ payload }: CommandHead): number => new Reader(payload, 1).int(4);
 
-export async function prepare(client: Client, head: Head): Promise<void> {
+export async function prepare(client: Client, head: CommandHead): Promise<void> {
   const { session } = client;
   if (session.statements.isFull) throw new Refused(tooManyStatements());
   const sql = head.payload.toString('latin1', 1);
@@ -36,13 +36,13 @@ export async function prepare(client: Client, head: Head): Promise<void> {
  * Forwards COM_STMT_EXECUTE, COM_STMT_FETCH or COM_STMT_RESET, with the statement id translated to the
  * server's.
  */
-export async function useStatement(client: Client, head: Head): Promise<void> {
+export async function useStatement(client: Client, head: CommandHead): Promise<void> {
   const { statements } = client.session;
   const [code = 0] = head.payload;
   const statement = statements.get(idIn(head));
   if (!statement) return useUnknown(client, head);
   const traits = code === COM.EXECUTE ? statement.text.traits : undefined;
-  const binding = traits && statements.noteTypes(statement, head.payload, client.credentials.capabilities);
+  const binding = traits && statements.recordTypes(statement, head.payload, client.credentials.capabilities);
   // A refusal ends the session if the server holds long data or a cursor for the statement, because the
   // client would wrongly assume that they were discarded.
   const refuse = (error: SqlError): Error => (statements.isTied(statement) ? error : new Refused(error));
@@ -56,14 +56,14 @@ export async function useStatement(client: Client, head: Head): Promise<void> {
   if (payload !== head.payload && payload.length + head.rest >= FULL_PACKET_BYTES)
     throw refuse(notSupported('an execution of over 16 MB must send the types of its parameters'));
   if (binding) statement.hasSentTypes = true;
-  statements.answered(statement, code, await exchange(client, lease, head, payload, traits));
+  statements.recordResponse(statement, code, await exchange(client, lease, head, payload, traits));
 }
 
 /**
  * Forwards a command with an unknown statement id, so that the server raises the error and lists it in SHOW
  * WARNINGS. If the id happens to be valid on the server, it is replaced with 0, which never is.
  */
-async function useUnknown(client: Client, head: Head): Promise<void> {
+async function useUnknown(client: Client, head: CommandHead): Promise<void> {
   const lease = await attach(client, undefined);
   if (client.session.statements.all().some(({ serverId }) => serverId === idIn(head)))
     head.payload.writeUInt32LE(0, 1);
@@ -74,18 +74,18 @@ async function useUnknown(client: Client, head: Head): Promise<void> {
  * Forwards COM_STMT_SEND_LONG_DATA. The command has no response that could carry an error, so any failure
  * ends the session.
  */
-export async function sendLongData(client: Client, head: Head): Promise<void> {
+export async function sendLongData(client: Client, head: CommandHead): Promise<void> {
   const { statements } = client.session;
   const statement = statements.get(idIn(head));
   if (!statement) return relayRest(head, client.wire);
-  const lease = await client.attach({ isBrief: false, mayYield: true });
+  const lease = await client.attach({ isControl: false, mayYield: true });
   const error = await putServerId(head, lease, statement);
   if (error) throw error;
   statements.tie(statement, 'long-data', true);
   await relayCommand(head, head.payload, client.wire, lease.server.wire);
 }
 
-export async function closeStatement(client: Client, head: Head): Promise<void> {
+export async function closeStatement(client: Client, head: CommandHead): Promise<void> {
   const { statements } = client.session;
   await client.lease?.claim();
   const serverId = statements.get(idIn(head))?.serverId;
@@ -100,7 +100,7 @@ export async function closeStatement(client: Client, head: Head): Promise<void> 
  * if necessary. Returns the error if it cannot be prepared.
  */
 async function putServerId(
-  { payload }: Head,
+  { payload }: CommandHead,
   { server, session }: Lease,
   statement: Statement,
 ): Promise<SqlError | undefined> {

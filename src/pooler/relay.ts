@@ -8,7 +8,7 @@ import type { Response } from './protocol/response.ts';
 import { Closed, HEAD_BYTES, type Wire } from './wire.ts';
 
 /** The first part of a command, up to HEAD_BYTES, which the pooler reads before it streams the rest. */
-export interface Head {
+export interface CommandHead {
   readonly payload: Buffer;
   /** The number of bytes of the command's first packet that have not been read yet. */
   readonly rest: number;
@@ -20,7 +20,7 @@ export interface Head {
  */
 const SERVER_READS_WITHIN_MS = Number.POSITIVE_INFINITY;
 
-export async function readHead(client: Wire): Promise<Head> {
+export async function readHead(client: Wire): Promise<CommandHead> {
   while (client.unread.length < HEADER_BYTES) await client.more();
   const length = client.unread.readUIntLE(0, 3);
   const size = Math.min(length, HEAD_BYTES);
@@ -34,7 +34,7 @@ export async function readHead(client: Wire): Promise<Head> {
  * called with each further chunk before it is sent, and may throw.
  */
 export async function relayCommand(
-  head: Head,
+  head: CommandHead,
   payload: Buffer,
   client: Wire,
   server: Wire,
@@ -48,7 +48,7 @@ export async function relayCommand(
 
 /** Streams the unread remainder of a command to the server, or discards it if no server is given. */
 export async function relayRest(
-  head: Head,
+  head: CommandHead,
   client: Wire,
   server?: Wire,
   inspect?: (piece: Buffer) => void,

@@ -3,10 +3,10 @@
  */
 import type { Socket } from 'node:net';
 import { connect, type SecureContext } from 'node:tls';
-import { answerTo, CACHING_SHA2, SHA2 } from './protocol/auth.ts';
+import { authResponseFor, CACHING_SHA2, SHA2 } from './protocol/auth.ts';
 import { packet, terminated } from './protocol/bytes.ts';
 import { command, queryPayload, SHAPES } from './protocol/commands.ts';
-import { COM, FIRST, ON_EVERY_SERVER } from './protocol/constants.ts';
+import { COM, FIRST_BYTE, ON_EVERY_SERVER } from './protocol/constants.ts';
 import {
   changeUserPayload,
   type Greeting,
@@ -32,8 +32,8 @@ export interface Reply {
   readonly bytes: readonly Buffer[];
 }
 
-const MOST_LOGIN_BYTES = 64 * 1024;
-const MOST_AUTH_ROUNDS = 5;
+const MAX_LOGIN_BYTES = 64 * 1024;
+const MAX_AUTH_ROUNDS = 5;
 
 export class ServerConnection {
   readonly wire: Wire;
@@ -61,8 +61,8 @@ export class ServerConnection {
   }
 
   async readGreeting(): Promise<Greeting> {
-    const payload = await this.wire.read(MOST_LOGIN_BYTES);
-    if (payload[0] === FIRST.ERROR) throw parseError(payload);
+    const payload = await this.wire.read(MAX_LOGIN_BYTES);
+    if (payload[0] === FIRST_BYTE.ERROR) throw parseError(payload);
     this.greeting = parseGreeting(payload);
     this.#nonce = this.greeting.nonce;
     return this.greeting;
@@ -154,22 +154,22 @@ export class ServerConnection {
     // Use mysql_native_password if the greeting names it, because servers before 8.0 lack
     // caching_sha2_password.
     const plugin = this.greeting?.plugin === 'mysql_native_password' ? this.greeting.plugin : CACHING_SHA2;
-    return { plugin, answer: answerTo(plugin, this.#nonce, password) };
+    return { plugin, authResponse: authResponseFor(plugin, this.#nonce, password) };
   }
 
   async #authenticate({ user, password }: Credentials): Promise<Ok> {
     this.user = '';
-    for (let round = 0; round < MOST_AUTH_ROUNDS; round += 1) {
-      const payload = await this.wire.read(MOST_LOGIN_BYTES);
-      if (payload[0] === FIRST.ERROR) throw parseError(payload);
-      if (payload[0] === FIRST.OK) {
+    for (let round = 0; round < MAX_AUTH_ROUNDS; round += 1) {
+      const payload = await this.wire.read(MAX_LOGIN_BYTES);
+      if (payload[0] === FIRST_BYTE.ERROR) throw parseError(payload);
+      if (payload[0] === FIRST_BYTE.OK) {
         this.user = user;
         return parseOk(payload);
       }
-      if (payload[0] === FIRST.EOF) {
+      if (payload[0] === FIRST_BYTE.EOF) {
         const { plugin, nonce } = parseAuthSwitch(payload);
         this.#nonce = nonce;
-        this.wire.send(answerTo(plugin, nonce, password));
+        this.wire.send(authResponseFor(plugin, nonce, password));
       } else if (payload[1] === SHA2.SEND_PASSWORD) this.wire.send(terminated(password));
     }
     throw new Error('the server did not finish the authentication exchange');

@@ -64,10 +64,10 @@ export class Wire {
   }
 
   /** Reads one whole packet and returns its payload. Throws ProtocolError if it exceeds the size limit. */
-  async read(mostBytes: number): Promise<Buffer> {
+  async read(maxBytes: number): Promise<Buffer> {
     while (this.unread.length < HEADER_BYTES) await this.more();
     const length = this.unread.readUIntLE(0, 3);
-    if (length > mostBytes) throw new ProtocolError(`a packet has more than ${mostBytes} bytes`);
+    if (length > maxBytes) throw new ProtocolError(`a packet has more than ${maxBytes} bytes`);
     while (this.unread.length < HEADER_BYTES + length) await this.more();
     this.sequence = (this.unread[3] ?? 0) + 1;
     return this.take(HEADER_BYTES + length).subarray(HEADER_BYTES);

@@ -59,19 +59,19 @@ export class Requests {
    * Sends a request to serve.sh and resolves with its output. A failed request makes the server's container
    * exit.
    */
-  async ask(...words: readonly string[]): Promise<string> {
-    const answer = join(this.#folder, 'answer');
+  async send(...args: readonly string[]): Promise<string> {
+    const responseFile = join(this.#folder, 'answer');
     this.signal.throwIfAborted();
-    rmSync(answer, { force: true });
+    rmSync(responseFile, { force: true });
     const request = join(this.#folder, 'request');
-    writeFileSync(`${request}.new`, words.map((word) => `${word}\0`).join(''), { mode: 0o600 });
+    writeFileSync(`${request}.new`, args.map((word) => `${word}\0`).join(''), { mode: 0o600 });
     renameSync(`${request}.new`, request);
     this.#notify();
-    while (!existsSync(answer)) {
+    while (!existsSync(responseFile)) {
       await sleep(POLL_MS);
       this.signal.throwIfAborted();
     }
-    return readFileSync(answer, 'utf8').trimEnd();
+    return readFileSync(responseFile, 'utf8').trimEnd();
   }
 
   /** Closes the pipe, which makes the server's container kill its processes and exit. */
@@ -102,7 +102,7 @@ export class Requests {
   }
 
   #failure(cause: unknown): Permanent {
-    const said = readFileSync(join(this.#folder, 'failure'), 'utf8');
-    return new Permanent(said || 'the container of the private server has ended', { cause });
+    const message = readFileSync(join(this.#folder, 'failure'), 'utf8');
+    return new Permanent(message || 'the container of the private server has ended', { cause });
   }
 }

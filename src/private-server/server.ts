@@ -5,7 +5,7 @@
  */
 import { join } from 'node:path';
 import { AS_BYTES } from '../mysql/sql/driver.ts';
-import { QUERY_TIMEOUT } from '../mysql/sql/queryable.ts';
+import { QUERY_TIMEOUT_MS } from '../mysql/sql/queryable.ts';
 import { Session } from '../mysql/sql/session.ts';
 import { Requests } from './requests.ts';
 
@@ -31,17 +31,17 @@ export class PrivateServer {
 
   /** Returns the image's MySQL version, such as 8.4.6. The server need not be running. */
   version(): Promise<string> {
-    return this.#requests.ask('version');
+    return this.#requests.send('version');
   }
 
   /** True if an earlier pod of this Job has already finished the restore on this volume. */
   async isRestored(): Promise<boolean> {
-    return (await this.#requests.ask('restored')) === 'yes';
+    return (await this.#requests.send('restored')) === 'yes';
   }
 
   /** Replaces the `copy` folder with a newly initialized data directory. */
   async create(): Promise<void> {
-    await this.#requests.ask('create');
+    await this.#requests.send('create');
   }
 
   /**
@@ -49,16 +49,16 @@ export class PrivateServer {
    * file.
    */
   async start(settings: readonly string[] = []): Promise<void> {
-    await this.#requests.ask('start', settings.join('\n'));
+    await this.#requests.send('start', settings.join('\n'));
   }
 
   /** Loads the image's time zones, unless the server already has some. The server is read-only afterwards. */
   async loadTimeZones(): Promise<void> {
-    await this.#requests.ask('zones');
+    await this.#requests.send('zones');
   }
 
   async stop(): Promise<void> {
-    await this.#requests.ask('stop');
+    await this.#requests.send('stop');
   }
 
   /**
@@ -67,7 +67,7 @@ export class PrivateServer {
    */
   async run(script: string, variables: Readonly<Record<string, string>> = {}): Promise<ScriptEnd> {
     const assignments = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
-    const [exitCode, ...message] = (await this.#requests.ask('run', script, ...assignments)).split(' ');
+    const [exitCode, ...message] = (await this.#requests.send('run', script, ...assignments)).split(' ');
     return { exitCode: Number(exitCode), message: message.join(' ') };
   }
 
@@ -79,7 +79,7 @@ export class PrivateServer {
     return Session.open({
       socketPath: this.#socket,
       user: 'mysql',
-      timeout: QUERY_TIMEOUT,
+      timeout: QUERY_TIMEOUT_MS,
       multipleStatements: false,
       // The seed loads rows with LOAD DATA LOCAL.
       ...(asBytes ? AS_BYTES : { flags: ['LOCAL_FILES'] }),
@@ -103,7 +103,7 @@ export async function withPrivateServer<Value>(
   try {
     return await Promise.race([work(new PrivateServer(requests, run)), aborted.promise]);
   } catch (error) {
-    await requests.ask('check');
+    await requests.send('check');
     throw error;
   } finally {
     requests.close();

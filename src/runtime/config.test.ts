@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import {
-  functionVariables,
   help,
   InvalidConfig,
   readConfig,
   readFlags,
   readResyncConfig,
+  reconcilerVariables,
   resyncVariables,
 } from './config.ts';
 
@@ -95,7 +95,7 @@ test('the help texts name every variable that is read', () => {
   // Kubernetes and Knative set these variables, so the help does not list them.
   for (const name of ['HOSTNAME', 'K_SERVICE', 'KUBERNETES_SERVICE_HOST', 'KUBERNETES_SERVICE_PORT'])
     read.delete(name);
-  const lines = `${help(functionVariables())}\n${help(resyncVariables())}`;
+  const lines = `${help(reconcilerVariables())}\n${help(resyncVariables())}`;
   assert.ok(read.size > 10);
   for (const name of read) assert.match(lines, new RegExp(`^  ${name} `, 'm'));
 });

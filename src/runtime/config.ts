@@ -105,49 +105,49 @@ export class InvalidConfig extends Error {
 type Environment = Readonly<Record<string, string | undefined>>;
 interface NumberVariable {
   readonly value: number;
-  readonly least: number;
-  readonly most: number;
+  readonly min: number;
+  readonly max: number;
   readonly meaning: string;
 }
 
 /** The reconciler's numeric environment variables, each with its default, its bounds and its help text. */
-const FUNCTION_NUMBERS = {
-  PORT: { value: 8_080, least: 0, most: 65_535, meaning: 'TCP port to listen on; 0 chooses a free port' },
+const RECONCILER_NUMBERS = {
+  PORT: { value: 8_080, min: 0, max: 65_535, meaning: 'TCP port to listen on; 0 chooses a free port' },
   REPLY_BUDGET_MS: {
     value: 2_000,
-    least: 1,
-    most: 60_000,
+    min: 1,
+    max: 60_000,
     meaning: 'how long a sender waits for its reconcile before it gets a 204 response anyway',
   },
   PASS_DEADLINE_MS: {
     value: 20_000,
-    least: 100,
-    most: 600_000,
+    min: 100,
+    max: 600_000,
     meaning: 'timeout of one reconcile or archive run',
   },
   DRAIN_DEADLINE_MS: {
     value: 25_000,
-    least: 0,
-    most: 600_000,
+    min: 0,
+    max: 600_000,
     meaning: 'how long SIGTERM waits for work in progress',
   },
-  CONCURRENCY: { value: 16, least: 1, most: 1_000, meaning: 'Mysqls processed concurrently' },
+  CONCURRENCY: { value: 16, min: 1, max: 1_000, meaning: 'Mysqls processed concurrently' },
   RESERVED_WORKERS: {
     value: 4,
-    least: 0,
-    most: 1_000,
+    min: 0,
+    max: 1_000,
     meaning: 'workers beyond CONCURRENCY, for namespaces that have no busy worker',
   },
   LOOK_AGAIN_MS: {
     value: 500,
-    least: 10,
-    most: 60_000,
+    min: 10,
+    max: 60_000,
     meaning: 'initial requeue delay while a change is in progress',
   },
   MOST_LOOKS: {
     value: 240,
-    least: 0,
-    most: 100_000,
+    min: 0,
+    max: 100_000,
     meaning: 'maximum consecutive requeues without an event',
   },
 } as const satisfies Record<string, NumberVariable>;
@@ -157,30 +157,30 @@ const FUNCTION_NUMBERS = {
  * sender waits until the binary log is uploaded. Its concurrency is lower, because each upload needs memory.
  */
 const ARCHIVE_NUMBERS = {
-  ...FUNCTION_NUMBERS,
+  ...RECONCILER_NUMBERS,
   REPLY_BUDGET_MS: {
     value: 50_000,
-    least: 1,
-    most: 60_000,
+    min: 1,
+    max: 60_000,
     meaning: 'how long a sender waits before it gets a 202 response while archiving continues',
   },
-  PASS_DEADLINE_MS: { ...FUNCTION_NUMBERS.PASS_DEADLINE_MS, value: 600_000 },
-  DRAIN_DEADLINE_MS: { ...FUNCTION_NUMBERS.DRAIN_DEADLINE_MS, value: 50_000 },
-  CONCURRENCY: { ...FUNCTION_NUMBERS.CONCURRENCY, value: 4 },
+  PASS_DEADLINE_MS: { ...RECONCILER_NUMBERS.PASS_DEADLINE_MS, value: 600_000 },
+  DRAIN_DEADLINE_MS: { ...RECONCILER_NUMBERS.DRAIN_DEADLINE_MS, value: 50_000 },
+  CONCURRENCY: { ...RECONCILER_NUMBERS.CONCURRENCY, value: 4 },
 } as const satisfies Record<string, NumberVariable>;
 
 const RESYNC_NUMBERS = {
   RESYNC_PERIOD_MINUTES: {
     value: 5,
-    least: 1,
-    most: 60,
+    min: 1,
+    max: 60,
     meaning: 'period of the CronJob; each run covers its share of the hourly full resync',
   },
-  RESYNC_CONCURRENCY: { value: 16, least: 1, most: 1_000, meaning: 'events posted concurrently' },
+  RESYNC_CONCURRENCY: { value: 16, min: 1, max: 1_000, meaning: 'events posted concurrently' },
   RESYNC_DEADLINE_MS: {
     value: 220_000,
-    least: 1_000,
-    most: 3_600_000,
+    min: 1_000,
+    max: 3_600_000,
     meaning: 'timeout of one resync run',
   },
 } as const satisfies Record<string, NumberVariable>;
@@ -194,9 +194,9 @@ const LEVELS = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'];
 export function readConfig(env: Environment, namespace: string | undefined): Config {
   const service = env.K_SERVICE || OPERATOR;
   return {
-    ...serving(env, FUNCTION_NUMBERS, service),
-    notifyUrl: functionUrl(env, 'NUDGE_URL', service, namespace),
-    archiveUrl: functionUrl(env, 'ARCHIVE_URL', service + ARCHIVE, namespace),
+    ...serving(env, RECONCILER_NUMBERS, service),
+    notifyUrl: serviceUrl(env, 'NUDGE_URL', service, namespace),
+    archiveUrl: serviceUrl(env, 'ARCHIVE_URL', service + ARCHIVE, namespace),
     image: env.OPERATOR_IMAGE || undefined,
     namespace: namespace || OPERATOR,
     memberRouting: isTrue(env, 'MEMBER_ROUTING'),
@@ -242,7 +242,7 @@ function jobProxy(env: Environment): Pick<Config, 'jobProxy'> {
  */
 export function readArchiveConfig(env: Environment, namespace: string | undefined): ArchiveConfig {
   const service = env.K_SERVICE || OPERATOR + ARCHIVE;
-  const notifyUrl = functionUrl(env, 'NUDGE_URL', service.replace(new RegExp(`${ARCHIVE}$`), ''), namespace);
+  const notifyUrl = serviceUrl(env, 'NUDGE_URL', service.replace(new RegExp(`${ARCHIVE}$`), ''), namespace);
   return {
     ...serving(env, ARCHIVE_NUMBERS, service),
     notifyUrl: new URL(notifyUrl),
@@ -281,7 +281,7 @@ const OPERATOR = 'mysql-operator';
 const ARCHIVE = '-archive';
 
 /** Returns the URL in the environment variable `variable`, or by default the in-cluster URL of `service`. */
-function functionUrl(
+function serviceUrl(
   env: Environment,
   variable: string,
   service: string,
@@ -298,7 +298,7 @@ function functionUrl(
  */
 function serving(
   env: Environment,
-  table: Readonly<Record<keyof typeof FUNCTION_NUMBERS, NumberVariable>>,
+  table: Readonly<Record<keyof typeof RECONCILER_NUMBERS, NumberVariable>>,
   instance: string,
 ): ServingConfig {
   const number = numbersFrom(env, table);
@@ -344,13 +344,13 @@ const apiAccess = (env: Environment): ApiAccess => ({
 const numbersFrom =
   <Name extends string>(env: Environment, table: Readonly<Record<Name, NumberVariable>>) =>
   (name: Name): number => {
-    const { value, least, most } = table[name];
+    const { value, min, max } = table[name];
     const text = env[name];
     if (!text?.trim()) return value;
     const given = Number(text);
-    if (Number.isInteger(given) && given >= least && given <= most) return given;
+    if (Number.isInteger(given) && given >= min && given <= max) return given;
     throw new InvalidConfig(
-      `${name} must be a whole number from ${least} to ${most}, not ${JSON.stringify(text)}`,
+      `${name} must be a whole number from ${min} to ${max}, not ${JSON.stringify(text)}`,
     );
   };
 
@@ -403,8 +403,8 @@ const COMMON = [
   ],
 ] as const;
 
-export const functionVariables = (): readonly Variable[] => [
-  ...numberLines(FUNCTION_NUMBERS),
+export const reconcilerVariables = (): readonly Variable[] => [
+  ...numberLines(RECONCILER_NUMBERS),
   [
     'MEMBER_ROUTING',
     'if true, as in the manifests, an elected primary updates the role labels itself (false)',

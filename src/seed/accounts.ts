@@ -7,7 +7,7 @@
 import { fromHex, toHex } from '../mysql/protocol/hex.ts';
 import { PASSWORD_PLUGINS, USER_ACCOUNTS, USER_ROUTINES } from '../mysql/source/providers.ts';
 import { lockTenants, readTenants } from '../mysql/source/tenants.ts';
-import { QUERY_TIMEOUT, type Queryable } from '../mysql/sql/queryable.ts';
+import { QUERY_TIMEOUT_MS, type Queryable } from '../mysql/sql/queryable.ts';
 import { type GrantRow, readRows, sharedTable, writeRows } from './grant-tables.ts';
 import { someOf } from './outcome.ts';
 
@@ -45,7 +45,7 @@ export async function copyAccounts(
   target: Queryable,
   say: (line: string) => void,
 ): Promise<string[]> {
-  await source.query('START TRANSACTION WITH CONSISTENT SNAPSHOT', QUERY_TIMEOUT);
+  await source.query('START TRANSACTION WITH CONSISTENT SNAPSHOT', QUERY_TIMEOUT_MS);
   for (const [name, where] of Object.entries(PLAIN_ROWS)) {
     const table = await sharedTable(source, target, name);
     await writeRows(target, table, await readRows(source, table, where));
@@ -53,11 +53,11 @@ export async function copyAccounts(
   const locked = await copyAsLocked(source, target);
   const lost = [...(await copyDynamicPrivileges(source, target)), ...(await rolesLeftOut(source))];
   const tenants = await readTenants(source);
-  await source.query('COMMIT', QUERY_TIMEOUT);
-  await target.query('FLUSH PRIVILEGES', QUERY_TIMEOUT);
+  await source.query('COMMIT', QUERY_TIMEOUT_MS);
+  await target.query('FLUSH PRIVILEGES', QUERY_TIMEOUT_MS);
   // Lock the tenants' accounts here. adopt.sh knows only the tenants in the copied snapshot, which is older
   // than these accounts.
-  if (tenants.length > 0) await target.query(lockTenants(tenants), QUERY_TIMEOUT);
+  if (tenants.length > 0) await target.query(lockTenants(tenants), QUERY_TIMEOUT_MS);
   for (const grant of lost) say(`a privilege was not granted: ${grant}`);
   return [
     ...(locked.length > 0 ? [`Locked, as they have no password that works here: ${someOf(locked)}.`] : []),
@@ -97,7 +97,9 @@ function withoutLogin(row: GrantRow): GrantRow {
 async function copyDynamicPrivileges(source: Queryable, target: Queryable): Promise<string[]> {
   const table = await sharedTable(source, target, 'global_grants');
   // The target's root has every dynamic privilege, so this table lists all that the target knows.
-  const known = new Set((await target.query('SELECT PRIV FROM mysql.global_grants', QUERY_TIMEOUT)).flat());
+  const known = new Set(
+    (await target.query('SELECT PRIV FROM mysql.global_grants', QUERY_TIMEOUT_MS)).flat(),
+  );
   const grants = (await readRows(source, table, OF_COPIED)).flatMap((row) => {
     const name = fromHex(row.priv ?? '');
     const names = known.has(name) ? [name] : (SUCCESSORS.get(name) ?? [name]);
@@ -118,7 +120,7 @@ async function rolesLeftOut(source: Queryable): Promise<string[]> {
   const rows = await source.query(
     'SELECT FROM_USER, FROM_HOST, TO_USER, TO_HOST FROM mysql.role_edges' +
       ` WHERE ${isCopied('TO_USER, TO_HOST')} AND NOT ${isCopied('FROM_USER, FROM_HOST')}`,
-    QUERY_TIMEOUT,
+    QUERY_TIMEOUT_MS,
   );
   return rows.map(([role, roleHost, user, host]) => `the role ${role}@${roleHost} to ${user}@${host}`);
 }
@@ -133,7 +135,7 @@ export async function missingDefiners(target: Queryable): Promise<string[]> {
   const rows = await target.query(
     `SELECT name FROM (${definers}) AS definers` +
       " WHERE name NOT IN (SELECT CAST(CONCAT(user, '@', host) AS BINARY) FROM mysql.user) ORDER BY name",
-    QUERY_TIMEOUT,
+    QUERY_TIMEOUT_MS,
   );
   const names = rows.map(([name]) => `${name}`);
   return names.length > 0 ? [`Create these definers after the promotion: ${someOf(names)}.`] : [];

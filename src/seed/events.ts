@@ -1,8 +1,8 @@
 /** Disables the scheduled events in a new follower's data, before any agent runs there (docs/adr/0028). */
 import { Permanent } from '../errors.ts';
 import { compareVersions } from '../mysql/dialect.ts';
-import { EVENT_FINGERPRINT, EVENT_SESSION, spelledAlteration } from '../mysql/events.ts';
-import { QUERY_TIMEOUT, type Queryable } from '../mysql/sql/queryable.ts';
+import { alterEventPrefixQuery, EVENT_FINGERPRINT, EVENT_SESSION } from '../mysql/events.ts';
+import { QUERY_TIMEOUT_MS, type Queryable } from '../mysql/sql/queryable.ts';
 import { quoteText } from '../mysql/sql/quote.ts';
 
 /**
@@ -11,7 +11,7 @@ import { quoteText } from '../mysql/sql/quote.ts';
  * then. `db` must send each character of a statement as one byte.
  */
 export async function disableEvents(db: Queryable, version: string): Promise<void> {
-  const query = (sql: string) => db.query(sql, QUERY_TIMEOUT);
+  const query = (sql: string) => db.query(sql, QUERY_TIMEOUT_MS);
   const action = compareVersions(version, '8.2.0') >= 0 ? 'DISABLE ON REPLICA' : 'DISABLE ON SLAVE';
   await query(EVENT_SESSION);
   const events = await query(
@@ -20,7 +20,7 @@ export async function disableEvents(db: Queryable, version: string): Promise<voi
   );
   for (const [fingerprint, charset, collation, schema, name] of events.map((row) => row.map(String))) {
     const from = `FROM information_schema.EVENTS WHERE ${EVENT_FINGERPRINT} = '${fingerprint}'`;
-    const [[hex] = []] = await query(spelledAlteration(from, `${charset}`));
+    const [[hex] = []] = await query(alterEventPrefixQuery(from, `${charset}`));
     if (!hex)
       throw new Permanent(
         `the event ${schema}.${name} cannot be disabled on the follower, as ${charset} cannot spell its name or definer: create it again on the source, in utf8mb4`,

@@ -2,7 +2,7 @@
  * Reads and writes rows of the grant tables. All values are transferred in hexadecimal, so no name is ever
  * parsed or quoted.
  */
-import { QUERY_TIMEOUT, type Queryable } from '../mysql/sql/queryable.ts';
+import { QUERY_TIMEOUT_MS, type Queryable } from '../mysql/sql/queryable.ts';
 import { quoteName } from '../mysql/sql/quote.ts';
 
 /** A row of a grant table: hexadecimal values by lower-case column name. */
@@ -22,7 +22,7 @@ interface Column {
 const ROWS_PER_STATEMENT = 500;
 
 async function columnsOf(db: Queryable, table: string): Promise<Column[]> {
-  const rows = await db.query(`SHOW COLUMNS FROM mysql.${table}`, QUERY_TIMEOUT);
+  const rows = await db.query(`SHOW COLUMNS FROM mysql.${table}`, QUERY_TIMEOUT_MS);
   return rows.map(([name, type]) => ({ name: `${name}`.toLowerCase(), isBinary: /blob/.test(`${type}`) }));
 }
 
@@ -41,7 +41,10 @@ export async function readRows(
       ? `HEX(${quoteName(column.name)})`
       : `HEX(CONVERT(${quoteName(column.name)} USING utf8mb4))`,
   );
-  const rows = await db.query(`SELECT ${values.join(', ')} FROM mysql.${name} WHERE ${where}`, QUERY_TIMEOUT);
+  const rows = await db.query(
+    `SELECT ${values.join(', ')} FROM mysql.${name} WHERE ${where}`,
+    QUERY_TIMEOUT_MS,
+  );
   return rows.map((row) => Object.fromEntries(columns.map((column, at) => [column.name, row[at] ?? null])));
 }
 
@@ -62,6 +65,6 @@ export async function writeRows(
     const tuples = rows
       .slice(at, at + ROWS_PER_STATEMENT)
       .map((row) => `(${columns.map((column) => literalOf(row[column.name], column)).join(', ')})`);
-    await db.query(`REPLACE INTO mysql.${name} (${names}) VALUES ${tuples.join(', ')}`, QUERY_TIMEOUT);
+    await db.query(`REPLACE INTO mysql.${name} (${names}) VALUES ${tuples.join(', ')}`, QUERY_TIMEOUT_MS);
   }
 }

@@ -4,7 +4,7 @@
  * promoted takes backups, and a restore picks the newest.
  */
 import type { Job } from '../backup/job/job.ts';
-import { ahead } from '../backup/repository/ahead.ts';
+import { mapConcurrently } from '../backup/repository/ahead.ts';
 import { Catalogue } from '../backup/repository/catalogue.ts';
 import { archivedBy } from '../backup/repository/index-file.ts';
 import { LogCatalogue } from '../backup/repository/log-catalogue.ts';
@@ -28,7 +28,7 @@ const NO_BUCKET: readonly string[] = ['NoSuchBucket', 'ContainerNotFound'];
 async function* storedIn({ settings, store, signal }: Bucket): AsyncGenerator<StoredData> {
   const catalogue = new Catalogue(store, settings.cluster);
   const backups = (await catalogue.runs(signal)).filter(({ complete }) => complete);
-  yield* ahead(backups.toReversed(), MANIFESTS_AT_ONCE, async (run) => ({
+  yield* mapConcurrently(backups.toReversed(), MANIFESTS_AT_ONCE, async (run) => ({
     description: `backup ${run.name}`,
     executed: parseGtidSet((await catalogue.manifestOf(run, signal)).gtidExecuted),
   }));

@@ -2,20 +2,20 @@
 import { andMore } from '../util/and-more.ts';
 
 /** The size limit of the message. Kubernetes allows 1 kB for the text of an Event. */
-const MOST_BYTES = 900;
+const MAX_BYTES = 900;
 const MORE = 'The log of the Job has more notes.';
-const MOST_NAMED = 8;
+const MAX_NAMED = 8;
 
 export function someOf(names: readonly string[]): string {
-  return andMore(names.slice(0, MOST_NAMED), names.length);
+  return andMore(names.slice(0, MAX_NAMED), names.length);
 }
 
 /**
  * Appends to `done` as many whole warnings as fit into an Event. The most important warnings must come first.
  */
-export function outcomeMessage(done: string, notes: readonly string[]): string {
-  const whole = [done, ...notes].join(' ');
-  if (Buffer.byteLength(whole) <= MOST_BYTES) return whole;
-  const fits = (text: string): boolean => Buffer.byteLength(`${text} ${MORE}`) <= MOST_BYTES;
-  return `${notes.reduce((text, note) => (fits(`${text} ${note}`) ? `${text} ${note}` : text), done)} ${MORE}`;
+export function outcomeMessage(done: string, warnings: readonly string[]): string {
+  const whole = [done, ...warnings].join(' ');
+  if (Buffer.byteLength(whole) <= MAX_BYTES) return whole;
+  const fits = (text: string): boolean => Buffer.byteLength(`${text} ${MORE}`) <= MAX_BYTES;
+  return `${warnings.reduce((text, warning) => (fits(`${text} ${warning}`) ? `${text} ${warning}` : text), done)} ${MORE}`;
 }

@@ -35,7 +35,7 @@ export interface Seed {
  * The oldest MySQL version that can be a follower. It introduced member actions and the MYSQL communication
  * stack.
  */
-const OLDEST_FOLLOWER = '8.0.27';
+const MIN_FOLLOWER_VERSION = '8.0.27';
 
 /** Runs the seed and resolves with the termination message. */
 export async function seed(job: Seed): Promise<string> {
@@ -48,9 +48,9 @@ export async function seed(job: Seed): Promise<string> {
 async function fill(job: Seed): Promise<void> {
   const { server, steps, say } = job;
   const version = await server.version();
-  if (compareVersions(version, OLDEST_FOLLOWER) < 0)
+  if (compareVersions(version, MIN_FOLLOWER_VERSION) < 0)
     throw new Permanent(
-      `MySQL ${version} cannot follow another server: set spec.image to ${OLDEST_FOLLOWER} or later`,
+      `MySQL ${version} cannot follow another server: set spec.image to ${MIN_FOLLOWER_VERSION} or later`,
     );
   const source = job.readSource();
 
@@ -65,13 +65,13 @@ async function fill(job: Seed): Promise<void> {
   }
 
   const isCloned = preflight.canClone && (await clone(job, source));
-  const notes = isCloned ? [] : await steps.copy(source, preflight);
+  const warnings = isCloned ? [] : await steps.copy(source, preflight);
   await steps.disableEvents();
   await server.stop();
   steps.keepOutcome(
-    outcomeMessage(`${isCloned ? 'Cloned' : 'Copied'} ${source.host}.`, [...notes, ...preflight.notes]),
+    outcomeMessage(`${isCloned ? 'Cloned' : 'Copied'} ${source.host}.`, [...warnings, ...preflight.notes]),
   );
-  say(['the copy is complete.', ...notes].join(' '));
+  say(['the copy is complete.', ...warnings].join(' '));
 }
 
 /**

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Permanent } from '../errors.ts';
 import type { FollowSettings } from '../mysql/config/follow-settings.ts';
-import { QUERY_TIMEOUT } from '../mysql/sql/queryable.ts';
+import { QUERY_TIMEOUT_MS } from '../mysql/sql/queryable.ts';
 import { Session } from '../mysql/sql/session.ts';
 import type { SourceLogin } from './preflight/no-connection.ts';
 
@@ -45,7 +45,7 @@ export async function connectTo({ host, port, user, password, caFile }: Source):
   return Session.open({
     ...{ host, port, user, password },
     connectTimeout: CONNECT_TIMEOUT_MS,
-    timeout: QUERY_TIMEOUT,
+    timeout: QUERY_TIMEOUT_MS,
     multipleStatements: false,
     ssl: { ca: caFile ? readFileSync(caFile) : [], rejectUnauthorized: caFile !== undefined },
   });

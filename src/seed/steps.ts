@@ -7,7 +7,7 @@ import { Permanent } from '../errors.ts';
 import { prepareSession } from '../mysql/checksum/query.ts';
 import { parseGtidSet } from '../mysql/gtid.ts';
 import { errorNumberOf } from '../mysql/source/client-error.ts';
-import { QUERY_TIMEOUT } from '../mysql/sql/queryable.ts';
+import { QUERY_TIMEOUT_MS } from '../mysql/sql/queryable.ts';
 import { quoteText } from '../mysql/sql/quote.ts';
 import type { Session } from '../mysql/sql/session.ts';
 import type { PrivateServer } from '../private-server/server.ts';
@@ -21,7 +21,7 @@ import { checkSource, type Preflight } from './preflight/preflight.ts';
 import type { SeedSteps } from './seed.ts';
 import { connectTo, type Source } from './source.ts';
 
-export interface Places {
+export interface SeedContext {
   readonly volume: string;
   /** The folder where the members' ConfigMap is mounted. */
   readonly config: string;
@@ -32,13 +32,13 @@ export interface Places {
 }
 
 /** The server's tmpdir for sorting indexes. It is on the volume, because the node's disk may be too small. */
-const SORTING = 'job/tmp';
+const SORT_FOLDER = 'job/tmp';
 /** The data directory of the clone's recipient, which a failed clone.sh leaves behind. */
 const RECIPIENT = 'job/recipient';
 /**
  * The timeout for enabling the redo log again, in milliseconds. That statement flushes the whole buffer pool.
  */
-const FLUSH_TIMEOUT = 3_600_000;
+const FLUSH_TIMEOUT_MS = 3_600_000;
 
 async function openSession(connect: () => Promise<Session>): Promise<Session> {
   const session = await connect();
@@ -48,10 +48,10 @@ async function openSession(connect: () => Promise<Session>): Promise<Session> {
 
 export class ServerSteps implements SeedSteps {
   readonly #server: PrivateServer;
-  readonly #places: Places;
+  readonly #places: SeedContext;
   readonly #say: (line: string) => void;
 
-  constructor(server: PrivateServer, places: Places, say: (line: string) => void) {
+  constructor(server: PrivateServer, places: SeedContext, say: (line: string) => void) {
     this.#server = server;
     this.#places = places;
     this.#say = say;
@@ -59,10 +59,10 @@ export class ServerSteps implements SeedSteps {
 
   async startEmpty(): Promise<void> {
     for (const left of [RECIPIENT, SHARED.promised, SHARED.outcome]) this.#remove(left);
-    mkdirSync(this.#path(SORTING), { recursive: true });
+    mkdirSync(this.#path(SORT_FOLDER), { recursive: true });
     await this.#server.create();
     // The doublewrite buffer is not needed, because the Job starts from scratch after a crash.
-    await this.#server.start(['innodb_doublewrite = OFF', `tmpdir = ${this.#path(SORTING)}`]);
+    await this.#server.start(['innodb_doublewrite = OFF', `tmpdir = ${this.#path(SORT_FOLDER)}`]);
   }
 
   async discard(): Promise<void> {
@@ -85,7 +85,7 @@ export class ServerSteps implements SeedSteps {
     if (!bucket) return undefined;
     this.#say(`checking ${bucket.settings.place} for later data than those of ${source.host}`);
     using origin = await openSession(() => connectTo(source));
-    const [row] = await origin.query('SELECT @@global.gtid_executed', QUERY_TIMEOUT);
+    const [row] = await origin.query('SELECT @@global.gtid_executed', QUERY_TIMEOUT_MS);
     return await refusalByBucket(bucket, parseGtidSet(row?.[0] ?? ''));
   }
 
@@ -101,8 +101,8 @@ export class ServerSteps implements SeedSteps {
     await server.loadTimeZones();
     {
       using target = await openSession(connectTarget);
-      await target.query('SET GLOBAL super_read_only = OFF', QUERY_TIMEOUT);
-      await target.query('ALTER INSTANCE DISABLE INNODB REDO_LOG', QUERY_TIMEOUT);
+      await target.query('SET GLOBAL super_read_only = OFF', QUERY_TIMEOUT_MS);
+      await target.query('ALTER INSTANCE DISABLE INNODB REDO_LOG', QUERY_TIMEOUT_MS);
     }
     const copied = await copyDatabases({
       connectSource,
@@ -122,15 +122,15 @@ export class ServerSteps implements SeedSteps {
     );
     // If the source has no GTIDs yet, add one. Otherwise the other members would treat this member as empty.
     const executed = copied.executed || `${this.#places.group}:1`;
-    await target.query(`SET GLOBAL gtid_purged = ${quoteText(executed)}`, QUERY_TIMEOUT);
-    await target.query('ALTER INSTANCE ENABLE INNODB REDO_LOG', FLUSH_TIMEOUT);
+    await target.query(`SET GLOBAL gtid_purged = ${quoteText(executed)}`, QUERY_TIMEOUT_MS);
+    await target.query('ALTER INSTANCE ENABLE INNODB REDO_LOG', FLUSH_TIMEOUT_MS);
     writeFileSync(this.#path(SHARED.promised), `${executed}\n`);
     return [...copied.notes, ...accounts, ...(await missingDefiners(target))];
   }
 
   async disableEvents(): Promise<void> {
     using target = await openSession(() => this.#server.connect({ asBytes: true }));
-    await target.query('SET GLOBAL super_read_only = OFF', QUERY_TIMEOUT);
+    await target.query('SET GLOBAL super_read_only = OFF', QUERY_TIMEOUT_MS);
     await disableEvents(target, await this.#server.version());
   }
 

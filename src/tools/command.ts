@@ -59,9 +59,9 @@ function read<Options extends ParseArgsOptionsConfig>(options: Options): Values<
 /**
  * Parses the value of the option `name` as an integer. Throws Misused if it is not one, or is below `min`.
  */
-export function wholeNumber(name: string, text: string, least = 1): number {
+export function wholeNumber(name: string, text: string, min = 1): number {
   const value = Number(text);
-  if (text.trim() === '' || !Number.isSafeInteger(value) || value < least)
-    throw new Misused(`--${name} must be a whole number from ${least}, not ${JSON.stringify(text)}`);
+  if (text.trim() === '' || !Number.isSafeInteger(value) || value < min)
+    throw new Misused(`--${name} must be a whole number from ${min}, not ${JSON.stringify(text)}`);
   return value;
 }

@@ -4,12 +4,15 @@
  * The maximum number of items in progress at once. It bounds the parallel requests of one reconcile or
  * resync.
  */
-const AT_ONCE = 8;
+const MAX_CONCURRENCY = 8;
 
-export async function eachAtOnce<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
+export async function forEachConcurrently<T>(
+  items: readonly T[],
+  work: (item: T) => Promise<void>,
+): Promise<void> {
   const rest = items.values();
   const worker = async (): Promise<void> => {
     for (const item of rest) await work(item);
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, worker));
+  await Promise.all(Array.from({ length: MAX_CONCURRENCY }, worker));
 }

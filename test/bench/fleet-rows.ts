@@ -1,5 +1,5 @@
 /** The rows from which src/mysql/report/answer.ts reads a report. */
-import type { MemberAnswer } from '../../src/mysql/members.ts';
+import type { SuccessfulReport } from '../../src/mysql/members.ts';
 import type { Row } from '../support/mysql-wire.ts';
 
 const flag = (isSet: boolean): string => (isSet ? '1' : '0');
@@ -26,7 +26,7 @@ const SETTINGS: Row = {
 };
 
 /** By a part of the statement. */
-const QUERIES: readonly (readonly [string, (report: MemberAnswer) => readonly Row[]])[] = [
+const QUERIES: readonly (readonly [string, (report: SuccessfulReport) => readonly Row[]])[] = [
   ['@@version AS version', ({ version, uuid }) => [{ version, uuid }]],
   [
     'gtid_executed AS executed',
@@ -58,5 +58,5 @@ const QUERIES: readonly (readonly [string, (report: MemberAnswer) => readonly Ro
 ];
 
 /** Any other query finds nothing, as on a member without trouble. */
-export const rowsFor = (statement: string, report: MemberAnswer): readonly Row[] =>
+export const rowsFor = (statement: string, report: SuccessfulReport): readonly Row[] =>
   QUERIES.find(([part]) => statement.includes(part))?.[1](report) ?? [];

@@ -5,10 +5,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Retryable } from '../../src/errors.ts';
-import type { Change } from '../../src/mysql/activity/grace-period.ts';
+import type { PlannedChange } from '../../src/mysql/activity/grace-period.ts';
 import { newTimeline, timelineOf } from '../../src/mysql/group/timeline.ts';
 import { contains, EMPTY, parseGtidSet } from '../../src/mysql/gtid.ts';
-import type { Member, MemberAnswer, MemberReport, WantedUsers } from '../../src/mysql/members.ts';
+import type { Member, MemberReport, SuccessfulReport, WantedUsers } from '../../src/mysql/members.ts';
 import { GROUP_NAME, type Group } from './group.ts';
 
 const { signal } = new AbortController();
@@ -133,7 +133,7 @@ export function membersKeepTheContract(
     await join(group, c, [a, b]);
     await group.members.join(c, group.access, [a, b], signal);
     const acknowledged = (await answer(group, a)).executed;
-    const view = ({ viewId, peers }: MemberAnswer) =>
+    const view = ({ viewId, peers }: SuccessfulReport) =>
       [viewId, ...peers.map(({ uuid, state, role }) => `${uuid} ${state} ${role}`).sort()].join();
     // the members hear of the last change at different times
     const reports = await group.until('all see the same and have the same', 30, async () => {
@@ -396,7 +396,7 @@ export function membersKeepTheContract(
         },
       ],
     );
-    const end = async (change: Change, isFinal: boolean) => {
+    const end = async (change: PlannedChange, isFinal: boolean) => {
       const which = { on: [{ member, change }], wait: { gracePeriod: 600, waited: 0, isFinal } };
       const { ended, isClear } = await group.members.endSessions(which, group.access, signal);
       return [ended[0]?.activities.length ?? 0, isClear];
@@ -469,27 +469,27 @@ const report = async (group: Group, member: Member): Promise<MemberReport> =>
   (await group.members.report([member], group.access, signal))[0] ?? assert.fail();
 
 /** The answer of a member that runs. On a busy machine a single request may fail. */
-const answer = (group: Group, member: Member): Promise<MemberAnswer> =>
+const answer = (group: Group, member: Member): Promise<SuccessfulReport> =>
   group.until(`${member.name} answers`, 30, () => answerOrFalse(group, member));
 
-async function answerOrFalse(group: Group, member: Member): Promise<MemberAnswer | false> {
+async function answerOrFalse(group: Group, member: Member): Promise<SuccessfulReport | false> {
   const reported = await report(group, member);
   return reported.answered && reported;
 }
 
-const answers = (group: Group): Promise<MemberAnswer[]> =>
+const answers = (group: Group): Promise<SuccessfulReport[]> =>
   Promise.all(group.all.map((member) => answer(group, member)));
 
-const shape = ({ state, role, superReadOnly }: MemberAnswer) => [
+const shape = ({ state, role, superReadOnly }: SuccessfulReport) => [
   state,
   role,
   superReadOnly ? 'read-only' : 'writable',
 ];
 
-const has = ({ executed }: MemberAnswer, set: string): boolean =>
+const has = ({ executed }: SuccessfulReport, set: string): boolean =>
   contains(parseGtidSet(executed), parseGtidSet(set));
 
-const online = (group: Group, member: Member): Promise<MemberAnswer> =>
+const online = (group: Group, member: Member): Promise<SuccessfulReport> =>
   group.until(`${member.name} is ONLINE`, 120, async () => {
     const reported = await answerOrFalse(group, member);
     return reported && reported.state === 'ONLINE' && reported;

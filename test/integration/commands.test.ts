@@ -12,7 +12,7 @@ import manifest from '../../package.json' with { type: 'json' };
 import { API_VERSION, KIND } from '../../src/api/names.ts';
 import { type Embedded, startEmbedded } from '../../src/dev/local/embedded.ts';
 import { parseOptions } from '../../src/dev/local/options.ts';
-import { Show } from '../../src/dev/local/show/show.ts';
+import { Printer } from '../../src/dev/local/show/show.ts';
 import { applyMysql, deleteObject, editObject } from '../support/hands.ts';
 import { pages, type Section, sectionsOf } from '../support/pages.ts';
 import { installPlugin } from '../support/plugin.ts';
@@ -85,7 +85,7 @@ describe('the commands of', { skip: withoutKubectl }, () => {
   let embedded: Embedded;
   before(async () => {
     const options = ['--model', '--no-sample', '--speed', '20', '--port', '0', '--page-port', '0'];
-    embedded = await startEmbedded(parseOptions(options), new Show('verbose', (line) => shown.push(line)));
+    embedded = await startEmbedded(parseOptions(options), new Printer('verbose', (line) => shown.push(line)));
     // at this speed, QuorumLost would last about a second
     Object.assign(embedded.cluster.model.times, { unreachableMajority: 600_000 });
     embedded.cluster.applyYaml('{ apiVersion: v1, kind: Namespace, metadata: { name: mysql-operator } }');

@@ -12,7 +12,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { type Connection, createServer } from 'mysql2';
 import { type Bundled, FUNCTIONS, PROGRAMS } from '../../src/tools/build/bundle.ts';
-import { MOST_BYTES } from '../../src/tools/build/limits.ts';
+import { MAX_BUNDLE_BYTES } from '../../src/tools/build/limits.ts';
 import { makePrograms } from '../../src/tools/build/programs.ts';
 import { BackupBench, onlyMember } from '../support/backup-job.ts';
 import { temporaryFolder } from '../support/folder.ts';
@@ -119,10 +119,10 @@ describe('the bundles', () => {
   });
 
   test('are no larger than they may be', () => {
-    const most: Readonly<Record<string, number>> = MOST_BYTES;
+    const most: Readonly<Record<string, number>> = MAX_BUNDLE_BYTES;
     assert.deepEqual(bundles.map(({ name }) => name).sort(), Object.keys(most).sort());
     assert.deepEqual(
-      bundles.filter(({ name, bytes }) => bytes > MOST_BYTES[name]),
+      bundles.filter(({ name, bytes }) => bytes > MAX_BUNDLE_BYTES[name]),
       [],
     );
   });

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { type ReleasedReaders, scriptKeys } from '../../src/controller/desired/script-keys.ts';
+import { type LegacyScriptReaders, scriptKeys } from '../../src/controller/desired/script-keys.ts';
 import { Mount } from '../../src/dev/fakes/processes/mount.ts';
 import { readScripts, type Scripts } from '../../src/mysql/scripts.ts';
 
@@ -17,7 +17,7 @@ function aPod() {
   return {
     RUN,
     TERMINATION_LOG,
-    mount: (scripts: Scripts, readers?: ReleasedReaders) =>
+    mount: (scripts: Scripts, readers?: LegacyScriptReaders) =>
       config.update(scriptKeys({ ...readScripts(), ...scripts }, {}, readers)),
     bash([key = '', ...args]: readonly string[], env: NodeJS.ProcessEnv = {}) {
       const { status, stdout } = spawnSync('bash', [join(config.folder, key), ...args], {

@@ -13,7 +13,7 @@ import { issue } from '../../src/controller/issuer.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
 import { findMissed } from '../../src/controller/resync/missed.ts';
 import { resync } from '../../src/controller/resync/resync.ts';
-import { dispatchDatabases } from '../../src/controller/sharing/dispatch.ts';
+import { dispatchTenants } from '../../src/controller/sharing/dispatch.ts';
 import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { type ApiServer, type JsonObject, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { modelledTenants } from '../../src/dev/fakes/mysql/index.ts';
@@ -196,7 +196,7 @@ test('the role that the function has in all namespaces allows the search for mis
   const { used, client } = aClient();
   applyRefusedDatabase();
   await findMissed(client, () => undefined, signal());
-  await dispatchDatabases({ cluster: client, clock }, () => undefined, signal());
+  await dispatchTenants({ cluster: client, clock }, () => undefined, signal());
   assert.deepEqual([...used].sort(), allowed('list-rbac.yaml'));
 });
 

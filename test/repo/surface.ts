@@ -9,7 +9,7 @@ import { ANNOTATION, backupName, LABEL, restoreName, verifyName } from '../../sr
 import { CONDITIONS, DATABASE_REASONS, EVENTS, STATES } from '../../src/api/reasons.ts';
 import { modelledTenants } from '../../src/dev/fakes/mysql/index.ts';
 import { VERBS } from '../../src/plugin/verbs.ts';
-import { archiveVariables, functionVariables, resyncVariables } from '../../src/runtime/config.ts';
+import { archiveVariables, reconcilerVariables, resyncVariables } from '../../src/runtime/config.ts';
 import { NOTIFICATION, RESYNC } from '../../src/runtime/event/concern.ts';
 import { VALUES } from '../../src/tools/release/chart.ts';
 import { aDatabase } from '../support/databases.ts';
@@ -76,7 +76,7 @@ export async function surface(): Promise<Readonly<Record<string, readonly string
     'installed objects': globSync('knative/base/*.yaml', { cwd: ROOT })
       .flatMap((file) => parseAllDocuments(read(file)).map((document) => document.toJS()))
       .flatMap(({ kind, metadata }) => (metadata ? `${kind} ${metadata.name}` : [])),
-    'variables of the function': functionVariables().map(([name]) => name),
+    'variables of the function': reconcilerVariables().map(([name]) => name),
     'variables of the archiver': archiveVariables().map(([name]) => name),
     'variables of the resync': resyncVariables().map(([name]) => name),
     'chart values': Object.keys(VALUES),

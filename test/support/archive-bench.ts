@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { refKey } from '../../src/api/names.ts';
 import { microTimestamp, timestamp } from '../../src/api/timestamp.ts';
-import type { Log } from '../../src/backup/archiver/log.ts';
+import type { BinlogStream } from '../../src/backup/archiver/log.ts';
 import { Catalogue } from '../../src/backup/repository/catalogue.ts';
 import { fromStored } from '../../src/backup/repository/chunk.ts';
 import type { Key } from '../../src/backup/repository/encryption.ts';
@@ -18,7 +18,7 @@ import { EVERYTHING } from '../../src/backup/restore/cutoff.ts';
 import { logOf } from '../../src/dev/fakes/archive.ts';
 import type { Server } from '../../src/dev/fakes/mysql/index.ts';
 import { type FakeStore, serveStore } from '../../src/dev/fakes/store/index.ts';
-import type { Unsafe } from '../../src/mysql/binlog/unsafe.ts';
+import type { UnsafeTransaction } from '../../src/mysql/binlog/unsafe.ts';
 import { contains, EMPTY, formatGtidSet, type GtidSet, parseGtidSet, union } from '../../src/mysql/gtid.ts';
 import type { Member } from '../../src/mysql/members.ts';
 import { ArchiveStage } from './archive-stage.ts';
@@ -47,7 +47,7 @@ export class ArchiveBench extends ArchiveStage implements AsyncDisposable {
   onRead = (): void => undefined;
   #data = new Map<string, number>();
   #commits = 0;
-  readonly #unsafe: Unsafe[] = [];
+  readonly #unsafe: UnsafeTransaction[] = [];
 
   private constructor(stage: Stage, fake: FakeStore) {
     super(stage, fake.env, {
@@ -162,7 +162,7 @@ export class ArchiveBench extends ArchiveStage implements AsyncDisposable {
       .map(([gtid = '', time]) => [gtid, Number(time)] as const);
   }
 
-  #logOf(member: Member, have: GtidSet, limit: number): Log {
+  #logOf(member: Member, have: GtidSet, limit: number): BinlogStream {
     this.asked.push(member.name);
     const { model } = this.stage.cluster;
     const committedAt = (gtid: string) => (this.#data.get(gtid) ?? 0) / 1_000;

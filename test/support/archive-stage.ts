@@ -2,7 +2,7 @@
 
 import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { ANNOTATION, backupName, refKey } from '../../src/api/names.ts';
-import { archive, type Ports } from '../../src/backup/archiver/run.ts';
+import { type ArchiverPorts, archive } from '../../src/backup/archiver/run.ts';
 import type { Segment } from '../../src/backup/repository/index-file.ts';
 import { LogCatalogue } from '../../src/backup/repository/log-catalogue.ts';
 import { type ArchiverStatus, parseArchiverStatus } from '../../src/backup/status/archiver-status.ts';
@@ -20,10 +20,10 @@ export class ArchiveStage {
   /** No notification arrives. */
   losesNotifications = false;
   readonly #env: StoreEnv;
-  readonly #logs: Pick<Ports, 'members' | 'read'>;
+  readonly #logs: Pick<ArchiverPorts, 'members' | 'read'>;
 
   /** `env`: leads a client to the store. */
-  constructor(stage: Stage, env: StoreEnv, logs: Pick<Ports, 'members' | 'read'>) {
+  constructor(stage: Stage, env: StoreEnv, logs: Pick<ArchiverPorts, 'members' | 'read'>) {
     this.stage = stage;
     this.#env = env;
     this.#logs = logs;

@@ -1,6 +1,6 @@
 /** Writes small binlog files, for tests of what reads them. No server could replay them: test/mysqld/backup/binlog.test.ts has the logs of real ones. */
 import { crc32 } from 'node:zlib';
-import { BEGINS, HEADER, MAGIC, TELLS } from '../../src/mysql/binlog/events.ts';
+import { BOUNDARY_EVENTS, HEADER, MAGIC, STATEMENT_EVENTS } from '../../src/mysql/binlog/events.ts';
 import type { Transaction } from '../../src/mysql/binlog/transaction.ts';
 
 export const SOURCE = 'aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa';
@@ -41,7 +41,7 @@ export function transactionOf({
   gtid.writeUInt8(253, 49);
   gtid.writeUIntLE(HEADER + gtid.length + CHECKSUM + rest.length, 50, 3);
   gtid.writeUInt32LE(90704, 53);
-  return Buffer.concat([eventOf(BEGINS.transaction, gtid, origin), rest]);
+  return Buffer.concat([eventOf(BOUNDARY_EVENTS.transaction, gtid, origin), rest]);
 }
 
 /** What a log begins with. */
@@ -51,10 +51,10 @@ export const formatOf = (version = '9.7.4'): Buffer => {
   body.write(version, 2, 'latin1');
   body.writeUInt8(19, 56);
   body.writeUInt8(1, body.length - 1);
-  return eventOf(BEGINS.format, body);
+  return eventOf(BOUNDARY_EVENTS.format, body);
 };
 
-export const PREVIOUS_GTIDS: Buffer = eventOf(BEGINS.previousGtids, Buffer.alloc(8));
+export const PREVIOUS_GTIDS: Buffer = eventOf(BOUNDARY_EVENTS.previousGtids, Buffer.alloc(8));
 
 export const binlogOf = (...transactions: readonly Written[]): Buffer =>
   Buffer.concat([MAGIC, formatOf(), PREVIOUS_GTIDS, ...transactions.map(transactionOf)]);
@@ -65,7 +65,7 @@ export function queryOf(text: string, isAtomic = false): Buffer {
   const head = Buffer.alloc(13);
   head.writeUInt8('app'.length, 8);
   head.writeUInt16LE(variables.length, 11);
-  return eventOf(TELLS.query, Buffer.concat([head, variables, Buffer.from(`app\0${text}`)]));
+  return eventOf(STATEMENT_EVENTS.query, Buffer.concat([head, variables, Buffer.from(`app\0${text}`)]));
 }
 
 const WRITE_ROWS = 30;

@@ -20,7 +20,7 @@ import { type Facts, factsOf } from '../../src/controller/facts/facts.ts';
 import type { Jobs, SeenBackup } from '../../src/controller/observe/jobs.ts';
 import type { Observed } from '../../src/controller/observe/observed.ts';
 import { accessOf } from '../../src/mysql/accounts/access.ts';
-import type { MemberAnswer, MemberReport, MemberSilence, Peer } from '../../src/mysql/members.ts';
+import type { FailedReport, MemberReport, Peer, SuccessfulReport } from '../../src/mysql/members.ts';
 import { PAIR } from './pair.ts';
 import { someSettings } from './settings.ts';
 
@@ -75,7 +75,7 @@ interface PodDraft {
 
 interface MemberDraft {
   pod: PodDraft | undefined;
-  says: Partial<MemberAnswer> | Omit<MemberSilence, 'name'>;
+  says: Partial<SuccessfulReport> | Omit<FailedReport, 'name'>;
 }
 
 export class ClusterBuilder {
@@ -195,7 +195,7 @@ export class ClusterBuilder {
   }
 
   /** A server that answers and is in no group. */
-  offline(ordinal: number, executed = gtids('1-10'), more: Partial<MemberAnswer> = {}): this {
+  offline(ordinal: number, executed = gtids('1-10'), more: Partial<SuccessfulReport> = {}): this {
     this.#draft(ordinal).says = { executed, ...more };
     return this;
   }
@@ -339,7 +339,7 @@ export class ClusterBuilder {
       mysql,
       children: { ...made, statefulSet, ...this.#children },
       pods: this.#members.flatMap((draft, ordinal) => (draft.pod ? [podFrom(draft.pod, ordinal)] : [])),
-      leftovers: [],
+      leftoverPods: [],
       bindings: {},
       givenTls: undefined,
       pair: undefined,
@@ -375,10 +375,10 @@ export class ClusterBuilder {
       ]),
       jobs: this.#jobs,
       dueBackup: this.#dueBackup,
-      sleepNote: undefined,
+      sleepRecord: undefined,
       doorbells: [],
       at: NOW,
-      isPartlyRemembered: false,
+      usedCache: false,
     };
   }
 

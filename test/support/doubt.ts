@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { refKey } from '../../src/api/names.ts';
 import { reasonToReconcile } from '../../src/controller/resync/due.ts';
-import { doubtAbout } from '../../src/controller/resync/legacy/converged.ts';
+import { legacyReasonToReconcile } from '../../src/controller/resync/legacy/converged.ts';
 import { Summaries } from '../../src/controller/resync/summary.ts';
 import { REF, type Stage } from './stage.ts';
 
@@ -19,7 +19,7 @@ export function doubtOf(
   if (stage.live('StatefulSet')) summaries.addStatefulSet(stage.live('StatefulSet'));
   for (const pod of [...api.list(api.kindOf('v1', 'Pod')), ...morePods]) summaries.addPod(pod as never);
   const input = [stage.live('Mysql'), summaries.get(refKey(REF)), stage.ports.clock(), agentBuild] as const;
-  const legacy = doubtAbout(...input);
+  const legacy = legacyReasonToReconcile(...input);
   const reason = reasonToReconcile(...input);
   assert.equal(reason === undefined, legacy === undefined, `status.resync: ${reason}; legacy: ${legacy}`);
   return legacy;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { FollowPort, Setup, SourceSetup } from '../../src/agent/tasks/follow/port.ts';
 import { following } from '../../src/agent/tasks/follow/task.ts';
 import { followPort } from '../../src/dev/fakes/agent/ports/follow.ts';
-import type { Pod } from '../../src/dev/fakes/agent/ports/pod.ts';
+import type { AgentPod } from '../../src/dev/fakes/agent/ports/pod.ts';
 import { GroupModel } from '../../src/dev/fakes/mysql/index.ts';
 import type { ProofRequest } from '../../src/mysql/config/follow-settings.ts';
 import { followerGroupName, hasPromotion } from '../../src/mysql/group/follower.ts';
@@ -40,7 +40,7 @@ export class FollowerRun extends TaskRun {
     model.fence(this.server, true);
     model.bootstrap(this.server);
     const config = (key: string) => this.config[key] ?? '';
-    this.port = followPort({ server: this.server, model, config, acted() {} } as unknown as Pod);
+    this.port = followPort({ server: this.server, model, config, acted() {} } as unknown as AgentPod);
   }
 
   /** One whose channel runs. */

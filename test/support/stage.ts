@@ -110,7 +110,7 @@ export async function aStage({ usesSockets }: StageOptions = {}): Promise<Stage>
     members: cluster.members,
     clock,
     issue: samePair,
-    doorbell: async (address) => cluster.clients.answerAt(address),
+    doorbell: async (address) => cluster.clients.doorbellStatusAt(address),
     pooler: async () => ({ is: 'served' }),
     ownImage: async () => 'operator:1',
     settings: someSettings(),

@@ -8,7 +8,7 @@ import { killSession } from '../../mysql/sessions/kill.ts';
 import { readApplierBlockers } from '../../mysql/sessions/lock-waits.ts';
 import type { ApplierPort } from '../tasks/applier/port.ts';
 import { readLine } from './files.ts';
-import type { Pod } from './pod.ts';
+import type { PodContext } from './pod.ts';
 
 const GTIDS =
   'SELECT RECEIVED_TRANSACTION_SET AS received, @@global.gtid_executed AS executed' +
@@ -20,7 +20,7 @@ const GTIDS =
 const UNCERTIFIED =
   'SELECT COUNT_TRANSACTIONS_IN_QUEUE FROM performance_schema.replication_group_member_stats WHERE MEMBER_ID = @@server_uuid';
 
-export function applierPort({ server, folders }: Pod): ApplierPort {
+export function applierPort({ server, folders }: PodContext): ApplierPort {
   const rows = (query: string) => server.rows(query);
   let uncertified = 0;
 

@@ -6,7 +6,7 @@
 import { linkSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CrashesPort } from '../tasks/crashes.ts';
-import type { Pod } from './pod.ts';
+import type { PodContext } from './pod.ts';
 
 const PID = 'mysqld.pid';
 const LINK = 'agent/watched.pid';
@@ -14,9 +14,10 @@ const LINK = 'agent/watched.pid';
 /**
  * Removes the hard link to the pid file, so that the exit of the running server will not count as a crash.
  */
-export const unwatchServer = ({ folders }: Pod): void => rmSync(join(folders.run, LINK), { force: true });
+export const unwatchServer = ({ folders }: PodContext): void =>
+  rmSync(join(folders.run, LINK), { force: true });
 
-export function crashesPort(pod: Pod): CrashesPort {
+export function crashesPort(pod: PodContext): CrashesPort {
   const { run } = pod.folders;
   const stat = (name: string) => statSync(join(run, name), { throwIfNoEntry: false });
   return {

@@ -4,8 +4,8 @@
  */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { endingLatecomers } from '../../mysql/activity/ending.ts';
-import { DEFAULT_GRACE_PERIOD, GRACE_PERIOD_KEY } from '../../mysql/activity/grace-period.ts';
+import { killBlockersDuring } from '../../mysql/activity/ending.ts';
+import { DEFAULT_GRACE_PERIOD_SECONDS, GRACE_PERIOD_KEY } from '../../mysql/activity/grace-period.ts';
 import { holdChannel } from '../../mysql/group/channel.ts';
 import { STOP } from '../../mysql/group/start-stop.ts';
 import { announceChange } from '../../mysql/pooler/announce.ts';
@@ -17,17 +17,17 @@ import { inSession } from '../../mysql/sql/session.ts';
 import type { HandoverPort } from '../tasks/handover.ts';
 import { readLine } from './files.ts';
 import { peerLogin } from './peer.ts';
-import type { Pod } from './pod.ts';
+import type { PodContext } from './pod.ts';
 
 /**
  * The timeout of the switchover's statements. All timeouts here are short, so that a hung server still has
  * time to shut down.
  */
-const TIMEOUT = 15_000;
+const TIMEOUT_MS = 15_000;
 /** The timeout of stopping the event scheduler. */
-const SCHEDULER_TIMEOUT = 2_000;
+const SCHEDULER_TIMEOUT_MS = 2_000;
 /** The timeout of a query about the clients' sessions. */
-const SESSIONS_TIMEOUT = 2_000;
+const SESSIONS_TIMEOUT_MS = 2_000;
 /**
  * How long a shutdown stays announced to the poolers. The server normally shuts down within this time after
  * the preStop hook.
@@ -38,36 +38,36 @@ const MEMBERS =
   'SELECT MEMBER_ID AS id, MEMBER_ID = @@server_uuid AS own, MEMBER_HOST AS host, MEMBER_PORT AS port, MEMBER_STATE AS state, MEMBER_ROLE AS role' +
   ' FROM performance_schema.replication_group_members ORDER BY MEMBER_ID';
 
-export function handoverPort({ server, folders, pod }: Pod): HandoverPort {
+export function handoverPort({ server, folders, pod }: PodContext): HandoverPort {
   const request = join(folders.run, 'stopping');
   const within = <Value>(timeout: number, work: (sql: Sql) => Promise<Value>): Promise<Value> =>
     server.inSession(AbortSignal.timeout(timeout), work, timeout);
   const sessions = serverSessions((work) =>
-    within(SESSIONS_TIMEOUT, (sql) => work((query) => sql.rows(query))),
+    within(SESSIONS_TIMEOUT_MS, (sql) => work((query) => sql.rows(query))),
   );
   const sessionsOf = (host: string, port: number) =>
     serverSessions(async (work) =>
-      inSession({ ...peerLogin(folders, { host, port }), timeout: SESSIONS_TIMEOUT }, (sql) =>
+      inSession({ ...peerLogin(folders, { host, port }), timeout: SESSIONS_TIMEOUT_MS }, (sql) =>
         work((query) => sql.rows(query)),
       ),
     );
 
   return {
     self: { name: pod, sessions },
-    gracePeriod: () => Number(readLine(folders.config, GRACE_PERIOD_KEY) || DEFAULT_GRACE_PERIOD),
+    gracePeriod: () => Number(readLine(folders.config, GRACE_PERIOD_KEY) || DEFAULT_GRACE_PERIOD_SECONDS),
     isStopRequested: () => existsSync(request),
     confirmStop: () => rmSync(request, { force: true }),
     async stopEventScheduler() {
-      await within(SCHEDULER_TIMEOUT, (sql) => sql.results('SET GLOBAL event_scheduler = OFF'));
+      await within(SCHEDULER_TIMEOUT_MS, (sql) => sql.results('SET GLOBAL event_scheduler = OFF'));
     },
     async leaveGroup() {
-      await within(TIMEOUT, async (sql) => {
+      await within(TIMEOUT_MS, async (sql) => {
         await sql.results(`SET ${lockTimeoutFor('stopMember')}`);
         await sql.results(STOP);
       });
     },
     async view() {
-      const members = await within(TIMEOUT, (sql) => sql.rows(MEMBERS));
+      const members = await within(TIMEOUT_MS, (sql) => sql.rows(MEMBERS));
       return {
         isPrimary: members.some(({ own, role }) => own === '1' && role === 'PRIMARY'),
         secondaries: members
@@ -87,12 +87,12 @@ export function handoverPort({ server, folders, pod }: Pod): HandoverPort {
     },
     async handOver(successor) {
       using _ = await announceChange(() => server.open());
-      return await within(TIMEOUT, async (sql) => {
+      return await within(TIMEOUT_MS, async (sql) => {
         const { setPrimary } = server.dialect;
         if (!setPrimary) throw new Error(`MySQL ${server.version} cannot switch its primary`);
         if (readLine(folders.config, 'follow')) await holdChannel((statement) => sql.results(statement));
         return (
-          (await endingLatecomers(sql.value(setPrimary(quoteText(successor))), 'demotion', sessions)) ?? ''
+          (await killBlockersDuring(sql.value(setPrimary(quoteText(successor))), 'demotion', sessions)) ?? ''
         );
       });
     },

@@ -4,9 +4,9 @@ import { JOIN_OR_LEAVE } from '../../mysql/group/start-stop.ts';
 import { KILLED } from '../../mysql/sessions/filters.ts';
 import type { HangPort } from '../tasks/hang.ts';
 import { killServer, serverPid } from './kill.ts';
-import type { Pod } from './pod.ts';
+import type { PodContext } from './pod.ts';
 
-export const hangPort = (pod: Pod): HangPort => ({
+export const hangPort = (pod: PodContext): HangPort => ({
   async joinOrLeave() {
     const [running] = await pod.server.rows(JOIN_OR_LEAVE);
     if (!running) return undefined;

@@ -6,7 +6,7 @@ import { fromHex } from '../../mysql/protocol/hex.ts';
 import { IS_LOCAL_ACCOUNT } from '../../mysql/sql/local-account.ts';
 import type { IdlePort } from '../tasks/idle.ts';
 import { readLine } from './files.ts';
-import type { Pod } from './pod.ts';
+import type { PodContext } from './pod.ts';
 
 /**
  * A subquery that counts the refused logins (ER_ACCESS_DENIED_ERROR) of the user `u`. A few statements raise
@@ -36,7 +36,7 @@ const SESSIONS =
   `SELECT IF(${IS_LOCAL}, 'local', 'connected'), HEX(PROCESSLIST_USER), IF(${IS_LOCAL}, THREAD_ID, 0) FROM performance_schema.threads t` +
   " WHERE PROCESSLIST_ID <> CONNECTION_ID() AND PROCESSLIST_USER <> '' AND (CONNECTION_TYPE IS NOT NULL OR NAME = 'thread/sql/event_worker')";
 
-export const idlePort = ({ server, folders }: Pod): IdlePort => ({
+export const idlePort = ({ server, folders }: PodContext): IdlePort => ({
   settings: () => readLine(folders.config, 'sleep'),
   async connections() {
     const rows = await server.rows(`${logins(server.dialect)} UNION ${LOST} UNION ${SESSIONS}`);

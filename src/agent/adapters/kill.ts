@@ -4,11 +4,11 @@
  */
 import { unwatchServer } from './crashes.ts';
 import { readLine } from './files.ts';
-import type { Pod } from './pod.ts';
+import type { PodContext } from './pod.ts';
 
-export const serverPid = ({ folders }: Pod): string => readLine(folders.run, 'mysqld.pid');
+export const serverPid = ({ folders }: PodContext): string => readLine(folders.run, 'mysqld.pid');
 
-export async function killServer(pod: Pod, pid: string = serverPid(pod)): Promise<void> {
+export async function killServer(pod: PodContext, pid: string = serverPid(pod)): Promise<void> {
   if (pid === serverPid(pod)) unwatchServer(pod);
   await pod.tools.run('kill', { tool: 'kill', args: [pid] });
 }

@@ -4,11 +4,11 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { OfflineModePort } from '../tasks/offline-mode.ts';
-import type { Pod } from './pod.ts';
+import type { PodContext } from './pod.ts';
 
 const READ_ONLY = 'SET GLOBAL super_read_only = @@global.super_read_only OR @@global.offline_mode; ';
 
-export function offlineModePort({ server, folders }: Pod): OfflineModePort {
+export function offlineModePort({ server, folders }: PodContext): OfflineModePort {
   const initFile = join(folders.run, 'accounts.sql');
   return {
     hasInitFile: () => existsSync(initFile),

@@ -3,9 +3,9 @@
  * between ticks.
  */
 import type { PacingPort } from '../tasks/pacing.ts';
-import type { Pod } from './pod.ts';
+import type { PodContext } from './pod.ts';
 
-export const pacingPort = ({ server, duration }: Pod): PacingPort => ({
+export const pacingPort = ({ server, duration }: PodContext): PacingPort => ({
   interval: duration('TICK_SECONDS', 1),
   alertFor: duration('ALERT_SECONDS', 15),
   executedDigest: async () => (await server.value('SELECT CRC32(@@global.gtid_executed)')) ?? '',

@@ -2,11 +2,11 @@
  * Defines the dependencies that all adapters share: the agent's settings, its server, and the tools of the
  * server's container.
  */
-import type { Server } from './server.ts';
+import type { LocalServer } from './server.ts';
 import type { AgentSettings } from './settings.ts';
 import type { Tools } from './tools.ts';
 
-export interface Pod extends AgentSettings {
-  readonly server: Server;
+export interface PodContext extends AgentSettings {
+  readonly server: LocalServer;
   readonly tools: Tools;
 }

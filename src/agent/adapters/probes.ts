@@ -6,11 +6,11 @@ import { PROBE_REQUESTS } from '../../mysql/group/probe.ts';
 import { inSession } from '../../mysql/sql/session.ts';
 import type { ProbesPort } from '../tasks/probes.ts';
 import { peerLogin } from './peer.ts';
-import type { Pod } from './pod.ts';
+import type { PodContext } from './pod.ts';
 
 const TIMEOUT_MS = 2_000;
 
-export const probesPort = ({ server, folders }: Pod): ProbesPort => ({
+export const probesPort = ({ server, folders }: PodContext): ProbesPort => ({
   async requests() {
     const rows = server.isProbeAnnounced ? await server.rows(PROBE_REQUESTS) : [];
     return new Map(

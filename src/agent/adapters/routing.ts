@@ -14,28 +14,28 @@ import type { Sql } from '../../mysql/sql/queryable.ts';
 import { ApiError, type ProvenView, type RoutingApi } from '../tasks/relabel.ts';
 import type { RoutingPort } from '../tasks/routing.ts';
 import { readLine, readText } from './files.ts';
-import type { Pod } from './pod.ts';
+import type { PodContext } from './pod.ts';
 
 /**
  * The timeout of connecting to the API server. It is short because one of several API servers may have been
  * on a lost node.
  */
-const CONNECT_TIMEOUT = 2_000;
-const REQUEST_TIMEOUT = 5_000;
+const CONNECT_TIMEOUT_MS = 2_000;
+const REQUEST_TIMEOUT_MS = 5_000;
 /** The timeout of confirming the group view. */
-const PROOF_TIMEOUT = 8_000;
+const VIEW_TIMEOUT_MS = 8_000;
 
 /**
  * A read with BEFORE consistency, which returns only after a round trip through the group's majority. A view
  * that is read afterwards is therefore at least as recent as anything read before it.
  */
-const PROOF =
+const CONSISTENT_READ =
   "SET SESSION group_replication_consistency = 'BEFORE'; SELECT COUNT(*) INTO @rows FROM mysql.component;";
 const ONLINE_MEMBERS =
   "SELECT MEMBER_ID = @@server_uuid AS own, MEMBER_ROLE AS role, SUBSTRING_INDEX(MEMBER_HOST, '.', 1) AS pod" +
   " FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE'";
 
-export function routingPort(pod: Pod): RoutingPort {
+export function routingPort(pod: PodContext): RoutingPort {
   const { server, folders } = pod;
   /**
    * Returns the first part of the view id, which is the time of the bootstrap and so identifies this
@@ -45,7 +45,7 @@ export function routingPort(pod: Pod): RoutingPort {
     (await sql.value(server.dialect.view))?.split(':')[0] || undefined;
 
   async function provenView(sql: Sql): Promise<ProvenView | undefined> {
-    const online = await sql.rows(`${PROOF} ${ONLINE_MEMBERS}`);
+    const online = await sql.rows(`${CONSISTENT_READ} ${ONLINE_MEMBERS}`);
     const group = await groupOf(sql);
     if (group === undefined) return undefined;
     return {
@@ -61,10 +61,10 @@ export function routingPort(pod: Pod): RoutingPort {
     isEnabled: () => readLine(folders.config, 'member-routing') !== '',
     token: () => readLine(folders.token, 'token'),
     group: () => groupOf(server),
-    provenView: (signal) => server.inSession(signal, provenView, PROOF_TIMEOUT).catch(() => undefined),
+    provenView: (signal) => server.inSession(signal, provenView, VIEW_TIMEOUT_MS).catch(() => undefined),
     async withApi(signal, work) {
       // HTTP connections are kept only for this call, because the next call may be months away.
-      const agent = new QuickAgent({ keepAlive: true, maxSockets: 1 });
+      const agent = new ConnectTimeoutAgent({ keepAlive: true, maxSockets: 1 });
       try {
         return await work(apiOf(pod, agent, signal));
       } finally {
@@ -74,16 +74,23 @@ export function routingPort(pod: Pod): RoutingPort {
   };
 }
 
-class QuickAgent extends Agent {
+class ConnectTimeoutAgent extends Agent {
   override createConnection(...args: Parameters<Agent['createConnection']>): Duplex | null | undefined {
     const socket = super.createConnection(...args);
-    const timer = setTimeout(() => socket?.destroy(new Error('the connection timed out')), CONNECT_TIMEOUT);
+    const timer = setTimeout(
+      () => socket?.destroy(new Error('the connection timed out')),
+      CONNECT_TIMEOUT_MS,
+    );
     for (const event of ['secureConnect', 'close']) socket?.once(event, () => clearTimeout(timer));
     return socket;
   }
 }
 
-function apiOf({ env, folders, namespace, cluster }: Pod, agent: Agent, signal: AbortSignal): RoutingApi {
+function apiOf(
+  { env, folders, namespace, cluster }: PodContext,
+  agent: Agent,
+  signal: AbortSignal,
+): RoutingApi {
   const { KUBERNETES_SERVICE_HOST: host = '', KUBERNETES_SERVICE_PORT: port = '443' } = env;
   const options: RequestOptions = {
     agent,
@@ -93,7 +100,7 @@ function apiOf({ env, folders, namespace, cluster }: Pod, agent: Agent, signal: 
   const server = new URL(`https://${isIPv6(host) ? `[${host}]` : host}:${port}`);
   const send = sender({ server, options: async () => options });
   const call = (request: Request): Promise<unknown> =>
-    send(request, AbortSignal.any([signal, AbortSignal.timeout(REQUEST_TIMEOUT)])).catch(
+    send(request, AbortSignal.any([signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS)])).catch(
       ({ message, code }: Failure) => {
         throw new ApiError(message, code);
       },

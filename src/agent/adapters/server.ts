@@ -19,14 +19,14 @@ import { Disconnected, type Status } from '../tasks/task.ts';
 import { localLogin } from './local-login.ts';
 
 /** The timeout of a statement within a tick of the agent's loop. */
-const TICK_TIMEOUT = 2_000;
+const TICK_TIMEOUT_MS = 2_000;
 /** The default timeout of a statement that runs in the background. */
-const BACKGROUND_TIMEOUT = 10_000;
+const BACKGROUND_TIMEOUT_MS = 10_000;
 /**
  * The wait_timeout of the agent's persistent session. If the agent hangs, the server closes the session after
  * this time, which removes the stale published values.
  */
-const IDLE_TIMEOUT = 60;
+const IDLE_TIMEOUT_SECONDS = 60;
 
 const statusQuery = ({ ownRole }: Dialect): string =>
   `SELECT IFNULL(MAX(IF(MEMBER_ID = @@server_uuid, MEMBER_STATE, NULL)), 'OFFLINE') AS state, ${ownRole} AS role, COUNT(*) AS total,` +
@@ -38,7 +38,7 @@ const statusQuery = ({ ownRole }: Dialect): string =>
  * statements within a tick. After a timeout they fail at once until the next `status` call reconnects, so a
  * hung server delays a tick by only one timeout.
  */
-export class Server implements Sql, StatusPort, PublishPort {
+export class LocalServer implements Sql, StatusPort, PublishPort {
   /** The server's @@version, read when the agent last connected. */
   version = '';
   dialect: Dialect = dialectFor('');
@@ -74,7 +74,7 @@ export class Server implements Sql, StatusPort, PublishPort {
       row = found;
     } catch (error) {
       this.#session?.close();
-      this.#noteRefusal(error);
+      this.#logRefusal(error);
     }
     this.isProbeAnnounced = row?.probe === '1';
     const standalone = row?.state === 'OFFLINE' && row.marked === '1';
@@ -105,7 +105,7 @@ export class Server implements Sql, StatusPort, PublishPort {
   inSession<Value>(
     signal: AbortSignal | undefined,
     work: (sql: Sql & Queryable) => Promise<Value>,
-    timeout: number = BACKGROUND_TIMEOUT,
+    timeout: number = BACKGROUND_TIMEOUT_MS,
   ): Promise<Value> {
     return inSession({ ...localLogin(this.#socket), timeout, signal }, (sql) => {
       this.ownSets += 1;
@@ -115,7 +115,7 @@ export class Server implements Sql, StatusPort, PublishPort {
 
   /** Opens a separate session, which the caller must close. */
   async open(): Promise<Session> {
-    const session = await Session.open({ ...localLogin(this.#socket), timeout: TICK_TIMEOUT });
+    const session = await Session.open({ ...localLogin(this.#socket), timeout: TICK_TIMEOUT_MS });
     this.ownSets += 1;
     return session;
   }
@@ -143,14 +143,15 @@ export class Server implements Sql, StatusPort, PublishPort {
 
   async #connect(): Promise<void> {
     if (!existsSync(this.#socket)) throw new Disconnected('the server has no socket');
-    this.#session = await Session.open({ ...localLogin(this.#socket), timeout: TICK_TIMEOUT });
+    this.#session = await Session.open({ ...localLogin(this.#socket), timeout: TICK_TIMEOUT_MS });
     this.#connection += 1;
-    this.version = (await this.value(`SET SESSION wait_timeout = ${IDLE_TIMEOUT}; SELECT @@version`)) ?? '';
+    this.version =
+      (await this.value(`SET SESSION wait_timeout = ${IDLE_TIMEOUT_SECONDS}; SELECT @@version`)) ?? '';
     this.dialect = dialectFor(this.version);
     await this.results(NEVER_WAIT_FOR_GROUP).catch(() => undefined);
   }
 
-  #noteRefusal(error: unknown): void {
+  #logRefusal(error: unknown): void {
     if (error instanceof Disconnected || messageOf(error) === this.#lastRefusal) return;
     this.#lastRefusal = messageOf(error);
     this.#log(`the server refuses the agent: ${this.#lastRefusal}`);

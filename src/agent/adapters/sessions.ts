@@ -4,7 +4,7 @@ import { FROM_APPLICATIONS } from '../../mysql/sessions/filters.ts';
 import { endMatching } from '../../mysql/sessions/kill.ts';
 import type { SessionsPort } from '../tasks/sessions.ts';
 import { readText } from './files.ts';
-import type { Pod } from './pod.ts';
+import type { PodContext } from './pod.ts';
 
 /**
  * An SQL condition on the error summary tables for ER_OPTION_PREVENTS_STATEMENT, with which a read-only
@@ -18,7 +18,7 @@ const SESSIONS = {
 };
 const REFUSALS = `SELECT IFNULL(SUM(SUM_ERROR_RAISED), 0) FROM performance_schema.events_errors_summary_global_by_error WHERE ${REFUSED}`;
 
-export const sessionsPort = ({ server, folders, duration }: Pod): SessionsPort => ({
+export const sessionsPort = ({ server, folders, duration }: PodContext): SessionsPort => ({
   routeLag: duration('ROUTE_LAG', 2),
   roleLabel: () => readText(folders.podInfo, 'role')?.trim(),
   refusedWrites: async () => (server.dialect.countsErrors ? Number(await server.value(REFUSALS)) : undefined),

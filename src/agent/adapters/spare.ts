@@ -4,9 +4,9 @@
  */
 import { OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
 import { DONATES_ON_ADMIN_PORT } from '../../mysql/group/admin-port.ts';
-import type { SparePort } from '../tasks/spare.ts';
+import type { ReservedConnectionPort } from '../tasks/spare.ts';
 import { readLine } from './files.ts';
-import type { Pod } from './pod.ts';
+import type { PodContext } from './pod.ts';
 
 const newestOf = (condition: string): string => `MAX(IF(${condition}, PROCESSLIST_ID, 0))`;
 const LIMIT = `SELECT @@global.max_connections AS most, ${DONATES_ON_ADMIN_PORT} AS admin`;
@@ -19,7 +19,7 @@ const SESSIONS = `SELECT COUNT(*) AS count, MAX(PROCESSLIST_ID) AS id,
   ${newestOf(`PROCESSLIST_USER = '${REPLICATION_USER}' OR PROCESSLIST_ID = CONNECTION_ID()`)} AS lasting
   FROM performance_schema.threads WHERE NAME = 'thread/sql/one_connection' AND PROCESSLIST_USER <> '' AND PROCESSLIST_COMMAND <> 'Connect'`;
 
-export const sparePort = ({ server, folders }: Pod): SparePort => ({
+export const reservedConnectionPort = ({ server, folders }: PodContext): ReservedConnectionPort => ({
   async occupancy() {
     const [{ most, admin } = {}] = await server.rows(LIMIT);
     if (admin === '1') return { maxConnections: Number(most), sessions: 0, newest: undefined };

@@ -9,7 +9,7 @@ import { FROM_APPLICATIONS } from '../../mysql/sessions/filters.ts';
 import { killSession } from '../../mysql/sessions/kill.ts';
 import type { Reader, StaleReadersPort } from '../tasks/applier/stale-readers.ts';
 import { applierPort } from './applier.ts';
-import type { Pod } from './pod.ts';
+import type { PodContext } from './pod.ts';
 import { routingPort } from './routing.ts';
 import { sessionsPort } from './sessions.ts';
 
@@ -39,7 +39,7 @@ const WRITERS = [
       UNION SELECT CONCAT('''', User, '''@') FROM mysql.user WHERE @@global.mandatory_roles <> '' */`,
 ].join('; ');
 
-export function staleReadersPort(pod: Pod): StaleReadersPort {
+export function staleReadersPort(pod: PodContext): StaleReadersPort {
   const { server } = pod;
   const routing = routingPort(pod);
   const rows = (query: string) => server.rows(query);

@@ -6,11 +6,11 @@ import { existsSync } from 'node:fs';
 import { access, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TimeZonesPort } from '../tasks/time-zones.ts';
-import type { Pod } from './pod.ts';
+import type { PodContext } from './pod.ts';
 
 export const HAS_ZONES = 'EXISTS (SELECT 1 FROM mysql.time_zone_name)';
 
-export function timeZonesPort({ server, folders }: Pod): TimeZonesPort {
+export function timeZonesPort({ server, folders }: PodContext): TimeZonesPort {
   const marker = join(folders.data, 'time-zones-loaded');
   return {
     isMarked: () =>

@@ -5,12 +5,12 @@ import { messageOf } from '../../util/message-of.ts';
 import type { TlsPort } from '../tasks/tls.ts';
 import { digestOf } from './digest.ts';
 import { readText } from './files.ts';
-import type { Pod } from './pod.ts';
+import type { PodContext } from './pod.ts';
 
 /** ER_DA_SSL_LIBRARY_ERROR, with which the server refuses a certificate or its key. */
 const PAIR_REFUSED = 3888;
 
-export const tlsPort = ({ server, folders }: Pod): TlsPort => ({
+export const tlsPort = ({ server, folders }: PodContext): TlsPort => ({
   mountedPair() {
     const texts = Object.values(PAIR_KEY).map((key) => readText(folders.tls, key));
     return texts.some((text) => text !== undefined) ? digestOf(texts) : undefined;

@@ -22,7 +22,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Disconnected } from '../tasks/task.ts';
 import { readText } from './files.ts';
 
-export interface Request {
+export interface ToolRequest {
   readonly tool: 'mysqld' | 'mysql' | 'accounts' | 'zones' | 'respell' | 'memory-limit' | 'kill';
   /**
    * The command line arguments. Mount paths can be passed unchanged, because they are the same in both
@@ -35,15 +35,15 @@ export interface Request {
   readonly discardsOutput?: boolean;
 }
 
-export interface Outcome {
+export interface ToolResult {
   readonly exitCode: number;
   readonly output: Buffer;
   readonly errors: string;
 }
 
 /** The first interval between polls for a tool's result. It doubles after each poll, up to the maximum. */
-const FIRST_POLL = 10;
-const LONGEST_POLL = 250;
+const FIRST_POLL_MS = 10;
+const MAX_POLL_MS = 250;
 
 export class Tools {
   readonly #run: string;
@@ -56,14 +56,14 @@ export class Tools {
    * Runs a tool and returns its result. If a request called `name` already exists, perhaps from an earlier
    * agent, this waits for it to finish first.
    */
-  async run(name: string, request: Request, signal?: AbortSignal): Promise<Outcome> {
+  async run(name: string, request: ToolRequest, signal?: AbortSignal): Promise<ToolResult> {
     if (this.has(name)) await this.outcome(name, signal);
     this.start(name, request);
     try {
       return await this.outcome(name, signal);
     } finally {
       // Remove the request unless it is running, so that an abandoned request cannot start later.
-      if (!this.#isUnderWay(name)) this.remove(name);
+      if (!this.#isRunning(name)) this.remove(name);
     }
   }
 
@@ -71,7 +71,7 @@ export class Tools {
    * Submits a request without waiting for it. The tool keeps running if the agent exits. A restart of the
    * server's container removes all requests.
    */
-  start(name: string, request: Request): void {
+  start(name: string, request: ToolRequest): void {
     const draft = this.#draft(name, request);
     writeFileSync(join(draft, 'input'), request.input ?? '');
     renameSync(draft, this.#folder(name));
@@ -83,7 +83,7 @@ export class Tools {
    */
   async startStreamed(
     name: string,
-    request: Omit<Request, 'input'>,
+    request: Omit<ToolRequest, 'input'>,
     input: AsyncIterable<Buffer>,
   ): Promise<void> {
     const draft = this.#draft(name, request);
@@ -99,9 +99,9 @@ export class Tools {
    * Waits for a request to finish and returns its result. Rejects with Disconnected if the server's container
    * is not running or has restarted.
    */
-  async outcome(name: string, signal?: AbortSignal): Promise<Outcome> {
+  async outcome(name: string, signal?: AbortSignal): Promise<ToolResult> {
     const folder = this.#folder(name);
-    for (let poll = FIRST_POLL; ; poll = Math.min(2 * poll, LONGEST_POLL)) {
+    for (let poll = FIRST_POLL_MS; ; poll = Math.min(2 * poll, MAX_POLL_MS)) {
       const exitCode = readText(folder, 'exit-code');
       if (exitCode)
         return {
@@ -124,7 +124,7 @@ export class Tools {
    * Writes a request into a hidden folder and returns the path. tools.sh does not see the request until the
    * folder is renamed.
    */
-  #draft(name: string, { tool, args = [], timeout = 0, discardsOutput }: Request): string {
+  #draft(name: string, { tool, args = [], timeout = 0, discardsOutput }: ToolRequest): string {
     const draft = this.#folder(`.${name}`);
     this.remove(name);
     mkdirSync(draft, { recursive: true, mode: 0o700 });
@@ -133,7 +133,7 @@ export class Tools {
     return draft;
   }
 
-  #isUnderWay(name: string): boolean {
+  #isRunning(name: string): boolean {
     const folder = this.#folder(name);
     return existsSync(join(folder, 'started')) && !readText(folder, 'exit-code');
   }

@@ -7,7 +7,7 @@ import { IS_FENCED } from '../../mysql/group/fence.ts';
 import { MAY_BE_QUEUED, readIdleHolder } from '../../mysql/locks/idle-holder.ts';
 import { CLIENTS, committing, IS_ELECTING } from '../../mysql/report/blocker.ts';
 import type { PrimaryCheck, WritablePort } from '../tasks/writable.ts';
-import type { Pod } from './pod.ts';
+import type { PodContext } from './pod.ts';
 import { fileSystemOf } from './volume.ts';
 
 function primaryCheck({ hasMemberActions }: Dialect): string {
@@ -31,7 +31,7 @@ const FAILING: readonly number[] = [EIO, EROFS, ESTALE, ENOTCONN, EUCLEAN];
 
 const PROBE_BYTES = 4_096;
 
-export const writablePort = ({ server, folders }: Pod): WritablePort => ({
+export const writablePort = ({ server, folders }: PodContext): WritablePort => ({
   async checkPrimary() {
     const [row] = await server.rows(primaryCheck(server.dialect));
     return {

@@ -17,7 +17,7 @@ test('each crash is news once, with its own cause, and a shutdown is none', asyn
     Object.assign(server, change);
     run.restart();
     await run.ticks(2, PRIMARY);
-    return [run.publisher.published('crashes')?.map(({ reason }) => reason) ?? [], run.publisher.news];
+    return [run.publisher.published('crashes')?.map(({ reason }) => reason) ?? [], run.publisher.changeCount];
   }
   assert.deepEqual(await after({}), [[], 0]);
   assert.deepEqual(await after({ startedAt: 2_000 }), [[], 0]);

@@ -28,7 +28,7 @@ interface History {
  * The number of recent crashes to publish. The reconciler counts them, and several may happen between two
  * reconciles.
  */
-const MOST_CRASHES = 20;
+const MAX_CRASHES = 20;
 
 const seconds = (milliseconds: number): number => Math.floor(milliseconds / 1_000);
 
@@ -44,7 +44,7 @@ export function reportingCrashes({ publish, remembered }: Context, port: Crashes
       endedBy: seconds(startedAt),
       reason: (port.lastOomKillAt() ?? 0) >= before.startedAt ? 'OOMKilled' : 'Crashed',
     };
-    return [...before.crashes, crash].slice(-MOST_CRASHES);
+    return [...before.crashes, crash].slice(-MAX_CRASHES);
   }
 
   publish('crashes', history.get()?.crashes);

@@ -14,11 +14,11 @@ export interface FirstStartPort {
  * The maximum wait for the server to start. A server that takes longer may have a problem, which the agent
  * must report.
  */
-const TIMEOUT = 5_000;
+const TIMEOUT_MS = 5_000;
 /** The interval between checks for the server's socket. */
-const POLL_EVERY = 100;
+const POLL_INTERVAL_MS = 100;
 /** The extra wait for the init_file, which the server runs after it has created the socket. */
-const INIT_FILE = 400;
+const INIT_FILE_WAIT_MS = 400;
 
 export async function afterFirstStart(
   clock: Pick<Clock, 'now' | 'sleep'>,
@@ -26,8 +26,8 @@ export async function afterFirstStart(
   ending: AbortSignal,
 ): Promise<void> {
   if (port.hasPredecessor() || port.hasSocket()) return;
-  for (const until = clock.now() + TIMEOUT; clock.now() < until && !ending.aborted; ) {
-    await clock.sleep(POLL_EVERY);
-    if (port.hasSocket()) return clock.sleep(INIT_FILE);
+  for (const until = clock.now() + TIMEOUT_MS; clock.now() < until && !ending.aborted; ) {
+    await clock.sleep(POLL_INTERVAL_MS);
+    if (port.hasSocket()) return clock.sleep(INIT_FILE_WAIT_MS);
   }
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DOWN, PRIMARY, SECONDARY, STANDALONE, TaskRun } from '../../../test/support/agent.ts';
-import { Sessions, type Work } from '../../dev/fakes/mysql/sessions.ts';
+import { type SessionActivity, Sessions } from '../../dev/fakes/mysql/sessions.ts';
 import type { ServerSessions } from '../../mysql/activity/ending.ts';
 import { type Handover, handingOver } from './handover.ts';
 import type { Status } from './task.ts';
@@ -14,7 +14,7 @@ interface Ending {
   readonly demotedFor?: number;
   readonly view?: { isPrimary: boolean; secondaries: readonly string[] };
   /** The activity of one session on each member from the SIGTERM on. The terminating member is `a`. */
-  readonly work?: Readonly<Record<string, Work>>;
+  readonly work?: Readonly<Record<string, SessionActivity>>;
   /** For how many milliseconds each member's session was already active at the SIGTERM. */
   readonly earlier?: Readonly<Record<string, number>>;
   readonly gracePeriod?: number;
@@ -86,7 +86,7 @@ test('when its pod ends, a primary stays until it has handed over and drained, a
 });
 
 test('a transaction gets its grace period, but nothing gets so long that the hook gives up', async () => {
-  const after = (work: Work, gracePeriod: number) =>
+  const after = (work: SessionActivity, gracePeriod: number) =>
     afterSigterm(PRIMARY, { hookAfter: 0, work: { a: work }, gracePeriod });
   const handover = (seconds: number) => `events,kill on a after ${seconds} s,to b,drain,confirm,end`;
   assert.equal(await after({ kind: 'transaction' }, 5), handover(5));

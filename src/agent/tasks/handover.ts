@@ -4,7 +4,7 @@
  * time, and no failure keeps the pod from terminating.
  */
 import { describeEnded, endOverdue, type ServerSessions } from '../../mysql/activity/ending.ts';
-import { inTheWayOf, LONGEST_BEFORE_STOP } from '../../mysql/activity/grace-period.ts';
+import { inTheWayOf, MAX_WAIT_BEFORE_STOP_SECONDS } from '../../mysql/activity/grace-period.ts';
 import { canHandOver } from '../../mysql/dialect.ts';
 import { messageOf } from '../../util/message-of.ts';
 import { withTimeout } from '../../util/with-timeout.ts';
@@ -44,31 +44,31 @@ export interface Handover {
 }
 
 /** The delay before a handover, in which other members that are also terminating can leave the group. */
-const OTHERS_LEAVE = 2_000;
+const OTHERS_LEAVE_MS = 2_000;
 /**
  * For this long after its demotion, a terminating member still drains its sessions. A rollout deletes the old
  * primary right after the switchover.
  */
-const JUST_DEMOTED = 10_000;
+const JUST_DEMOTED_MS = 10_000;
 /** The extra time after the maximum wait in which killed sessions may roll back. */
-const ROLLBACK = 4;
+const ROLLBACK_SECONDS = 4;
 /** The interval between checks for sessions that block the switchover. */
-const SESSIONS_POLL = 500;
+const SESSIONS_POLL_MS = 500;
 /**
  * Lags within this tolerance count as equal. Members are queried one after another, and the choice of
  * successor must not change with each poll.
  */
 const SAME_LAG_SECONDS = 2;
-const LEAVE_TIMEOUT = 15_000;
+const LEAVE_TIMEOUT_MS = 15_000;
 const DRAINS = 6;
-const DRAIN_EVERY = 500;
+const DRAIN_INTERVAL_MS = 500;
 /**
  * How long the agent waits for the preStop hook's request after SIGTERM. The kubelet
  * sends the same SIGTERM when it replaces only the agent. When the pod terminates, the hook starts at the
  * same moment, but may be slow on a busy node.
  */
-const HOOK_TIMEOUT = 5_000;
-const HOOK_POLL = 25;
+const HOOK_TIMEOUT_MS = 5_000;
+const HOOK_POLL_MS = 25;
 
 export function handingOver(
   { clock, log, publish }: Context,
@@ -89,10 +89,10 @@ export function handingOver(
   async function drain(): Promise<void> {
     let closed: Promise<void> | undefined;
     for (let left = DRAINS; left > 0; left -= 1) {
-      await clock.sleep(DRAIN_EVERY);
+      await clock.sleep(DRAIN_INTERVAL_MS);
       closed = sessions.closeAll().catch(() => undefined);
     }
-    await withTimeout(closed, DRAIN_EVERY, undefined, clock);
+    await withTimeout(closed, DRAIN_INTERVAL_MS, undefined, clock);
   }
 
   /**
@@ -120,7 +120,7 @@ export function handingOver(
    */
   async function handOver(began: number): Promise<boolean> {
     const ended: string[] = [];
-    for (; ; await clock.sleep(SESSIONS_POLL)) {
+    for (; ; await clock.sleep(SESSIONS_POLL_MS)) {
       const { isPrimary, secondaries } = await port.view();
       if (!isPrimary) return secondaries.length > 0;
       const successor = await choose(secondaries);
@@ -131,20 +131,20 @@ export function handingOver(
           ...(successor.busy ? [{ ...successor.busy, change: 'promotion' } as const] : []),
           { ...port.self, change: 'demotion' },
         ],
-        { gracePeriod: port.gracePeriod(), waited, isFinal: waited >= LONGEST_BEFORE_STOP },
+        { gracePeriod: port.gracePeriod(), waited, isFinal: waited >= MAX_WAIT_BEFORE_STOP_SECONDS },
         (pause) => clock.sleep(pause),
       ).catch(
         (error: unknown) =>
           void log(`could not check for sessions that block the switchover: ${messageOf(error)}`),
       );
-      for (const note of ending?.ended.map(describeEnded) ?? []) {
-        log(note);
-        ended.push(note);
+      for (const description of ending?.ended.map(describeEnded) ?? []) {
+        log(description);
+        ended.push(description);
         publish('ended_sessions', ended.join(' '), true);
       }
       // If a busy successor has stopped responding, do not switch over yet. The next iteration chooses again.
       const isClear = ending?.isClear ?? !successor.busy;
-      if (!isClear && waited < LONGEST_BEFORE_STOP + ROLLBACK) continue;
+      if (!isClear && waited < MAX_WAIT_BEFORE_STOP_SECONDS + ROLLBACK_SECONDS) continue;
       log(`handing over to ${successor.uuid}: ${await port.handOver(successor.uuid).catch(messageOf)}`);
       return true;
     }
@@ -156,9 +156,9 @@ export function handingOver(
    * cleanly.
    */
   async function leaveLostGroup(): Promise<void> {
-    const until = clock.now() + LEAVE_TIMEOUT;
+    const until = clock.now() + LEAVE_TIMEOUT_MS;
     await port.leaveGroup().catch(() => undefined);
-    while (status?.state !== 'OFFLINE' && clock.now() < until) await clock.sleep(HOOK_POLL);
+    while (status?.state !== 'OFFLINE' && clock.now() < until) await clock.sleep(HOOK_POLL_MS);
   }
 
   /**
@@ -174,7 +174,7 @@ export function handingOver(
     if (state === 'ERROR' || lacksMajority(last)) return leaveLostGroup();
     if (state !== 'ONLINE') return;
     if (role !== 'PRIMARY')
-      return (sessions.demotedFor() ?? Number.POSITIVE_INFINITY) <= JUST_DEMOTED ? drain() : undefined;
+      return (sessions.demotedFor() ?? Number.POSITIVE_INFINITY) <= JUST_DEMOTED_MS ? drain() : undefined;
     if (!canHandOver(version)) {
       if (total <= 1) return;
       // The other members elect a primary within a second after this one leaves, but take up to 11 s after a
@@ -190,7 +190,7 @@ export function handingOver(
     // Deletion or hibernation stops all members at once. A handover to a member that is leaving stalls the
     // group, and each member then waits 30 s. So let those members leave first, while this one still serves
     // clients.
-    await clock.sleep(OTHERS_LEAVE);
+    await clock.sleep(OTHERS_LEAVE_MS);
     await ((await handOver(began)) ? drain() : announceStop());
   }
 
@@ -215,10 +215,10 @@ export function handingOver(
       begin();
     },
     async finish() {
-      const until = clock.now() + HOOK_TIMEOUT;
+      const until = clock.now() + HOOK_TIMEOUT_MS;
       // Stop waiting if the server is down, because the preStop hook does not wait for a handover then.
       for (begin(); !stop && status?.state !== 'DOWN' && clock.now() < until; begin())
-        await clock.sleep(HOOK_POLL);
+        await clock.sleep(HOOK_POLL_MS);
       await stop;
       await announcement;
     },

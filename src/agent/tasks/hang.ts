@@ -2,7 +2,7 @@
  * Restarts a server that hangs while joining or leaving a group that no longer exists. The restart takes
  * seconds, whereas the server would wait for a minute (docs/adr/0038).
  */
-import { isOfDisk } from '../../mysql/protocol/blocker.ts';
+import { isDiskBlocker } from '../../mysql/protocol/blocker.ts';
 import { Background } from './background.ts';
 import { type Context, lacksMajority, type Task } from './task.ts';
 
@@ -37,7 +37,7 @@ export function restartingIfHung(
     if (!isOutside || kill.isRunning) return;
     // Do not restart on a full or failing disk. Received transactions may be missing from the relay log, and
     // the server might not start again.
-    if (isOfDisk(published('blocker'))) return;
+    if (isDiskBlocker(published('blocker'))) return;
     const pid = port.pid();
     const { isLeaving, isCancelled } = (await port.joinOrLeave()) ?? {};
     if (!isCancelled && !(isLeaving && lacksMajority(tick))) return;

@@ -32,7 +32,7 @@ export interface IdlePort {
  * How long a session from inside the pod must last to count as activity. The agent's own sessions are
  * shorter.
  */
-const LASTING_SESSION = 3_000;
+const MIN_LOCAL_SESSION_MS = 3_000;
 
 /** Tracks the recent client activity on one server, starting at the first check. */
 class UseHistory {
@@ -70,7 +70,8 @@ class UseHistory {
   recent(now: number): Use[] {
     const uses: Use[] = [...this.#usedAt.keys()].sort().map((user) => ({ user }));
     if (now - this.#lostAt < this.#after) uses.push('lost');
-    if ([...this.#localSince.values()].some((since) => now - since >= LASTING_SESSION)) uses.push('local');
+    if ([...this.#localSince.values()].some((since) => now - since >= MIN_LOCAL_SESSION_MS))
+      uses.push('local');
     return uses;
   }
 

@@ -10,7 +10,7 @@ export interface StatusPort {
 
 const TICKS_PER_FULL = 5;
 /** A task that loses the session after running for at least this long is assumed to have timed out. */
-const SLOW = 1_000;
+const SLOW_TASK_MS = 1_000;
 
 /** Returns a function that runs one tick. The tasks run in the order in which `tasks` lists them. */
 export function ticking(
@@ -38,7 +38,7 @@ export function ticking(
         const work = task(tick);
         if (work) await work;
       } catch (error) {
-        if (error instanceof Disconnected && clock.now() - began >= SLOW) timedOut.add(name);
+        if (error instanceof Disconnected && clock.now() - began >= SLOW_TASK_MS) timedOut.add(name);
         const message = messageOf(error);
         if (error instanceof Disconnected || lastErrors.get(name) === message) continue;
         lastErrors.set(name, message);

@@ -19,12 +19,12 @@ export class Unreachable extends Error {
 }
 
 /** The timeout of one notification. */
-const TIMEOUT = 5_000;
+const TIMEOUT_MS = 5_000;
 
 export function notifying(
   context: Context,
   port: NotifyPort,
-  publisher: { readonly writtenNews: number },
+  publisher: { readonly writtenChangeCount: number },
 ): Task {
   const request = new Background();
   let notified = '';
@@ -35,21 +35,21 @@ export function notifying(
 
   return ({ state, role, unreachable, now }) => {
     const isInTrouble = state !== 'ONLINE' || unreachable > 0;
-    const news = `${state} ${role} ${isInTrouble} ${publisher.writtenNews}`;
+    const currentState = `${state} ${role} ${isInTrouble} ${publisher.writtenChangeCount}`;
     const result = request.take();
     if (result) hasFailed = !result.ok;
     // Do not back off while the reconciler is unreachable, because this notification may be its only signal
     // that a network partition has ended.
     if (isInTrouble && result?.ok === false && result.error instanceof Unreachable) backoff = context.repeat;
-    if (news !== notified) {
+    if (currentState !== notified) {
       // Wait one tick, so that a new primary can move the role labels without a concurrent reconcile getting
       // in its way.
       if (!isInTrouble && context.published('routing') === 'ok' && deferred === '') {
-        deferred = news;
+        deferred = currentState;
         return;
       }
       if (request.isRunning) return;
-      notified = news;
+      notified = currentState;
       deferred = '';
       backoff = context.repeat;
     } else {
@@ -58,6 +58,6 @@ export function notifying(
       backoff = doubled(backoff);
     }
     sentAt = now;
-    request.start((signal) => port.notifyOperator(TIMEOUT, signal));
+    request.start((signal) => port.notifyOperator(TIMEOUT_MS, signal));
   };
 }

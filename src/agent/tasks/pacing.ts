@@ -17,7 +17,7 @@ export interface PacingPort {
 }
 
 const POLLS = 13;
-const POLL_EVERY = 50;
+const POLL_INTERVAL_MS = 50;
 /**
  * The number of shortened ticks after this member is elected. It is limited because other tasks measure their
  * timeouts in ticks.
@@ -27,9 +27,9 @@ const QUICK_TICKS = 20;
  * The maximum time spent polling between two ticks, so that a slow server does not make the readiness probe's
  * state file stale.
  */
-const LONGEST_POLLING = 1_500;
+const MAX_POLLING_MS = 1_500;
 /** For this long after a demotion, sessions whose writes were refused are also closed between ticks. */
-const JUST_DEMOTED = 5_000;
+const JUST_DEMOTED_MS = 5_000;
 
 /** Returns a function that waits until the next tick is due, and never rejects. */
 export function pacing(
@@ -46,7 +46,7 @@ export function pacing(
     // Tick faster on a newly elected primary, because no client can write until its applier is unblocked and
     // the role labels have moved.
     takeoverTicks = isTakingOver ? takeoverTicks + 1 : 0;
-    if (isTakingOver && takeoverTicks <= QUICK_TICKS) return clock.sleep(2 * POLL_EVERY);
+    if (isTakingOver && takeoverTicks <= QUICK_TICKS) return clock.sleep(2 * POLL_INTERVAL_MS);
     if (state !== 'ONLINE' || total <= 1) return clock.sleep(port.interval);
     const digest = isFull ? await port.executedDigest().catch(() => executed) : executed;
     if (digest !== executed) {
@@ -55,10 +55,10 @@ export function pacing(
     }
     if (unreachable === 0 && clock.now() >= alertUntil) return clock.sleep(port.interval);
 
-    const until = clock.now() + LONGEST_POLLING;
+    const until = clock.now() + MAX_POLLING_MS;
     for (let polls = 1; polls <= POLLS && clock.now() < until; polls += 1) {
-      await clock.sleep(POLL_EVERY);
-      if (polls % 4 === 0 && (sessions.demotedFor() ?? JUST_DEMOTED) < JUST_DEMOTED)
+      await clock.sleep(POLL_INTERVAL_MS);
+      if (polls % 4 === 0 && (sessions.demotedFor() ?? JUST_DEMOTED_MS) < JUST_DEMOTED_MS)
         await sessions.closeRefusedWriters();
       const isReadOnly = await port.isSuperReadOnly().catch(() => undefined);
       if (isReadOnly === undefined) return;

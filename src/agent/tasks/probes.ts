@@ -2,15 +2,15 @@
  * Tests, at the reconciler's request, whether this pod can reach another member's administrative port, and
  * publishes the result.
  */
-import { type Address, probeResult } from '../../mysql/group/probe.ts';
+import { type HostAndPort, probeResult } from '../../mysql/group/probe.ts';
 import { withTimeout } from '../../util/with-timeout.ts';
 import type { Context, Task } from './task.ts';
 
 export interface ProbesPort {
   /** Returns the addresses to test, by the id of the reconciler's session that requests each test. */
-  requests(): Promise<ReadonlyMap<string, Address>>;
+  requests(): Promise<ReadonlyMap<string, HostAndPort>>;
   /** Returns true if a login at the address succeeds. It never rejects. */
-  reaches(address: Address): Promise<boolean>;
+  reaches(address: HostAndPort): Promise<boolean>;
 }
 
 /**
@@ -22,7 +22,7 @@ const WAIT_MS = 250;
 export function probing({ clock, publish }: Context, port: ProbesPort): Task {
   const probes = new Map<string, { result?: string }>();
 
-  async function start([id, address]: readonly [string, Address]): Promise<void> {
+  async function start([id, address]: readonly [string, HostAndPort]): Promise<void> {
     const probe: { result?: string } = {};
     probes.set(id, probe);
     probe.result = probeResult(id, await port.reaches(address));

@@ -9,43 +9,43 @@ export interface PublishPort {
 
 export class Publisher implements Pick<Context, 'publish' | 'published' | 'notify'> {
   /** Counts the changes of which the reconciler should be notified. */
-  news = 0;
+  changeCount = 0;
   /**
    * The value of `changeCount` at the last successful write, which is how many of the changes the reconciler
    * can already read.
    */
-  writtenNews = 0;
+  writtenChangeCount = 0;
   readonly #values = new Map<ValueName, unknown>();
   readonly #texts: Record<string, string> = {};
   /** The `Status.connection` of the session that holds all current values. Undefined if a write is needed. */
   #writtenTo: number | undefined;
 
-  readonly publish: Context['publish'] = (name, value, isNews = false) => {
+  readonly publish: Context['publish'] = (name, value, shouldNotify = false) => {
     const text = writeValue(name, value);
     if (text === (this.#texts[name] ?? '')) return;
     this.#values.set(name, value);
     this.#texts[name] = text;
     this.#writtenTo = undefined;
-    if (isNews) this.news += 1;
+    if (shouldNotify) this.changeCount += 1;
   };
 
   readonly published: Context['published'] = (name) =>
     this.#values.get(name) as Values[typeof name] | undefined;
 
   readonly notify = (): void => {
-    this.news += 1;
+    this.changeCount += 1;
   };
 
   flushing(port: PublishPort): Task {
     return async ({ state, connection }) => {
       if (state === 'DOWN') return;
       // Capture the state before the write, because background work may publish more while it runs.
-      const news = this.news;
+      const changeCount = this.changeCount;
       const isWritten = this.#writtenTo === connection;
       this.#writtenTo = connection;
       try {
         if (!isWritten) await port.setPublished({ ...this.#texts });
-        this.writtenNews = news;
+        this.writtenChangeCount = changeCount;
       } catch (error) {
         this.#writtenTo = undefined;
         throw error;

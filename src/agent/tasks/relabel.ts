@@ -2,7 +2,7 @@
  * Updates the pods' role labels so that the Services route to this member as the primary. The protocol keeps
  * a deposed primary from doing the same (docs/adr/0027).
  */
-import { ANNOTATION, LABEL, MOST_MEMBERS, podName } from '../../api/names.ts';
+import { ANNOTATION, LABEL, MAX_MEMBERS, podName } from '../../api/names.ts';
 
 export interface PodLabels {
   readonly name: string;
@@ -92,7 +92,7 @@ const hasStatus = (error: unknown, ...statuses: readonly number[]): boolean =>
  */
 async function readPods(api: RoutingApi, { cluster, pod }: Claimant): Promise<PodLabels[]> {
   const pods = [await api.getPod(pod)];
-  for (let ordinal = 0; ordinal < MOST_MEMBERS; ordinal += 1) {
+  for (let ordinal = 0; ordinal < MAX_MEMBERS; ordinal += 1) {
     const name = podName(cluster, ordinal);
     if (name === pod) continue;
     const other = await api.getPod(name).catch((error: unknown) => {

@@ -135,11 +135,11 @@ test('the access is tried once for each token, and less and less often while it 
 test('a good token is tried again each hour, which is news only if it has died', async () => {
   const { run, world } = aMember();
   await run.ticks(60, SECONDARY);
-  const { news } = run.publisher;
+  const { changeCount } = run.publisher;
   await run.ticks(3_600, SECONDARY);
-  assert.deepEqual([world.requests, run.publisher.news], [2, news]);
+  assert.deepEqual([world.requests, run.publisher.changeCount], [2, changeCount]);
   world.refusal = 401;
   await run.ticks(3_600, SECONDARY);
   assert.match(run.publisher.published('routing') ?? '', /HTTP 401/);
-  assert.equal(run.publisher.news, news + 1);
+  assert.equal(run.publisher.changeCount, changeCount + 1);
 });

@@ -30,7 +30,7 @@ export interface RoutingPort {
 }
 
 /** The initial backoff after a failed attempt to move the labels or to test API access. */
-const FIRST_BACKOFF = 1_000;
+const FIRST_BACKOFF_MS = 1_000;
 /**
  * The interval at which an unchanged token is tested again. A token becomes invalid when the Kubernetes
  * cluster retires its signing key.
@@ -56,15 +56,15 @@ export function routing(context: Context, port: RoutingPort): Task {
   let recheckAt = 0;
   let claimAt = 0;
   let checkAt = 0;
-  let backoff = FIRST_BACKOFF;
+  let backoff = FIRST_BACKOFF_MS;
   const stamp = (): string =>
     `${pod}/${Math.floor(clock.date() / 1_000)}/${Math.floor(Math.random() * 2 ** 30)}`;
 
-  async function noteRole(tick: Tick): Promise<void> {
+  async function recordRole(tick: Tick): Promise<void> {
     if (tick.role !== 'SECONDARY') {
       if (isPrimary(tick) && secondaryOn !== undefined) {
         claimAt = 0;
-        backoff = FIRST_BACKOFF;
+        backoff = FIRST_BACKOFF_MS;
       }
       if (!isPrimary(tick) || tick.standalone) secondaryIn.set(undefined);
       secondaryOn = undefined;
@@ -75,11 +75,11 @@ export function routing(context: Context, port: RoutingPort): Task {
     }
   }
 
-  function noteResult(result: Result<ClaimResult | 'checked'>, now: number): void {
+  function recordResult(result: Result<ClaimResult | 'checked'>, now: number): void {
     if (result.ok && result.value !== 'retry') {
       if (result.value === 'moved') log('this member is the primary, and has moved the role labels');
       if (isClaiming) secondaryIn.set(undefined);
-      backoff = FIRST_BACKOFF;
+      backoff = FIRST_BACKOFF_MS;
       publish('routing', 'ok', true);
       return;
     }
@@ -88,7 +88,7 @@ export function routing(context: Context, port: RoutingPort): Task {
       publish('routing', whyFailed(result.error), true);
       checkedToken = '';
     }
-    if (isClaiming) claimAt = now + backoff - FIRST_BACKOFF;
+    if (isClaiming) claimAt = now + backoff - FIRST_BACKOFF_MS;
     checkAt = now + backoff;
     backoff = doubled(backoff);
   }
@@ -96,10 +96,10 @@ export function routing(context: Context, port: RoutingPort): Task {
   return async (tick) => {
     // Keep the current state, because a server that has not responded may only be slow.
     if (tick.state === 'DOWN') return;
-    await noteRole(tick);
+    await recordRole(tick);
     if (request.isRunning) return;
     const result = request.take();
-    if (result) noteResult(result, tick.now);
+    if (result) recordResult(result, tick.now);
     const group = isPrimary(tick) ? secondaryIn.get() : undefined;
     if (group === undefined && !(tick.isFull && tick.total > 1)) return;
     const token = port.token();

@@ -54,10 +54,10 @@ const rankOfLabel = (label: string): number =>
  * How long a member outside its group waits for its role label to be removed before it closes sessions
  * anyway, because its data grows stale.
  */
-const LABEL_TIMEOUT = 5_000;
-const LABEL_POLL = 50;
+const LABEL_TIMEOUT_MS = 5_000;
+const LABEL_POLL_MS = 50;
 
-interface Service {
+interface ServiceLevel {
   readonly serves: number;
   /** The highest level of service (nothing, reads or writes) that the member's open sessions may expect. */
   readonly promised: number;
@@ -67,13 +67,13 @@ interface Service {
 
 export function closingSessions(context: Context, port: SessionsPort): Sessions {
   const { clock, log } = context;
-  const remembered = context.remembered<Service>('service');
+  const remembered = context.remembered<ServiceLevel>('service');
   let service = remembered.get() ?? { serves: NOTHING, promised: NOTHING };
   const closing = new Background();
   const closingRefused = new Background();
   let refusals = 0;
 
-  function note(change: Partial<Service>): void {
+  function record(change: Partial<ServiceLevel>): void {
     service = { ...service, ...change };
     remembered.set(service);
   }
@@ -85,9 +85,9 @@ export function closingSessions(context: Context, port: SessionsPort): Sessions 
 
   async function closeAfterRoute(signal: AbortSignal): Promise<void> {
     const { serves } = service;
-    const until = serves === NOTHING ? clock.now() + LABEL_TIMEOUT : Number.POSITIVE_INFINITY;
+    const until = serves === NOTHING ? clock.now() + LABEL_TIMEOUT_MS : Number.POSITIVE_INFINITY;
     while (rankOfLabel(port.roleLabel() ?? '') > serves && clock.now() < until)
-      await clock.sleep(LABEL_POLL, signal);
+      await clock.sleep(LABEL_POLL_MS, signal);
     await close('all', signal);
     await clock.sleep(port.routeLag, signal);
     await close('all', signal);
@@ -107,15 +107,15 @@ export function closingSessions(context: Context, port: SessionsPort): Sessions 
     const serves = rankOf(tick);
     if (serves !== service.serves) {
       closing.cancel();
-      note({ serves, ...(service.serves === WRITES && { demotedAt: clock.date() }) });
+      record({ serves, ...(service.serves === WRITES && { demotedAt: clock.date() }) });
     }
     await closeRefusedWriters();
     if (closing.isRunning) return;
-    if (closing.take()?.ok) note({ promised: serves });
+    if (closing.take()?.ok) record({ promised: serves });
     const label = serves === WRITES && service.promised === WRITES ? undefined : port.roleLabel();
     if (label === undefined) return;
     const promised = Math.max(service.promised, serves, rankOfLabel(label));
-    if (promised !== service.promised) note({ promised });
+    if (promised !== service.promised) record({ promised });
     if (promised > serves) closing.start(closeAfterRoute);
   };
 

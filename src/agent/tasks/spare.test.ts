@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SECONDARY, TaskRun } from '../../../test/support/agent.ts';
-import { keepingSpare, MOST_EXTRA, type Occupancy } from './spare.ts';
+import { MAX_EXTRA_CONNECTIONS, type Occupancy, reservingConnection } from './spare.ts';
 
 const REPLICATION = { id: '7', isLasting: true };
 
@@ -13,7 +13,7 @@ function aServer() {
     configured: '',
   };
   const run = new TaskRun((context) =>
-    keepingSpare(context, {
+    reservingConnection(context, {
       occupancy: async () => server,
       configured: () => server.configured,
       changeMaxConnections: async (_, to) => void Object.assign(server, { maxConnections: to }),
@@ -33,7 +33,7 @@ test('the limit rises only for a session of ours that stays, up to a bound, and 
   assert.deepEqual(await after({ sessions: 41 }), [40, 40]);
   assert.deepEqual(await after({ newest: { id: '5', isLasting: false } }, 1), [40, 40]);
   assert.deepEqual(await after({}, 1), [41, 40]);
-  assert.deepEqual(await after({ sessions: 99, newest: REPLICATION }, 1), [40 + MOST_EXTRA, 40]);
+  assert.deepEqual(await after({ sessions: 99, newest: REPLICATION }, 1), [40 + MAX_EXTRA_CONNECTIONS, 40]);
   run.restart();
   assert.deepEqual(await after({ sessions: 9 }), [40, undefined]);
 });

@@ -22,7 +22,7 @@ export interface Occupancy {
   readonly newest: { readonly id: string; readonly isLasting: boolean } | undefined;
 }
 
-export interface SparePort {
+export interface ReservedConnectionPort {
   occupancy(): Promise<Occupancy>;
   /** Returns the max_connections line of the applied spec.config, or an empty string. */
   configured(): string;
@@ -34,9 +34,9 @@ export interface SparePort {
  * The maximum amount by which max_connections is raised, which takes 24 MiB of the memory budget. A limit is
  * needed because a client may take each slot that one of the operator's sessions frees.
  */
-export const MOST_EXTRA = 16;
+export const MAX_EXTRA_CONNECTIONS = 16;
 /** With fewer free connections than this, the task checks in every tick instead of every fifth. */
-const FEW = 5;
+const FEW_FREE_CONNECTIONS = 5;
 
 interface Raised {
   /** The user's max_connections, before the task raised it. */
@@ -49,7 +49,10 @@ interface Raised {
   readonly values: readonly number[];
 }
 
-export function keepingSpare({ remembered, publish, published }: Context, port: SparePort): Task {
+export function reservingConnection(
+  { remembered, publish, published }: Context,
+  port: ReservedConnectionPort,
+): Task {
   const memory = remembered<Raised>('max-connections');
   let isWatching = true;
   let newestBefore: string | undefined;
@@ -74,9 +77,9 @@ export function keepingSpare({ remembered, publish, published }: Context, port: 
     const { maxConnections: current, sessions, newest } = await port.occupancy();
     const limit = usersLimit(current);
     const stays = newest !== undefined && (newest.isLasting || newest.id === newestBefore);
-    const wanted = Math.max(limit, Math.min(sessions, stays ? limit + MOST_EXTRA : current));
+    const wanted = Math.max(limit, Math.min(sessions, stays ? limit + MAX_EXTRA_CONNECTIONS : current));
     newestBefore = newest?.id;
-    isWatching = current > limit || sessions + FEW > limit;
+    isWatching = current > limit || sessions + FEW_FREE_CONNECTIONS > limit;
     // Publish the user's limit one tick before the first change, because the reconciler sizes the pooler by
     // it and must not use the raised value.
     const isKnown = published('max_connections') === limit;

@@ -86,7 +86,7 @@ export interface Context {
    * Publishes a value for the reconciler, or removes it if `value` is undefined. With `shouldNotify`, a
    * change also notifies the reconciler.
    */
-  publish<Name extends ValueName>(name: Name, value: Values[Name] | undefined, isNews?: boolean): void;
+  publish<Name extends ValueName>(name: Name, value: Values[Name] | undefined, shouldNotify?: boolean): void;
   published<Name extends ValueName>(name: Name): Values[Name] | undefined;
   /** Notifies the reconciler at the end of this tick. */
   notify(): void;
@@ -101,9 +101,9 @@ export interface Context {
  * The maximum delay between retries. It is long so that a problem that needs a human does not keep the
  * reconciler from scaling to zero.
  */
-export const LONGEST_BACKOFF = 300_000;
+export const MAX_BACKOFF_MS = 300_000;
 
-export const doubled = (backoff: number): number => Math.min(2 * backoff, LONGEST_BACKOFF);
+export const doubled = (backoff: number): number => Math.min(2 * backoff, MAX_BACKOFF_MS);
 
 /**
  * The error for a server or container that is temporarily unreachable. It is not logged, because the next

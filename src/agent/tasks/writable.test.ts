@@ -33,7 +33,7 @@ async function aWritableMember() {
     }
     return seen.filter((blocker, index) => index === 0 || blocker !== seen[index - 1]);
   };
-  assert.deepEqual([await during(5), run.publisher.news], [[undefined, 'none'], 0]);
+  assert.deepEqual([await during(5), run.publisher.changeCount], [[undefined, 'none'], 0]);
   return { member, run, during };
 }
 
@@ -44,7 +44,7 @@ test('an obstacle is a blocker when it lasts, and gives way to another without a
   member.obstacle = 'TooManyConnections';
   assert.deepEqual(await during(15), ['GlobalReadLock', 'TooManyConnections']);
   assert.deepEqual([await during(5, DOWN), await during(5, SECONDARY)], [['TooManyConnections'], ['none']]);
-  assert.equal(run.publisher.news, 3);
+  assert.equal(run.publisher.changeCount, 3);
 });
 
 test('commits are stalled when none ends for 30 s', async () => {
@@ -87,7 +87,7 @@ test('a new agent gives no all-clear over a blocker that lasts, and gives it whe
     Object.assign(member, cause);
     await during(70);
     run.restart();
-    assert.deepEqual([await during(70), run.publisher.news], [[blocker], 1]);
+    assert.deepEqual([await during(70), run.publisher.changeCount], [[blocker], 1]);
     Object.assign(member, healthy);
     run.restart();
     assert.deepEqual(await during(10), [blocker, 'none']);
@@ -105,7 +105,7 @@ test('a fence that was lifted by hand blocks nothing, and wakes the operator', a
   const { member, run, during } = await aWritableMember();
   member.obstacle = 'Unfenced';
   assert.deepEqual(
-    [await during(30), run.publisher.published('unfenced'), run.publisher.news],
+    [await during(30), run.publisher.published('unfenced'), run.publisher.changeCount],
     [['none'], 'yes', 1],
   );
 });
@@ -114,8 +114,8 @@ test('an idle holder is news when it comes and when it goes, and is no blocker',
   const { member, run, during } = await aWritableMember();
   member.mayQueue = true;
   assert.deepEqual(await during(60), ['none']);
-  assert.deepEqual([run.publisher.published('idle_holder')?.holder, run.publisher.news], ['xa', 1]);
+  assert.deepEqual([run.publisher.published('idle_holder')?.holder, run.publisher.changeCount], ['xa', 1]);
   member.mayQueue = false;
   await during(5);
-  assert.deepEqual([run.publisher.published('idle_holder'), run.publisher.news], [undefined, 2]);
+  assert.deepEqual([run.publisher.published('idle_holder'), run.publisher.changeCount], [undefined, 2]);
 });

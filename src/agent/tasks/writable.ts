@@ -4,7 +4,7 @@
  */
 
 import type { IdleHolder } from '../../mysql/activity/lock-holders.ts';
-import { type Blocker, isOfDisk } from '../../mysql/protocol/blocker.ts';
+import { type Blocker, isDiskBlocker } from '../../mysql/protocol/blocker.ts';
 import { Background } from './background.ts';
 import { type Context, isPrimary, type Task, type Tick } from './task.ts';
 
@@ -50,7 +50,7 @@ const DEAD_DISK_CHECKS = 12;
 /**
  * The free space below which the volume counts as full. InnoDB extends a large table by this much at a time.
  */
-const LEAST_FREE = 4 * 2 ** 20;
+const MIN_FREE_BYTES = 4 * 2 ** 20;
 
 /** The cause that blocks writes, `none` if nothing does, or undefined if that is not known yet. */
 type Finding = Blocker | 'none' | undefined;
@@ -65,7 +65,7 @@ function watchingVolume(port: WritablePort, before: Finding): (tick: Tick) => Fi
    * occupies one of Node's four I/O threads.
    */
   const probe = new Background<'DiskFull' | 'DiskError' | number>();
-  let finding = isOfDisk(before) ? before : undefined;
+  let finding = isDiskBlocker(before) ? before : undefined;
   let checks = 0;
 
   return ({ isFull }) => {
@@ -74,9 +74,9 @@ function watchingVolume(port: WritablePort, before: Finding): (tick: Tick) => Fi
     if (result) {
       const found = result.ok ? result.value : Number.POSITIVE_INFINITY;
       // Clearing DiskFull takes twice the minimum free space, so that the result does not flap.
-      const least = finding === 'DiskFull' ? 2 * LEAST_FREE : LEAST_FREE;
+      const minFreeBytes = finding === 'DiskFull' ? 2 * MIN_FREE_BYTES : MIN_FREE_BYTES;
       if (typeof found === 'string') finding = found;
-      else finding = found < least ? 'DiskFull' : 'none';
+      else finding = found < minFreeBytes ? 'DiskFull' : 'none';
     } else if (!probe.isRunning) {
       checks = 0;
       probe.start(() => port.probeVolume());
@@ -139,7 +139,7 @@ export function checkingWritable(context: Context, port: WritablePort): Task {
   let blocker: Finding = memory.get();
   const checkVolume = watchingVolume(port, blocker);
   let streaks: Streaks | undefined;
-  let toldTo: number | undefined;
+  let notifiedConnection: number | undefined;
   const search = new Background();
 
   /**
@@ -163,15 +163,15 @@ export function checkingWritable(context: Context, port: WritablePort): Task {
   }
 
   function report(next: Finding, { state, connection }: Tick): void {
-    const isNews = (next ?? 'none') !== (blocker ?? 'none');
-    if (isNews) context.log(`what blocks writes: ${next}`);
+    const hasChanged = (next ?? 'none') !== (blocker ?? 'none');
+    if (hasChanged) context.log(`what blocks writes: ${next}`);
     blocker = next;
-    context.publish('blocker', blocker, isNews);
+    context.publish('blocker', blocker, hasChanged);
     const lasting = blocker === 'none' ? undefined : blocker;
     // Notify again after a reconnect, because a reconcile between the agent's two sessions saw no published
     // values.
-    if (state !== 'DOWN' && toldTo !== connection) {
-      toldTo = connection;
+    if (state !== 'DOWN' && notifiedConnection !== connection) {
+      notifiedConnection = connection;
       if (lasting) context.notify();
     }
     // Store the value last, because this throws if the node's disk is full.

@@ -7,7 +7,7 @@ import { serveStore } from '../../dev/fakes/store/index.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import { selfSigned } from '../../tools/build/self-signed.ts';
 import { storeFrom } from '../store/from-env.ts';
-import { bucketOf } from './bucket.ts';
+import { openBucket } from './bucket.ts';
 
 const { signal } = new AbortController();
 const ROLE = { AWS_ROLE_ARN: 'arn:aws:iam::1:role/archive', AWS_WEB_IDENTITY_TOKEN_FILE: '/token' };
@@ -21,7 +21,7 @@ test('the AWS identity of the archiver is not offered to Azure', async () => {
     return storeFrom(env);
   };
   await assert.rejects(
-    bucketOf('tenant', { store }, { cluster: withCa(), env: ROLE, open }, signal),
+    openBucket('tenant', { store }, { cluster: withCa(), env: ROLE, open }, signal),
     /spec\.backup\.store\.credentialsSecret/,
   );
 });
@@ -29,7 +29,12 @@ test('the AWS identity of the archiver is not offered to Azure', async () => {
 test('a region that would choose a host is refused before any request', async () => {
   for (const region of ['a.example/', 'a@127.0.0.1:1/', 'a#', 'a?', 'a\\', 'a.b', 'a\n'])
     await assert.rejects(
-      bucketOf('tenant', { store: { bucket: 'backups', region } }, { cluster: withCa(), env: ROLE }, signal),
+      openBucket(
+        'tenant',
+        { store: { bucket: 'backups', region } },
+        { cluster: withCa(), env: ROLE },
+        signal,
+      ),
       /correct spec\.backup\.store\.region$/,
     );
 });
@@ -47,7 +52,7 @@ test('only the installer chooses the STS that gets the token of the archiver', a
       return storeFrom(env);
     };
     const store = { bucket: 'backups', region: 'ap-south-1' };
-    await bucketOf('tenant', { store }, { cluster: withCa(), env: { ...ROLE, ...own }, open }, signal);
+    await openBucket('tenant', { store }, { cluster: withCa(), env: { ...ROLE, ...own }, open }, signal);
     assert.equal(chosen, sts);
   }
 });
@@ -65,7 +70,7 @@ test('the CA of a Mysql does not vouch for that STS', async () => {
     IDENTITY_ENDPOINTS: fake.url,
   };
   const backup = { store: { bucket: 'backups', endpoint: fake.url, caSecret: 'ca' } };
-  const { store } = await bucketOf('tenant', backup, { cluster: withCa(tls.cert), env }, signal);
+  const { store } = await openBucket('tenant', backup, { cluster: withCa(tls.cert), env }, signal);
   await assert.rejects(store.put('a', Buffer.from('a'), signal), /certificate.*NODE_EXTRA_CA_CERTS/);
   assert.deepEqual(fake.requests, []);
 });
@@ -80,9 +85,9 @@ test('no kind of identity goes to an endpoint before the installer lists it', as
       return {} as ReturnType<typeof storeFrom>;
     };
     const ports = { cluster: withCa(), open };
-    await assert.rejects(bucketOf('tenant', backup, { ...ports, env: own }, signal), /IDENTITY_ENDPOINTS/);
+    await assert.rejects(openBucket('tenant', backup, { ...ports, env: own }, signal), /IDENTITY_ENDPOINTS/);
     assert.equal(opened.length, 0);
-    await bucketOf('tenant', backup, { ...ports, env: { ...own, IDENTITY_ENDPOINTS: endpoint } }, signal);
+    await openBucket('tenant', backup, { ...ports, env: { ...own, IDENTITY_ENDPOINTS: endpoint } }, signal);
     assert.partialDeepStrictEqual(opened, [{ ...own, STORE_ENDPOINT: endpoint, STORE_PREFIX: 'prod' }]);
   }
 });
@@ -92,7 +97,7 @@ test('the CA of a Mysql does not vouch for a store that gets the identity of the
   await using fake = await serveStore({ tls });
   const env = { ...fake.env, IDENTITY_ENDPOINTS: fake.url };
   const backup = { store: { bucket: 'backups', endpoint: fake.url, caSecret: 'ca' } };
-  const { store } = await bucketOf('tenant', backup, { cluster: withCa(tls.cert), env }, signal);
+  const { store } = await openBucket('tenant', backup, { cluster: withCa(tls.cert), env }, signal);
   await assert.rejects(store.put('a', Buffer.from('a'), signal), /certificate.*NODE_EXTRA_CA_CERTS/);
   assert.deepEqual(fake.requests, []);
 });

@@ -7,14 +7,14 @@ import type { MysqlSpec } from '../../api/mysql.ts';
 import { credentialKeys, storeEnv } from '../../api/store-env.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import { readStorePolicy, type StorePolicy } from '../../runtime/config.ts';
-import { ENCRYPTS, type Key, keyFrom, wantedKey } from '../repository/encryption.ts';
+import { ACTIVE_KEY_NAME, type Key, keyFrom, requireKey } from '../repository/encryption.ts';
 import { storeFrom, stsAddress } from '../store/from-env.ts';
 import { proxyFrom } from '../store/proxy.ts';
 import { type Store, StoreError } from '../store/store.ts';
-import { isPinned, originOf, refusalOf, usesOwnIdentity } from './confine.ts';
+import { isListedPrefix, originOf, refusalOf, usesOwnIdentity } from './confine.ts';
 import { leadsIntoForeignFolder } from './foreign-folder.ts';
 
-export interface Bucket {
+export interface OpenedBucket {
   readonly store: Store;
   /** The encryption key, or undefined if backups are not encrypted. */
   readonly key: Key | undefined;
@@ -26,7 +26,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
  * The archiver's settings for multipart uploads. Concurrent uploads share the memory of one process, so each
  * gets one buffer of the smallest part size that stores accept.
  */
-const PARTS = { part: 5 * 1024 * 1024, buffers: 1 } as const;
+const UPLOAD_OPTIONS = { part: 5 * 1024 * 1024, buffers: 1 } as const;
 /**
  * How long a failing store is retried. The time is short because the event's sender waits for the response
  * and has retries of its own.
@@ -47,18 +47,18 @@ export interface BucketPorts {
  * Checks the store against the archiver's policy, reads its Secrets and opens it. Throws StoreError,
  * Permanent or Retryable.
  */
-export async function bucketOf(
+export async function openBucket(
   namespace: string,
   { store, encryptionSecret }: NonNullable<MysqlSpec['backup']>,
   { cluster, env: own, policy = readStorePolicy(own), open = storeFrom }: BucketPorts,
   signal: AbortSignal,
-): Promise<Bucket> {
+): Promise<OpenedBucket> {
   const identity = usesOwnIdentity(store) ? fromOwnRole(own) : undefined;
   const refusal = refusalOf(store, policy);
   if (refusal) throw new StoreError('refused', refusal);
   if (
     identity &&
-    !isPinned(store, policy) &&
+    !isListedPrefix(store, policy) &&
     (await leadsIntoForeignFolder(namespace, store, cluster, signal))
   )
     throw new StoreError(
@@ -84,9 +84,9 @@ export async function bucketOf(
         ...proxyFrom(own),
         STORE_RETRY_SECONDS: own.STORE_RETRY_SECONDS || RETRY_SECONDS,
       },
-      { ca: bytesIn(ca, 'ca.crt')?.toString(), isRoleShared: !store.credentialsSecret, ...PARTS },
+      { ca: bytesIn(ca, 'ca.crt')?.toString(), isRoleShared: !store.credentialsSecret, ...UPLOAD_OPTIONS },
     ),
-    key: encryptionSecret ? wantedKey(keyIn(keys)) : undefined,
+    key: encryptionSecret ? requireKey(keyIn(keys)) : undefined,
   };
 }
 
@@ -122,7 +122,7 @@ function ownRegion({ AWS_REGION, AWS_DEFAULT_REGION, AWS_ROLE_ARN = '' }: Enviro
 }
 
 function keyIn(secret: Secret | undefined): Key | undefined {
-  const text = bytesIn(secret, ENCRYPTS);
+  const text = bytesIn(secret, ACTIVE_KEY_NAME);
   return text && keyFrom(text);
 }
 

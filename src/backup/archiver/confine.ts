@@ -6,18 +6,18 @@ import type { MysqlSpec } from '../../api/mysql.ts';
 import { AMAZON, type StorePolicy } from '../../runtime/config.ts';
 import { startOf } from '../repository/names.ts';
 
-export type Store = NonNullable<MysqlSpec['backup']>['store'];
+export type StoreSpec = NonNullable<MysqlSpec['backup']>['store'];
 
 const FIELD = 'spec.backup.store';
 const OWN_CREDENTIALS = `set ${FIELD}.credentialsSecret`;
 
-export const usesOwnIdentity = (store: Store): boolean =>
+export const usesOwnIdentity = (store: StoreSpec): boolean =>
   !store.credentialsSecret && store.provider !== 'azure';
 
 /**
  * Returns why the archiver must not use this store and how to fix that, or undefined if the store is allowed.
  */
-export function refusalOf(store: Store, policy: StorePolicy): string | undefined {
+export function refusalOf(store: StoreSpec, policy: StorePolicy): string | undefined {
   const { allowedEndpoints, identityEndpoints, identityBuckets } = policy;
   if (store.endpoint && URL.parse(store.endpoint)?.pathname !== '/')
     return `an endpoint is an address like https://s3.example.com, without a path: correct ${FIELD}.endpoint`;
@@ -29,24 +29,24 @@ export function refusalOf(store: Store, policy: StorePolicy): string | undefined
     return `the archiver's own identity is only for Amazon S3 over HTTPS and its IDENTITY_ENDPOINTS: have this endpoint added, ${OWN_CREDENTIALS}, or ${correct}`;
   if (identityBuckets.length > 0 && !identityBuckets.some((entry) => covers(entry, store)))
     return `this bucket and prefix are not among the archiver's IDENTITY_BUCKETS: have them added, ${OWN_CREDENTIALS}, or correct ${FIELD}.bucket and prefix`;
-  if (intrudes(foldersOf(store)))
+  if (mayEnterOtherBackups(foldersOf(store)))
     return `the prefix could lead into a backup or the binlog archive of another Mysql: correct ${FIELD}.prefix`;
   return undefined;
 }
 
-const isAmong = (endpoints: readonly string[], store: Store): boolean =>
+const isAmong = (endpoints: readonly string[], store: StoreSpec): boolean =>
   endpoints.some((one) => (one === AMAZON ? isAmazon(store) : one === destinationOf(store)));
 
 /**
  * Returns the origin that requests are really sent to. In virtual-hosted style it includes the bucket name,
  * which could otherwise select any subdomain of an allowed endpoint.
  */
-const destinationOf = (store: Store): string | undefined =>
+const destinationOf = (store: StoreSpec): string | undefined =>
   store.forcePathStyle === false && store.provider !== 'azure'
     ? originOf(store)?.replace('://', () => `://${store.bucket}.`)
     : originOf(store);
 
-export const originOf = ({ endpoint = '' }: Store): string | undefined => URL.parse(endpoint)?.origin;
+export const originOf = ({ endpoint = '' }: StoreSpec): string | undefined => URL.parse(endpoint)?.origin;
 
 const REGION = '[a-z]{2}(-gov)?-[a-z]+-[0-9]+';
 /**
@@ -67,33 +67,34 @@ const S3 = new RegExp(`^https://(${S3_HOSTS.join('|')})[.]amazonaws[.]com([.]cn)
  * True if the store is Amazon S3 over HTTPS. Without an endpoint the region is checked, because it becomes
  * part of the host name.
  */
-const isAmazon = (store: Store): boolean =>
+const isAmazon = (store: StoreSpec): boolean =>
   store.endpoint ? S3.test(originOf(store) ?? '') : new RegExp(`^(${REGION})?$`).test(store.region ?? '');
 
 /**
  * True if an IDENTITY_BUCKETS entry (`bucket` or `bucket/prefix`) matches the store. A prefix must match
  * exactly, because longer paths are the folders of namespaces.
  */
-const covers = (entry: string, { bucket, prefix = '' }: Store): boolean =>
-  entry.includes('/') ? normal(entry) === normal(`${bucket}/${prefix}`) : entry === bucket;
+const covers = (entry: string, { bucket, prefix = '' }: StoreSpec): boolean =>
+  entry.includes('/') ? normalizePath(entry) === normalizePath(`${bucket}/${prefix}`) : entry === bucket;
 
-const normal = (path: string): string => path.split('/').filter(Boolean).join('/');
+const normalizePath = (path: string): string => path.split('/').filter(Boolean).join('/');
 
 /**
  * Splits the store's prefix into folder names. A backslash separates too, because a store on a file system
  * may treat it as a slash.
  */
-export const foldersOf = ({ prefix = '' }: Store): readonly string[] => prefix.split(/[/\\]/).filter(Boolean);
+export const foldersOf = ({ prefix = '' }: StoreSpec): readonly string[] =>
+  prefix.split(/[/\\]/).filter(Boolean);
 
 /** True if two stores name the same bucket. In Amazon S3, a name means the same bucket at every endpoint. */
-export const isSameBucket = (a: Store, b: Store): boolean =>
+export const isSameBucket = (a: StoreSpec, b: StoreSpec): boolean =>
   a.bucket === b.bucket && (isAmazon(a) ? isAmazon(b) : originOf(a) === originOf(b));
 
 /**
  * True if IDENTITY_BUCKETS lists this exact bucket and prefix. The prefix is then allowed even if it contains
  * the name of another namespace.
  */
-export const isPinned = (store: Store, { identityBuckets }: StorePolicy): boolean =>
+export const isListedPrefix = (store: StoreSpec, { identityBuckets }: StorePolicy): boolean =>
   identityBuckets.some((entry) => entry.includes('/') && covers(entry, store));
 
 const TIMELINE = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
@@ -105,7 +106,7 @@ const TIMELINE = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
  * Mysql could add objects inside the other's folders. An ordinary prefix such as company/mysql/backups is
  * allowed, because the catalogues ignore the objects under it.
  */
-function intrudes(folders: readonly string[]): boolean {
+function mayEnterOtherBackups(folders: readonly string[]): boolean {
   return folders.some(
     (folder, index) =>
       folder === '.' ||

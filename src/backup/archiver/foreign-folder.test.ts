@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aStage, signal } from '../../../test/support/stage.ts';
-import { bucketOf } from './bucket.ts';
+import { openBucket } from './bucket.ts';
 
 const KEYS = { AWS_ACCESS_KEY_ID: 'a', AWS_SECRET_ACCESS_KEY: 'b' };
 const FOREIGN = /another namespace's folder: correct spec\.backup\.store\.prefix/;
@@ -11,7 +11,7 @@ async function aNeighbour() {
   const stage = await aStage();
   stage.apply({ backup: { store: { bucket: 'backups', prefix: 'prod/' } } });
   const open = (namespace: string, store: object, env: object = {}) =>
-    bucketOf(
+    openBucket(
       namespace,
       { store: { bucket: 'backups', ...store } },
       { cluster: stage.ports.cluster, env: { ...KEYS, ...env }, open: () => 'opened' as never },

@@ -6,7 +6,7 @@ import type { Mysql } from '../../api/mysql.ts';
 import { isNamespace } from '../../api/names.ts';
 import { Permanent } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
-import { foldersOf, isSameBucket, type Store } from './confine.ts';
+import { foldersOf, isSameBucket, type StoreSpec } from './confine.ts';
 
 /**
  * True if the store's prefix is inside the folder where a namespace other than `own` keeps backups. Throws
@@ -14,7 +14,7 @@ import { foldersOf, isSameBucket, type Store } from './confine.ts';
  */
 export async function leadsIntoForeignFolder(
   own: string,
-  store: Store,
+  store: StoreSpec,
   cluster: Cluster,
   signal: AbortSignal,
 ): Promise<boolean> {

@@ -11,16 +11,16 @@ import { hasViewChange } from '../../mysql/binlog/events.ts';
 import { compareVersions } from '../../mysql/dialect.ts';
 import { contains, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import { archivedBy, type Segment } from '../repository/index-file.ts';
-import type { Log, ReadLog } from './log.ts';
-import type { Sources } from './sources.ts';
+import type { BinlogStream, ReadLog } from './log.ts';
+import type { BinlogSources } from './sources.ts';
 
 /**
  * The oldest MySQL version on which all members were observed to log the same commit timestamp for a
  * transaction.
  */
-const SAME_TIMES = '8.0.33';
+const MIN_VERSION_WITH_SAME_TIMESTAMPS = '8.0.33';
 /** How many bytes after the binlog header are read to recognize a view change event. */
-const ENOUGH = 4_096;
+const VIEW_CHANGE_SCAN_BYTES = 4_096;
 
 /**
  * True if the volumes were rolled back after this segment was archived. `rereadSources` queries the members
@@ -29,22 +29,22 @@ const ENOUGH = 4_096;
  */
 export async function hasForked(
   segment: Segment,
-  { known, members }: Sources,
-  ask: () => Promise<Sources | undefined>,
+  { known, members }: BinlogSources,
+  rereadSources: () => Promise<BinlogSources | undefined>,
   read: ReadLog,
   signal: AbortSignal,
 ): Promise<boolean> {
   const archived = archivedBy(segment);
   if (!contains(known, archived)) {
-    const now = await ask();
+    const now = await rereadSources();
     if (!now) throw new Retryable('the group is no longer available to read the binary log from');
     if (!contains(now.known, archived)) return true;
   }
   const { end, server } = segment;
-  if (!end || compareVersions(server, SAME_TIMES) < 0) return false;
+  if (!end || compareVersions(server, MIN_VERSION_WITH_SAME_TIMESTAMPS) < 0) return false;
   // If every member has purged the transaction, its timestamp cannot be compared. Assume no fork then,
   // because a rollback loses recent transactions.
-  const committedAt = await timeOf(end.gtid, members, read, signal);
+  const committedAt = await commitTimeOf(end.gtid, members, read, signal);
   return committedAt !== undefined && committedAt !== end.committedAt;
 }
 
@@ -52,7 +52,7 @@ export async function hasForked(
  * The maximum number of GTID ranges whose last transaction is a candidate for the newest one. Each member
  * assigns GTIDs from its own range, so the highest number need not be the newest.
  */
-const CANDIDATES = 10;
+const MAX_CANDIDATES = 10;
 
 /**
  * Returns the newest of these transactions that is still in a member's log. When the first segment of a chain
@@ -60,14 +60,14 @@ const CANDIDATES = 10;
  */
 export async function newestOf(
   transactions: GtidSet,
-  { members }: Sources,
+  { members }: BinlogSources,
   read: ReadLog,
   signal: AbortSignal,
 ): Promise<Segment['end']> {
   const ends = [...transactions].flatMap(([source, ranges]) => ranges.map(([, last]) => `${source}:${last}`));
   let newest: Segment['end'];
-  for (const gtid of ends.slice(-CANDIDATES)) {
-    const committedAt = await timeOf(gtid, members, read, signal);
+  for (const gtid of ends.slice(-MAX_CANDIDATES)) {
+    const committedAt = await commitTimeOf(gtid, members, read, signal);
     if (committedAt !== undefined && committedAt > (newest?.committedAt ?? ''))
       newest = { gtid, committedAt };
   }
@@ -78,9 +78,9 @@ export async function newestOf(
  * Returns a transaction's commit timestamp from the first member that still has the transaction in its log.
  * Returns undefined if no member has it, or if it is a view change.
  */
-async function timeOf(
+async function commitTimeOf(
   gtid: string,
-  members: Sources['members'],
+  members: BinlogSources['members'],
   read: ReadLog,
   signal: AbortSignal,
 ): Promise<string | undefined> {
@@ -109,12 +109,12 @@ async function timeOf(
  * Reads only the start of a binlog stream. The first events identify the transaction, and the rest may be
  * large.
  */
-async function beginningOf(log: Log): Promise<Buffer> {
+async function beginningOf(log: BinlogStream): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of log.chunks()) {
     if (chunks.push(Buffer.from(chunk)) > 1) bytes += chunk.length;
-    if (bytes >= ENOUGH) break;
+    if (bytes >= VIEW_CHANGE_SCAN_BYTES) break;
   }
   return Buffer.concat(chunks);
 }

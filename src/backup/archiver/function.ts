@@ -3,33 +3,34 @@ import type { Logger } from 'pino';
 import { SQL_PORT } from '../../api/names.ts';
 import { Dump } from '../../mysql/binlog/dump.ts';
 import type { Member } from '../../mysql/members.ts';
-import { placeOf } from '../../mysql/sql/connect.ts';
+import { connectionDetailsOf } from '../../mysql/sql/connect.ts';
 import type { ArchiveConfig } from '../../runtime/config.ts';
 import { NOTIFICATION } from '../../runtime/event/concern.ts';
 import { poster } from '../../runtime/event/post.ts';
 import { type RunningServer, startServer } from '../../runtime/server/start.ts';
-import { archive, type Ports } from './run.ts';
+import { type ArchiverPorts, archive } from './run.ts';
 
-export interface ArchiveOptions extends Pick<Ports, 'cluster' | 'members' | 'clock' | 'env' | 'open'> {
+export interface ArchiveOptions
+  extends Pick<ArchiverPorts, 'cluster' | 'members' | 'clock' | 'env' | 'open'> {
   readonly config: ArchiveConfig;
   readonly log: Logger;
   readonly host?: string;
   /** Reads a member's binary log. The default connects to the member's MySQL server. */
-  readonly read?: Ports['read'];
+  readonly read?: ArchiverPorts['read'];
 }
 
 /** The timeout for connecting to a member, in milliseconds. */
-const CONNECT_DEADLINE = 3_000;
+const CONNECT_TIMEOUT_MS = 3_000;
 
 /**
  * Returns a reader that streams a member's binary log over the replication protocol. `portOf` lets tests run
  * several servers on one host.
  */
 export const readFrom =
-  (portOf: (member: Member) => number = () => SQL_PORT): Ports['read'] =>
+  (portOf: (member: Member) => number = () => SQL_PORT): ArchiverPorts['read'] =>
   (member, access, have, limit, signal) => {
-    const place = { ...placeOf(member, access), port: portOf(member) };
-    const target = { ...place, ...access.replication, connectTimeout: CONNECT_DEADLINE };
+    const place = { ...connectionDetailsOf(member, access), port: portOf(member) };
+    const target = { ...place, ...access.replication, connectTimeout: CONNECT_TIMEOUT_MS };
     return new Dump(target, have, limit, signal);
   };
 

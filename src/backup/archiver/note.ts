@@ -8,11 +8,11 @@ import { millisOf, timestamp } from '../../api/timestamp.ts';
 import type { Failure } from '../../errors.ts';
 import { formatGtidSet } from '../../mysql/gtid.ts';
 import type { ArchiverStatus } from '../status/archiver-status.ts';
-import { outgrownFrom, restoreVolume } from '../status/growth.ts';
+import { growthBackupDueAt, restoreVolume } from '../status/growth.ts';
 import { unsafeSince } from '../status/unsafe.ts';
 import type { Shipped } from './ship.ts';
 
-const NEVER: ArchiverStatus = { history: '', since: '', last: '', gtids: '', at: '' };
+const EMPTY_STATUS: ArchiverStatus = { history: '', since: '', last: '', gtids: '', at: '' };
 
 /** Returns the archiver status after a successful run that started at `began` and ended at `now`. */
 export function statusAfter(
@@ -42,14 +42,14 @@ export function statusOfFailure(
 ): ArchiverStatus {
   const reason = isRefused ? 'StoreRefused' : 'ArchiveFailed';
   const at = before?.failed?.reason === reason ? before.failed.at : timestamp(now);
-  return { ...NEVER, ...before, failed: { reason, message, at } };
+  return { ...EMPTY_STATUS, ...before, failed: { reason, message, at } };
 }
 
 /**
  * True if the archiver status has changed and is worth writing. A change of `at` alone, the time when the
  * archive last caught up, does not count.
  */
-export const isNews = (after: ArchiverStatus, before: ArchiverStatus | undefined): boolean =>
+export const hasStatusChanged = (after: ArchiverStatus, before: ArchiverStatus | undefined): boolean =>
   JSON.stringify({ ...after, at: '' }) !== JSON.stringify({ ...before, at: '' });
 
 /**
@@ -60,7 +60,7 @@ export const isNews = (after: ArchiverStatus, before: ArchiverStatus | undefined
  * failure are reported once. A transient failure is not reported: if it lasts, the primary's agent reports
  * it.
  */
-export const concernsStatus = (
+export const shouldNotifyOfArchive = (
   after: ArchiverStatus,
   before: ArchiverStatus | undefined,
   reported: MysqlStatus | undefined,
@@ -77,12 +77,12 @@ export const concernsStatus = (
  * True if the reconciler should be notified that the last backup is missing, or that the binary log since
  * that backup has grown too large. It stays true until the Mysql's status shows a reaction.
  */
-export function concernsRestore(archiverStatus: ArchiverStatus, mysql: Mysql, now: Date): boolean {
+export function shouldNotifyOfRestore(archiverStatus: ArchiverStatus, mysql: Mysql, now: Date): boolean {
   const { recovery, missingBackup } = archiverStatus;
   const isProtected = mayBeProtected(mysql.status);
   if (!recovery) return isProtected && missingBackup !== undefined;
   if (isProtected && recovery.dataBytes + recovery.logBytes > restoreVolume(mysql)) return true;
-  return now.getTime() >= (outgrownFrom(mysql, recovery) ?? Number.POSITIVE_INFINITY);
+  return now.getTime() >= (growthBackupDueAt(mysql, recovery) ?? Number.POSITIVE_INFINITY);
 }
 
 /**
@@ -90,7 +90,7 @@ export function concernsRestore(archiverStatus: ArchiverStatus, mysql: Mysql, no
  * backup. The notification repeats until the Protected condition is False. If another problem has already
  * made it False, the notification is sent only once.
  */
-export function concernsBackup(
+export function shouldNotifyOfUnsafe(
   after: ArchiverStatus,
   before: ArchiverStatus | undefined,
   reported: MysqlStatus | undefined,

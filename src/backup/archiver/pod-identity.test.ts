@@ -6,7 +6,7 @@ import { temporaryFolder } from '../../../test/support/folder.ts';
 import { proxyTo, serve } from '../../../test/support/http.ts';
 import { inMemory, serveStore } from '../../dev/fakes/store/index.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
-import { bucketOf } from './bucket.ts';
+import { openBucket } from './bucket.ts';
 
 const { signal } = new AbortController();
 const cluster = { get: async () => undefined } as unknown as Cluster;
@@ -32,7 +32,7 @@ test('the archiver asks for its Pod Identity once, and reaches the store through
   };
   const backup = { store: { bucket: 'backups', endpoint: fake.url } };
   for (const namespace of ['shop', 'blog']) {
-    const { store } = await bucketOf(namespace, backup, { cluster, env }, signal);
+    const { store } = await openBucket(namespace, backup, { cluster, env }, signal);
     await store.put('a', Buffer.from('a'), signal);
   }
   assert.deepEqual([asked, proxy.asked.length], [1, 2]);

@@ -13,9 +13,9 @@ import type { LogCatalogue } from '../repository/log-catalogue.ts';
 import { begunAt } from '../repository/log-names.ts';
 import { hasForked } from './fork.ts';
 import type { ReadLog } from './log.ts';
-import type { Sources } from './sources.ts';
+import type { BinlogSources } from './sources.ts';
 
-export interface Point {
+export interface ResumePoint {
   readonly history: string;
   /** The start time of the chain of segments that this point continues. */
   readonly since: string;
@@ -31,12 +31,12 @@ export interface Point {
   readonly isNew: boolean;
 }
 
-export interface Known {
+export interface ArchiveContext {
   readonly log: LogCatalogue;
   readonly backups: Catalogue;
-  readonly sources: Sources;
+  readonly sources: BinlogSources;
   /** Queries the members again. Resolves with undefined if no group has quorum. */
-  readonly ask: () => Promise<Sources | undefined>;
+  readonly rereadSources: () => Promise<BinlogSources | undefined>;
   readonly read: ReadLog;
   readonly clock: () => Date;
   /** An estimate of when the newest segment was written, which shortens the listing of the bucket. */
@@ -48,15 +48,15 @@ export interface Known {
  * Throws StoreError, any error from reading the members' logs, or Permanent if the newest segment's index is
  * damaged.
  */
-export async function* pointsIn(
-  { log, backups, sources, ask, read, clock, around }: Known,
+export async function* resumePoints(
+  { log, backups, sources, rereadSources, read, clock, around }: ArchiveContext,
   signal: AbortSignal,
-): AsyncGenerator<Point> {
+): AsyncGenerator<ResumePoint> {
   const { executed, common } = sources;
   const now = clock();
   const timeline = timelineOf(executed);
   const segment = await log.newest(timeline, around, signal);
-  const isLost = segment !== undefined && (await hasForked(segment, sources, ask, read, signal));
+  const isLost = segment !== undefined && (await hasForked(segment, sources, rereadSources, read, signal));
   const fresh = { history: timeline, newest: segment?.name, isNew: true };
   if (segment && !isLost)
     yield {
@@ -77,7 +77,7 @@ export async function* pointsIn(
     backup?.time.getTime() ?? 0,
     ...(segment ? [begunAt(segment.name), Date.parse(segment.since)] : []),
   );
-  const since = timestamp(new Date(latest + BACKUP_AHEAD));
+  const since = timestamp(new Date(latest + CHAIN_START_MARGIN_MS));
   yield { ...fresh, since, have: common, last: since };
 }
 
@@ -85,17 +85,17 @@ export async function* pointsIn(
  * The margin in milliseconds that puts a new chain's start after every existing backup. A backup's time is a
  * whole second, up to one second after its last transaction.
  */
-const BACKUP_AHEAD = 1_999;
+const CHAIN_START_MARGIN_MS = 1_999;
 
 /** The maximum number of backups that the archiver keeps in memory while it lists a bucket. */
-const NEWEST_RUNS = 2_000;
+const MAX_LISTED_BACKUPS = 2_000;
 
 /**
  * Returns the GTID set and time of the newest backup. Returns undefined if there is none, or if it is damaged
  * or belongs to another timeline.
  */
 async function newestBackup(backups: Catalogue, timeline: string, signal: AbortSignal) {
-  const run = (await backups.runs(signal, NEWEST_RUNS)).findLast(({ complete }) => complete);
+  const run = (await backups.runs(signal, MAX_LISTED_BACKUPS)).findLast(({ complete }) => complete);
   if (!run) return undefined;
   try {
     const { gtidExecuted, time } = await backups.manifestOf(run, signal);

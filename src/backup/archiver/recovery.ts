@@ -4,7 +4,7 @@ import type { Catalogue } from '../repository/catalogue.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import type { ArchiverStatus } from '../status/archiver-status.ts';
 import { StoreError } from '../store/store.ts';
-import type { Known } from './points.ts';
+import type { ArchiveContext } from './points.ts';
 import type { Shipped } from './ship.ts';
 
 export type Restorable = Pick<ArchiverStatus, 'recovery' | 'missingBackup'>;
@@ -16,7 +16,7 @@ export type Restorable = Pick<ArchiverStatus, 'recovery' | 'missingBackup'>;
  * Legacy (data of 78f6dde): That release did not track the size of the log after a backup, so the first count
  * may meet a long archive and stops at 2,000 segments.
  */
-const MOST_COUNTED = 2_000;
+const MAX_COUNTED_SEGMENTS = 2_000;
 
 /**
  * Returns the updated size of a restore from `backup`, the last successful backup in the Mysql's status, or
@@ -27,7 +27,7 @@ export async function recoveryAfter(
   { point, bytes }: Shipped,
   { recovery, missingBackup }: Restorable,
   backup: string | undefined,
-  { backups, log }: Pick<Known, 'backups' | 'log'>,
+  { backups, log }: Pick<ArchiveContext, 'backups' | 'log'>,
   signal: AbortSignal,
 ): Promise<Restorable> {
   if (backup === undefined) return {};
@@ -35,7 +35,7 @@ export async function recoveryAfter(
     recovery: { ...recovery, logBytes: recovery.logBytes + bytes },
   };
   try {
-    const manifest = await intact(backups, backup, signal);
+    const manifest = await intactManifest(backups, backup, signal);
     if (!manifest) return { missingBackup: backup };
     if (counted) return counted;
     const { server, dataBytes, time } = manifest;
@@ -43,7 +43,7 @@ export async function recoveryAfter(
     let segments = 0;
     for await (const { rawBytes, last } of log.segments(point.history, new Date(time), signal)) {
       if (Date.parse(last) >= Date.parse(time)) logBytes += rawBytes;
-      if (++segments === MOST_COUNTED) break;
+      if (++segments === MAX_COUNTED_SEGMENTS) break;
     }
     return { recovery: { backup, server: server.slice(0, 100), dataBytes, logBytes } };
   } catch (error) {
@@ -53,7 +53,11 @@ export async function recoveryAfter(
 }
 
 /** Returns a backup's manifest, or undefined if the backup is missing or damaged. Throws StoreError. */
-async function intact(backups: Catalogue, name: string, signal: AbortSignal): Promise<Manifest | undefined> {
+async function intactManifest(
+  backups: Catalogue,
+  name: string,
+  signal: AbortSignal,
+): Promise<Manifest | undefined> {
   const run = await backups.backup(name, signal);
   try {
     return run && (await backups.manifestOf(run, signal));

@@ -15,26 +15,32 @@ import { Catalogue } from '../repository/catalogue.ts';
 import { LogCatalogue } from '../repository/log-catalogue.ts';
 import { type ArchiverStatus, archiverStatusOn, formatArchiverStatus } from '../status/archiver-status.ts';
 import { StoreError } from '../store/store.ts';
-import { type BucketPorts, bucketOf } from './bucket.ts';
-import type { Log } from './log.ts';
+import { type BucketPorts, openBucket } from './bucket.ts';
+import type { BinlogStream } from './log.ts';
 import {
-  concernsBackup,
-  concernsRestore,
-  concernsStatus,
-  isNews,
+  hasStatusChanged,
+  shouldNotifyOfArchive,
+  shouldNotifyOfRestore,
+  shouldNotifyOfUnsafe,
   statusAfter,
   statusOfFailure,
 } from './note.ts';
 import { type Restorable, recoveryAfter } from './recovery.ts';
 import { type Shipment, type Shipped, ship } from './ship.ts';
 import { sourcesIn } from './sources.ts';
-import { readWanted, type Wanted } from './wanted.ts';
+import { type ArchiverInputs, readInputs } from './wanted.ts';
 
-export interface Ports extends BucketPorts {
+export interface ArchiverPorts extends BucketPorts {
   readonly members: Pick<Members, 'report'>;
   readonly clock: () => Date;
   /** Reads the transactions in a member's binary log that are not in `have`, up to about `limit` bytes. */
-  readonly read: (member: Member, access: Access, have: GtidSet, limit: number, signal: AbortSignal) => Log;
+  readonly read: (
+    member: Member,
+    access: Access,
+    have: GtidSet,
+    limit: number,
+    signal: AbortSignal,
+  ) => BinlogStream;
   /** Sends an event to the reconciler. */
   readonly notify: Post;
 }
@@ -43,36 +49,41 @@ export interface Ports extends BucketPorts {
  * The timeout for writing the archiver status and notifying the reconciler, in milliseconds. It is separate
  * from the run's timeout, because an aborted run writes its status too.
  */
-const NOTE_DEADLINE = 5_000;
+const STATUS_TIMEOUT_MS = 5_000;
 
 /**
  * Archives the binary log of one Mysql. Throws Retryable or Permanent if the Mysql cannot be read or the
  * archiver status cannot be written.
  */
-export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<ReconcileResult> {
+export async function archive(
+  ref: MysqlRef,
+  ports: ArchiverPorts,
+  signal: AbortSignal,
+): Promise<ReconcileResult> {
   const began = ports.clock();
-  const wanted = await readWanted(ref, ports.cluster, signal);
-  if (!wanted)
-    return runArchiver({ state: 'NotWanted', message: 'binlog archiving is not enabled for this Mysql' });
-  const { mysql, access, members, archiverStatus: before } = wanted;
+  const inputs = await readInputs(ref, ports.cluster, signal);
+  if (!inputs)
+    return resultOf({ state: 'NotWanted', message: 'binlog archiving is not enabled for this Mysql' });
+  const { mysql, access, members, archiverStatus: before } = inputs;
   const { uid } = mysql.metadata;
   if ((mysql.spec.size === 0 || isAsleep(mysql)) && members.length === 0)
-    return runArchiver({ uid, state: 'Hibernated', message: 'there are no members' });
-  const ask = async () =>
-    access && sourcesIn(members, await ports.members.report(members, access, signal, { withoutSigns: true }));
-  const sources = await ask();
+    return resultOf({ uid, state: 'Hibernated', message: 'there are no members' });
+  const rereadSources = async () =>
+    access &&
+    sourcesIn(members, await ports.members.report(members, access, signal, { withoutEvidence: true }));
+  const sources = await rereadSources();
   if (!access || !sources) {
     const failure = new Retryable('no group is available to read the binary log from');
-    return runArchiver({ uid, state: 'Waiting', message: failure.message, failure });
+    return resultOf({ uid, state: 'Waiting', message: failure.message, failure });
   }
 
   let after: ArchiverStatus;
   let result: ReconcileResult;
   try {
-    const shipped = await bring(wanted, access, { sources, ask }, ports, signal);
+    const shipped = await uploadMissing(inputs, access, { sources, rereadSources }, ports, signal);
     const { isDone, segments, point, restorable } = shipped;
     after = { ...statusAfter(shipped, before, began, ports.clock()), ...restorable };
-    result = runArchiver({
+    result = resultOf({
       uid,
       state: isDone ? 'Archived' : 'Archiving',
       message: `the binary log is archived up to ${point.last}${isDone ? '' : ', and there is more'}`,
@@ -83,18 +94,19 @@ export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal):
     const failure = toFailure(error, signal);
     const isRefused = error instanceof StoreError && error.reason === 'refused';
     after = statusOfFailure(failure, isRefused, before, began);
-    result = runArchiver({ uid, state: 'Failed', message: failure.message, failure });
+    result = resultOf({ uid, state: 'Failed', message: failure.message, failure });
   }
-  const limit = AbortSignal.timeout(NOTE_DEADLINE);
+  const limit = AbortSignal.timeout(STATUS_TIMEOUT_MS);
   // At size 0, write the status even if only its time changed: the reconciler waits for a fresh status before
   // it hibernates the members.
-  if (isNews(after, before) || mysql.spec.size === 0) await note(after, wanted, ports.cluster, limit);
-  const needsBackup = concernsBackup(after, before, mysql.status);
-  const isConcern =
+  if (hasStatusChanged(after, before) || mysql.spec.size === 0)
+    await writeStatus(after, inputs, ports.cluster, limit);
+  const needsBackup = shouldNotifyOfUnsafe(after, before, mysql.status);
+  const shouldNotify =
     needsBackup ||
-    concernsStatus(after, before, mysql.status, result.failure) ||
-    concernsRestore(after, mysql, began);
-  const undelivered = wanted.cronJob && isConcern ? await ports.notify(ref, limit) : undefined;
+    shouldNotifyOfArchive(after, before, mysql.status, result.failure) ||
+    shouldNotifyOfRestore(after, mysql, began);
+  const undelivered = inputs.cronJob && shouldNotify ? await ports.notify(ref, limit) : undefined;
   if (!needsBackup || undelivered === undefined || result.failure) return result;
   // Fail the run so that the primary's agent retries. After a success, it would not call again until the next
   // write.
@@ -102,16 +114,16 @@ export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal):
   return { ...result, message: failure.message, failure };
 }
 
-async function bring(
-  { mysql, backup, archiverStatus }: Wanted,
+async function uploadMissing(
+  { mysql, backup, archiverStatus }: ArchiverInputs,
   access: Access,
-  { sources, ask }: Pick<Shipment, 'sources' | 'ask'>,
-  ports: Ports,
+  { sources, rereadSources }: Pick<Shipment, 'sources' | 'rereadSources'>,
+  ports: ArchiverPorts,
   signal: AbortSignal,
 ): Promise<Shipped & { readonly restorable: Restorable }> {
   const { clock, read } = ports;
   const ref = refOf(mysql);
-  const { store, key } = await bucketOf(ref.namespace, backup, ports, signal);
+  const { store, key } = await openBucket(ref.namespace, backup, ports, signal);
   const catalogues = { log: new LogCatalogue(store, ref), backups: new Catalogue(store, ref) };
   const shipped = await ship(
     {
@@ -120,7 +132,7 @@ async function bring(
       key,
       ...catalogues,
       sources,
-      ask,
+      rereadSources,
       read: (member, ...rest) => read(member, access, ...rest),
       clock,
       around: new Date(archiverStatus?.last || clock()),
@@ -139,25 +151,25 @@ async function bring(
  * How long to wait for an absent member that may still have logs that the others purged, in milliseconds.
  * After that, the archive accepts a gap.
  */
-const RETURN = 600_000;
+const MEMBER_RETURN_TIMEOUT_MS = 600_000;
 
 const hasWaited = (archiverStatus: ArchiverStatus | undefined, now: Date): boolean =>
   archiverStatus?.failed?.reason === 'ArchiveFailed' &&
-  now.getTime() - Date.parse(archiverStatus.failed.at) > RETURN;
+  now.getTime() - Date.parse(archiverStatus.failed.at) > MEMBER_RETURN_TIMEOUT_MS;
 
 /**
  * Writes the archiver status to the annotation of the backup CronJob. Throws Retryable if another archiver
  * instance has written a status since this run began; the next run starts from that status.
  */
-async function note(
+async function writeStatus(
   archiverStatus: ArchiverStatus,
-  { mysql, cronJob, archiverStatus: before }: Wanted,
+  { mysql, cronJob, archiverStatus: before }: ArchiverInputs,
   cluster: Cluster,
   signal: AbortSignal,
 ): Promise<void> {
   const { namespace, name } = refOf(mysql);
   const annotations = { [ANNOTATION.archived]: formatArchiverStatus(archiverStatus) };
-  const write = async (live: Wanted['cronJob']): Promise<void> => {
+  const write = async (live: ArchiverInputs['cronJob']): Promise<void> => {
     if (live) await cluster.patchMetadata(identityOf('CronJob', live), { annotations }, signal);
   };
   try {
@@ -181,7 +193,7 @@ function toFailure(error: unknown, signal: AbortSignal): Failure {
   throw error;
 }
 
-const runArchiver = (
+const resultOf = (
   result: Pick<ReconcileResult, 'state' | 'message'> & Partial<ReconcileResult>,
 ): ReconcileResult => ({
   uid: undefined,

@@ -11,11 +11,11 @@ import type { Segment } from '../repository/index-file.ts';
 import { newSegmentName } from '../repository/log-names.ts';
 import type { Store } from '../store/store.ts';
 import { newestOf } from './fork.ts';
-import type { Log } from './log.ts';
-import { type Known, type Point, pointsIn } from './points.ts';
-import type { Source } from './sources.ts';
+import type { BinlogStream } from './log.ts';
+import { type ArchiveContext, type ResumePoint, resumePoints } from './points.ts';
+import type { BinlogSource } from './sources.ts';
 
-export interface Shipment extends Known {
+export interface Shipment extends ArchiveContext {
   readonly cluster: MysqlRef;
   readonly store: Store;
   /** The encryption key, or undefined if segments are not encrypted. */
@@ -29,7 +29,7 @@ export interface Shipment extends Known {
 
 export interface Shipped {
   /** The position of the archive after the upload. */
-  readonly point: Point;
+  readonly point: ResumePoint;
   /** True if every transaction that the group had executed is now in the bucket. */
   readonly isDone: boolean;
   readonly segments: number;
@@ -41,9 +41,9 @@ export interface Shipped {
  * The target size of a segment in bytes. It is about the size of a member's binlog file, which the member
  * scans from its start for each request. A transaction is never split.
  */
-const SEGMENT = 128 * 1024 * 1024;
+const SEGMENT_BYTES = 128 * 1024 * 1024;
 /** A run starts no new segment after this many milliseconds, so that other Mysqls get their turn. */
-const TURN = 30_000;
+const TIME_SLICE_MS = 30_000;
 
 /**
  * Uploads the missing transactions from the best resume point whose logs still exist. Throws StoreError,
@@ -51,7 +51,7 @@ const TURN = 30_000;
  */
 export async function ship(shipment: Shipment, signal: AbortSignal): Promise<Shipped> {
   let purged: Purged | undefined;
-  for await (const point of pointsIn(shipment, signal)) {
+  for await (const point of resumePoints(shipment, signal)) {
     try {
       return await shipFrom(point, shipment, signal);
     } catch (error) {
@@ -72,9 +72,9 @@ export async function ship(shipment: Shipment, signal: AbortSignal): Promise<Shi
  * Uploads segments from `start` on, trying each member in turn. Throws Purged if no member has all logs after
  * that point.
  */
-async function shipFrom(start: Point, shipment: Shipment, signal: AbortSignal): Promise<Shipped> {
+async function shipFrom(start: ResumePoint, shipment: Shipment, signal: AbortSignal): Promise<Shipped> {
   const { sources, clock } = shipment;
-  const end = clock().getTime() + TURN;
+  const end = clock().getTime() + TIME_SLICE_MS;
   const failures: Error[] = [];
   let point = start;
   let segments = 0;
@@ -82,9 +82,9 @@ async function shipFrom(start: Point, shipment: Shipment, signal: AbortSignal): 
   const isDone = () => !point.isNew && contains(point.have, sources.executed);
   for (const source of sources.members) {
     // A lagging member may have nothing that the archive lacks.
-    const hasNews = () => point.isNew || !contains(point.have, source.executed);
+    const hasNewTransactions = () => point.isNew || !contains(point.have, source.executed);
     try {
-      for (let isEnd = false; !isEnd && !isDone() && hasNews(); segments += 1) {
+      for (let isEnd = false; !isEnd && !isDone() && hasNewTransactions(); segments += 1) {
         if (clock().getTime() > end) return { point, isDone: false, segments, bytes };
         const segment = await shipSegment(point, source, shipment, signal);
         ({ point, isEnd } = segment);
@@ -106,16 +106,16 @@ async function shipFrom(start: Point, shipment: Shipment, signal: AbortSignal): 
 }
 
 async function shipSegment(
-  point: Point,
-  { member, version }: Source,
+  point: ResumePoint,
+  { member, version }: BinlogSource,
   { cluster, log, store, key, sources, read, clock }: Shipment,
   signal: AbortSignal,
-): Promise<{ readonly point: Point; readonly isEnd: boolean; readonly bytes: number }> {
+): Promise<{ readonly point: ResumePoint; readonly isEnd: boolean; readonly bytes: number }> {
   const { history: timeline, since, have } = point;
   const name = newSegmentName(clock(), point.newest);
   const encryption = key && { encryption: { key: key.fingerprint } };
-  const source = read(member, have, SEGMENT, signal);
-  const content = point.isNew ? source.chunks() : withNews(source, member.name);
+  const source = read(member, have, SEGMENT_BYTES, signal);
+  const content = point.isNew ? source.chunks() : nonEmptyChunks(source, member.name);
   const meter = new Meter();
   await store.upload(
     log.key({ history: timeline, name, ...encryption }),
@@ -160,7 +160,7 @@ async function shipSegment(
  * Yields the log's chunks, and throws Retryable if there are none. Otherwise, a member whose log lacks
  * transactions that it has executed would be read in an endless loop.
  */
-async function* withNews(log: Log, name: string): AsyncGenerator<Uint8Array> {
+async function* nonEmptyChunks(log: BinlogStream, name: string): AsyncGenerator<Uint8Array> {
   let isEmpty = true;
   for await (const chunk of log.chunks()) {
     isEmpty = false;

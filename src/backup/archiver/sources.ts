@@ -6,14 +6,14 @@ import { quorateGroup } from '../../mysql/group/group.ts';
 import { count, type GtidSet, parseGtidSet, subtract, union } from '../../mysql/gtid.ts';
 import type { Member, MemberReport } from '../../mysql/members.ts';
 
-export interface Source {
+export interface BinlogSource {
   readonly member: Member;
   /** The member's MySQL version, from `SELECT @@version`. */
   readonly version: string;
   readonly executed: GtidSet;
 }
 
-export interface Sources {
+export interface BinlogSources {
   /** The transactions that the group has executed, all of which must be archived. */
   readonly executed: GtidSet;
   /**
@@ -29,26 +29,29 @@ export interface Sources {
   /**
    * The ONLINE members in order of preference: secondaries with the least lag first, and the primary last.
    */
-  readonly members: readonly Source[];
+  readonly members: readonly BinlogSource[];
 }
 
 /**
  * Returns the members to read from and their GTID sets, or undefined if no group has quorum. `reports` has
  * one report for each member, in the same order.
  */
-export function sourcesIn(members: readonly Member[], reports: readonly MemberReport[]): Sources | undefined {
+export function sourcesIn(
+  members: readonly Member[],
+  reports: readonly MemberReport[],
+): BinlogSources | undefined {
   const group = quorateGroup(reports, undefined);
   const online = members.flatMap((member, index) => {
-    const answer = group?.reporters.find((reporter) => reporter === reports[index]);
-    if (answer?.state !== 'ONLINE') return [];
-    const executed = parseGtidSet(answer.executed);
-    const received = parseGtidSet(answer.received);
-    return { member, version: answer.version, isPrimary: answer.uuid === group?.primary, executed, received };
+    const report = group?.reporters.find((reporter) => reporter === reports[index]);
+    if (report?.state !== 'ONLINE') return [];
+    const executed = parseGtidSet(report.executed);
+    const received = parseGtidSet(report.received);
+    return { member, version: report.version, isPrimary: report.uuid === group?.primary, executed, received };
   });
   const [first, ...others] = online.map(({ executed }) => executed);
   if (!first) return undefined;
   const executed = online.find(({ isPrimary }) => isPrimary)?.executed ?? union(first, ...others);
-  const missing = (source: Source): number => count(subtract(executed, source.executed));
+  const missing = (source: BinlogSource): number => count(subtract(executed, source.executed));
   return {
     executed,
     common: others.reduce(intersection, first),

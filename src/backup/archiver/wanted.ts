@@ -18,7 +18,7 @@ import type { Access, Member } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import { type ArchiverStatus, archiverStatusOn } from '../status/archiver-status.ts';
 
-export interface Wanted {
+export interface ArchiverInputs {
   readonly mysql: Mysql;
   readonly backup: NonNullable<MysqlSpec['backup']>;
   /** The credentials for the members, or undefined while the Mysql's Secret is incomplete. */
@@ -38,11 +38,11 @@ export interface Wanted {
  * Reads the inputs of an archiver run. Returns undefined if there is nothing to archive: the Mysql does not
  * exist, is being deleted, or has no continuous backups.
  */
-export async function readWanted(
+export async function readInputs(
   { namespace, name }: MysqlRef,
   cluster: Cluster,
   signal: AbortSignal,
-): Promise<Wanted | undefined> {
+): Promise<ArchiverInputs | undefined> {
   const mysql = await cluster.get('Mysql', namespace, name, signal);
   const backup = mysql?.spec.backup;
   if (!mysql || mysql.metadata.deletionTimestamp || !backup || !isArchived(mysql)) return undefined;

@@ -14,12 +14,12 @@ import { addressOf } from '../job/settings.ts';
 import { liveChecksums } from './live.ts';
 
 /** The maximum number of attempts to take the checksums. It is low because each attempt reads all rows. */
-const ATTEMPTS = 2;
+const MAX_ATTEMPTS = 2;
 /** The timeout of the checksum session in milliseconds, which equals the Job's deadline. */
-const SESSION_TIMEOUT = 24 * 3_600_000;
+const SESSION_TIMEOUT_MS = 24 * 3_600_000;
 
 export async function checksum(job: Job): Promise<undefined> {
-  const checksums = await withRetry((attempt) => ofAMember(job, attempt), job).finally(killsSettled);
+  const checksums = await withRetry((attempt) => checksumsOfDonor(job, attempt), job).finally(killsSettled);
   await writeChecksums(job.settings.volume, checksums);
 }
 
@@ -33,7 +33,7 @@ export async function withRetry(
 ): Promise<Checksums | NotCompared> {
   let doubtful: Checksums | undefined;
   let why = '';
-  for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
     try {
       const checksums = await take(attempt);
       say(`took checksums of ${checksums.tables.length} tables at ${checksums.executed}`);
@@ -49,7 +49,7 @@ export async function withRetry(
   return doubtful ?? { why };
 }
 
-async function ofAMember(job: Job, attempt: number): Promise<Checksums> {
+async function checksumsOfDonor(job: Job, attempt: number): Promise<Checksums> {
   const { settings, clock, say, signal } = job;
   // Secondaries come first in the list. A retry moves to the next donor unless that is the last one, which is
   // usually the primary.
@@ -61,6 +61,6 @@ async function ofAMember(job: Job, attempt: number): Promise<Checksums> {
     clock,
     say,
     sleep: (milliseconds) => pause(milliseconds, undefined, { signal }),
-    inSession: (work) => onMember(target, SESSION_TIMEOUT, signal, ({ server }) => work(server)),
+    inSession: (work) => onMember(target, SESSION_TIMEOUT_MS, signal, ({ server }) => work(server)),
   });
 }

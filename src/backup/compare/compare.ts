@@ -41,7 +41,7 @@ export const compare = ({ settings, say, signal }: Job): Promise<TerminationMess
 async function restoredChecksums(server: PrivateServer): Promise<Restored> {
   const tables: TableSum[] = [];
   for (;;) {
-    const { executed, total } = await started(server, async (db) => {
+    const { executed, total } = await withRunningServer(server, async (db) => {
       const names = await listTables(db);
       for (const name of names.slice(tables.length, tables.length + TABLES_PER_START))
         tables.push(await tableSum(db, name));
@@ -51,7 +51,7 @@ async function restoredChecksums(server: PrivateServer): Promise<Restored> {
   }
 }
 
-async function started<Value>(
+async function withRunningServer<Value>(
   server: PrivateServer,
   work: (db: Queryable) => Promise<Value>,
 ): Promise<Value> {

@@ -2,7 +2,7 @@
 import { timestamp } from '../../api/timestamp.ts';
 import { keepOutOfDigests, prepareSession } from '../../mysql/checksum/query.ts';
 import { startSnapshot } from '../../mysql/checksum/snapshot.ts';
-import { QUERY_TIMEOUT, type Queryable } from '../../mysql/sql/queryable.ts';
+import { QUERY_TIMEOUT_MS, type Queryable } from '../../mysql/sql/queryable.ts';
 import type { Checksums, TableSum } from '../job/checksums.ts';
 import type { Job } from '../job/job.ts';
 import { tableSum } from './table-sum.ts';
@@ -13,7 +13,7 @@ export interface LiveMember extends Pick<Job, 'clock' | 'say'> {
 }
 
 /** The interval between progress lines in the log, in milliseconds. */
-const PROGRESS_PERIOD = 10_000;
+const PROGRESS_INTERVAL_MS = 10_000;
 
 /**
  * A query for a fingerprint of all table definitions, to detect DDL during the checksums. A snapshot does not
@@ -27,7 +27,7 @@ const DEFINITIONS = `SELECT
 export const liveChecksums = (member: LiveMember): Promise<Checksums> =>
   member.inSession(async (reader) => {
     const { clock, say, sleep } = member;
-    const run = (sql: string) => reader.query(sql, QUERY_TIMEOUT);
+    const run = (sql: string) => reader.query(sql, QUERY_TIMEOUT_MS);
     await prepareSession(reader);
     await keepOutOfDigests(reader);
     const before = `${await run(DEFINITIONS)}`;
@@ -46,7 +46,7 @@ export const liveChecksums = (member: LiveMember): Promise<Checksums> =>
       // Pause for as long as the chunk took, so that the checksums load the member only half of the time.
       await sleep(Math.max(0, clock().getTime() - resumed));
       resumed = clock().getTime();
-      if (resumed - reported < PROGRESS_PERIOD) return;
+      if (resumed - reported < PROGRESS_INTERVAL_MS) return;
       reported = resumed;
       say(`reading table ${tables.length + 1} of ${snapshot.tables.length}`);
     };

@@ -8,7 +8,7 @@ import { parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
 import { quoteTable, shownTable } from '../../mysql/sql/catalog.ts';
 import { shorten } from '../../util/shorten.ts';
 import type { Checksums, TableSum } from '../job/checksums.ts';
-import { differenceInWords, firstNames, namesInWords } from '../status/comparison.ts';
+import { describeDifference, describeTableNames, firstNames } from '../status/comparison.ts';
 import type { TerminationMessage, Verified } from '../status/termination-message.ts';
 
 export type Restored = Pick<Checksums, 'executed' | 'tables'>;
@@ -17,10 +17,10 @@ export type Restored = Pick<Checksums, 'executed' | 'tables'>;
  * The maximum length of the reason for a skipped comparison. It fits into a termination message even if every
  * character is escaped.
  */
-const MOST_MESSAGE_CHARS = 450;
+const MAX_MESSAGE_CHARS = 450;
 
 export const notCompared = (backup: Verified, why: string): TerminationMessage => ({
-  verified: { ...backup, notCompared: shorten(why, MOST_MESSAGE_CHARS) },
+  verified: { ...backup, notCompared: shorten(why, MAX_MESSAGE_CHARS) },
 });
 
 /** Returns the names of the tables whose checksums differ, or that exist on only one side. */
@@ -57,8 +57,8 @@ export function verdictOf(backup: Verified, live: Checksums, restored: Restored)
   if (live.hadDdl)
     return notCompared(
       backup,
-      `DDL ran during the checksums, and may explain a difference. Verify at a time without DDL to check ${namesInWords(tables, count)}`,
+      `DDL ran during the checksums, and may explain a difference. Verify at a time without DDL to check ${describeTableNames(tables, count)}`,
     );
   const difference = { time, backup: backup.name, count, tables };
-  return { failed: { reason: 'VerifyFailed', message: differenceInWords(difference), difference } };
+  return { failed: { reason: 'VerifyFailed', message: describeDifference(difference), difference } };
 }

@@ -7,35 +7,37 @@ import { OPERATOR_USER } from '../../api/accounts.ts';
 import { pinnedIn } from '../../api/secrets.ts';
 import { readReplaySettings } from '../../mysql/config/replay-settings.ts';
 import { canClone } from '../../mysql/dialect.ts';
-import { readAnswer } from '../../mysql/report/answer.ts';
+import { readReport } from '../../mysql/report/answer.ts';
 import type { Target } from '../../mysql/sql/connect.ts';
-import { silenceOf } from '../../mysql/sql/failure.ts';
+import { failedReportOf } from '../../mysql/sql/failure.ts';
 import { onMember } from '../../mysql/sql/member.ts';
 import type { Address, BackupJobSettings } from '../job/settings.ts';
-import type { Reply } from './donors.ts';
+import type { DonorReply } from './donors.ts';
 
 /** The timeout for querying one member, in milliseconds. */
-const DEADLINE = 10_000;
+const MEMBER_TIMEOUT_MS = 10_000;
 
 /**
  * A query that shows whether the member is the donor of a running clone. Observed on 9.7.4: a donor's
  * connections show the command `clone`.
  */
-const SERVING =
+const RUNNING_CLONES_QUERY =
   "SELECT COUNT(*) AS clones FROM performance_schema.threads WHERE PROCESSLIST_COMMAND = 'clone'";
 
 type Secrets = Pick<BackupJobSettings, 'credentials' | 'trust'>;
 
-export async function askMembers(
+export async function queryMembers(
   names: readonly Address[],
   secrets: Secrets,
   signal: AbortSignal,
-): Promise<readonly Reply[]> {
+): Promise<readonly DonorReply[]> {
   const found = await Promise.all(names.map(addressesOf));
   return Promise.all(
     found
       .flat()
-      .map(async (address) => ('is' in address ? address : ask(await targetOf(address, secrets), signal))),
+      .map(async (address) =>
+        'is' in address ? address : queryMember(await targetOf(address, secrets), signal),
+      ),
   );
 }
 
@@ -46,7 +48,7 @@ export async function askMembers(
 export async function targetOf({ host, port }: Address, { credentials, trust }: Secrets): Promise<Target> {
   const password = (await readFile(join(credentials, 'operator-password'), 'utf8')).replace(/\n+$/, '');
   const login = { user: OPERATOR_USER, password, certificates: certificatesIn(trust) };
-  return { name: host, host, port, ...login, connectTimeout: DEADLINE };
+  return { name: host, host, port, ...login, connectTimeout: MEMBER_TIMEOUT_MS };
 }
 
 /**
@@ -62,7 +64,7 @@ function certificatesIn(trust: string): readonly string[] | undefined {
  * Resolves a name to all of its addresses, since a headless Service has one for each pod. An unknown name
  * yields a `silent` reply.
  */
-async function addressesOf({ host, port }: Address): Promise<readonly (Address | Reply)[]> {
+async function addressesOf({ host, port }: Address): Promise<readonly (Address | DonorReply)[]> {
   try {
     return (await lookup(host, { all: true })).map(({ address }) => ({ host: address, port }));
   } catch {
@@ -70,26 +72,26 @@ async function addressesOf({ host, port }: Address): Promise<readonly (Address |
   }
 }
 
-async function ask(target: Target, signal: AbortSignal): Promise<Reply> {
+async function queryMember(target: Target, signal: AbortSignal): Promise<DonorReply> {
   const { host, port } = target;
   try {
-    return await onMember(target, DEADLINE, signal, async (session) => {
-      const answer = await readAnswer(host, session);
-      if (!answer.answered) return { is: 'silent', why: `${host} ${answer.why}` };
-      const [threads] = await session.server.rows(SERVING);
-      const own = answer.peers.find(({ uuid }) => uuid === answer.uuid);
+    return await onMember(target, MEMBER_TIMEOUT_MS, signal, async (session) => {
+      const report = await readReport(host, session);
+      if (!report.answered) return { is: 'silent', why: `${host} ${report.why}` };
+      const [threads] = await session.server.rows(RUNNING_CLONES_QUERY);
+      const own = report.peers.find(({ uuid }) => uuid === report.uuid);
       return {
         is: 'member',
         donor: `${own?.host || host}:${port}`,
-        answer,
+        report,
         serving: Number(threads?.clones) > 0,
-        ...(answer.state === 'ONLINE' &&
-          canClone(answer.version) && { settings: await readReplaySettings(session) }),
+        ...(report.state === 'ONLINE' &&
+          canClone(report.version) && { settings: await readReplaySettings(session) }),
       };
     });
   } catch (error) {
     signal.throwIfAborted();
-    const { busy, why } = silenceOf(host, error);
+    const { busy, why } = failedReportOf(host, error);
     return busy === 'restarting' ? { is: 'starting' } : { is: 'silent', why: `${host} ${why}` };
   }
 }

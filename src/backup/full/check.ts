@@ -10,11 +10,11 @@ import { type Job, SHARED } from '../job/job.ts';
 import { encryptingKey } from '../repository/encryption.ts';
 import { folderOf } from '../repository/names.ts';
 import { StoreError } from '../store/store.ts';
-import { askMembers } from './ask.ts';
-import { type Choice, chooseDonors } from './donors.ts';
+import { queryMembers } from './ask.ts';
+import { chooseDonors, type DonorChoice } from './donors.ts';
 
 /** The interval between queries of the members while waiting for a donor, in milliseconds. */
-const PAUSE = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 /**
  * Runs the checks before a backup. Writes the donors to job/donors, and the replay settings for the manifest
@@ -45,12 +45,12 @@ async function tryStore({ settings: { cluster, place }, store, say, signal }: Jo
   }
 }
 
-export async function findDonors({ settings, say, signal }: Job): Promise<Choice> {
+export async function findDonors({ settings, say, signal }: Job): Promise<DonorChoice> {
   const { donors: names, timeout } = settings;
   if (names.length === 0) throw new Permanent('DONORS is not set (backup --help lists the variables)');
   const end = performance.now() + timeout * 1_000;
-  for (let said = ''; ; ) {
-    const choice = chooseDonors(await askMembers(names, settings, signal));
+  for (let lastLogged = ''; ; ) {
+    const choice = chooseDonors(await queryMembers(names, settings, signal));
     const { donors, wait, busy } = choice;
     if (!wait) return choice;
     if (performance.now() > end && !busy) {
@@ -58,8 +58,8 @@ export async function findDonors({ settings, say, signal }: Job): Promise<Choice
       say(`not waiting any longer: ${wait}`);
       return choice;
     }
-    if (wait !== said) say(`waiting: ${wait}`);
-    said = wait;
-    await pause(PAUSE, undefined, { signal });
+    if (wait !== lastLogged) say(`waiting: ${wait}`);
+    lastLogged = wait;
+    await pause(POLL_INTERVAL_MS, undefined, { signal });
   }
 }

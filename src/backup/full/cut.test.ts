@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import fc from '../../../test/support/property.ts';
-import { cut } from './cut.ts';
+import { splitStream } from './cut.ts';
 
 test('chunks are as long as they may be, and together they are the stream, whatever its chunks', async () => {
   await fc.assert(
@@ -11,7 +11,7 @@ test('chunks are as long as they may be, and together they are the stream, whate
       fc.integer({ min: 1, max: 50 }),
       async (chunks, size) => {
         const parts: Buffer[] = [];
-        for await (const chunk of cut(from(chunks), size)) parts.push(await buffer(chunk));
+        for await (const chunk of splitStream(from(chunks), size)) parts.push(await buffer(chunk));
         assert.deepEqual(Buffer.concat(parts), Buffer.concat(chunks));
         assert.ok(parts.slice(0, -1).every((chunk) => chunk.length === size));
         assert.ok((parts.at(-1)?.length ?? 1) > 0 && (parts.at(-1)?.length ?? 1) <= size);
@@ -29,7 +29,7 @@ test('whoever stops in the middle ends the stream', async () => {
       ended = true;
     }
   }
-  for await (const chunk of cut(endless(), 10)) {
+  for await (const chunk of splitStream(endless(), 10)) {
     assert.equal(String(await buffer(chunk)), 'moremoremo');
     break;
   }

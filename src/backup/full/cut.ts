@@ -4,7 +4,7 @@
  * Yields chunks of `size` bytes; the last one may be shorter. The caller must read each chunk to its end
  * before it requests the next.
  */
-export async function* cut(
+export async function* splitStream(
   source: AsyncIterable<Uint8Array>,
   size: number,
 ): AsyncGenerator<AsyncIterable<Uint8Array>> {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MemberAnswer } from '../../mysql/members.ts';
-import { chooseDonors, type Reply } from './donors.ts';
+import type { SuccessfulReport } from '../../mysql/members.ts';
+import { chooseDonors, type DonorReply } from './donors.ts';
 
-type Member = Extract<Reply, { is: 'member' }>;
+type Member = Extract<DonorReply, { is: 'member' }>;
 
 /** All members of a group of `size`: the first one is the primary. */
 const group = (size: number): Member[] =>
@@ -11,18 +11,18 @@ const group = (size: number): Member[] =>
     is: 'member',
     donor: `db-${ordinal}:3306`,
     serving: false,
-    answer: {
+    report: {
       uuid: `${ordinal}`,
       state: 'ONLINE',
       role: ordinal === 0 ? 'PRIMARY' : 'SECONDARY',
       viewId: 'group:1',
       executed: '',
       peers: Array.from({ length: size }, (_, peer) => ({ uuid: `${peer}` })),
-    } as unknown as MemberAnswer,
+    } as unknown as SuccessfulReport,
   }));
-const changed = (member: Member, change: Partial<MemberAnswer>): Member => ({
+const changed = (member: Member, change: Partial<SuccessfulReport>): Member => ({
   ...member,
-  answer: { ...member.answer, ...change },
+  report: { ...member.report, ...change },
 });
 const serving = (member: Member): Member => ({ ...member, serving: true });
 
@@ -77,7 +77,7 @@ test('a member that serves somebody else is left out; when all do, the backup wa
 test('a member that wants to join goes first when only one other could serve both', () => {
   const [one, two, three] = group(3);
   assert.ok(one && two && three);
-  const alone = changed(one, { peers: one.answer.peers.slice(0, 1) });
+  const alone = changed(one, { peers: one.report.peers.slice(0, 1) });
   const outside = { viewId: undefined, peers: [] };
   for (const joining of [
     changed(two, { state: 'OFFLINE', ...outside }),
@@ -92,7 +92,7 @@ test('a member that wants to join goes first when only one other could serve bot
     assert.equal(chooseDonors([...group(2), joining]).wait, undefined);
   }
   // The joining member already has its donor.
-  const pair = group(2).map((member) => changed(member, { peers: member.answer.peers.slice(0, 2) }));
+  const pair = group(2).map((member) => changed(member, { peers: member.report.peers.slice(0, 2) }));
   const joining = changed(three, { state: 'OFFLINE', ...outside });
   assert.deepEqual(chooseDonors([pair[0] ?? assert.fail(), serving(pair[1] ?? assert.fail()), joining]), {
     donors: ['db-0:3306'],

@@ -5,17 +5,17 @@
 
 import type { ReplaySettings } from '../../mysql/config/replay-settings.ts';
 import { newestTimeline } from '../../mysql/group/group.ts';
-import type { MemberAnswer } from '../../mysql/members.ts';
+import type { SuccessfulReport } from '../../mysql/members.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
 import { provablyDiffer, tableDigest } from '../../mysql/report/table-digest.ts';
 
 /** The result of querying one member address. */
-export type Reply =
+export type DonorReply =
   | {
       readonly is: 'member';
       /** The member's `host:port`, as the group knows it. */
       readonly donor: string;
-      readonly answer: MemberAnswer;
+      readonly report: SuccessfulReport;
       /** True if the member is the donor of a running clone. It would refuse a second one. */
       readonly serving: boolean;
       /**
@@ -28,7 +28,7 @@ export type Reply =
   | { readonly is: 'starting' }
   | { readonly is: 'silent'; readonly why: string };
 
-export interface Choice {
+export interface DonorChoice {
   /** The possible donors as `host:port`, best first. Empty if no member can serve the backup now. */
   readonly donors: readonly string[];
   /** The reason why the backup should wait, or undefined if it can start. */
@@ -39,42 +39,42 @@ export interface Choice {
   readonly settings?: ReplaySettings;
 }
 
-export function chooseDonors(replies: readonly Reply[]): Choice {
+export function chooseDonors(replies: readonly DonorReply[]): DonorChoice {
   // Remove duplicates: a member with an IPv4 and an IPv6 address replies twice.
   const members = replies
     .filter((reply) => reply.is === 'member')
     .filter(
-      ({ answer }, index, all) => index === all.findIndex((other) => other.answer.uuid === answer.uuid),
+      ({ report }, index, all) => index === all.findIndex((other) => other.report.uuid === report.uuid),
     );
   // A partitioned member reports ONLINE for a while, so require that more than half of the group share its
   // view.
-  const quorate = members.filter(({ answer: { state, viewId, peers } }) => {
-    const agreeing = members.filter(({ answer }) => answer.viewId === viewId);
+  const quorate = members.filter(({ report: { state, viewId, peers } }) => {
+    const agreeing = members.filter(({ report }) => report.viewId === viewId);
     return state === 'ONLINE' && agreeing.length * 2 > peers.length;
   });
   // Use only the newest timeline. Members that were declared lost may still run a group on the previous one.
-  const current = newestTimeline(quorate.map(({ answer }) => answer));
-  const online = quorate.filter(({ answer }) => newestTimeline([answer]) === current);
+  const current = newestTimeline(quorate.map(({ report }) => report));
+  const online = quorate.filter(({ report }) => newestTimeline([report]) === current);
   if (online.length === 0)
-    return { donors: [], wait: `no member is ONLINE in a group with quorum (${said(replies)})` };
+    return { donors: [], wait: `no member is ONLINE in a group with quorum (${describeReplies(replies)})` };
 
   // A donor must match the primary's table definitions and replay settings, so that the backup has what
   // clients see. With other settings, as during a rollout, DDL produces other tables or values.
-  const primary = online.find(({ answer }) => answer.role === 'PRIMARY');
-  const wanted = tableDigest(primary?.answer);
+  const primary = online.find(({ report }) => report.role === 'PRIMARY');
+  const wanted = tableDigest(primary?.report);
   const settings = (primary ?? online[0])?.settings;
   // While the members are being compared, or are known to differ, only the primary is certain to have the
   // rows that clients see.
-  const mayDiffer = primary && online.some(({ answer }) => readValue(answer.agent, 'member_comparison'));
+  const mayDiffer = primary && online.some(({ report }) => readValue(report.agent, 'member_comparison'));
   const alike = (mayDiffer ? [primary] : online)
-    .filter(({ answer }) => !provablyDiffer(tableDigest(answer), wanted))
+    .filter(({ report }) => !provablyDiffer(tableDigest(report), wanted))
     .filter((member) => member.settings?.digest === settings?.digest);
   const free = alike.filter(({ serving }) => !serving);
   const [only] = free;
   if (!only)
     return { donors: [], wait: 'each ONLINE member is already the donor of another clone', busy: true };
-  const donors = free.toSorted((a, b) => rankOf(a.answer) - rankOf(b.answer)).map(({ donor }) => donor);
-  const ahead = members.find(({ answer }) => newestTimeline([answer]) > current);
+  const donors = free.toSorted((a, b) => rankOf(a.report) - rankOf(b.report)).map(({ donor }) => donor);
+  const ahead = members.find(({ report }) => newestTimeline([report]) > current);
   if (ahead)
     return {
       donors,
@@ -93,13 +93,13 @@ export function chooseDonors(replies: readonly Reply[]): Choice {
  * Ranks a donor, lowest first: a current secondary, the primary, a lagging secondary. A secondary keeps load
  * off the primary, but a lagging one would give a backup that is older than its timestamp.
  */
-const rankOf = ({ role, agent }: MemberAnswer): number =>
+const rankOf = ({ role, agent }: SuccessfulReport): number =>
   readValue(agent, 'lag')?.isLagging ? 2 : Number(role === 'PRIMARY');
 
-const said = (replies: readonly Reply[]): string =>
+const describeReplies = (replies: readonly DonorReply[]): string =>
   replies
     .map((reply) => {
-      if (reply.is === 'member') return `${reply.donor} is ${reply.answer.state}`;
+      if (reply.is === 'member') return `${reply.donor} is ${reply.report.state}`;
       return reply.is === 'starting' ? 'a server is starting' : reply.why;
     })
     .join(', ') || 'there are no pods';

@@ -7,10 +7,14 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ReplaySettings } from '../../mysql/config/replay-settings.ts';
 import { fromHex } from '../../mysql/protocol/hex.ts';
-import { isLeftOut, leftOutInWords, type TableWithEngine } from '../../mysql/report/left-out.ts';
-import { type Facts, factOf, fixedIn, readFacts } from '../job/facts.ts';
+import {
+  describeMissingFromBackups,
+  isMissingFromBackups,
+  type TableWithEngine,
+} from '../../mysql/report/left-out.ts';
+import { factOf, fixedIn, readFacts, type ServerFacts } from '../job/facts.ts';
 import { type Job, SHARED } from '../job/job.ts';
-import { duration, Progress, size } from '../job/progress.ts';
+import { formatDuration, formatSize, Progress } from '../job/progress.ts';
 import { Catalogue } from '../repository/catalogue.ts';
 import { Meter, toStored } from '../repository/chunk.ts';
 import { lengthOf } from '../repository/data-directory.ts';
@@ -23,22 +27,22 @@ import { tarOf } from '../repository/tar.ts';
 import { readBack } from '../restore/read-back.ts';
 import type { TerminationMessage } from '../status/termination-message.ts';
 import { StoreError } from '../store/store.ts';
-import { cut } from './cut.ts';
+import { splitStream } from './cut.ts';
 
 /** The number of bytes of the tar stream that go into one object. */
 const CHUNK_SIZE = 1 << 30;
 /** The timeout for deleting the objects of a failed upload, in milliseconds. */
-const CLEAN_UP = 30_000;
+const CLEANUP_TIMEOUT_MS = 30_000;
 /**
  * The maximum length of a GTID set in the termination message. A longer set is omitted, because
  * `formatTerminationMessage` might truncate it.
  */
-const LONGEST_SET = 2_048;
+const MAX_GTID_SET_CHARS = 2_048;
 
 export async function upload(job: Job, chunkSize = CHUNK_SIZE): Promise<TerminationMessage> {
   const { settings, store, clock, say, signal } = job;
   const facts = await readFacts(join(settings.volume, SHARED.facts));
-  const recorded = await recordedOn(settings.volume);
+  const recorded = await readRecordedSettings(settings.volume);
   const leftOut = leftOutIn(facts);
   const lacks = leftOut.length > 0 && { tablesLeftOut: leftOut.length };
   const started = new Date(factOf(facts, 'STARTED'));
@@ -70,9 +74,15 @@ export async function upload(job: Job, chunkSize = CHUNK_SIZE): Promise<Terminat
   // backups are not pruned then.
   await readBack(name, job);
   const { time, bytes, seconds, server, dataBytes, gtidExecuted } = manifest;
-  say(`backup ${name} is complete: ${size(bytes)} in ${settings.place}, after ${duration(seconds)}`);
+  say(
+    `backup ${name} is complete: ${formatSize(bytes)} in ${settings.place}, after ${formatDuration(seconds)}`,
+  );
   const { first = time, warnings: ofPruning } = await pruneAll(job, catalogue, facts, signal);
-  const warnings = [...(lacks ? [leftOutInWords(leftOut)] : []), ...warningsIn(facts), ...ofPruning];
+  const warnings = [
+    ...(lacks ? [describeMissingFromBackups(leftOut)] : []),
+    ...warningsIn(facts),
+    ...ofPruning,
+  ];
   for (const warning of warnings) say(warning);
   return {
     backup: {
@@ -82,7 +92,7 @@ export async function upload(job: Job, chunkSize = CHUNK_SIZE): Promise<Terminat
       seconds,
       version: server,
       dataBytes,
-      ...(gtidExecuted.length <= LONGEST_SET && { gtidExecuted }),
+      ...(gtidExecuted.length <= MAX_GTID_SET_CHARS && { gtidExecuted }),
       ...(recorded && { settings: recorded.digest }),
       ...lacks,
     },
@@ -95,19 +105,19 @@ export async function upload(job: Job, chunkSize = CHUNK_SIZE): Promise<Terminat
  * Returns the replay settings that `backup check` wrote to the volume, or undefined if the server is too old
  * to report them.
  */
-async function recordedOn(volume: string): Promise<ReplaySettings | undefined> {
+async function readRecordedSettings(volume: string): Promise<ReplaySettings | undefined> {
   const file = join(volume, SHARED.recorded);
   return existsSync(file) ? JSON.parse(await readFile(file, 'utf8')) : undefined;
 }
 
 /** Returns the non-InnoDB tables whose rows the clone lacks. */
-const leftOutIn = (facts: Facts): readonly TableWithEngine[] =>
+const leftOutIn = (facts: ServerFacts): readonly TableWithEngine[] =>
   Array.from(
     (facts.get('OTHER_ENGINES') ?? '').matchAll(/(\w+)\.(\w+):(\w+)/g),
     ([, schema = '', name = '', engine = '']) => ({ schema: fromHex(schema), name: fromHex(name), engine }),
-  ).filter(isLeftOut);
+  ).filter(isMissingFromBackups);
 
-function warningsIn(facts: Facts): readonly string[] {
+function warningsIn(facts: ServerFacts): readonly string[] {
   const discarded = Number(facts.get('DISCARDED'));
   return discarded > 0
     ? [`tables with a discarded tablespace (${discarded}) are restored without one: import it, or drop them`]
@@ -127,7 +137,7 @@ async function uploadData(
   const { bytes: dataBytes, inTar } = await lengthOf(data);
   using progress = new Progress(inTar, say);
   const objects: StoredChunk[] = [];
-  for await (const chunk of cut(progress.through(tarOf(data)), chunkSize)) {
+  for await (const chunk of splitStream(progress.through(tarOf(data)), chunkSize)) {
     const object = chunkName(objects.length + 1, key !== undefined);
     const meter = new Meter();
     await store.upload(catalogue.key(name, object), meter.through(toStored(chunk, key)), signal);
@@ -140,11 +150,11 @@ async function uploadData(
 async function cleanUp(
   job: Job,
   catalogue: Catalogue,
-  facts: Facts,
+  facts: ServerFacts,
   name: string,
   error: unknown,
 ): Promise<void> {
-  const limit = AbortSignal.any([job.signal, AbortSignal.timeout(CLEAN_UP)]);
+  const limit = AbortSignal.any([job.signal, AbortSignal.timeout(CLEANUP_TIMEOUT_MS)]);
   // If this deletion fails, a later backup prunes the leftovers once they are a day old.
   await catalogue.remove(name, limit).catch(() => undefined);
   // Pruning normally follows only a successful backup. Prune after a refusal too, because a full store would
@@ -157,7 +167,7 @@ async function cleanUp(
 const pruneAll = (
   { settings: { cluster, keep }, store, clock }: Job,
   catalogue: Catalogue,
-  facts: Facts,
+  facts: ServerFacts,
   signal: AbortSignal,
 ): Promise<Pruned> =>
   prune(

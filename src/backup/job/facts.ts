@@ -5,10 +5,10 @@
 import { readFile } from 'node:fs/promises';
 import { Permanent } from '../../errors.ts';
 
-export type Facts = ReadonlyMap<string, string>;
+export type ServerFacts = ReadonlyMap<string, string>;
 
 /** Reads the facts file. Throws Permanent if no earlier container of the pod has written it. */
-export async function readFacts(file: string): Promise<Facts> {
+export async function readFacts(file: string): Promise<ServerFacts> {
   const text = await readFile(file, 'utf8').catch((cause: unknown) => {
     throw new Permanent(`${file} cannot be read: did the container before this one do its work?`, { cause });
   });
@@ -16,7 +16,7 @@ export async function readFacts(file: string): Promise<Facts> {
   return new Map(lines.map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]));
 }
 
-export function factOf(facts: Facts, key: string): string {
+export function factOf(facts: ServerFacts, key: string): string {
   const value = facts.get(key);
   if (value === undefined) throw new Permanent(`the facts about the server have no ${key}`);
   return value;
@@ -25,7 +25,7 @@ export function factOf(facts: Facts, key: string): string {
 const VARIABLE = 'VAR_';
 
 /** Returns the server variables that are fixed when a data directory is initialized. */
-export const fixedIn = (facts: Facts): Readonly<Record<string, string>> =>
+export const fixedIn = (facts: ServerFacts): Readonly<Record<string, string>> =>
   Object.fromEntries(
     [...facts]
       .filter(([key]) => key.startsWith(VARIABLE))

@@ -7,7 +7,7 @@ import { StoreError } from '../store/store.ts';
 type Failed = Extract<TerminationMessage, { failed: unknown }>;
 
 /** The size at which Kubernetes truncates a termination message. */
-const MOST_BYTES = 4_096;
+const MAX_MESSAGE_BYTES = 4_096;
 
 /** True if the error's message is written for the user. Any other error is a bug or a disk problem. */
 export const isExpected = (error: unknown): boolean =>
@@ -27,10 +27,10 @@ export function failureOf(error: unknown, otherwise: FailureReason): Failed {
  * JSON.
  */
 export function formatTerminationMessage(outcome: TerminationMessage): string {
-  for (let most = MOST_BYTES; ; most = Math.floor(most / 2)) {
+  for (let maxChars = MAX_MESSAGE_BYTES; ; maxChars = Math.floor(maxChars / 2)) {
     const text = JSON.stringify(outcome, (_key, value: unknown) =>
-      typeof value === 'string' && value.length > most ? `${value.slice(0, most)}…` : value,
+      typeof value === 'string' && value.length > maxChars ? `${value.slice(0, maxChars)}…` : value,
     );
-    if (Buffer.byteLength(text) <= MOST_BYTES) return text;
+    if (Buffer.byteLength(text) <= MAX_MESSAGE_BYTES) return text;
   }
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { duration, Progress, size } from './progress.ts';
+import { formatDuration, formatSize, Progress } from './progress.ts';
 
 test('lengths and times are written as a person says them', () => {
-  assert.deepEqual([0, 999, 1_000, 9_949, 9_951, 999_499, 999_501, 2_147_483_648, 10 ** 16].map(size), [
+  assert.deepEqual([0, 999, 1_000, 9_949, 9_951, 999_499, 999_501, 2_147_483_648, 10 ** 16].map(formatSize), [
     '0 bytes',
     '999 bytes',
     '1.0 kB',
@@ -14,7 +14,7 @@ test('lengths and times are written as a person says them', () => {
     '2.1 GB',
     '10000 TB',
   ]);
-  assert.deepEqual([0.4, 99, 100, 3_600, 6_000, 100_000].map(duration), [
+  assert.deepEqual([0.4, 99, 100, 3_600, 6_000, 100_000].map(formatDuration), [
     '0 s',
     '99 s',
     '2 min',

@@ -1,7 +1,7 @@
 /** Logs the progress of a long transfer every few seconds. */
 
 /** The interval between progress lines, in milliseconds. */
-const PERIOD = 5_000;
+const INTERVAL_MS = 5_000;
 
 export class Progress implements Disposable {
   readonly #total: number;
@@ -10,7 +10,7 @@ export class Progress implements Disposable {
   #done = 0;
 
   /** Starts the periodic logging. `total` is the expected size of the transfer in bytes. */
-  constructor(total: number, say: (text: string) => void, period = PERIOD) {
+  constructor(total: number, say: (text: string) => void, period = INTERVAL_MS) {
     this.#total = total;
     let before = 0;
     this.#timer = setInterval(() => {
@@ -33,8 +33,8 @@ export class Progress implements Disposable {
   #line(speed: number): string {
     const passed = (performance.now() - this.#started) / 1_000;
     const left = ((this.#total - this.#done) * passed) / this.#done;
-    const end = this.#done > 0 ? `, ${duration(Math.max(0, left))} left` : '';
-    return `${size(this.#done)} of ${size(this.#total)} (${this.percent} %), ${size(speed)}/s${end}`;
+    const end = this.#done > 0 ? `, ${formatDuration(Math.max(0, left))} left` : '';
+    return `${formatSize(this.#done)} of ${formatSize(this.#total)} (${this.percent} %), ${formatSize(speed)}/s${end}`;
   }
 
   [Symbol.dispose](): void {
@@ -45,7 +45,7 @@ export class Progress implements Disposable {
 const UNITS = ['kB', 'MB', 'GB', 'TB'];
 
 /** Formats a byte count, for example as "2.1 GB". */
-export function size(bytes: number): string {
+export function formatSize(bytes: number): string {
   let value = bytes;
   let unit = 'bytes';
   for (const next of UNITS) {
@@ -57,7 +57,7 @@ export function size(bytes: number): string {
 }
 
 /** Formats a duration, for example as "3 min". */
-export function duration(seconds: number): string {
+export function formatDuration(seconds: number): string {
   if (seconds < 99.5) return `${Math.round(seconds)} s`;
   const minutes = Math.round(seconds / 60);
   return minutes < 100 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;

@@ -13,9 +13,9 @@ import { volumeIn } from './settings.ts';
  */
 export function emptyScratch(env: NodeJS.ProcessEnv, exitCode: number, say: (text: string) => void): void {
   const when = env.MYSQL_EMPTY_SCRATCH;
-  const isAsked = when === 'always' || (when === 'on-failure' && exitCode !== 0);
+  const isRequested = when === 'always' || (when === 'on-failure' && exitCode !== 0);
   // A `data` folder marks a member's volume, which must never be emptied.
-  if (!isAsked || existsSync(join(volumeIn(env), 'data'))) return;
+  if (!isRequested || existsSync(join(volumeIn(env), 'data'))) return;
   for (const folder of [SHARED.copy, 'job']) {
     try {
       rmSync(join(volumeIn(env), folder), { recursive: true, force: true, maxRetries: 3 });

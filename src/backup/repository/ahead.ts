@@ -4,21 +4,21 @@
  * Maps items through an asynchronous function with limited concurrency, and yields the results in input
  * order. The first failure is thrown after all running calls have settled.
  */
-export async function* ahead<Item, Result>(
+export async function* mapConcurrently<Item, Result>(
   items: AsyncIterable<Item> | Iterable<Item>,
-  most: number,
+  concurrency: number,
   work: (item: Item) => Promise<Result>,
 ): AsyncGenerator<Result> {
-  const underWay: Promise<Result>[] = [];
+  const running: Promise<Result>[] = [];
   try {
     for await (const item of items) {
       const next = work(item);
       // Prevent an unhandled rejection. An early failure is thrown when its result is due.
       next.catch(() => undefined);
-      if (underWay.push(next) === most) yield* underWay.splice(0, 1);
+      if (running.push(next) === concurrency) yield* running.splice(0, 1);
     }
-    yield* underWay;
+    yield* running;
   } finally {
-    await Promise.allSettled(underWay);
+    await Promise.allSettled(running);
   }
 }

@@ -8,7 +8,7 @@ import { folderOf, MANIFEST, startOf } from './names.ts';
 import { readDocument } from './read-document.ts';
 
 /** A summary of the objects that one backup attempt has written to the bucket. */
-export interface Run {
+export interface BackupRun {
   readonly name: string;
   readonly started: Date;
   /**
@@ -26,10 +26,10 @@ export interface Run {
  * The maximum number of other Mysqls that the "no backups" error suggests. The search for them has the
  * timeout below, in milliseconds.
  */
-const MOST_NEIGHBOURS = 5;
-const NEIGHBOURS_DEADLINE = 10_000;
+const MAX_NEIGHBOURS = 5;
+const NEIGHBOURS_TIMEOUT_MS = 10_000;
 /** The size limit of a manifest. It suffices for a backup of 20 TiB in objects of 1 GiB. */
-const MOST_MANIFEST_BYTES = 4 * 1024 * 1024;
+const MAX_MANIFEST_BYTES = 4 * 1024 * 1024;
 
 /** The backups of one Mysql in a store. Methods that access the store throw StoreError. */
 export class Catalogue {
@@ -49,17 +49,17 @@ export class Catalogue {
    * Lists complete and incomplete backups, oldest first. `newest` keeps only that many of the latest, to
    * bound the memory of a process that all namespaces share.
    */
-  runs(signal: AbortSignal, newest: number = Number.POSITIVE_INFINITY): Promise<readonly Run[]> {
+  runs(signal: AbortSignal, newest: number = Number.POSITIVE_INFINITY): Promise<readonly BackupRun[]> {
     return this.#runsIn(this.#folder, newest, signal);
   }
 
   /** Returns the complete backup of this name, or undefined. Only that backup's folder is listed. */
-  async backup(name: string, signal: AbortSignal): Promise<Run | undefined> {
+  async backup(name: string, signal: AbortSignal): Promise<BackupRun | undefined> {
     return (await this.#runsIn(this.key(name, ''), 1, signal)).find(({ complete }) => complete);
   }
 
-  async #runsIn(prefix: string, newest: number, signal: AbortSignal): Promise<readonly Run[]> {
-    const found = new Map<string, Run>();
+  async #runsIn(prefix: string, newest: number, signal: AbortSignal): Promise<readonly BackupRun[]> {
+    const found = new Map<string, BackupRun>();
     for await (const { key, at, bytes } of this.#store.list(prefix, signal)) {
       const [folder = '', object] = key.slice(this.#folder.length).split('/');
       // Copy the string, because a slice would keep the whole key in memory.
@@ -84,8 +84,8 @@ export class Catalogue {
    * Reads a backup's manifest. Throws Permanent if the manifest is damaged or the objects do not add up to
    * its size.
    */
-  async manifestOf({ name, bytes }: Run, signal: AbortSignal): Promise<Manifest> {
-    const text = await readDocument(this.#store, this.key(name, MANIFEST), MOST_MANIFEST_BYTES, signal);
+  async manifestOf({ name, bytes }: BackupRun, signal: AbortSignal): Promise<Manifest> {
+    const text = await readDocument(this.#store, this.key(name, MANIFEST), MAX_MANIFEST_BYTES, signal);
     const manifest = parseManifest(name, text);
     if (bytes === manifest.bytes) return manifest;
     throw new Permanent(
@@ -120,12 +120,12 @@ export class Catalogue {
    */
   async neighbours(signal: AbortSignal): Promise<readonly string[]> {
     const found = new Set<string>();
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(NEIGHBOURS_DEADLINE)]);
+    const limit = AbortSignal.any([signal, AbortSignal.timeout(NEIGHBOURS_TIMEOUT_MS)]);
     try {
       for await (const { key } of this.#store.list('', limit)) {
         const [, cluster] = /^(.+)\/backups\/[^/]+\/manifest\.json$/.exec(key) ?? [];
         if (cluster) found.add(cluster);
-        if (found.size === MOST_NEIGHBOURS) break;
+        if (found.size === MAX_NEIGHBOURS) break;
       }
     } catch {
       // Return what was found so far. The bucket may be too large to list in time, or the credentials may not

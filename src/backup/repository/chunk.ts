@@ -11,7 +11,7 @@ type Chunks = AsyncIterable<Uint8Array>;
  * The size of zlib's output buffer in bytes. In measurements, a smaller one was slower and a larger one only
  * used more memory.
  */
-const CHUNK = 1 << 17;
+const ZLIB_BUFFER_BYTES = 1 << 17;
 /**
  * The zstd compression level. In measurements, level 3 took twice as long for 3 % less output. zstd's worker
  * threads are not used, because they break the stream.
@@ -38,7 +38,7 @@ export class Meter {
 }
 
 export function toStored(plain: Chunks, key: Key | undefined): Chunks {
-  const frame = pipeline(plain, createZstdCompress({ params: LEVEL, chunkSize: CHUNK }), ignore);
+  const frame = pipeline(plain, createZstdCompress({ params: LEVEL, chunkSize: ZLIB_BUFFER_BYTES }), ignore);
   return key ? encrypted(key, frame) : frame;
 }
 
@@ -53,7 +53,11 @@ export async function* fromStored(
 ): AsyncGenerator<Uint8Array> {
   const meter = new Meter();
   const frame = meter.through(stored);
-  yield* pipeline(key ? decrypted(key, frame) : frame, createZstdDecompress({ chunkSize: CHUNK }), ignore);
+  yield* pipeline(
+    key ? decrypted(key, frame) : frame,
+    createZstdDecompress({ chunkSize: ZLIB_BUFFER_BYTES }),
+    ignore,
+  );
   const { bytes, sha256 } = meter.result();
   if (bytes !== expected.bytes) throw new Error(`it has ${bytes} bytes, not ${expected.bytes}`);
   if (sha256 !== expected.sha256) throw new Error('its SHA-256 is not the one in the manifest');

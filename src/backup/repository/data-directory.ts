@@ -20,7 +20,7 @@ export interface Entry {
  * Matches the top-level files that a backup omits: logs, temporary files, and files that each server
  * generates for itself.
  */
-const MADE_ANEW =
+const RECREATED_FILES =
   /^(auto\.cnf|ib_buffer_pool|ib_logfile\d+|ibtmp\d+|(binlog|relay)[-.].*|.*\.(pem|dblwr|pid|lock|err))$/;
 /**
  * Matches tablespace files, which are always kept. Users name general and undo tablespaces, so such a name
@@ -29,7 +29,7 @@ const MADE_ANEW =
 const TABLESPACE = /\.ib[du]$/;
 const EMPTIED = ['#clone', '#innodb_redo', '#innodb_temp'];
 /** The file system's own directory, which a backup omits. */
-const FOREIGN = 'lost+found';
+const LOST_AND_FOUND = 'lost+found';
 
 /**
  * Yields the files and directories to back up, each directory before its content. They are streamed because
@@ -55,7 +55,9 @@ export async function* entriesToKeep(data: string, folder = ''): AsyncGenerator<
 }
 
 const isKept = (found: Dirent): boolean =>
-  found.isDirectory() ? found.name !== FOREIGN : TABLESPACE.test(found.name) || !MADE_ANEW.test(found.name);
+  found.isDirectory()
+    ? found.name !== LOST_AND_FOUND
+    : TABLESPACE.test(found.name) || !RECREATED_FILES.test(found.name);
 
 /** Returns the total size of the files to back up, and the approximate size of their tar stream. */
 export async function lengthOf(data: string): Promise<{ readonly bytes: number; readonly inTar: number }> {
@@ -63,13 +65,13 @@ export async function lengthOf(data: string): Promise<{ readonly bytes: number; 
   let inTar = 0;
   for await (const { size } of entriesToKeep(data)) {
     bytes += size;
-    inTar += BLOCK + Math.ceil(size / BLOCK) * BLOCK;
+    inTar += TAR_BLOCK_BYTES + Math.ceil(size / TAR_BLOCK_BYTES) * TAR_BLOCK_BYTES;
   }
   return { bytes, inTar };
 }
 
 /** The size of a tar block in bytes. A header takes one block, and contents are padded to whole blocks. */
-const BLOCK = 512;
+const TAR_BLOCK_BYTES = 512;
 
 /**
  * Removes a folder recursively, if it exists. Files are deleted one at a time, because Node's recursive `rm`

@@ -33,7 +33,7 @@ export const parserOf =
         `has format ${found.format}, which a newer mysql-operator has written: upgrade the operator`,
       );
     }
-    const all = { format: (value: unknown) => value === FORMAT, name: isFilled, ...checks };
+    const all = { format: (value: unknown) => value === FORMAT, name: isNonEmptyText, ...checks };
     const [wrong] = Object.entries<Check>(all).filter(([field, isRight]) => !isRight(found[field]));
     if (wrong) return refuse(`is damaged: its field "${wrong[0]}" is missing or not valid`);
     const document = found as unknown as T;
@@ -41,7 +41,7 @@ export const parserOf =
   };
 
 export const isText: Check = (value) => typeof value === 'string';
-export const isFilled: Check = (value) => typeof value === 'string' && value !== '';
+export const isNonEmptyText: Check = (value) => typeof value === 'string' && value !== '';
 export const isLength: Check = (value) => Number.isSafeInteger(value) && Number(value) >= 0;
 export const isTime: Check = (value) => typeof value === 'string' && !Number.isNaN(Date.parse(value));
 export const matches =
@@ -51,7 +51,8 @@ export const matches =
 export const isHash = matches(/^[0-9a-f]{64}$/);
 export const isVersion = matches(/^\d+\.\d+\.\d+/);
 /** Validates the `encryption` field, which is absent if the data is not encrypted. */
-export const isEncryption: Check = (value) => value === undefined || (isRecord(value) && isFilled(value.key));
+export const isEncryption: Check = (value) =>
+  value === undefined || (isRecord(value) && isNonEmptyText(value.key));
 
 function jsonOf(text: string): unknown {
   try {

@@ -38,17 +38,17 @@ export function readKeys(folder: string): ReadonlyMap<string, Key> {
  * and the key is missing.
  */
 export function encryptingKey(folder: string): Key | undefined {
-  return existsSync(folder) ? wantedKey(readKeys(folder).get(ENCRYPTS)) : undefined;
+  return existsSync(folder) ? requireKey(readKeys(folder).get(ACTIVE_KEY_NAME)) : undefined;
 }
 
 /**
  * Returns the key, or throws Permanent if it is missing or empty. Otherwise a typo in the Secret would
  * produce backups that anyone can read.
  */
-export function wantedKey(key: Key | undefined): Key {
+export function requireKey(key: Key | undefined): Key {
   if (!key || key.fingerprint === keyFrom(Buffer.alloc(0)).fingerprint) {
     throw new Permanent(
-      `the Secret that spec.backup.encryptionSecret names is missing, or has no value for "${ENCRYPTS}": set it to 32 random bytes in base64`,
+      `the Secret that spec.backup.encryptionSecret names is missing, or has no value for "${ACTIVE_KEY_NAME}": set it to 32 random bytes in base64`,
     );
   }
   return key;
@@ -75,16 +75,16 @@ export function decryptingKey(
 }
 
 /** The entry of the Secret that encrypts new objects. Every entry can be used to decrypt. */
-export const ENCRYPTS = 'key';
+export const ACTIVE_KEY_NAME = 'key';
 const ALGORITHM = 'aes-256-gcm';
-const NONCE = 12;
-const TAG = 16;
+const NONCE_BYTES = 12;
+const TAG_BYTES = 16;
 
 export async function* encrypted(
   { bytes }: Key,
   plain: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {
-  const nonce = randomBytes(NONCE);
+  const nonce = randomBytes(NONCE_BYTES);
   const cipher = createCipheriv(ALGORITHM, bytes, nonce);
   yield nonce;
   for await (const chunk of plain) yield cipher.update(chunk);
@@ -104,17 +104,17 @@ export async function* decrypted(
   let rest = Buffer.alloc(0);
   for await (const chunk of stored) {
     rest = Buffer.concat([rest, chunk]);
-    if (!decipher && rest.length >= NONCE) {
-      decipher = createDecipheriv(ALGORITHM, bytes, rest.subarray(0, NONCE));
-      rest = rest.subarray(NONCE);
+    if (!decipher && rest.length >= NONCE_BYTES) {
+      decipher = createDecipheriv(ALGORITHM, bytes, rest.subarray(0, NONCE_BYTES));
+      rest = rest.subarray(NONCE_BYTES);
     }
     // Hold back the last 16 bytes, which are the authentication tag if the stream ends here.
-    if (decipher && rest.length > TAG) {
-      yield decipher.update(rest.subarray(0, -TAG));
-      rest = rest.subarray(-TAG);
+    if (decipher && rest.length > TAG_BYTES) {
+      yield decipher.update(rest.subarray(0, -TAG_BYTES));
+      rest = rest.subarray(-TAG_BYTES);
     }
   }
-  if (!decipher || rest.length < TAG) throw new Error('it is shorter than an encrypted object can be');
+  if (!decipher || rest.length < TAG_BYTES) throw new Error('it is shorter than an encrypted object can be');
   decipher.setAuthTag(rest);
   decipher.final();
 }

@@ -5,15 +5,15 @@
  */
 
 import { microsOf } from '../../api/timestamp.ts';
-import type { Unsafe } from '../../mysql/binlog/unsafe.ts';
+import type { UnsafeTransaction } from '../../mysql/binlog/unsafe.ts';
 import { type GtidSet, isGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import { isRecord } from '../../util/is-record.ts';
 import {
   type Check,
   isEncryption,
-  isFilled,
   isHash,
   isLength,
+  isNonEmptyText,
   isTime,
   isVersion,
   matches,
@@ -61,7 +61,7 @@ export interface Segment {
    * Legacy (data of 3b61ee4): Segment indexes of that release never have `unsafe`, so its absence does not
    * prove that a segment is safe.
    */
-  readonly unsafe?: Omit<Unsafe, 'table'>;
+  readonly unsafe?: Omit<UnsafeTransaction, 'table'>;
   /** The size of the uncompressed binlog file. */
   readonly rawBytes: number;
   /** `bytes` and `sha256` describe the stored object, after compression and any encryption. */
@@ -84,11 +84,11 @@ const isSet: Check = (value) => typeof value === 'string' && isGtidSet(value);
 const isEnd: Check = (value) =>
   value === undefined || (isRecord(value) && isSet(value.gtid) && isMoment(value.committedAt));
 const isUnsafe: Check = (value) =>
-  value === undefined || (isEnd(value) && isRecord(value) && isFilled(value.kind));
+  value === undefined || (isEnd(value) && isRecord(value) && isNonEmptyText(value.kind));
 
 /** Parses an index, given the segment's name and the JSON text. Throws Permanent if the index is invalid. */
 export const parseIndex = parserOf<Segment>('index', 'binlog segment', {
-  cluster: isFilled,
+  cluster: isNonEmptyText,
   history: matches(/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/),
   server: isVersion,
   before: isSet,

@@ -1,7 +1,7 @@
 /** Lists, reads and prunes the archived binlog segments of one Mysql in the bucket. */
 import type { MysqlRef } from '../../api/names.ts';
 import { type Store, type StoredObject, StoreError } from '../store/store.ts';
-import { ahead } from './ahead.ts';
+import { mapConcurrently } from './ahead.ts';
 import { formatIndex, parseIndex, type Segment } from './index-file.ts';
 import { INDEX, logFolderOf, nameAt } from './log-names.ts';
 import { readDocument } from './read-document.ts';
@@ -10,16 +10,16 @@ import { readDocument } from './read-document.ts';
  * The number of concurrent requests when reading indexes or deleting segments. There may be thousands: one
  * segment a minute is 1,440 a day.
  */
-const AT_ONCE = 16;
-const HOUR = 3_600_000;
+const CONCURRENCY = 16;
+const HOUR_MS = 3_600_000;
 /** The size limit of a segment index. It suffices for GTID sets with 4,000 server UUIDs. */
-const MOST_INDEX_BYTES = 256 * 1024;
-const MOST_TIMELINES = 10_000;
+const MAX_INDEX_BYTES = 256 * 1024;
+const MAX_TIMELINES = 10_000;
 /**
  * The maximum number of objects that one pruning deletes, since it holds their keys in memory. This is about
  * a month of log, and the next pruning deletes the rest.
  */
-const MOST_PRUNED = 120_000;
+const MAX_PRUNED_OBJECTS = 120_000;
 
 /** The binlog archive of one Mysql in a store. Methods that access the store throw StoreError. */
 export class LogCatalogue {
@@ -41,7 +41,7 @@ export class LogCatalogue {
    * damaged.
    */
   async newest(timeline: string, around: Date, signal: AbortSignal): Promise<Segment | undefined> {
-    for (const from of [new Date(around.getTime() - HOUR), new Date(0)]) {
+    for (const from of [new Date(around.getTime() - HOUR_MS), new Date(0)]) {
       let last: string | undefined;
       for await (const name of this.#names(timeline, from, signal)) last = name;
       if (last) return this.#read(timeline, last, signal);
@@ -54,14 +54,16 @@ export class LogCatalogue {
    * is damaged.
    */
   segments(timeline: string, from: Date, signal: AbortSignal): AsyncIterable<Segment> {
-    return ahead(this.#names(timeline, from, signal), AT_ONCE, (name) => this.#read(timeline, name, signal));
+    return mapConcurrently(this.#names(timeline, from, signal), CONCURRENCY, (name) =>
+      this.#read(timeline, name, signal),
+    );
   }
 
   /** Returns all timelines that have an archive, oldest first. */
   async timelines(signal: AbortSignal): Promise<readonly string[]> {
     const found: string[] = [];
     for (let after: string | undefined = ''; after !== undefined; ) {
-      const list = this.#behind(after, found.length, signal);
+      const list = this.#listAfter(after, found.length, signal);
       after = undefined;
       for await (const { key } of list) {
         const [timeline = ''] = key.slice(this.#folder.length).split('/');
@@ -86,12 +88,12 @@ export class LogCatalogue {
    * Deletes the segments and interrupted uploads that began before `before`. Segments of `keptTimelines`
    * stay. The newest segment also stays at any age, because it records what has been archived.
    */
-  async prune(before: Date, signal: AbortSignal, spared: readonly string[] = []): Promise<void> {
-    const { old, newest } = await this.#begunBefore(nameAt(before), spared, signal);
-    const doomed = old.filter((key) => stemOf(key) !== newest);
+  async prune(before: Date, signal: AbortSignal, keptTimelines: readonly string[] = []): Promise<void> {
+    const { old, newest } = await this.#begunBefore(nameAt(before), keptTimelines, signal);
+    const toDelete = old.filter((key) => stemOf(key) !== newest);
     // Delete the indexes first, so that an interruption leaves no index without its segment.
-    for (const keys of [doomed.filter(isIndex), doomed.filter((key) => !isIndex(key))])
-      await Array.fromAsync(ahead(keys, AT_ONCE, (key) => this.#store.delete(key, signal)));
+    for (const keys of [toDelete.filter(isIndex), toDelete.filter((key) => !isIndex(key))])
+      await Array.fromAsync(mapConcurrently(keys, CONCURRENCY, (key) => this.#store.delete(key, signal)));
     // Ignore a failure: listing multipart uploads needs a separate permission, which many policies omit.
     await this.#store.sweep(this.#folder, before, signal).catch(() => undefined);
   }
@@ -101,23 +103,23 @@ export class LogCatalogue {
    * listed, which must be kept. Timelines sort by age, and the listing skips the rest of a timeline at its
    * first recent index.
    */
-  async #begunBefore(limit: string, spared: readonly string[], signal: AbortSignal) {
+  async #begunBefore(limit: string, keptTimelines: readonly string[], signal: AbortSignal) {
     const old: string[] = [];
     let newest = '';
     let skipped = 0;
     for (let after: string | undefined = ''; after !== undefined; ) {
-      const list = this.#behind(after, skipped, signal);
+      const list = this.#listAfter(after, skipped, signal);
       skipped += 1;
       after = undefined;
       for await (const { key } of list) {
         const [timeline = '', name = ''] = key.slice(this.#folder.length).split('/');
-        const isSpared = spared.includes(timeline);
-        if (isIndex(key) && !isSpared) newest = stemOf(key);
-        if (name < limit && !isSpared) {
+        const isKept = keptTimelines.includes(timeline);
+        if (isIndex(key) && !isKept) newest = stemOf(key);
+        if (name < limit && !isKept) {
           // Exceed the limit by one key if needed, because an index must not outlive its segment, which is
           // listed just before it.
-          const isIndexOfLast = old.length === MOST_PRUNED && stemOf(key) === stemOf(old.at(-1) ?? '');
-          if (old.length < MOST_PRUNED || isIndexOfLast) old.push(key);
+          const isIndexOfLast = old.length === MAX_PRUNED_OBJECTS && stemOf(key) === stemOf(old.at(-1) ?? '');
+          if (old.length < MAX_PRUNED_OBJECTS || isIndexOfLast) old.push(key);
         } else if (isIndex(key)) {
           after = `${this.#folder}${timeline}/~`;
           break;
@@ -131,11 +133,11 @@ export class LogCatalogue {
    * Lists the objects after the key `after`. `timelines` counts the timelines listed so far and is limited,
    * because a store that ignores `after` would return the first one for ever.
    */
-  #behind(after: string, timelines: number, signal: AbortSignal): AsyncIterable<StoredObject> {
-    if (timelines <= MOST_TIMELINES) return this.#list(this.#folder, signal, after);
+  #listAfter(after: string, timelines: number, signal: AbortSignal): AsyncIterable<StoredObject> {
+    if (timelines <= MAX_TIMELINES) return this.#list(this.#folder, signal, after);
     throw new StoreError(
       'refused',
-      `the store lists more than ${MOST_TIMELINES} timelines in ${this.#folder}: move old ones elsewhere, after which their backups restore no later point in time`,
+      `the store lists more than ${MAX_TIMELINES} timelines in ${this.#folder}: move old ones elsewhere, after which their backups restore no later point in time`,
     );
   }
 
@@ -163,7 +165,7 @@ export class LogCatalogue {
   async #read(timeline: string, name: string, signal: AbortSignal): Promise<Segment> {
     return parseIndex(
       name,
-      await readDocument(this.#store, this.#index(timeline, name), MOST_INDEX_BYTES, signal),
+      await readDocument(this.#store, this.#index(timeline, name), MAX_INDEX_BYTES, signal),
     );
   }
 }

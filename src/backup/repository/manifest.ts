@@ -7,9 +7,9 @@ import { isRecord } from '../../util/is-record.ts';
 import {
   type Check,
   isEncryption,
-  isFilled,
   isHash,
   isLength,
+  isNonEmptyText,
   isText,
   isTime,
   isVersion,
@@ -88,14 +88,14 @@ const isZone: Check = (value) =>
   );
 const isSettings: Check = (value) =>
   value === undefined ||
-  (isRecord(value) && isFilled(value.digest) && isTexts(value.variables) && isZone(value.systemZone));
+  (isRecord(value) && isNonEmptyText(value.digest) && isTexts(value.variables) && isZone(value.systemZone));
 
 /**
  * Parses a manifest, given the name of the backup's folder and the JSON text. Throws Permanent if the
  * manifest is invalid.
  */
 export const parseManifest = parserOf<Manifest>('manifest', 'backup', {
-  cluster: isFilled,
+  cluster: isNonEmptyText,
   server: isVersion,
   time: isTime,
   started: isTime,

@@ -6,7 +6,7 @@
 import { descendsFrom, timelineOf } from '../../mysql/group/timeline.ts';
 import { parseGtidSet } from '../../mysql/gtid.ts';
 import { messageOf } from '../../util/message-of.ts';
-import type { Catalogue, Run } from './catalogue.ts';
+import type { BackupRun, Catalogue } from './catalogue.ts';
 import type { LogCatalogue } from './log-catalogue.ts';
 import type { Manifest } from './manifest.ts';
 import { expired, windowStart } from './retention.ts';
@@ -15,12 +15,12 @@ import { expired, windowStart } from './retention.ts';
  * An incomplete backup counts as abandoned after this many milliseconds without a new object. A running
  * backup writes one every few minutes.
  */
-const DEAD_AFTER = 24 * 3_600_000;
+const ABANDONED_AFTER_MS = 24 * 3_600_000;
 /**
  * How much binary log from before a backup's start is kept, in milliseconds. The donor may have lagged by
  * hours, for example while it altered a large table.
  */
-export const OVERLAP = 24 * 3_600_000;
+export const LOG_OVERLAP_MS = 24 * 3_600_000;
 
 export interface Pruned {
   /**
@@ -61,8 +61,8 @@ export async function prune(
   };
   const runs = (await attempt('old backups cannot be listed', () => catalogue.runs(signal))) ?? [];
   const backups = runs.filter(({ complete }) => complete);
-  const manifests = new Map<Run, Manifest | undefined>();
-  const manifestOf = async (run: Run): Promise<Manifest | undefined> => {
+  const manifests = new Map<BackupRun, Manifest | undefined>();
+  const manifestOf = async (run: BackupRun): Promise<Manifest | undefined> => {
     if (!manifests.has(run))
       manifests.set(run, await attempt('an old backup stays', () => catalogue.manifestOf(run, signal)));
     return manifests.get(run);
@@ -71,13 +71,13 @@ export async function prune(
    * Old backups of unrelated data, with their timelines. They never expire, because they may be all that is
    * left of an earlier Mysql.
    */
-  const foreign = new Map<Run, string>();
-  let lastWhole: Run | undefined;
+  const foreign = new Map<BackupRun, string>();
+  let lastWhole: BackupRun | undefined;
 
-  const doomed = runs.filter(({ complete, touched }) => !complete && +now - +touched > DEAD_AFTER);
+  const toDelete = runs.filter(({ complete, touched }) => !complete && +now - +touched > ABANDONED_AFTER_MS);
   if (keep !== undefined) {
     const start = windowStart(keep, now);
-    const old: { readonly run: Run; readonly time: Date }[] = [];
+    const old: { readonly run: BackupRun; readonly time: Date }[] = [];
     // A backup that started inside the retention window cannot have expired, so its manifest is not read.
     for (const run of backups.filter(({ started }) => started <= start)) {
       const manifest = await manifestOf(run);
@@ -91,7 +91,7 @@ export async function prune(
     const due = expired(old, start).map(({ run }) => run);
     const staying = backups.filter((run) => !due.includes(run) && !foreign.has(run));
     lastWhole = await lastWithAllTables(due, staying, manifestOf);
-    doomed.push(...due.filter((run) => run !== lastWhole));
+    toDelete.push(...due.filter((run) => run !== lastWhole));
   }
   if (lastWhole) warnings.push(`backup ${lastWhole.name} does not expire until a later one has all tables`);
   const lastForeign = [...foreign.keys()].at(-1);
@@ -101,17 +101,17 @@ export async function prune(
     );
   // A failure gives no warning. Listing multipart uploads needs a separate permission that many policies
   // omit, and a lifecycle rule may remove them anyway.
-  await catalogue.sweep(new Date(+now - DEAD_AFTER), signal).catch(() => undefined);
-  const removed = new Set<Run>();
+  await catalogue.sweep(new Date(+now - ABANDONED_AFTER_MS), signal).catch(() => undefined);
+  const removed = new Set<BackupRun>();
   await attempt('old backups cannot be deleted', async () => {
-    for (const run of doomed) {
+    for (const run of toDelete) {
       await catalogue.remove(run.name, signal);
       removed.add(run);
     }
   });
   const oldest = backups.find((run) => !removed.has(run) && !foreign.has(run) && run !== lastWhole);
   if (oldest) {
-    const start = new Date(oldest.started.getTime() - OVERLAP);
+    const start = new Date(oldest.started.getTime() - LOG_OVERLAP_MS);
     await attempt('old binlog segments cannot be deleted', () =>
       log.prune(start, signal, [...foreign.values()]),
     );
@@ -125,10 +125,10 @@ export async function prune(
  * its log, or one tenant's table could fill the bucket.
  */
 async function lastWithAllTables(
-  due: readonly Run[],
-  staying: readonly Run[],
-  manifestOf: (run: Run) => Promise<Manifest | undefined>,
-): Promise<Run | undefined> {
+  due: readonly BackupRun[],
+  staying: readonly BackupRun[],
+  manifestOf: (run: BackupRun) => Promise<Manifest | undefined>,
+): Promise<BackupRun | undefined> {
   if (due.length === 0) return undefined;
   for (const run of [...staying, ...due.toReversed()]) {
     const manifest = await manifestOf(run);

@@ -6,7 +6,7 @@ import { Permanent } from '../../errors.ts';
 import { readAtMost } from '../store/bounds.ts';
 import { type Store, StoreError } from '../store/store.ts';
 
-const MOST_MINUTES = 5;
+const TIMEOUT_MINUTES = 5;
 /**
  * The size limit divided by this number limits the JSON values in a document; valid documents use more bytes
  * for each value. Size alone is not enough, because `[{},{},…]` takes twenty times its length once parsed.
@@ -21,19 +21,20 @@ const BEFORE_A_VALUE: ReadonlySet<number> = new Set(Buffer.from('{[,'));
 export async function readDocument(
   store: Store,
   key: string,
-  most: number,
+  maxBytes: number,
   signal: AbortSignal,
 ): Promise<string> {
   const late = new AbortController();
   const timer = setTimeout(
-    () => late.abort(new StoreError('unavailable', `${key} did not arrive within ${MOST_MINUTES} minutes`)),
-    MOST_MINUTES * 60_000,
+    () =>
+      late.abort(new StoreError('unavailable', `${key} did not arrive within ${TIMEOUT_MINUTES} minutes`)),
+    TIMEOUT_MINUTES * 60_000,
   ).unref();
   try {
-    const bytes = await readAtMost(store.get(key, AbortSignal.any([signal, late.signal])), most);
-    const values = most / BYTES_PER_VALUE;
+    const bytes = await readAtMost(store.get(key, AbortSignal.any([signal, late.signal])), maxBytes);
+    const values = maxBytes / BYTES_PER_VALUE;
     if (bytes && valuesIn(bytes) <= values) return bytes.toString();
-    throw new Permanent(`${key} is damaged: it has more than ${most} bytes or ${values} values`);
+    throw new Permanent(`${key} is damaged: it has more than ${maxBytes} bytes or ${values} values`);
   } finally {
     clearTimeout(timer);
   }

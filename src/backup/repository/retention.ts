@@ -10,7 +10,7 @@ interface Dated {
  * The days in each unit of a retention policy. A month counts as 31 days, so that backups never expire early.
  */
 const DAYS: Readonly<Record<string, number>> = { d: 1, w: 7, m: 31 };
-const DAY = 86_400_000;
+const DAY_MS = 86_400_000;
 
 /**
  * Returns the start of the retention window, in which every point must stay restorable. `policy` is for
@@ -24,7 +24,7 @@ export function windowStart(policy: string, now: Date): Date {
       `spec.backup.retentionPolicy must be a number of days, weeks or months, as in 30d, 4w or 6m, not "${policy}"`,
     );
   }
-  return new Date(now.getTime() - days * DAY);
+  return new Date(now.getTime() - days * DAY_MS);
 }
 
 /**

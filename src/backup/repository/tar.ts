@@ -10,7 +10,7 @@ import { entriesToKeep } from './data-directory.ts';
  * The size of file reads and of output chunks, in bytes. Smaller chunks are slower, and there may be 100,000
  * small files.
  */
-const CHUNK = 1 << 20;
+const CHUNK_BYTES = 1 << 20;
 
 /**
  * Streams a data directory as a tar archive. Throws if a file vanishes or changes size, because another
@@ -27,7 +27,7 @@ export async function* tarOf(data: string): AsyncGenerator<Uint8Array> {
   for await (const chunk of archive as AsyncIterable<Uint8Array>) {
     held.push(chunk);
     bytes += chunk.length;
-    if (bytes < CHUNK) continue;
+    if (bytes < CHUNK_BYTES) continue;
     yield held.length === 1 ? chunk : Buffer.concat(held);
     held = [];
     bytes = 0;
@@ -39,8 +39,11 @@ async function fill(archive: Pack, data: string): Promise<void> {
   for await (const { path, type, mode, size } of entriesToKeep(data)) {
     const header = { name: path, type, mode, size };
     assertUnpacks(header);
-    if (size > CHUNK) {
-      await pipeline(createReadStream(join(data, path), { highWaterMark: CHUNK }), archive.entry(header));
+    if (size > CHUNK_BYTES) {
+      await pipeline(
+        createReadStream(join(data, path), { highWaterMark: CHUNK_BYTES }),
+        archive.entry(header),
+      );
       continue;
     }
     const content = type === 'file' ? await readFile(join(data, path)) : Buffer.alloc(0);

@@ -20,10 +20,10 @@ export interface Chain {
    * backup.
    */
   readonly reached: number | undefined;
-  readonly end: End;
+  readonly end: ChainEnd;
 }
 
-export type End =
+export type ChainEnd =
   /** The chain reaches the restore's cutoff, which is in the last segment. */
   | { readonly is: 'cut' }
   /** The chain ends because the archive has no later segment. */
@@ -45,7 +45,7 @@ interface Link {
   readonly added: GtidSet;
 }
 
-export interface Found {
+export interface FoundSegments {
   /** The segments that were listed, sorted by name. */
   readonly segments: readonly Segment[];
   /** The error of a damaged index that ended the listing, so that later segments are unknown. */
@@ -56,23 +56,26 @@ export interface Found {
 
 export function chainFrom(
   { gtidExecuted, time }: Pick<Manifest, 'gtidExecuted' | 'time'>,
-  { segments: found, broken, unusable }: Found,
+  { segments: found, broken, unusable }: FoundSegments,
   cutoff: Cutoff,
 ): Chain {
   const segments: Segment[] = [];
   const base = parseGtidSet(gtidExecuted);
   let have = base;
   let reached: number | undefined;
-  let apart: readonly Link[] = [];
+  let unconnected: readonly Link[] = [];
   const joining = () =>
-    apart.find(({ segment, before }) => !unusable?.has(segment.name) && contains(have, before));
+    unconnected.find(({ segment, before }) => !unusable?.has(segment.name) && contains(have, before));
   for (const segment of chainFor(time, found)) {
-    apart = [...apart, { segment, before: parseGtidSet(segment.before), added: parseGtidSet(segment.added) }];
+    unconnected = [
+      ...unconnected,
+      { segment, before: parseGtidSet(segment.before), added: parseGtidSet(segment.added) },
+    ];
     // Concurrent archiver instances write overlapping segments, so this segment may close the gap before one
     // with an earlier name.
     for (let next = joining(); next; next = joining()) {
       const { segment, added } = next;
-      apart = apart.filter((link) => link.segment !== segment);
+      unconnected = unconnected.filter((link) => link.segment !== segment);
       if (contains(base, added)) {
         if (isCutIn(cutoff, added, micros(segment.last)) && mayBeLate(time, cutoff))
           return { segments, have, reached, end: { is: 'late' } };
@@ -88,7 +91,7 @@ export function chainFrom(
   }
   // The cutoff is exactly the time of the chain's last commit, so a gap after that commit does not matter.
   if ('until' in cutoff && cutoff.until === reached) return { segments, have, reached, end: { is: 'cut' } };
-  const lost = apart.find(({ before, added }) => !contains(have, union(before, added)))?.segment.name;
+  const lost = unconnected.find(({ before, added }) => !contains(have, union(before, added)))?.segment.name;
   const next = found.find(({ since }) => Date.parse(since) > Date.parse(time));
   const why = lost
     ? (unusable?.get(lost)?.message ?? `what comes before binlog segment ${lost} is missing`)

@@ -1,7 +1,7 @@
 /** The cutoff at which a point-in-time restore ends, and the selection of the transactions before it. */
 
 import { microsOf } from '../../api/timestamp.ts';
-import { GrowingSet } from '../../mysql/binlog/growing-set.ts';
+import { GtidSetBuilder } from '../../mysql/binlog/growing-set.ts';
 import type { Transaction } from '../../mysql/binlog/transaction.ts';
 import { contains, type GtidSet, has, parseGtidSet } from '../../mysql/gtid.ts';
 import type { Segment } from '../repository/index-file.ts';
@@ -25,18 +25,18 @@ export const isCutIn = (cutoff: Cutoff, added: GtidSet, last: number): boolean =
   'before' in cutoff ? isAmong(cutoff.before, added) : last > cutoff.until;
 
 /** True if the whole segment is after the cutoff. */
-export const isBehind = (cutoff: Cutoff, { before, first }: Segment): boolean =>
+export const isAfterCutoff = (cutoff: Cutoff, { before, first }: Segment): boolean =>
   'before' in cutoff ? isAmong(cutoff.before, parseGtidSet(before)) : timeOf(first) > cutoff.until;
 
 /** The assumed maximum clock skew between two nodes, in milliseconds. */
-const SKEW = 10 * 60_000;
+const MAX_CLOCK_SKEW_MS = 10 * 60_000;
 
 /**
  * True if a backup's time is so close to the cutoff that it may contain later transactions. The backup's time
  * and the commit times come from different clocks.
  */
 export const mayBeLate = (time: string, cutoff: Cutoff): boolean =>
-  'until' in cutoff && cutoff.until < (Date.parse(time) + SKEW) * 1_000;
+  'until' in cutoff && cutoff.until < (Date.parse(time) + MAX_CLOCK_SKEW_MS) * 1_000;
 
 export const isAmong = (gtid: string, transactions: GtidSet): boolean =>
   contains(transactions, parseGtidSet(gtid));
@@ -51,7 +51,7 @@ const timeOf = (moment: string): number => microsOf(moment) ?? Number.NaN;
  * How far commit times may be out of order in a binary log, in microseconds. Measurements showed 65,000. A
  * difference beyond this limit means that a clock was wrong.
  */
-const DISORDER = 1_000_000;
+const MAX_DISORDER_MICROS = 1_000_000;
 
 /**
  * Decides which transactions of the log a restore replays. Everything from the first transaction past the
@@ -63,7 +63,7 @@ export class Selection {
   readonly #base: GtidSet;
   readonly #cutoff: Cutoff;
   readonly #only: GtidSet | undefined;
-  readonly #taken = new GrowingSet();
+  readonly #taken = new GtidSetBuilder();
   #last: number | undefined;
   #isOver = false;
   #isBaseLate = false;
@@ -89,7 +89,7 @@ export class Selection {
     }
     this.#isOver ||= isEnd;
     if (this.#isOver) {
-      this.#isDoubtful ||= 'until' in this.#cutoff && committedAt < this.#cutoff.until - DISORDER;
+      this.#isDoubtful ||= 'until' in this.#cutoff && committedAt < this.#cutoff.until - MAX_DISORDER_MICROS;
       return false;
     }
     if (this.#only && !has(this.#only, source, number)) return false;

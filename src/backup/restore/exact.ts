@@ -12,8 +12,8 @@ import type { Unusables } from './unusable.ts';
  * The first delay between checks of the archive. It grows, because each check reads all indexes since the
  * backup.
  */
-const FIRST_PAUSE = 1;
-const LONGEST_PAUSE = 30;
+const FIRST_DELAY_SECONDS = 1;
+const MAX_DELAY_SECONDS = 30;
 
 /**
  * Waits until the archive reaches the GTID set of the checksums, and returns the plan. Returns undefined if
@@ -30,7 +30,7 @@ export async function planForChecksums(
   if (!checksums || 'why' in checksums) return undefined;
   const wanted = parseGtidSet(checksums.executed);
   let waited = 0;
-  for (let next = FIRST_PAUSE; ; next = Math.min(2 * next, LONGEST_PAUSE)) {
+  for (let next = FIRST_DELAY_SECONDS; ; next = Math.min(2 * next, MAX_DELAY_SECONDS)) {
     const plan = await planExactly(job, wanted, unusable);
     if (!('why' in plan)) return plan;
     if (!plan.mayCome || waited >= settings.timeout) {

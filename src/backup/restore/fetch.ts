@@ -10,7 +10,7 @@ import { formatGtidSet, parseGtidSet, sameGtids, union } from '../../mysql/gtid.
 import { readFacts } from '../job/facts.ts';
 import { formatTerminationMessage } from '../job/failure.ts';
 import { type Job, SHARED } from '../job/job.ts';
-import { Progress, size } from '../job/progress.ts';
+import { formatSize, Progress } from '../job/progress.ts';
 import { Catalogue } from '../repository/catalogue.ts';
 import { fromStored } from '../repository/chunk.ts';
 import { removeFolder } from '../repository/data-directory.ts';
@@ -19,14 +19,14 @@ import type { Manifest } from '../repository/manifest.ts';
 import { unpack } from '../repository/tar.ts';
 import type { TerminationMessage } from '../status/termination-message.ts';
 import { giveUpComparison, planForChecksums } from './exact.ts';
-import { laySettings } from './lay-settings.ts';
-import { Log } from './log.ts';
+import { writeReplaySettings } from './lay-settings.ts';
+import { ArchiveReader } from './log.ts';
 import { obstacleToReplay } from './obstacle.ts';
-import { inWords, planRestore, type RestorePlan } from './plan.ts';
+import { describeRestore, planRestore, type RestorePlan } from './plan.ts';
 import { assertOpens } from './read-back.ts';
-import { layLog } from './relay.ts';
+import { writeRelayLogs } from './relay.ts';
 import { serveProgress } from './serve-progress.ts';
-import { safeLog } from './unsafe.ts';
+import { writeSafeLog } from './unsafe.ts';
 import { orUnusable, Unusable } from './unusable.ts';
 
 const EMPTIED =
@@ -46,11 +46,14 @@ export async function fetchBackup(job: Job): Promise<undefined> {
     say('an earlier run has put the data in place');
     return;
   }
-  const asked = await askedAt(job);
+  const requestedAt = await firstRequestedAt(job);
   const unusable = new Map<string, Unusable>();
   for (let isDone = false; !isDone; ) {
     try {
-      await bring((await planForChecksums(job, unusable)) ?? (await planRestore(job, asked, unusable)), job);
+      await download(
+        (await planForChecksums(job, unusable)) ?? (await planRestore(job, requestedAt, unusable)),
+        job,
+      );
       isDone = true;
     } catch (error) {
       // If the same backup or segment fails twice, the planner has found no alternative.
@@ -66,7 +69,7 @@ export async function fetchBackup(job: Job): Promise<undefined> {
  * the future must stay refused when the restore is retried an hour later. It may be a local time written as
  * UTC, and would then also restore the mistake that the user wants to undo.
  */
-async function askedAt({ settings: { volume, targetTime }, clock }: Job): Promise<Date> {
+async function firstRequestedAt({ settings: { volume, targetTime }, clock }: Job): Promise<Date> {
   const file = join(volume, SHARED.asked);
   const [target, time] = existsSync(file) ? (await readFile(file, 'utf8')).split(' ') : [];
   if (time && target === `${targetTime}`) return new Date(time);
@@ -75,10 +78,10 @@ async function askedAt({ settings: { volume, targetTime }, clock }: Job): Promis
   return now;
 }
 
-async function bring(found: RestorePlan, job: Job): Promise<void> {
+async function download(found: RestorePlan, job: Job): Promise<void> {
   const { settings, say } = job;
   const at = (path: string) => join(settings.volume, path);
-  const log = new Log(job);
+  const log = new ArchiveReader(job);
   await assertOpens(found.backup, job);
   for (const segment of found.segments) log.keyOf(segment);
   const server = await readFacts(at(SHARED.facts));
@@ -87,30 +90,30 @@ async function bring(found: RestorePlan, job: Job): Promise<void> {
   const copy = at(SHARED.copy);
   await removeFolder(copy);
   await removeFolder(at(SHARED.log));
-  const choice = await withRoom(found, job);
+  const plan = await fitToVolume(found, job);
 
-  const { backup, segments } = choice;
+  const { backup, segments } = plan;
   const { name, time, gtidExecuted } = backup;
   const total = segments.reduce((sum, { bytes }) => sum + bytes, backup.bytes);
   const more = segments.length > 0 ? ` and ${segments.length} binlog segments after it` : '';
-  say(`fetching backup ${name} of ${time}${more}, ${size(total)}, from ${settings.place}`);
+  say(`fetching backup ${name} of ${time}${more}, ${formatSize(total)}, from ${settings.place}`);
   using progress = new Progress(total, say);
   await using _server = await serveProgress(progress, settings.progress, say);
   // Fetch the log before the data: it is usually smaller, and may show that another backup is needed.
-  const { selection, warning, hasMissingRows } = await safeLog(
-    choice,
-    (one, onUnsafe) => layLog(one, log, at(SHARED.log), progress, onUnsafe),
+  const { selection, warning, hasMissingRows } = await writeSafeLog(
+    plan,
+    (one, onUnsafe) => writeRelayLogs(one, log, at(SHARED.log), progress, onUnsafe),
     at(SHARED.log),
     job,
   );
   await rm(at(SHARED.missingRows), { force: true });
   if (hasMissingRows) await writeFile(at(SHARED.missingRows), '');
-  await laySettings(backup.settings, at(SHARED.settings));
-  await bringData(backup, copy, progress, job);
+  await writeReplaySettings(backup.settings, at(SHARED.settings));
+  await downloadData(backup, copy, progress, job);
   const leftOut = backup.tablesLeftOut
     ? ` The backup lacks the rows of tables that are not InnoDB (${backup.tablesLeftOut}).`
     : '';
-  const message = inWords(choice, selection) + leftOut + warning;
+  const message = describeRestore(plan, selection) + leftOut + warning;
   const outcome = (more = ''): TerminationMessage =>
     settings.verify ? { verified: { name, time } } : { restored: { message: message + more } };
   const promised = union(parseGtidSet(gtidExecuted), selection.taken);
@@ -127,7 +130,7 @@ async function bring(found: RestorePlan, job: Job): Promise<void> {
   say(message);
 }
 
-async function bringData(backup: Manifest, copy: string, progress: Progress, job: Job): Promise<void> {
+async function downloadData(backup: Manifest, copy: string, progress: Progress, job: Job): Promise<void> {
   const { name, dataBytes } = backup;
   const bytes = await unpack(tarOf(backup, progress, job), copy);
   if (bytes !== dataBytes)
@@ -139,10 +142,10 @@ async function* tarOf(backup: Manifest, progress: Progress, job: Job): AsyncGene
   const { settings, store, signal } = job;
   const { name, objects } = backup;
   const catalogue = new Catalogue(store, settings.cluster);
-  const way = settings.verify ? 'Make a new one' : 'Name another one in spec.restore.backup';
+  const advice = settings.verify ? 'Make a new one' : 'Name another one in spec.restore.backup';
   for (const object of objects) {
     const stored = progress.through(store.get(catalogue.key(name, object.key), signal));
-    const inWords = (why: string) => `backup ${name} is damaged, in ${object.key}: ${why}. ${way}`;
+    const inWords = (why: string) => `backup ${name} is damaged, in ${object.key}: ${why}. ${advice}`;
     yield* orUnusable(fromStored(stored, object, keyOf(backup, job)), name, inWords, signal);
   }
 }
@@ -154,19 +157,19 @@ const keyOf = ({ name, encryption }: Manifest, { settings }: Job) =>
  * Returns the plan if it fits on the volume. A verification drops the log if only the backup fits. Otherwise
  * this throws Permanent.
  */
-async function withRoom(
-  choice: RestorePlan,
+async function fitToVolume(
+  plan: RestorePlan,
   { settings: { volume, verify }, say }: Job,
 ): Promise<RestorePlan> {
-  const { backup, segments } = choice;
+  const { backup, segments } = plan;
   const { bavail, bsize } = await statfs(volume);
   const room = bavail * bsize;
   const ofLog = segments.reduce((sum, { rawBytes }) => sum + rawBytes, 0);
-  if (room >= backup.dataBytes + ofLog) return choice;
-  const log = ofLog > 0 ? `, and the log after it ${size(ofLog)}` : '';
-  const needs = `backup ${backup.name} needs ${size(backup.dataBytes)}${log}, and the volume has room for ${size(room)}`;
-  const way = `set a larger spec.${verify ? 'backup.' : ''}storage.size`;
-  if (!verify || room < backup.dataBytes) throw new Permanent(`${needs}: ${way}`);
-  say(`${needs}: the binary log is not verified. To verify it, ${way}`);
-  return { ...choice, segments: [] };
+  if (room >= backup.dataBytes + ofLog) return plan;
+  const log = ofLog > 0 ? `, and the log after it ${formatSize(ofLog)}` : '';
+  const needs = `backup ${backup.name} needs ${formatSize(backup.dataBytes)}${log}, and the volume has room for ${formatSize(room)}`;
+  const advice = `set a larger spec.${verify ? 'backup.' : ''}storage.size`;
+  if (!verify || room < backup.dataBytes) throw new Permanent(`${needs}: ${advice}`);
+  say(`${needs}: the binary log is not verified. To verify it, ${advice}`);
+  return { ...plan, segments: [] };
 }

@@ -4,12 +4,12 @@ import { test } from 'node:test';
 import { BackupBench } from '../../../test/support/backup-job.ts';
 import { fromHex, toHex } from '../../mysql/protocol/hex.ts';
 import { SHARED } from '../job/job.ts';
-import { layFullTextRebuild } from './full-text.ts';
+import { writeFullTextRebuild } from './full-text.ts';
 
 const listed = (name: string) =>
   `${toHex('app')}.${toHex(name)}\nreadable 1\n${name}\tCREATE TABLE \`${name}\` (\\n  \`a\` text,\\n  FULLTEXT KEY \`a\` (\`a\`)\\n) ENGINE=InnoDB\nstopwords 1 \n`;
 const lay = (bench: BackupBench) =>
-  layFullTextRebuild({ volume: bench.path(''), config: bench.path('config') }, bench.job());
+  writeFullTextRebuild({ volume: bench.path(''), config: bench.path('config') }, bench.job());
 const statementsIn = (bench: BackupBench) =>
   Array.from(bench.read(SHARED.fullTextRebuild).matchAll(/x'(\w+)'/g), ([, hex = '']) =>
     Buffer.from(hex, 'hex').toString(),

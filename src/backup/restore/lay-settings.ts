@@ -15,7 +15,10 @@ import { zoneFile } from './zone-file.ts';
  * Legacy (data of 3b61ee4): Backups of that release have no replay settings, so the settings of the restoring
  * Mysql apply.
  */
-export async function laySettings(settings: ReplaySettings | undefined, folder: string): Promise<void> {
+export async function writeReplaySettings(
+  settings: ReplaySettings | undefined,
+  folder: string,
+): Promise<void> {
   await rm(folder, { recursive: true, force: true });
   if (!settings) return;
   const options: string[] = [];

@@ -10,9 +10,9 @@ import { decryptingKey, type Key } from '../repository/encryption.ts';
 import type { Segment } from '../repository/index-file.ts';
 import { LogCatalogue } from '../repository/log-catalogue.ts';
 import type { Manifest } from '../repository/manifest.ts';
-import { OVERLAP } from '../repository/prune.ts';
+import { LOG_OVERLAP_MS } from '../repository/prune.ts';
 import { type Chain, chainFrom } from './chain.ts';
-import { type Cutoff, isBehind } from './cutoff.ts';
+import { type Cutoff, isAfterCutoff } from './cutoff.ts';
 import { orUnusable, type Unusables } from './unusable.ts';
 
 type Chunks = AsyncIterable<Uint8Array>;
@@ -21,15 +21,15 @@ type Chunks = AsyncIterable<Uint8Array>;
  * The search for segments first starts this many milliseconds before the backup, because its donor may have
  * lagged. A longer lag is rare.
  */
-const BEHIND = 3_600_000;
+const DONOR_LAG_MS = 3_600_000;
 /**
  * Indexes are read for at least this many milliseconds past a backup's time. If several chains of segments
  * started at once, only one of them continues by then.
  */
-const SETTLED = 5 * 60_000;
+const CHAIN_SETTLE_MS = 5 * 60_000;
 
 /** Reads a Mysql's binlog archive for a restore. Methods that access the store throw StoreError. */
-export class Log {
+export class ArchiveReader {
   readonly #job: Pick<Job, 'settings' | 'store' | 'signal'>;
   readonly #unusable: Unusables;
   readonly #catalogue: LogCatalogue;
@@ -47,15 +47,15 @@ export class Log {
    */
   async follow(backup: Manifest, cutoff: Cutoff): Promise<Chain> {
     const timeline = timelineOf(parseGtidSet(backup.gtidExecuted));
-    let chain = await this.#followFrom(BEHIND, backup, timeline, cutoff);
+    let chain = await this.#followFrom(DONOR_LAG_MS, backup, timeline, cutoff);
     if (chain.end.is === 'gap' && chain.reached === undefined)
-      chain = await this.#followFrom(OVERLAP, backup, timeline, cutoff);
-    const turn = await this.#turnAfter(timeline, cutoff);
-    if (turn === undefined || chain.end.is === 'gap') return chain;
-    const why = `a new timeline began at ${timestamp(new Date(turn))}, by a restore or an accepted loss`;
+      chain = await this.#followFrom(LOG_OVERLAP_MS, backup, timeline, cutoff);
+    const timelineStart = await this.#nextTimelineStart(timeline, cutoff);
+    if (timelineStart === undefined || chain.end.is === 'gap') return chain;
+    const why = `a new timeline began at ${timestamp(new Date(timelineStart))}, by a restore or an accepted loss`;
     // Cap the reachable time at the start of the new timeline, because the old members may have kept writing
     // for a while.
-    const reached = chain.reached && Math.min(chain.reached, turn * 1_000 - 1);
+    const reached = chain.reached && Math.min(chain.reached, timelineStart * 1_000 - 1);
     return { ...chain, reached, end: { is: 'gap', why, isKnown: true } };
   }
 
@@ -73,7 +73,8 @@ export class Log {
         const isOther = Date.parse(segment.since) > Date.parse(backup.time);
         if (
           isOther ||
-          (isBehind(cutoff, segment) && Date.parse(segment.first) > Date.parse(backup.time) + SETTLED)
+          (isAfterCutoff(cutoff, segment) &&
+            Date.parse(segment.first) > Date.parse(backup.time) + CHAIN_SETTLE_MS)
         )
           break;
       }
@@ -88,7 +89,7 @@ export class Log {
    * Returns the start of the timeline after `own`, in milliseconds since 1970, if it is not past the cutoff.
    * A backup of `own` cannot be rolled forward beyond that time.
    */
-  async #turnAfter(own: string, cutoff: Cutoff): Promise<number | undefined> {
+  async #nextTimelineStart(own: string, cutoff: Cutoff): Promise<number | undefined> {
     const until = 'until' in cutoff ? cutoff.until / 1_000 : Number.POSITIVE_INFINITY;
     const all = await this.#catalogue.timelines(this.#job.signal);
     const next = all.find((timeline) => timeline > own && timeOf(timeline) <= until);

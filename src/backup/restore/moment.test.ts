@@ -11,7 +11,7 @@ import { BackupBench } from '../../../test/support/backup-job.ts';
 import { binlogOf, queryOf, SOURCE, type Written } from '../../../test/support/binlog.ts';
 import { archived } from '../../../test/support/log-segment.ts';
 import { microsOf, microTimestamp } from '../../api/timestamp.ts';
-import { sieve } from '../../mysql/binlog/sieve.ts';
+import { filterTransactions } from '../../mysql/binlog/sieve.ts';
 import { newTimeline, UNMARKED } from '../../mysql/group/timeline.ts';
 import { formatGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import { upload } from '../full/upload.ts';
@@ -107,7 +107,7 @@ async function fetched(bench: BackupBench, env: Env = {}): Promise<Fetched> {
   await fetchBackup(bench.job(env));
   const log: number[] = [];
   for (const file of readdirSync(bench.path('job/log')).sort()) {
-    const content = sieve(
+    const content = filterTransactions(
       createReadStream(bench.path(`job/log/${file}`)),
       ({ number }) => log.push(number) > 0,
     );

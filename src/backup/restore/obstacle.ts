@@ -1,20 +1,20 @@
 /** Checks, before any download, that the restoring server can open a backup and replay its binary log. */
 
 import { canOpen, stepsBetween } from '../../mysql/upgrade.ts';
-import { type Facts, factOf, fixedIn } from '../job/facts.ts';
+import { factOf, fixedIn, type ServerFacts } from '../job/facts.ts';
 import type { Segment } from '../repository/index-file.ts';
 import type { Manifest } from '../repository/manifest.ts';
 
 /** Returns why the server that `server` describes cannot open the backup, or undefined if it can. */
 export function obstacleToOpening(
   { name, server: data, fixed }: Manifest,
-  server: Facts,
+  server: ServerFacts,
 ): string | undefined {
   const version = factOf(server, 'VERSION');
   if (!canOpen(data, version)) {
     const [step] = stepsBetween(data, version);
-    const way = step ? `MySQL ${step}, and upgrade afterwards` : `MySQL ${data} or later`;
-    return `MySQL ${version} cannot open backup ${name}, which holds data of MySQL ${data}: set spec.image to ${way}`;
+    const advice = step ? `MySQL ${step}, and upgrade afterwards` : `MySQL ${data} or later`;
+    return `MySQL ${version} cannot open backup ${name}, which holds data of MySQL ${data}: set spec.image to ${advice}`;
   }
   const here = fixedIn(server);
   const differing = Object.entries(fixed).filter(([variable, value]) => (here[variable] ?? value) !== value);
@@ -31,7 +31,7 @@ export function obstacleToOpening(
  */
 export function obstacleToReplay(
   segments: readonly Pick<Segment, 'server'>[],
-  server: Facts,
+  server: ServerFacts,
 ): string | undefined {
   const version = factOf(server, 'VERSION');
   const newer = segments.find((segment) => !canOpen(segment.server, version));

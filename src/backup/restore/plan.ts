@@ -5,12 +5,12 @@ import { Permanent } from '../../errors.ts';
 import { timelineOf } from '../../mysql/group/timeline.ts';
 import { contains, type GtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import type { Job } from '../job/job.ts';
-import { Catalogue, type Run } from '../repository/catalogue.ts';
+import { type BackupRun, Catalogue } from '../repository/catalogue.ts';
 import type { Segment } from '../repository/index-file.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import type { Chain } from './chain.ts';
 import { type Cutoff, EVERYTHING, isAmong, type Selection } from './cutoff.ts';
-import { Log } from './log.ts';
+import { ArchiveReader } from './log.ts';
 import {
   inFuture,
   noBackups,
@@ -39,17 +39,17 @@ export interface RestorePlan {
 }
 
 /** The longest time that a backup can take, in milliseconds, which is its Job's deadline. */
-const LONGEST_RUN = 24 * 3_600_000;
+const MAX_BACKUP_DURATION_MS = 24 * 3_600_000;
 /** How far a target time may be in the future, in microseconds, because the user's clock may be ahead. */
-const SLACK = 60_000_000;
+const CLOCK_TOLERANCE_MICROS = 60_000_000;
 
 /** The backups and the binlog archive from which a plan is chosen. */
 interface Bucket {
   readonly place: string;
   /** The complete backups, sorted by start time. */
-  readonly runs: readonly [Run, ...Run[]];
-  readonly read: (run: Run) => Promise<Manifest>;
-  readonly log: Log;
+  readonly runs: readonly [BackupRun, ...BackupRun[]];
+  readonly read: (run: BackupRun) => Promise<Manifest>;
+  readonly log: ArchiveReader;
   readonly unusable: Unusables;
 }
 
@@ -61,12 +61,13 @@ interface Bucket {
  */
 export async function planRestore(
   job: Pick<Job, 'settings' | 'store' | 'signal'>,
-  asked: Date,
+  requestedAt: Date,
   unusable: Unusables = new Map(),
 ): Promise<RestorePlan> {
   const { settings } = job;
   const { targetTime: until = EVERYTHING.until, beforeGtid } = settings;
-  if (until < EVERYTHING.until && until > asked.getTime() * 1_000 + SLACK) throw inFuture(until, asked);
+  if (until < EVERYTHING.until && until > requestedAt.getTime() * 1_000 + CLOCK_TOLERANCE_MICROS)
+    throw inFuture(until, requestedAt);
   const bucket = await bucketOf(job, unusable);
   if (settings.backup !== undefined) return namedBackup(settings.backup, bucket);
   return settings.verify
@@ -125,7 +126,7 @@ async function bucketOf(
   const catalogue = new Catalogue(store, settings.cluster);
   const [first, ...others] = (await catalogue.runs(signal)).filter(({ complete }) => complete);
   if (!first) throw noBackups(settings, await catalogue.neighbours(signal));
-  const read = async (run: Run): Promise<Manifest> => {
+  const read = async (run: BackupRun): Promise<Manifest> => {
     const refused = unusable.get(run.name);
     if (refused) throw refused;
     try {
@@ -134,7 +135,13 @@ async function bucketOf(
       throw error instanceof Permanent ? new Unusable(run.name, error.message, error) : error;
     }
   };
-  return { place: settings.place, runs: [first, ...others], read, log: new Log(job, unusable), unusable };
+  return {
+    place: settings.place,
+    runs: [first, ...others],
+    read,
+    log: new ArchiveReader(job, unusable),
+    unusable,
+  };
 }
 
 async function namedBackup(name: string, { place, runs, read }: Bucket): Promise<RestorePlan> {
@@ -170,9 +177,9 @@ async function upTo(cutoff: Cutoff, { place, runs, read, log, unusable }: Bucket
   // gap past the unusable backup.
   const isShorter = end.is !== 'cut' && passedOver && reached < passedOver.started.getTime() * 1_000;
   if (refused && (why || isShorter)) throw refused;
-  if (why) throw unreachable(cutoff, backup, chain, why, next && (await orNothing(read(next))));
+  if (why) throw unreachable(cutoff, backup, chain, why, next && (await unlessDamaged(read(next))));
   if ('before' in cutoff && end.is === 'last') throw noSuchTransaction(cutoff.before, backup, chain);
-  const later = next && backup.settings && segments.length > 0 ? await orNothing(read(next)) : undefined;
+  const later = next && backup.settings && segments.length > 0 ? await unlessDamaged(read(next)) : undefined;
   return {
     ...(later && hasOtherSettings(backup, later) && { changedBefore: later.name }),
     backup,
@@ -188,7 +195,7 @@ const hasOtherSettings = (backup: Manifest, later: Manifest): boolean =>
   timelineOf(parseGtidSet(later.gtidExecuted)) === timelineOf(parseGtidSet(backup.gtidExecuted));
 
 /** Resolves with the manifest, or with undefined if the backup is damaged. */
-async function orNothing(manifest: Promise<Manifest>): Promise<Manifest | undefined> {
+async function unlessDamaged(manifest: Promise<Manifest>): Promise<Manifest | undefined> {
   try {
     return await manifest;
   } catch (error) {
@@ -214,7 +221,7 @@ function whyShort({ have, reached }: Chain, next: Manifest): string | undefined 
  * `runs` must be sorted by start time.
  */
 export async function newestBefore<
-  R extends Pick<Run, 'started'>,
+  R extends Pick<BackupRun, 'started'>,
   M extends Pick<Manifest, 'time' | 'gtidExecuted'>,
 >(cutoff: Cutoff, runs: readonly R[], read: (run: R) => Promise<M>): Promise<M | undefined> {
   const until = 'until' in cutoff ? cutoff.until / 1_000 : Number.POSITIVE_INFINITY;
@@ -223,7 +230,7 @@ export async function newestBefore<
     if (run.started.getTime() > until) continue;
     // A backup that started earlier may have finished later, but no backup runs longer than its Job's
     // deadline.
-    if (best && run.started.getTime() + LONGEST_RUN < Date.parse(best.time)) break;
+    if (best && run.started.getTime() + MAX_BACKUP_DURATION_MS < Date.parse(best.time)) break;
     const manifest = await read(run);
     const time = Date.parse(manifest.time);
     const isEarly =
@@ -237,7 +244,7 @@ export async function newestBefore<
  * Returns the message that tells the user which backup and how much of the log were restored, with any
  * warnings.
  */
-export function inWords(
+export function describeRestore(
   { backup, isShort, changedBefore }: Pick<RestorePlan, 'backup' | 'isShort' | 'changedBefore'>,
   { last, isOver, isDoubtful }: Selection,
 ): string {

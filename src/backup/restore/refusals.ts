@@ -5,7 +5,7 @@
 
 import { microsOf, microTimestamp, timestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
-import { type Unsafe, whatItDid } from '../../mysql/binlog/unsafe.ts';
+import { describeUnsafeTransaction, type UnsafeTransaction } from '../../mysql/binlog/unsafe.ts';
 import { withoutMarkers } from '../../mysql/group/timeline.ts';
 import type { GtidSet } from '../../mysql/gtid.ts';
 import type { BackupJobSettings } from '../job/settings.ts';
@@ -77,17 +77,17 @@ export function unreachable(
   next?: Backup,
 ): Permanent {
   const { name, time } = backup;
-  const way =
+  const advice =
     reached > (microsOf(time) ?? 0)
       ? `set spec.restore.targetTime to a time from ${time} to ${microTimestamp(reached)}`
       : `take backup ${name} as it is, by spec.restore.backup`;
   const later = next ? `, or choose a time from ${next.time} on, the time of backup ${next.name}` : '';
-  return new Permanent(`${asked(cutoff)} cannot be reached: ${why}. You can ${way}${later}`);
+  return new Permanent(`${asked(cutoff)} cannot be reached: ${why}. You can ${advice}${later}`);
 }
 
-export const notInLog = (cutoff: Cutoff, { name }: Backup, unsafe: Unsafe): Permanent =>
+export const notInLog = (cutoff: Cutoff, { name }: Backup, unsafe: UnsafeTransaction): Permanent =>
   new Permanent(
-    `${asked(cutoff)} cannot be reached: transaction ${whatItDid(unsafe)}. Those rows are neither in the binary log nor in backup ${name}. ` +
+    `${asked(cutoff)} cannot be reached: transaction ${describeUnsafeTransaction(unsafe)}. Those rows are neither in the binary log nor in backup ${name}. ` +
       `You can choose a time from the next backup on, if there is one; or do without those rows: set spec.restore.allowMissingRows; or do without all later writes: set spec.restore.beforeGtid to ${unsafe.gtid}`,
   );
 

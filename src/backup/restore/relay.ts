@@ -6,14 +6,14 @@ import { createWriteStream } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { GrowingSet } from '../../mysql/binlog/growing-set.ts';
-import { sieve } from '../../mysql/binlog/sieve.ts';
+import { GtidSetBuilder } from '../../mysql/binlog/growing-set.ts';
+import { filterTransactions } from '../../mysql/binlog/sieve.ts';
 import { mayHaveStatement } from '../../mysql/binlog/transaction.ts';
-import type { Unsafe } from '../../mysql/binlog/unsafe.ts';
+import type { UnsafeTransaction } from '../../mysql/binlog/unsafe.ts';
 import { formatGtidSet, parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
 import type { Progress } from '../job/progress.ts';
 import { mayBeLate, Selection } from './cutoff.ts';
-import type { Log } from './log.ts';
+import type { ArchiveReader } from './log.ts';
 import type { RestorePlan } from './plan.ts';
 import { tooLate } from './refusals.ts';
 import { Unusable } from './unusable.ts';
@@ -23,20 +23,20 @@ import { Unusable } from './unusable.ts';
  * with the selected transactions. Throws Unusable if a segment is damaged, or if the backup turns out to
  * contain transactions past the cutoff.
  */
-export async function layLog(
+export async function writeRelayLogs(
   { backup, segments, cutoff, only }: RestorePlan,
-  log: Log,
+  log: ArchiveReader,
   folder: string,
   progress: Progress,
-  onUnsafe: (unsafe: Unsafe) => void,
+  onUnsafe: (unsafe: UnsafeTransaction) => void,
 ): Promise<Selection> {
   const selection = new Selection(parseGtidSet(backup.gtidExecuted), cutoff, only);
-  const statements = new GrowingSet();
+  const statements = new GtidSetBuilder();
   await mkdir(folder, { mode: 0o750 });
   for (const [place, segment] of segments.entries()) {
-    const seen = new GrowingSet();
+    const seen = new GtidSetBuilder();
     const stored = log.read(segment, (chunks) => progress.through(chunks));
-    const wanted = sieve(
+    const wanted = filterTransactions(
       stored,
       (transaction, first) => {
         seen.add(transaction.source, transaction.number);

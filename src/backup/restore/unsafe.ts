@@ -4,7 +4,7 @@
  * Legacy (data of 3b61ee4): Segment indexes of that release do not record unsafe transactions, so a restore
  * finds them in the binary log itself.
  */
-import { lacksRows, type Unsafe, whatItDid } from '../../mysql/binlog/unsafe.ts';
+import { describeUnsafeTransaction, lacksRows, type UnsafeTransaction } from '../../mysql/binlog/unsafe.ts';
 import type { Job } from '../job/job.ts';
 import { removeFolder } from '../repository/data-directory.ts';
 import type { Selection } from './cutoff.ts';
@@ -27,14 +27,14 @@ export interface SafeLog {
  * the transaction until the next backup, whereas a failed verification would still be reported after that
  * backup.
  */
-export async function safeLog(
-  choice: RestorePlan,
-  lay: (choice: RestorePlan, onUnsafe: (unsafe: Unsafe) => void) => Promise<Selection>,
+export async function writeSafeLog(
+  plan: RestorePlan,
+  writeLog: (plan: RestorePlan, onUnsafe: (unsafe: UnsafeTransaction) => void) => Promise<Selection>,
   folder: string,
   { settings, say }: Pick<Job, 'settings' | 'say'>,
 ): Promise<SafeLog> {
-  const first: { lacking?: Unsafe; doubtful?: Unsafe } = {};
-  const selection = await lay(choice, (unsafe) => {
+  const first: { lacking?: UnsafeTransaction; doubtful?: UnsafeTransaction } = {};
+  const selection = await writeLog(plan, (unsafe) => {
     first[lacksRows(unsafe) ? 'lacking' : 'doubtful'] ??= unsafe;
   });
   const { lacking, doubtful } = first;
@@ -43,16 +43,16 @@ export async function safeLog(
     return {
       selection,
       hasMissingRows: true,
-      warning: ` Rows are missing: transaction ${whatItDid(lacking)}. Changes that need a missing row are left out.`,
+      warning: ` Rows are missing: transaction ${describeUnsafeTransaction(lacking)}. Changes that need a missing row are left out.`,
     };
-  if (!settings.verify) throw notInLog(choice.cutoff, choice.backup, lacking);
-  say(`transaction ${whatItDid(lacking)}: the binary log is verified up to there`);
+  if (!settings.verify) throw notInLog(plan.cutoff, plan.backup, lacking);
+  say(`transaction ${describeUnsafeTransaction(lacking)}: the binary log is verified up to there`);
   await removeFolder(folder);
   return {
-    selection: await lay({ ...choice, cutoff: { before: lacking.gtid } }, () => undefined),
+    selection: await writeLog({ ...plan, cutoff: { before: lacking.gtid } }, () => undefined),
     warning: '',
   };
 }
 
-const warningOf = (unsafe: Unsafe): string =>
-  ` Rows may differ from the original: transaction ${whatItDid(unsafe)}. Check them, or restore from a later backup.`;
+const warningOf = (unsafe: UnsafeTransaction): string =>
+  ` Rows may differ from the original: transaction ${describeUnsafeTransaction(unsafe)}. Check them, or restore from a later backup.`;

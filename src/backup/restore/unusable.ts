@@ -28,7 +28,7 @@ export type Unusables = ReadonlyMap<string, Unusable>;
 export async function* orUnusable(
   chunks: AsyncIterable<Uint8Array>,
   what: string,
-  inWords: (why: string) => string,
+  describe: (why: string) => string,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
   try {
@@ -36,6 +36,6 @@ export async function* orUnusable(
   } catch (cause) {
     signal.throwIfAborted();
     if (cause instanceof StoreError && cause.reason !== 'missing') throw cause;
-    throw new Unusable(what, inWords(messageOf(cause)), cause);
+    throw new Unusable(what, describe(messageOf(cause)), cause);
   }
 }

@@ -6,7 +6,7 @@ import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { Live } from '../../api/live.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import { millisOf } from '../../api/timestamp.ts';
-import type { Unsafe } from '../../mysql/binlog/unsafe.ts';
+import type { UnsafeTransaction } from '../../mysql/binlog/unsafe.ts';
 import { isGtidSet } from '../../mysql/gtid.ts';
 
 /** The uncompressed size of the backup and log that a restore to the latest point would fetch. */
@@ -46,7 +46,7 @@ export interface ArchiverStatus {
    * The last archived transaction that is unsafe to replay. The field stays set even after a backup contains
    * the transaction.
    */
-  readonly unsafe?: Unsafe & { readonly foundAt: string };
+  readonly unsafe?: UnsafeTransaction & { readonly foundAt: string };
   /** The failure of the last run. Absent if that run succeeded. */
   readonly failed?: {
     readonly reason: 'StoreRefused' | 'ArchiveFailed';

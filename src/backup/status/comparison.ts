@@ -38,10 +38,10 @@ export function firstNames(names: readonly string[]): readonly string[] {
   return end < 0 ? names : names.slice(0, end);
 }
 
-export function namesInWords(first: readonly string[], count: number): string {
+export function describeTableNames(first: readonly string[], count: number): string {
   if (first.length === 0) return `${count} ${count === 1 ? 'table' : 'tables'}`;
   return andMore(first, count);
 }
 
-export const differenceInWords = ({ backup, time, tables, count }: Difference): string =>
-  `A restore of backup ${backup} and the binary log differs from the live data of ${time} in ${namesInWords(tables, count)}.`;
+export const describeDifference = ({ backup, time, tables, count }: Difference): string =>
+  `A restore of backup ${backup} and the binary log differs from the live data of ${time} in ${describeTableNames(tables, count)}.`;

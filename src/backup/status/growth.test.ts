@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster } from '../../../test/support/cluster.ts';
-import { outgrownFrom } from './growth.ts';
+import { growthBackupDueAt } from './growth.ts';
 
 const time = '2026-01-01T00:00:00Z';
 
@@ -16,7 +16,7 @@ function dueAfter(data: number, log: number, onLogGrowth = {}, status = {}) {
   }).observed();
   const backup = { lastSuccessfulBackup: { name: 'last', time, bytes: 1, seconds: 1 }, ...status };
   const recovery = { backup: 'last', server: '8.4.2', dataBytes: data * 1e9, logBytes: log * 1e9 };
-  const from = outgrownFrom({ ...mysql, status: { backup } }, recovery);
+  const from = growthBackupDueAt({ ...mysql, status: { backup } }, recovery);
   return from && (from - Date.parse(time)) / 60_000;
 }
 

@@ -17,30 +17,30 @@ const NEARLY_FULL = 0.8;
  * A nearly full volume makes a backup due only if the log takes more than this fraction of it. With less log,
  * a backup would free too little space.
  */
-const NOTABLE = 0.05;
+const MIN_LOG_FRACTION = 0.05;
 
 /**
  * The fraction of a volume that its file system makes available. The constant below reserves bytes for the
  * redo log and other files that no backup contains.
  */
-const USABLE = 0.9;
-const SERVER_FILES = 160 * 2 ** 20;
+const USABLE_FRACTION = 0.9;
+const SERVER_FILES_BYTES = 160 * 2 ** 20;
 
 /** Returns the bytes available for data and log in a restore to a volume of this Mysql's size. */
 export const restoreVolume = (mysql: Mysql): number =>
-  Math.max(0, (quantity(specSize(mysql)) ?? 0) * USABLE - SERVER_FILES);
+  Math.max(0, (quantity(specSize(mysql)) ?? 0) * USABLE_FRACTION - SERVER_FILES_BYTES);
 
 /**
  * Returns the time from which log growth makes a backup due, in milliseconds since 1970, or undefined if it
  * makes none due.
  */
-export function outgrownFrom(mysql: Mysql, recovery: Recovery | undefined): number | undefined {
+export function growthBackupDueAt(mysql: Mysql, recovery: Recovery | undefined): number | undefined {
   const { enabled = true, minInterval = MIN_INTERVAL } = mysql.spec.backup?.onLogGrowth ?? {};
   const { lastSuccessfulBackup: good, lastFailedBackup: bad } = mysql.status?.backup ?? {};
   if (!enabled || !recovery || recovery.backup !== good?.name) return undefined;
   const { dataBytes, logBytes } = recovery;
   const volume = restoreVolume(mysql);
-  const room = Math.max(volume * NEARLY_FULL - dataBytes, volume * NOTABLE);
+  const room = Math.max(volume * NEARLY_FULL - dataBytes, volume * MIN_LOG_FRACTION);
   if (logBytes <= Math.min(dataBytes, room)) return undefined;
   return Math.max(millisOf(good.time), millisOf(bad?.time)) + durationOf(minInterval);
 }

@@ -2,7 +2,7 @@
  * Decides whether a restore from the last backup would have to replay a transaction that is unsafe to replay.
  */
 import { millisOf } from '../../api/timestamp.ts';
-import type { Unsafe } from '../../mysql/binlog/unsafe.ts';
+import type { UnsafeTransaction } from '../../mysql/binlog/unsafe.ts';
 import { timelineOf } from '../../mysql/group/timeline.ts';
 import { contains, isGtidSet, parseGtidSet } from '../../mysql/gtid.ts';
 import type { ArchiverStatus } from './archiver-status.ts';
@@ -15,7 +15,7 @@ import type { BackupDone } from './termination-message.ts';
 export function unsafeSince(
   { gtidExecuted, time, seconds }: Pick<BackupDone, 'gtidExecuted' | 'time' | 'seconds'>,
   { unsafe, history: timeline }: ArchiverStatus,
-): Unsafe | undefined {
+): UnsafeTransaction | undefined {
   if (!unsafe) return undefined;
   // Without a GTID set, check that the backup began after the transaction was found. `seconds` includes the
   // upload, so `time` minus `seconds` is a lower bound for the start.

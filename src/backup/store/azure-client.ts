@@ -6,14 +6,14 @@ import { Readable } from 'node:stream';
 import type { ContainerClient, HttpOperationResponse, WebResource } from '@azure/storage-blob';
 import { azureError } from './azure-errors.ts';
 import type { AzureSettings } from './azure-settings.ts';
-import { isCheapToParse, MOST_REPLY_BYTES, readAtMost } from './bounds.ts';
-import type { Origin } from './origin.ts';
-import type { HttpAnswer, HttpRequest, Send } from './sender.ts';
+import { isCheapToParse, MAX_RESPONSE_BYTES, readAtMost } from './bounds.ts';
+import type { SettingsOrigin } from './origin.ts';
+import type { HttpRequest, Send, StoreResponse } from './sender.ts';
 import { StoreError } from './store.ts';
 
 export interface ContainerAccess extends AzureSettings {
   readonly send: Send;
-  readonly origin: Origin;
+  readonly origin: SettingsOrigin;
 }
 
 export interface Call<Output> {
@@ -33,9 +33,9 @@ export interface Call<Output> {
 
 /** The number of blobs in a page of a listing. Each takes about 700 bytes plus its name. */
 export const PAGE_SIZE = 250;
-const MOST_PAGE_BYTES = 1024 * 1024;
+const MAX_PAGE_BYTES = 1024 * 1024;
 /** The maximum number of XML tags in a page of a listing. One blob has about 40. */
-const MOST_PAGE_TAGS = 80 * PAGE_SIZE;
+const MAX_PAGE_TAGS = 80 * PAGE_SIZE;
 
 const CLIENT_SETTINGS = {
   // Turn off the SDK's retries. Those of retries.ts are limited by time instead of attempts.
@@ -50,16 +50,16 @@ export async function callAzure<Output>(
   { container, credentials, send, origin }: ContainerAccess,
   call: Call<Output>,
   signal: AbortSignal,
-): Promise<{ readonly output: Output; readonly answer: HttpAnswer }> {
+): Promise<{ readonly output: Output; readonly httpResponse: StoreResponse }> {
   const sdk = await import('./azure-sdk.ts');
   let what = '';
-  let answer: HttpAnswer | undefined;
+  let httpResponse: StoreResponse | undefined;
   const sendRequest = async (ofSdk: WebResource): Promise<HttpOperationResponse> => {
     const request = requestOf(ofSdk, call);
     // Leave the query out of messages, because it may contain a SAS token.
     what = `${request.method} ${request.url.origin}${request.url.pathname}`;
-    answer = await send(request, signal);
-    return responseOf(ofSdk, answer, call);
+    httpResponse = await send(request, signal);
+    return responseOf(ofSdk, httpResponse, call);
   };
   const options = { ...CLIENT_SETTINGS, httpClient: { sendRequest } };
   const isSas = 'sasToken' in credentials;
@@ -72,12 +72,12 @@ export async function callAzure<Output>(
       );
   try {
     const output = await call.run(client);
-    if (!answer) throw new Error('the call made no request');
-    return { output, answer };
+    if (!httpResponse) throw new Error('the call made no request');
+    return { output, httpResponse };
   } catch (error) {
-    if (error instanceof StoreError || !answer) throw error;
+    if (error instanceof StoreError || !httpResponse) throw error;
     // Do not keep the SDK's error, even as a cause, because it contains the response and the signed request.
-    throw azureError(what, answer, origin, isSas);
+    throw azureError(what, httpResponse, origin, isSas);
   }
 }
 
@@ -95,13 +95,13 @@ const requestOf = ({ method, url, headers, body }: WebResource, call: Call<unkno
  */
 async function responseOf(
   request: WebResource,
-  answer: HttpAnswer,
+  httpResponse: StoreResponse,
   call: Call<unknown>,
 ): Promise<HttpOperationResponse> {
-  const { status } = answer;
-  const { etag, 'x-ms-request-id': id } = answer.headers;
+  const { status } = httpResponse;
+  const { etag, 'x-ms-request-id': id } = httpResponse.headers;
   if (status !== call.status || !id || (call.body === 'blob' && !etag)) {
-    await readAtMost(answer.body, MOST_REPLY_BYTES);
+    await readAtMost(httpResponse.body, MAX_RESPONSE_BYTES);
     throw new Error('the request failed');
   }
   // Clone and empty the request's headers, because the SDK exports no constructor for headers.
@@ -115,7 +115,7 @@ async function responseOf(
     headers.set('content-length', 0);
     return { ...response, readableStreamBody: Readable.from([]) };
   }
-  const xml = await readAtMost(answer.body, call.body ? MOST_PAGE_BYTES : MOST_REPLY_BYTES);
+  const xml = await readAtMost(httpResponse.body, call.body ? MAX_PAGE_BYTES : MAX_RESPONSE_BYTES);
   if (!xml) throw new Error('the reply is too large');
   if (!call.body) return response;
   if (!isListing(xml)) throw new Error('the reply is no listing');
@@ -131,5 +131,5 @@ async function responseOf(
 function isListing(xml: Buffer): boolean {
   if (!xml.includes('<EnumerationResults') || xml.includes('<!') || !isCheapToParse(xml)) return false;
   const count = (pattern: RegExp): number => xml.toString('latin1').match(pattern)?.length ?? 0;
-  return count(/<Blob\b/g) <= PAGE_SIZE && count(/</g) <= MOST_PAGE_TAGS;
+  return count(/<Blob\b/g) <= PAGE_SIZE && count(/</g) <= MAX_PAGE_TAGS;
 }

@@ -1,7 +1,7 @@
 /** Converts an error response of Azure to a StoreError. Only the status and the error code are kept. */
 import { wellFormed } from './bounds.ts';
-import { holderOf, type Origin } from './origin.ts';
-import type { HttpAnswer } from './sender.ts';
+import { credentialsSourceOf, type SettingsOrigin } from './origin.ts';
+import type { StoreResponse } from './sender.ts';
 import { StoreError, type StoreFailure } from './store.ts';
 
 /**
@@ -10,31 +10,31 @@ import { StoreError, type StoreFailure } from './store.ts';
  */
 export function azureError(
   what: string,
-  { status, headers }: HttpAnswer,
-  origin: Origin,
+  { status, headers }: StoreResponse,
+  origin: SettingsOrigin,
   isSas: boolean,
 ): StoreError {
   const code = wellFormed(headers['x-ms-error-code']);
   const reason = reasonOf(status, code);
-  const said = `${what}: ${status}${code ? ` ${code}` : ''}`;
-  const way = reason === 'refused' && wayOut(code, origin, isSas);
-  return new StoreError(reason, way ? `${said}. ${way}` : said, code ? { code } : {});
+  const summary = `${what}: ${status}${code ? ` ${code}` : ''}`;
+  const advice = reason === 'refused' && adviceFor(code, origin, isSas);
+  return new StoreError(reason, advice ? `${summary}. ${advice}` : summary, code ? { code } : {});
 }
 
 /**
  * The HTTP statuses after which a retry may succeed. Unlike in S3, 409 is permanent: Azure uses it for
  * leases, access tiers and immutability.
  */
-const PASSING: ReadonlySet<number> = new Set([408, 429, 500, 502, 503, 504]);
+const TRANSIENT_STATUSES: ReadonlySet<number> = new Set([408, 429, 500, 502, 503, 504]);
 
 function reasonOf(status: number, code: string | undefined): StoreFailure {
   if (code === 'BlobNotFound') return 'missing';
-  return PASSING.has(status) || code === 'Md5Mismatch' ? 'unavailable' : 'refused';
+  return TRANSIENT_STATUSES.has(status) || code === 'Md5Mismatch' ? 'unavailable' : 'refused';
 }
 
-function wayOut(code: string | undefined, origin: Origin, isSas: boolean): string | undefined {
+function adviceFor(code: string | undefined, origin: SettingsOrigin, isSas: boolean): string | undefined {
   const { field } = origin;
-  const holder = holderOf(origin);
+  const holder = credentialsSourceOf(origin);
   const correct = isSas
     ? `Renew or correct AZURE_STORAGE_SAS_TOKEN in ${holder}`
     : `Correct AZURE_STORAGE_KEY or AZURE_STORAGE_ACCOUNT in ${holder}`;

@@ -3,8 +3,8 @@
  * the Secret.
  */
 import { isIP } from 'node:net';
-import { holderOf, type Origin } from './origin.ts';
-import { wrong } from './store.ts';
+import { credentialsSourceOf, type SettingsOrigin } from './origin.ts';
+import { invalidSetting } from './store.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -15,19 +15,21 @@ export interface AzureSettings {
 }
 
 /** Parses and validates the Azure settings. Throws a StoreError that names what to correct. */
-export function azureSettings(env: Environment, origin: Origin): AzureSettings {
+export function azureSettings(env: Environment, origin: SettingsOrigin): AzureSettings {
   const { STORE_BUCKET: name = '', STORE_ENDPOINT = '' } = env;
   if (!/^[a-z0-9]+(-[a-z0-9]+)*$/.test(name))
-    throw wrong(`STORE_BUCKET is "${name}", which is not a valid container name: set ${origin.field}.bucket`);
+    throw invalidSetting(
+      `STORE_BUCKET is "${name}", which is not a valid container name: set ${origin.field}.bucket`,
+    );
   // Azure may rewrite names with a backslash or a trailing dot, and a listing would then miss them.
   if (/\\|\.(\/|$)/.test(env.STORE_PREFIX ?? ''))
-    throw wrong(
+    throw invalidSetting(
       `STORE_PREFIX must have no backslash, and no folder that ends in a dot: correct ${origin.field}.prefix`,
     );
   const endpoint = URL.parse(STORE_ENDPOINT);
   // The message does not quote the endpoint, because addresses from the Azure portal may end in a SAS token.
   if (!endpoint || !/^https?:$/.test(endpoint.protocol) || endpoint.href !== `${endpoint.origin}/`)
-    throw wrong(
+    throw invalidSetting(
       `STORE_ENDPOINT must be an address like https://ACCOUNT.blob.core.windows.net: correct ${origin.field}.endpoint`,
     );
   const secret = secretIn(env, origin);
@@ -35,8 +37,8 @@ export function azureSettings(env: Environment, origin: Origin): AzureSettings {
   const isPathStyle = isIP(hostname) !== 0 || !hostname.includes('.');
   const account = env.AZURE_STORAGE_ACCOUNT?.trim() || (isPathStyle ? '' : hostname.replace(/\..*/, ''));
   if (!/^[a-z0-9]{3,24}$/.test(account))
-    throw wrong(
-      `the storage account's name is missing or invalid: set AZURE_STORAGE_ACCOUNT in ${holderOf(origin)} to it`,
+    throw invalidSetting(
+      `the storage account's name is missing or invalid: set AZURE_STORAGE_ACCOUNT in ${credentialsSourceOf(origin)} to it`,
     );
   return {
     container: new URL(isPathStyle ? `${account}/${name}` : name, endpoint),
@@ -46,19 +48,19 @@ export function azureSettings(env: Environment, origin: Origin): AzureSettings {
 
 function secretIn(
   env: Environment,
-  origin: Origin,
+  origin: SettingsOrigin,
 ): { readonly key: string } | { readonly sasToken: string } {
   // Strip whitespace and quotes: `kubectl create secret --from-file` keeps the line break, and `az` prints a
   // JSON string by default.
   const [key, token] = [env.AZURE_STORAGE_KEY, env.AZURE_STORAGE_SAS_TOKEN].map((value) =>
     value?.trim().replace(/^"(.*)"$/, '$1'),
   );
-  const holder = holderOf(origin);
+  const holder = credentialsSourceOf(origin);
   if (key && token)
-    throw wrong(`${holder} has both AZURE_STORAGE_KEY and AZURE_STORAGE_SAS_TOKEN: remove one`);
+    throw invalidSetting(`${holder} has both AZURE_STORAGE_KEY and AZURE_STORAGE_SAS_TOKEN: remove one`);
   if (key) {
     if (/^[A-Za-z0-9+/]+={0,2}$/.test(key)) return { key };
-    throw wrong(
+    throw invalidSetting(
       `AZURE_STORAGE_KEY in ${holder} is not an account key: give the key alone, not a connection string`,
     );
   }
@@ -66,13 +68,13 @@ function secretIn(
     const sasToken = token.replace(/^\?/, '');
     if (!/[?#\s]/.test(sasToken) && /^\w+=[^;]*$/.test(sasToken) && new URLSearchParams(sasToken).has('sig'))
       return { sasToken };
-    throw wrong(
+    throw invalidSetting(
       `AZURE_STORAGE_SAS_TOKEN in ${holder} is not a SAS token: give all that follows the ? of a SAS URL`,
     );
   }
   // The message names both causes, because a pod cannot distinguish a missing Secret from one without these
   // keys.
-  throw wrong(
+  throw invalidSetting(
     origin.secret
       ? `${holder} does not exist, or has neither AZURE_STORAGE_KEY nor AZURE_STORAGE_SAS_TOKEN: ` +
           `make it in the namespace of the Mysql, or correct ${origin.field}.credentialsSecret`

@@ -8,7 +8,7 @@ import { type Call, type ContainerAccess, callAzure, PAGE_SIZE } from './azure-c
 import { type Page, paginate } from './bounds.ts';
 import { partsOf } from './parts.ts';
 import { Retries } from './retries.ts';
-import { PROGRESS } from './sender.ts';
+import { MIN_PROGRESS_BYTES } from './sender.ts';
 import { type Store, type StoredObject, StoreError, type StoreOptions } from './store.ts';
 
 export type AzureOptions = ContainerAccess & StoreOptions;
@@ -25,7 +25,7 @@ export class AzureStore implements Store {
 
   async put(key: string, body: Uint8Array, signal: AbortSignal): Promise<void> {
     const options = { blobHTTPHeaders: { blobContentMD5: md5(body) } };
-    await this.#ask(
+    await this.#request(
       this.#on(key, 201, (blob) => blob.upload(body, body.length, options)),
       signal,
     );
@@ -52,7 +52,7 @@ export class AzureStore implements Store {
       const ids = await Promise.all(sent);
       // The commit is safe to retry after a lost response, because it also accepts blocks that are already
       // committed.
-      await this.#ask(
+      await this.#request(
         this.#on(key, 201, (blob) => blob.commitBlockList(ids)),
         signal,
       );
@@ -74,11 +74,11 @@ export class AzureStore implements Store {
           from === 0
             ? this.#on(key, 200, (blob) => blob.download())
             : this.#on(key, 206, (blob) => blob.download(from, undefined, { conditions: { ifMatch: etag } }));
-        const { answer } = await callAzure(this.#options, { ...call, body: 'blob' }, signal);
-        if (from === 0) etag = answer.headers.etag ?? '';
-        for await (const chunk of answer.body) {
+        const { httpResponse } = await callAzure(this.#options, { ...call, body: 'blob' }, signal);
+        if (from === 0) etag = httpResponse.headers.etag ?? '';
+        for await (const chunk of httpResponse.body) {
           at += chunk.length;
-          if (at - from >= PROGRESS) retries.progress();
+          if (at - from >= MIN_PROGRESS_BYTES) retries.progress();
           yield chunk;
         }
         return;
@@ -91,7 +91,7 @@ export class AzureStore implements Store {
   list(prefix: string, signal: AbortSignal, after = ''): AsyncIterable<StoredObject> {
     return paginate(
       (token) =>
-        this.#ask(
+        this.#request(
           { status: 200, body: 'listing', run: (container) => this.#page(container, prefix, after, token) },
           signal,
         ),
@@ -101,7 +101,7 @@ export class AzureStore implements Store {
 
   async delete(key: string, signal: AbortSignal): Promise<void> {
     try {
-      await this.#ask(
+      await this.#request(
         this.#on(key, 202, (blob) => blob.delete()),
         signal,
       );
@@ -145,7 +145,7 @@ export class AzureStore implements Store {
     // blocks of concurrent uploads.
     const id = randomBytes(18).toString('base64');
     const options = { transactionalContentMD5: md5(body) };
-    await this.#ask(
+    await this.#request(
       this.#on(key, 201, (blob) => blob.stageBlock(id, body, body.length, options)),
       signal,
     );
@@ -157,7 +157,7 @@ export class AzureStore implements Store {
   }
 
   /** Runs an SDK call and retries transient failures. */
-  async #ask<Output>(call: Call<Output>, signal: AbortSignal): Promise<Output> {
+  async #request<Output>(call: Call<Output>, signal: AbortSignal): Promise<Output> {
     const retries = new Retries(this.#options.giveUpAfter, signal);
     return (await retries.run(() => callAzure(this.#options, call, signal))).output;
   }

@@ -2,26 +2,29 @@
  * Limits on the responses of a store. The owner of any Mysql chooses the server, and must not be able to
  * exhaust the archiver that all namespaces share.
  */
-import type { Origin } from './origin.ts';
+import type { SettingsOrigin } from './origin.ts';
 import { StoreError } from './store.ts';
 
 /** The size limit for one page of a listing. 1,000 objects take about 400 kB. */
-export const MOST_PAGE_BYTES = 2 * 1024 * 1024;
+export const MAX_PAGE_BYTES = 2 * 1024 * 1024;
 /** The size limit for a response that is neither a listing nor an object. */
-export const MOST_REPLY_BYTES = 64 * 1024;
-const MOST_PAGES = 10_000;
-const MOST_LISTING_MINUTES = 30;
+export const MAX_RESPONSE_BYTES = 64 * 1024;
+const MAX_PAGES = 10_000;
+const MAX_LISTING_MINUTES = 30;
 
 /** Reads a whole body. Stops and returns undefined if it exceeds `maxBytes`. */
-export async function readAtMost(body: AsyncIterable<Uint8Array>, most: number): Promise<Buffer | undefined> {
+export async function readAtMost(
+  body: AsyncIterable<Uint8Array>,
+  maxBytes: number,
+): Promise<Buffer | undefined> {
   // Grow one buffer instead of collecting chunks. Each chunk would cost heap, and a server could send one
   // byte per chunk.
   let all = Buffer.alloc(0);
   let length = 0;
   for await (const chunk of body) {
     const needed = length + chunk.length;
-    if (needed > most) return undefined;
-    if (needed > all.length) all = Buffer.concat([all], Math.min(2 * needed, most));
+    if (needed > maxBytes) return undefined;
+    if (needed > all.length) all = Buffer.concat([all], Math.min(2 * needed, maxBytes));
     all.set(chunk, length);
     length = needed;
   }
@@ -32,8 +35,8 @@ export async function readAtMost(body: AsyncIterable<Uint8Array>, most: number):
  * Returns the value if it looks like an error code or a region, and otherwise undefined. No other text of a
  * response may appear in a message.
  */
-export const wellFormed = (word: unknown): string | undefined =>
-  typeof word === 'string' && /^[A-Za-z][\w.-]{0,63}$/.test(word) ? word : undefined;
+export const wellFormed = (value: unknown): string | undefined =>
+  typeof value === 'string' && /^[A-Za-z][\w.-]{0,63}$/.test(value) ? value : undefined;
 
 export interface Page<T> {
   readonly items: readonly T[];
@@ -47,11 +50,11 @@ export interface Page<T> {
  */
 export async function* paginate<T>(
   read: (token: string | undefined) => Promise<Page<T>>,
-  { field }: Origin,
+  { field }: SettingsOrigin,
 ): AsyncGenerator<T> {
   let token: string | undefined;
   let waited = 0;
-  for (let pages = 0; pages < MOST_PAGES && waited < MOST_LISTING_MINUTES * 60_000; pages += 1) {
+  for (let pages = 0; pages < MAX_PAGES && waited < MAX_LISTING_MINUTES * 60_000; pages += 1) {
     const began = performance.now();
     const { items, next } = await read(token);
     waited += performance.now() - began;
@@ -62,13 +65,13 @@ export async function* paginate<T>(
   }
   throw new StoreError(
     'refused',
-    `a listing repeats a page, or does not end within ${MOST_PAGES} pages and ${MOST_LISTING_MINUTES} minutes: check ${field}.endpoint, or delete old backups that you will never restore`,
+    `a listing repeats a page, or does not end within ${MAX_PAGES} pages and ${MAX_LISTING_MINUTES} minutes: check ${field}.endpoint, or delete old backups that you will never restore`,
   );
 }
 
 const SMALL_XML = 16 * 1024;
 /** The maximum number of tags in an XML response. A page of 1,000 objects has about 25,000. */
-const MOST_TAGS = 60_000;
+const MAX_TAGS = 60_000;
 /**
  * The length up to which an XML tag counts as one towards the tag limit. Each further character adds one, and
  * having attributes adds ten.
@@ -91,7 +94,7 @@ export function isCheapToParse(xml: Buffer): boolean {
     const tag = found.slice(found.indexOf('<'));
     tags += 1 + Math.max(0, tag.length - SHORT_TAG) + (tag.includes('=') ? 10 : 0);
     length += found.length;
-    if (tags > MOST_TAGS) return false;
+    if (tags > MAX_TAGS) return false;
   }
   return length === text.length;
 }

@@ -3,10 +3,10 @@
  * default chain is not used, because it falls back to instance metadata and would give every namespace the
  * node's role.
  */
-import { holderOf, type Origin } from './origin.ts';
+import { credentialsSourceOf, type SettingsOrigin } from './origin.ts';
 import { isHeaderValue, podIdentity, webIdentity } from './roles.ts';
 import { type SenderOptions, sender } from './sender.ts';
-import { wrong } from './store.ts';
+import { invalidSetting } from './store.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -42,11 +42,11 @@ export function credentialsFrom(env: Environment, sts: string, toSts: SenderOpti
   // The message names both causes, because a pod cannot distinguish a missing Secret from one without these
   // keys.
   if (origin.secret && !accessKeyId && !secretAccessKey)
-    throw wrong(
+    throw invalidSetting(
       `the Secret ${origin.secret} does not exist, or has neither AWS_ACCESS_KEY_ID nor AWS_SECRET_ACCESS_KEY: ` +
         `make it in the namespace of the Mysql, or correct ${origin.field}.credentialsSecret`,
     );
-  throw wrong(
+  throw invalidSetting(
     origin.secret
       ? `${missing} is missing: add this key to the Secret ${origin.secret}, which ${origin.field}.credentialsSecret names`
       : `${missing} is missing: name a Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in ` +
@@ -71,11 +71,11 @@ function roleFrom(env: Environment, sts: string, toSts: SenderOptions): Credenti
 function addressOf(variable: string, text: string): URL {
   const url = URL.parse(text);
   if (url && ['http:', 'https:'].includes(url.protocol)) return url;
-  throw wrong(`${variable} is "${text}", but must begin with https:// or http://`);
+  throw invalidSetting(`${variable} is "${text}", but must begin with https:// or http://`);
 }
 
-function headerIn(env: Environment, name: string, origin: Origin): string | undefined {
+function headerIn(env: Environment, name: string, origin: SettingsOrigin): string | undefined {
   const value = env[name]?.trim();
   if (!value || isHeaderValue(value)) return value;
-  throw wrong(`${name} must be one line of ASCII: correct it in ${holderOf(origin)}`);
+  throw invalidSetting(`${name} must be one line of ASCII: correct it in ${credentialsSourceOf(origin)}`);
 }

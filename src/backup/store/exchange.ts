@@ -3,9 +3,9 @@
  * parses it.
  */
 import { Readable } from 'node:stream';
-import type { Refusal } from './answer.ts';
-import { isCheapToParse, MOST_REPLY_BYTES, readAtMost } from './bounds.ts';
-import type { HttpAnswer, Send } from './sender.ts';
+import type { ErrorResponse } from './answer.ts';
+import { isCheapToParse, MAX_RESPONSE_BYTES, readAtMost } from './bounds.ts';
+import type { Send, StoreResponse } from './sender.ts';
 import { StoreError } from './store.ts';
 
 /**
@@ -42,7 +42,7 @@ interface SdkResponse {
   readonly body: Readable;
 }
 
-export interface Expected {
+export interface ExpectedResponse {
   /** True if the body is an object's content, which is left unread for the caller to stream. */
   readonly isObject?: boolean;
   /** The root element that the response must have. The SDK would treat any other XML as an empty result. */
@@ -55,14 +55,14 @@ export interface Expected {
 
 export class Exchange {
   readonly #send: Send;
-  readonly #expected: Expected;
+  readonly #expected: ExpectedResponse;
   readonly #signal: AbortSignal;
   #status = 0;
   /** The request's method and URL, for error messages. */
   what = '';
-  answer: HttpAnswer | undefined;
+  httpResponse: StoreResponse | undefined;
 
-  constructor(send: Send, expected: Expected, signal: AbortSignal) {
+  constructor(send: Send, expected: ExpectedResponse, signal: AbortSignal) {
     this.#send = send;
     this.#expected = expected;
     this.#signal = signal;
@@ -71,17 +71,20 @@ export class Exchange {
   /** Sends the request and checks the response. This implements the SDK's RequestHandler. */
   async handle(request: SdkRequest): Promise<{ response: SdkResponse }> {
     const { method, headers } = request;
-    const { isObject, root, most = MOST_REPLY_BYTES, silence } = this.#expected;
+    const { isObject, root, most = MAX_RESPONSE_BYTES, silence } = this.#expected;
     const url = urlOf(request);
     const body = typeof request.body === 'string' ? Buffer.from(request.body) : request.body;
     this.what = `${method} ${url.origin}${url.pathname}`;
     const limits = { ...(silence && { silence }), ...(!isObject && { progress: Number.POSITIVE_INFINITY }) };
-    const answer = await this.#send({ method, url, headers, ...(body && { body }), ...limits }, this.#signal);
-    this.answer = answer;
-    this.#status = answer.status;
-    const isSuccess = [200, 204, 206].includes(answer.status);
+    const httpResponse = await this.#send(
+      { method, url, headers, ...(body && { body }), ...limits },
+      this.#signal,
+    );
+    this.httpResponse = httpResponse;
+    this.#status = httpResponse.status;
+    const isSuccess = [200, 204, 206].includes(httpResponse.status);
     if (isSuccess && isObject) return this.#response([]);
-    const xml = await readAtMost(answer.body, isSuccess ? most : MOST_REPLY_BYTES);
+    const xml = await readAtMost(httpResponse.body, isSuccess ? most : MAX_RESPONSE_BYTES);
     if (!xml || !isCheapToParse(xml)) throw new Error('the reply is beyond the limits');
     // A slow store sends status 200 first and may report an error in the body. The SDK misses that error if a
     // line break follows it.
@@ -95,8 +98,8 @@ export class Exchange {
    * Extracts the status, code and region from an SDK error, and drops its message, which quotes the response.
    * Rethrows an error that no response caused.
    */
-  refusalOf(error: unknown): Refusal {
-    if (error instanceof StoreError || !this.answer) throw error;
+  refusalOf(error: unknown): ErrorResponse {
+    if (error instanceof StoreError || !this.httpResponse) throw error;
     const parsed = error as {
       Code?: unknown;
       Region?: unknown;
@@ -107,13 +110,13 @@ export class Exchange {
       // Prefer the SDK's status, because it turns a 200 with a truncated body into a 503.
       status: parsed.$metadata?.httpStatusCode ?? this.#status,
       code: parsed.Code ?? parsed.Error?.Code,
-      region: parsed.Region ?? this.answer.headers['x-amz-bucket-region'],
+      region: parsed.Region ?? this.httpResponse.headers['x-amz-bucket-region'],
     };
   }
 
   #response(chunks: readonly Buffer[]): { response: SdkResponse } {
     // Pass on only the ETag. No other header is needed, and the SDK fails on one that it cannot parse.
-    const etag = this.answer?.headers.etag;
+    const etag = this.httpResponse?.headers.etag;
     return {
       response: { statusCode: this.#status, headers: etag ? { etag } : {}, body: Readable.from(chunks) },
     };

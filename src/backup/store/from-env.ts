@@ -6,18 +6,18 @@ import { existsSync, readFileSync } from 'node:fs';
 import { AzureStore } from './azure.ts';
 import { azureSettings } from './azure-settings.ts';
 import { credentialsFrom } from './credentials.ts';
-import type { Origin } from './origin.ts';
+import type { SettingsOrigin } from './origin.ts';
 import { proxyFrom } from './proxy.ts';
 import { S3Store } from './s3.ts';
 import { sender } from './sender.ts';
-import { type Store, wrong } from './store.ts';
+import { invalidSetting, type Store } from './store.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The path at which the store's CA certificate is mounted, if it has one. */
 const CA_FILE = '/etc/store-ca/ca.crt';
 const GIVE_UP_AFTER_SECONDS = 120;
-const PART = 16 * 1024 * 1024;
+const DEFAULT_PART_BYTES = 16 * 1024 * 1024;
 
 export interface StoreDetails {
   /**
@@ -42,9 +42,12 @@ export interface StoreDetails {
  */
 export function storeFrom(
   env: Environment,
-  { ca, isRoleShared, part = PART, buffers = 2 }: StoreDetails = {},
+  { ca, isRoleShared, part = DEFAULT_PART_BYTES, buffers = 2 }: StoreDetails = {},
 ): Store {
-  const origin: Origin = { field: env.STORE_FIELD || 'spec.backup.store', secret: env.CREDENTIALS_SECRET };
+  const origin: SettingsOrigin = {
+    field: env.STORE_FIELD || 'spec.backup.store',
+    secret: env.CREDENTIALS_SECRET,
+  };
   const caFile = env.STORE_CA || CA_FILE;
   const proxy = proxyFrom(env);
   const toStore = {
@@ -64,7 +67,7 @@ export function storeFrom(
   const provider = env.STORE_PROVIDER || 's3';
   if (provider === 'azure') return new AzureStore({ ...azureSettings(env, origin), ...common });
   if (provider !== 's3')
-    throw wrong(`STORE_PROVIDER is "${provider}": set ${origin.field}.provider to s3 or azure`);
+    throw invalidSetting(`STORE_PROVIDER is "${provider}": set ${origin.field}.provider to s3 or azure`);
   const region = regionOf(env, origin);
   const toSts = isRoleShared ? { ...toStore, ca: undefined } : toStore;
   return new S3Store({
@@ -79,15 +82,17 @@ export function storeFrom(
  * Returns the bucket's base URL. A custom endpoint defaults to path style, which most stores support, and
  * Amazon S3 to virtual-hosted style.
  */
-export function bucketAddress(env: Environment, region: string, { field }: Origin): URL {
+export function bucketAddress(env: Environment, region: string, { field }: SettingsOrigin): URL {
   const bucket = env.STORE_BUCKET;
   if (!bucket || /[^\w.-]/.test(bucket))
-    throw wrong(`STORE_BUCKET is "${bucket ?? ''}", which is not a valid bucket name: set ${field}.bucket`);
+    throw invalidSetting(
+      `STORE_BUCKET is "${bucket ?? ''}", which is not a valid bucket name: set ${field}.bucket`,
+    );
   const pathStyle = env.STORE_FORCE_PATH_STYLE;
   if (env.STORE_ENDPOINT) {
     const endpoint = URL.parse(env.STORE_ENDPOINT);
     if (!endpoint || !['http:', 'https:'].includes(endpoint.protocol))
-      throw wrong(
+      throw invalidSetting(
         `STORE_ENDPOINT is "${env.STORE_ENDPOINT}", but must begin with https:// or http://: correct ${field}.endpoint`,
       );
     const path = endpoint.pathname.replace(/\/$/, '');
@@ -95,7 +100,7 @@ export function bucketAddress(env: Environment, region: string, { field }: Origi
     // Parsing fails if the endpoint is an IP address, which cannot have the bucket as a subdomain.
     const hosted = URL.parse(`${endpoint.protocol}//${bucket}.${endpoint.host}${path}/`);
     if (hosted && /^[a-z\d-]+(\.[a-z\d-]+)*$/.test(bucket)) return hosted;
-    throw wrong(
+    throw invalidSetting(
       `${bucket}.${endpoint.hostname} is not a valid host name in lower case: remove ${field}.forcePathStyle, or correct ${field}.endpoint or ${field}.bucket`,
     );
   }
@@ -106,9 +111,9 @@ export function bucketAddress(env: Environment, region: string, { field }: Origi
 }
 
 /** Returns the region, by default us-east-1. It is validated because it becomes part of host names. */
-function regionOf({ AWS_REGION: region }: Environment, { field }: Origin): string {
+function regionOf({ AWS_REGION: region }: Environment, { field }: SettingsOrigin): string {
   if (region && /[^\w-]/.test(region))
-    throw wrong(
+    throw invalidSetting(
       `AWS_REGION is ${JSON.stringify(region)}, but may have only letters, digits, - and _: correct ${field}.region`,
     );
   return region || 'us-east-1';
@@ -119,11 +124,11 @@ export const stsAddress = (region: string): string => `https://sts.${region}.${d
 const domainOf = (region: string): string =>
   region.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com';
 
-function prefixOf(prefix: string, { field }: Origin): string {
+function prefixOf(prefix: string, { field }: SettingsOrigin): string {
   const names = prefix.split('/').filter(Boolean);
   // Refuse `.` and `..`, because URL parsing would remove them.
   if (names.some((name) => name === '.' || name === '..'))
-    throw wrong(
+    throw invalidSetting(
       `STORE_PREFIX is "${prefix}", but must not have . or .. as a folder: correct ${field}.prefix`,
     );
   return names.map((name) => `${name}/`).join('');

@@ -4,7 +4,7 @@
  */
 
 /** The spec field and the Secret from which a store's settings come. */
-export interface Origin {
+export interface SettingsOrigin {
   /** The field of the Mysql that describes the store, for example spec.backup.store. */
   readonly field: string;
   /** The name of the Secret with the credentials, if there is one. */
@@ -12,15 +12,16 @@ export interface Origin {
 }
 
 /** Names the source of the credentials for an error message. */
-export const holderOf = ({ secret }: Origin): string => (secret ? `the Secret ${secret}` : 'the environment');
+export const credentialsSourceOf = ({ secret }: SettingsOrigin): string =>
+  secret ? `the Secret ${secret}` : 'the environment';
 
 /**
  * Returns advice for an S3 error code, or undefined for an unknown code. `region` is the bucket's real
  * region, if the store reported it.
  */
-export function wayOut(code: string, origin: Origin, region = ''): string | undefined {
+export function adviceFor(code: string, origin: SettingsOrigin, region = ''): string | undefined {
   const { field } = origin;
-  const keys = holderOf(origin);
+  const keys = credentialsSourceOf(origin);
   switch (code) {
     case 'NoSuchBucket':
     case 'InvalidBucketName':

@@ -6,15 +6,15 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { StoreError } from './store.ts';
 
 /** The delay before the first retry, in milliseconds. It doubles with each further retry. */
-const FIRST_PAUSE = 250;
-const LONGEST_PAUSE = 20_000;
+const FIRST_DELAY_MS = 250;
+const MAX_DELAY_MS = 20_000;
 
 export class Retries {
   /** How long to keep retrying, in milliseconds from the first of the consecutive failures. */
   readonly #giveUpAfter: number;
   readonly #signal: AbortSignal;
   #failingSince: number | undefined;
-  #pause = FIRST_PAUSE;
+  #pause = FIRST_DELAY_MS;
 
   constructor(giveUpAfter: number, signal: AbortSignal) {
     this.#giveUpAfter = giveUpAfter;
@@ -52,12 +52,12 @@ export class Retries {
         },
       );
     await pause(wait, undefined, { signal: this.#signal }).catch(() => this.#signal.throwIfAborted());
-    this.#pause = Math.min(2 * this.#pause, LONGEST_PAUSE);
+    this.#pause = Math.min(2 * this.#pause, MAX_DELAY_MS);
   }
 
   /** Resets the backoff and the time limit after the operation has made progress. */
   progress(): void {
     this.#failingSince = undefined;
-    this.#pause = FIRST_PAUSE;
+    this.#pause = FIRST_DELAY_MS;
   }
 }

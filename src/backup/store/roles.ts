@@ -4,7 +4,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import { refusedWith } from './answer.ts';
-import { MOST_REPLY_BYTES, readAtMost } from './bounds.ts';
+import { MAX_RESPONSE_BYTES, readAtMost } from './bounds.ts';
 import { CLIENT_SETTINGS, Exchange } from './exchange.ts';
 import type { Send } from './sender.ts';
 import { StoreError } from './store.ts';
@@ -21,29 +21,29 @@ export interface RoleKeys {
 type Fetch = (signal: AbortSignal) => Promise<RoleKeys>;
 
 /** Credentials are renewed this many milliseconds before they expire, so that they outlast a long request. */
-const MARGIN = 5 * 60_000;
+const RENEWAL_MARGIN_MS = 5 * 60_000;
 /** While renewal fails, the old credentials are used until this many milliseconds before they expire. */
-const LAST_MARGIN = 60_000;
-const SILENCE = 10_000;
+const EXPIRY_MARGIN_MS = 60_000;
+const IDLE_TIMEOUT_MS = 10_000;
 
 /**
  * The cache of credentials by role. It is global because the archiver opens a new store for each run, and it
  * stays small because a process has only its pod's role.
  */
-const known = new Map<string, RoleKeys>();
+const cache = new Map<string, RoleKeys>();
 
 const cached =
   (role: string, fetch: Fetch): Fetch =>
   async (signal) => {
-    const old = known.get(role);
-    if (old && old.expires - MARGIN > Date.now()) return old;
+    const old = cache.get(role);
+    if (old && old.expires - RENEWAL_MARGIN_MS > Date.now()) return old;
     try {
       const keys = await fetch(signal);
-      known.set(role, keys);
+      cache.set(role, keys);
       return keys;
     } catch (error) {
-      const isPassing = error instanceof StoreError && error.reason === 'unavailable';
-      if (old && isPassing && old.expires - LAST_MARGIN > Date.now()) return old;
+      const isTransient = error instanceof StoreError && error.reason === 'unavailable';
+      if (old && isTransient && old.expires - EXPIRY_MARGIN_MS > Date.now()) return old;
       throw error;
     }
   };
@@ -51,7 +51,7 @@ const cached =
 export const webIdentity = (roleArn: string, tokenFile: string, sts: URL, send: Send): Fetch =>
   cached(`${sts} ${tokenFile} ${roleArn}`, async (signal) => {
     const { fromWebToken } = await import('./aws-sdk.ts');
-    const exchange = new Exchange(send, { silence: SILENCE }, signal);
+    const exchange = new Exchange(send, { silence: IDLE_TIMEOUT_MS }, signal);
     const assume = fromWebToken({
       roleArn,
       roleSessionName: 'mysql-operator',
@@ -77,8 +77,11 @@ export const webIdentity = (roleArn: string, tokenFile: string, sts: URL, send: 
 export const podIdentity = (tokenFile: string, agent: URL, send: Send): Fetch =>
   cached(`${agent} ${tokenFile}`, async (signal) => {
     const headers = { authorization: await tokenIn(tokenFile, 'AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE') };
-    const { status, body } = await send({ method: 'GET', url: agent, headers, silence: SILENCE }, signal);
-    const json = await readAtMost(body, MOST_REPLY_BYTES);
+    const { status, body } = await send(
+      { method: 'GET', url: agent, headers, silence: IDLE_TIMEOUT_MS },
+      signal,
+    );
+    const json = await readAtMost(body, MAX_RESPONSE_BYTES);
     try {
       const { AccessKeyId, SecretAccessKey, Token, Expiration } = JSON.parse(String(json));
       return checked(AccessKeyId, SecretAccessKey, Token, Date.parse(Expiration));

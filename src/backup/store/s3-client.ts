@@ -3,9 +3,9 @@ import { createHash } from 'node:crypto';
 import type { S3Client } from '@aws-sdk/client-s3';
 import { toStoreError } from './answer.ts';
 import type { Credentials, Keys } from './credentials.ts';
-import { CLIENT_SETTINGS, Exchange, type Expected, type SdkRequest } from './exchange.ts';
-import type { Origin } from './origin.ts';
-import type { HttpAnswer, Send } from './sender.ts';
+import { CLIENT_SETTINGS, Exchange, type ExpectedResponse, type SdkRequest } from './exchange.ts';
+import type { SettingsOrigin } from './origin.ts';
+import type { Send, StoreResponse } from './sender.ts';
 
 type Sdk = typeof import('./aws-sdk.ts');
 /**
@@ -31,7 +31,7 @@ export interface BucketAccess {
   readonly region: string;
   readonly credentials: Credentials;
   readonly send: Send;
-  readonly origin: Origin;
+  readonly origin: SettingsOrigin;
 }
 
 export class BucketClient {
@@ -45,9 +45,9 @@ export class BucketClient {
   /** Sends one command, without retries. Throws StoreError. */
   async send<Output>(
     command: Command<Output>,
-    expected: Expected,
+    expected: ExpectedResponse,
     signal: AbortSignal,
-  ): Promise<{ readonly output: Output; readonly answer: HttpAnswer }> {
+  ): Promise<{ readonly output: Output; readonly httpResponse: StoreResponse }> {
     const { credentials, send, origin } = this.#access;
     const sdk = await import('./aws-sdk.ts');
     // Fetch the credentials here, because the SDK would fetch them without the abort signal.
@@ -57,7 +57,7 @@ export class BucketClient {
     const options = { abortSignal: signal, exchange };
     try {
       const output = await this.#current.client.send(command(sdk) as never, options);
-      return { output: output as Output, answer: exchange.answer as HttpAnswer };
+      return { output: output as Output, httpResponse: exchange.httpResponse as StoreResponse };
     } catch (error) {
       throw toStoreError(exchange.what, exchange.refusalOf(error), origin);
     }
@@ -89,7 +89,7 @@ function clientFor(sdk: Sdk, keys: Keys, { bucket, region }: BucketAccess): S3Cl
   });
   client.middlewareStack.add(
     (next) => (args) => {
-      makePlain(args.request as SdkRequest);
+      useUnsignedPayload(args.request as SdkRequest);
       return next(args);
     },
     { step: 'build' },
@@ -101,7 +101,7 @@ function clientFor(sdk: Sdk, keys: Keys, { bucket, region }: BucketAccess): S3Cl
  * Adds Content-MD5 and turns off payload signing. The signed MD5 header already protects the body, which
  * saves a second hash, and buckets with Object Lock require the header.
  */
-function makePlain({ headers, query, body }: SdkRequest): void {
+function useUnsignedPayload({ headers, query, body }: SdkRequest): void {
   if (body) headers['content-md5'] = createHash('md5').update(body).digest('base64');
   headers['x-amz-content-sha256'] = 'UNSIGNED-PAYLOAD';
   // The SDK adds this parameter, but no store needs it.

@@ -4,12 +4,12 @@
  */
 import { unescape as decoded } from 'node:querystring';
 import { toStoreError } from './answer.ts';
-import { MOST_PAGE_BYTES, type Page, paginate } from './bounds.ts';
-import type { Expected } from './exchange.ts';
+import { MAX_PAGE_BYTES, type Page, paginate } from './bounds.ts';
+import type { ExpectedResponse } from './exchange.ts';
 import { partsOf } from './parts.ts';
 import { Retries } from './retries.ts';
 import { BUCKET, type BucketAccess, BucketClient, type Command } from './s3-client.ts';
-import { PROGRESS } from './sender.ts';
+import { MIN_PROGRESS_BYTES } from './sender.ts';
 import { type Store, type StoredObject, StoreError, type StoreOptions } from './store.ts';
 
 export type S3Options = BucketAccess & StoreOptions;
@@ -18,9 +18,9 @@ export type S3Options = BucketAccess & StoreOptions;
  * The timeout for completing a multipart upload, in milliseconds. Some stores copy all parts and send nothing
  * meanwhile.
  */
-const JOIN_SILENCE = 10 * 60_000;
+const COMPLETE_TIMEOUT_MS = 10 * 60_000;
 /** The timeout for aborting a failed multipart upload, in milliseconds. */
-const CLEAN_UP = 10_000;
+const CLEANUP_TIMEOUT_MS = 10_000;
 /** S3's limit on the length of a key. We apply it to ETags too. */
 const MAX_KEY_CHARS = 1_024;
 
@@ -34,7 +34,7 @@ export class S3Store implements Store {
   }
 
   async put(key: string, body: Uint8Array, signal: AbortSignal): Promise<void> {
-    await this.#ask((sdk) => new sdk.PutObjectCommand({ ...this.#at(key), Body: body }), signal);
+    await this.#request((sdk) => new sdk.PutObjectCommand({ ...this.#at(key), Body: body }), signal);
   }
 
   async upload(key: string, body: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
@@ -55,14 +55,14 @@ export class S3Store implements Store {
         // Wait for the part whose buffer is reused next.
         await sent.at(-buffers);
       }
-      await this.#join(key, uploadId ?? '', await Promise.all(sent), bytes, signal);
+      await this.#completeUpload(key, uploadId ?? '', await Promise.all(sent), bytes, signal);
     } catch (error) {
       stop.abort(error);
       await Promise.allSettled(sent);
       // The cleanup has its own timeout, because the caller's signal may be aborted. If it fails, sweep()
       // removes the parts later.
-      const limit = AbortSignal.timeout(CLEAN_UP);
-      if (uploadId !== undefined) await this.#abandon(key, uploadId, limit).catch(() => undefined);
+      const limit = AbortSignal.timeout(CLEANUP_TIMEOUT_MS);
+      if (uploadId !== undefined) await this.#abortUpload(key, uploadId, limit).catch(() => undefined);
       throw error;
     }
   }
@@ -76,22 +76,22 @@ export class S3Store implements Store {
         const from = at;
         const rest = at > 0 && etag ? { Range: `bytes=${at}-`, IfMatch: etag } : {};
         const input = { ...this.#at(key), ...rest };
-        const { answer } = await this.#client.send(
+        const { httpResponse } = await this.#client.send(
           (sdk) => new sdk.GetObjectCommand(input),
           { isObject: true },
           signal,
         );
-        etag ??= answer.headers.etag;
+        etag ??= httpResponse.headers.etag;
         // A server that ignores the Range header starts from the beginning, so skip the bytes that were
         // already yielded.
-        let known = answer.status === 206 ? 0 : at;
-        for await (const chunk of answer.body) {
-          const news = chunk.subarray(known);
-          known -= chunk.length - news.length;
-          if (news.length === 0) continue;
-          at += news.length;
-          if (at - from >= PROGRESS) retries.progress();
-          yield news;
+        let known = httpResponse.status === 206 ? 0 : at;
+        for await (const chunk of httpResponse.body) {
+          const unseen = chunk.subarray(known);
+          known -= chunk.length - unseen.length;
+          if (unseen.length === 0) continue;
+          at += unseen.length;
+          if (at - from >= MIN_PROGRESS_BYTES) retries.progress();
+          yield unseen;
         }
         return;
       } catch (error) {
@@ -105,18 +105,20 @@ export class S3Store implements Store {
   }
 
   async delete(key: string, signal: AbortSignal): Promise<void> {
-    await this.#ask((sdk) => new sdk.DeleteObjectCommand(this.#at(key)), signal).catch(unless('NoSuchKey'));
+    await this.#request((sdk) => new sdk.DeleteObjectCommand(this.#at(key)), signal).catch(
+      unless('NoSuchKey'),
+    );
   }
 
   async sweep(prefix: string, before: Date, signal: AbortSignal): Promise<void> {
     const input = { ...BUCKET, EncodingType: 'url', Prefix: this.#options.prefix + prefix } as const;
     // Only the first page is read. The next sweep handles the rest.
-    const page = await this.#ask((sdk) => new sdk.ListMultipartUploadsCommand(input), signal, {
-      most: MOST_PAGE_BYTES,
+    const page = await this.#request((sdk) => new sdk.ListMultipartUploadsCommand(input), signal, {
+      most: MAX_PAGE_BYTES,
     });
     for (const { Key, UploadId, Initiated } of page.Uploads ?? []) {
       if (UploadId && Initiated && Initiated < before)
-        await this.#abandon(this.#keyOf(Key, page.EncodingType), UploadId, signal);
+        await this.#abortUpload(this.#keyOf(Key, page.EncodingType), UploadId, signal);
     }
   }
 
@@ -137,8 +139,8 @@ export class S3Store implements Store {
       MaxKeys: Buffer.byteLength(ours) > 200 ? 500 : undefined,
     } as const;
     // Require the root element. Otherwise a proxy's HTML page would be read as a bucket without backups.
-    const expected = { root: 'ListBucketResult', most: MOST_PAGE_BYTES };
-    const page = await this.#ask((sdk) => new sdk.ListObjectsV2Command(input), signal, expected);
+    const expected = { root: 'ListBucketResult', most: MAX_PAGE_BYTES };
+    const page = await this.#request((sdk) => new sdk.ListObjectsV2Command(input), signal, expected);
     // A store without ListObjectsV2 sends no continuation token, and would seem to have at most 1,000
     // objects.
     if (Boolean(page.IsTruncated) !== Boolean(page.NextContinuationToken)) throw this.#malformed('list');
@@ -170,7 +172,7 @@ export class S3Store implements Store {
   }
 
   async #begin(key: string, signal: AbortSignal): Promise<string> {
-    const { UploadId } = await this.#ask(
+    const { UploadId } = await this.#request(
       (sdk) => new sdk.CreateMultipartUploadCommand(this.#at(key)),
       signal,
     );
@@ -186,12 +188,12 @@ export class S3Store implements Store {
     signal: AbortSignal,
   ): Promise<string> {
     const input = { ...this.#at(key), UploadId: uploadId, PartNumber: number, Body: body };
-    const { ETag = '' } = await this.#ask((sdk) => new sdk.UploadPartCommand(input), signal);
+    const { ETag = '' } = await this.#request((sdk) => new sdk.UploadPartCommand(input), signal);
     if (ETag.length > MAX_KEY_CHARS) throw this.#malformed('upload a part to');
     return ETag;
   }
 
-  async #join(
+  async #completeUpload(
     key: string,
     uploadId: string,
     etags: readonly string[],
@@ -201,8 +203,8 @@ export class S3Store implements Store {
     const Parts = etags.map((ETag, index) => ({ PartNumber: index + 1, ETag }));
     const input = { ...this.#at(key), UploadId: uploadId, MultipartUpload: { Parts } };
     try {
-      await this.#ask((sdk) => new sdk.CompleteMultipartUploadCommand(input), signal, {
-        silence: JOIN_SILENCE,
+      await this.#request((sdk) => new sdk.CompleteMultipartUploadCommand(input), signal, {
+        silence: COMPLETE_TIMEOUT_MS,
       });
     } catch (error) {
       // If the upload is gone but the object exists, an earlier attempt succeeded and only its response was
@@ -217,18 +219,18 @@ export class S3Store implements Store {
     return false;
   }
 
-  async #abandon(key: string, uploadId: string, signal: AbortSignal): Promise<void> {
+  async #abortUpload(key: string, uploadId: string, signal: AbortSignal): Promise<void> {
     const input = { ...this.#at(key), UploadId: uploadId };
-    await this.#ask((sdk) => new sdk.AbortMultipartUploadCommand(input), signal).catch(
+    await this.#request((sdk) => new sdk.AbortMultipartUploadCommand(input), signal).catch(
       unless('NoSuchUpload'),
     );
   }
 
   /** Sends a command, retries transient failures, and returns the parsed output. */
-  async #ask<Output>(
+  async #request<Output>(
     command: Command<Output>,
     signal: AbortSignal,
-    expected: Expected = {},
+    expected: ExpectedResponse = {},
   ): Promise<Output> {
     const retries = new Retries(this.#options.giveUpAfter, signal);
     return (await retries.run(() => this.#client.send(command, expected, signal))).output;

@@ -6,7 +6,7 @@ import * as http from 'node:http';
 import * as https from 'node:https';
 import { Readable } from 'node:stream';
 import { createSecureContext, getCACertificates } from 'node:tls';
-import type { Origin } from './origin.ts';
+import type { SettingsOrigin } from './origin.ts';
 import type { ProxyEnv } from './proxy.ts';
 import { StoreError } from './store.ts';
 
@@ -24,7 +24,7 @@ export interface HttpRequest {
   readonly progress?: number;
 }
 
-export interface HttpAnswer {
+export interface StoreResponse {
   readonly status: number;
   readonly headers: http.IncomingHttpHeaders;
   /**
@@ -38,12 +38,12 @@ export interface HttpAnswer {
  * Sends one HTTP request. Throws StoreError: 'refused' if the certificate is not trusted, and 'unavailable'
  * if the connection fails.
  */
-export type Send = (request: HttpRequest, signal: AbortSignal) => Promise<HttpAnswer>;
+export type Send = (request: HttpRequest, signal: AbortSignal) => Promise<StoreResponse>;
 
 export interface SenderOptions {
   /** PEM certificates to trust in addition to Node's defaults. */
   readonly ca?: string | undefined;
-  readonly origin: Origin;
+  readonly origin: SettingsOrigin;
   /**
    * The advice in the error for an untrusted certificate. The default advice is to set the store's caSecret.
    */
@@ -60,26 +60,26 @@ export interface SenderOptions {
  * The minimum number of bytes that counts as progress. Without a minimum, a trickle would keep a request
  * alive for ever.
  */
-export const PROGRESS = 64 * 1024;
-const SILENCE_MS = 60_000;
+export const MIN_PROGRESS_BYTES = 64 * 1024;
+const IDLE_TIMEOUT_MS = 60_000;
 /** How long an idle connection is kept. The time is short because one process may use hundreds of stores. */
-const IDLE_MS = 5_000;
+const KEEP_ALIVE_MS = 5_000;
 /** A request body is written in pieces of this many bytes, and each piece restarts the idle timeout. */
-const PIECE = 256 * 1024;
+const PIECE_BYTES = 256 * 1024;
 
 export function sender(options: SenderOptions): Send {
   const { ca, proxy: proxyEnv } = options;
   const secureContext = ca ? createSecureContext({ ca: [...getCACertificates('default'), ca] }) : undefined;
   const agents = {
-    'http:': new http.Agent({ keepAlive: true, timeout: IDLE_MS, proxyEnv }),
+    'http:': new http.Agent({ keepAlive: true, timeout: KEEP_ALIVE_MS, proxyEnv }),
     'https:': new https.Agent({
       keepAlive: true,
-      timeout: IDLE_MS,
+      timeout: KEEP_ALIVE_MS,
       proxyEnv,
       ...(secureContext && { secureContext }),
     }),
   };
-  return ({ method, url, headers, body, silence = SILENCE_MS, progress = PROGRESS }, signal) =>
+  return ({ method, url, headers, body, silence = IDLE_TIMEOUT_MS, progress = MIN_PROGRESS_BYTES }, signal) =>
     new Promise((resolve, reject) => {
       const failed = (error: unknown): StoreError => toStoreError(`${method} ${url.origin}`, error, options);
       const secure = url.protocol === 'https:';
@@ -89,7 +89,7 @@ export function sender(options: SenderOptions): Send {
         signal,
         headers: { ...headers, ...(body && { 'content-length': body.length }) },
       });
-      const deadline = new Deadline(silence, (error) => request.destroy(error));
+      const deadline = new IdleTimer(silence, (error) => request.destroy(error));
       request.on('error', (error) => {
         deadline.end();
         reject(failed(error));
@@ -112,10 +112,10 @@ export function sender(options: SenderOptions): Send {
     });
 }
 
-function* pieces(body: Uint8Array, deadline: Deadline): Generator<Uint8Array> {
-  for (let at = 0; at < body.length; at += PIECE) {
+function* pieces(body: Uint8Array, deadline: IdleTimer): Generator<Uint8Array> {
+  for (let at = 0; at < body.length; at += PIECE_BYTES) {
     deadline.restart();
-    yield body.subarray(at, at + PIECE);
+    yield body.subarray(at, at + PIECE_BYTES);
   }
 }
 
@@ -130,7 +130,7 @@ async function* read(
   progress: number,
   failed: (error: unknown) => StoreError,
 ): AsyncGenerator<Uint8Array> {
-  const deadline = new Deadline(silence, (error) => response.destroy(error));
+  const deadline = new IdleTimer(silence, (error) => response.destroy(error));
   let bytes = 0;
   try {
     for await (const chunk of response) {
@@ -153,34 +153,34 @@ async function* read(
 }
 
 /** An idle timer that can be paused. It reports an error unless it is restarted within the timeout. */
-class Deadline {
-  readonly #silence: number;
-  readonly #pass: (error: Error) => void;
+class IdleTimer {
+  readonly #timeoutMs: number;
+  readonly #onTimeout: (error: Error) => void;
   #timer: NodeJS.Timeout | undefined;
   #over = false;
   #left = 0;
   #since = 0;
 
-  constructor(silence: number, pass: (error: Error) => void) {
-    this.#silence = silence;
-    this.#pass = pass;
+  constructor(silence: number, onTimeout: (error: Error) => void) {
+    this.#timeoutMs = silence;
+    this.#onTimeout = onTimeout;
     this.restart();
   }
 
   restart(): void {
     this.pause();
-    this.#left = this.#silence;
+    this.#left = this.#timeoutMs;
     this.resume();
   }
 
   /** Resumes the timer with the time that was left when it was paused. */
   resume(): void {
     if (this.#over) return;
-    const pass = (): void =>
-      this.#pass(new Error(`the connection was idle or too slow for ${this.#silence / 1_000} s`));
+    const onTimeout = (): void =>
+      this.#onTimeout(new Error(`the connection was idle or too slow for ${this.#timeoutMs / 1_000} s`));
     this.#since = performance.now();
-    if (this.#left > 0) this.#timer = setTimeout(pass, this.#left);
-    else pass();
+    if (this.#left > 0) this.#timer = setTimeout(onTimeout, this.#left);
+    else onTimeout();
   }
 
   pause(): void {
@@ -218,17 +218,17 @@ function toStoreError(
       code,
     });
   // Drop the text after a semicolon, where Node suggests its own command-line options.
-  const said = `${what}: ${message.split(';')[0] || code}`;
+  const summary = `${what}: ${message.split(';')[0] || code}`;
   const details = { cause: error, code };
   if (UNTRUSTED.test(code))
     return new StoreError(
       'refused',
-      `${said}. ${toTrust ?? `Put the certificate of its authority into the key ca.crt of a Secret, and name that in ${field}.caSecret`}`,
+      `${summary}. ${toTrust ?? `Put the certificate of its authority into the key ca.crt of a Secret, and name that in ${field}.caSecret`}`,
       details,
     );
   if (code === 'EPROTO')
-    return new StoreError('refused', `${said}. Does it speak TLS? Correct ${setting}`, details);
+    return new StoreError('refused', `${summary}. Does it speak TLS? Correct ${setting}`, details);
   if (code === 'ENOTFOUND')
-    return new StoreError('unavailable', `${said}. If the name is wrong, correct ${setting}`, details);
-  return new StoreError('unavailable', said, details);
+    return new StoreError('unavailable', `${summary}. If the name is wrong, correct ${setting}`, details);
+  return new StoreError('unavailable', summary, details);
 }

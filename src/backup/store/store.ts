@@ -83,4 +83,4 @@ export class StoreError extends Error {
 }
 
 /** Returns the error for an invalid setting, which is not retried. */
-export const wrong = (message: string): StoreError => new StoreError('refused', message);
+export const invalidSetting = (message: string): StoreError => new StoreError('refused', message);

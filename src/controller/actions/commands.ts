@@ -6,7 +6,7 @@ import { Retryable } from '../../errors.ts';
 import { inSomeGroup } from '../../mysql/group/group.ts';
 import type {
   Access,
-  BeginningData,
+  BootstrapOptions,
   Member,
   Members,
   PoolerRequest,
@@ -18,7 +18,7 @@ import type { Safeguards } from './safeguards.ts';
 
 interface Commands {
   /** Bootstraps a group on the member, or starts the member standalone if `data` says so. */
-  readonly bootstrap: { readonly member: Member; readonly data: BeginningData };
+  readonly bootstrap: { readonly member: Member; readonly data: BootstrapOptions };
   readonly join: { readonly member: Member; readonly seeds: readonly Member[] };
   readonly rebuild: { readonly member: Member; readonly donor: Member };
   readonly leave: { readonly member: Member };
@@ -39,7 +39,7 @@ export type Command = CommandOf<keyof Commands> & {
 };
 
 /** The client, credentials and settings that are needed to execute commands on the members of one Mysql. */
-export interface Connections {
+export interface CommandContext {
   readonly members: Members;
   readonly access: Access;
   /** Every member that has an address. */
@@ -56,51 +56,51 @@ export interface Connections {
 
 interface Definition<O> extends Safeguards {
   /** Executes the command. Throws Retryable or Permanent. */
-  carryOut(command: O, connections: Connections, signal: AbortSignal): Promise<void>;
+  execute(command: O, context: CommandContext, signal: AbortSignal): Promise<void>;
 }
 
 const COMMANDS: { readonly [D in keyof Commands]: Definition<CommandOf<D>> } = {
   bootstrap: {
     disruptive: true,
-    async carryOut({ member, data }, connections, signal) {
-      const starter = data.standalone ? member : await withPort(member, connections);
-      await refuseWhenGrouped(connections, signal);
-      const { members, access, preemptiveGc } = connections;
-      await members.bootstrap(starter, access, { ...data, preemptiveGc }, signal);
+    async execute({ member, data }, context, signal) {
+      const bootstrapMember = data.standalone ? member : await withAdminPortStatus(member, context);
+      await refuseWhenGrouped(context, signal);
+      const { members, access, preemptiveGc } = context;
+      await members.bootstrap(bootstrapMember, access, { ...data, preemptiveGc }, signal);
     },
   },
   join: {
-    carryOut: async ({ member, seeds }, connections, signal) =>
-      connections.members.join(await withPort(member, connections), connections.access, seeds, signal),
+    execute: async ({ member, seeds }, context, signal) =>
+      context.members.join(await withAdminPortStatus(member, context), context.access, seeds, signal),
   },
   rebuild: {
     disruptive: true,
-    carryOut: ({ member, donor }, { members, access }, signal) =>
+    execute: ({ member, donor }, { members, access }, signal) =>
       members.rebuild(member, access, donor, signal),
   },
   leave: {
     disruptive: true,
-    carryOut: ({ member }, { members, access }, signal) => members.leave(member, access, signal),
+    execute: ({ member }, { members, access }, signal) => members.leave(member, access, signal),
   },
   cancel: {
     disruptive: true,
-    carryOut: ({ member }, { members, access }, signal) => members.cancel(member, access, signal),
+    execute: ({ member }, { members, access }, signal) => members.cancel(member, access, signal),
   },
-  endSessions: { disruptive: true, carryOut: async () => undefined },
+  endSessions: { disruptive: true, execute: async () => undefined },
   setPrimary: {
     disruptive: true,
-    byRevision: true,
-    carryOut: ({ via, uuid }, { members, access }, signal) => members.setPrimary(via, access, uuid, signal),
+    dependsOnRevision: true,
+    execute: ({ via, uuid }, { members, access }, signal) => members.setPrimary(via, access, uuid, signal),
   },
   setReadOnly: {
     disruptive: true,
-    carryOut: ({ primary, readOnly }, { members, access }, signal) =>
+    execute: ({ primary, readOnly }, { members, access }, signal) =>
       members.setReadOnly(primary, access, readOnly, signal),
   },
   setUsers: {
     // This command counts as disruptive because it may drop a database.
     disruptive: true,
-    carryOut: async ({ primary, wanted }, { members, access, namesOfTenants }, signal) =>
+    execute: async ({ primary, wanted }, { members, access, namesOfTenants }, signal) =>
       members.setUsers(
         primary,
         access,
@@ -109,7 +109,7 @@ const COMMANDS: { readonly [D in keyof Commands]: Definition<CommandOf<D>> } = {
       ),
   },
   setUpPooler: {
-    carryOut: ({ primary, request }, { members, access }, signal) =>
+    execute: ({ primary, request }, { members, access }, signal) =>
       members.setUpPooler(primary, access, request, signal),
   },
 };
@@ -120,15 +120,18 @@ export const definitionOfCommand = <D extends keyof Commands>(
   command: CommandOf<D>,
 ): Definition<CommandOf<D>> => COMMANDS[command.do];
 
-const withPort = async (member: Member, connections: Connections): Promise<Member> =>
-  (await connections.isAdminPortOpen(member)) ? member : { ...member, isAdminPortClosed: true };
+const withAdminPortStatus = async (member: Member, context: CommandContext): Promise<Member> =>
+  (await context.isAdminPortOpen(member)) ? member : { ...member, isAdminPortClosed: true };
 
 /**
  * Queries all members again just before a bootstrap, and throws Retryable if any is in a group. Another
  * process may have bootstrapped the group since the members were observed.
  */
-async function refuseWhenGrouped({ members, access, all }: Connections, signal: AbortSignal): Promise<void> {
-  const reports = await members.report(all, access, signal, { withoutSigns: true });
+async function refuseWhenGrouped(
+  { members, access, all }: CommandContext,
+  signal: AbortSignal,
+): Promise<void> {
+  const reports = await members.report(all, access, signal, { withoutEvidence: true });
   const grouped = reports.find((report) => report.answered && inSomeGroup(report));
   if (grouped) throw new Retryable(`${grouped.name} is in a group by now: not starting another one`);
 }

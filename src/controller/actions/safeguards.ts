@@ -11,5 +11,5 @@ export interface Safeguards {
    * The action may depend on which pods are outdated. It is skipped if this reconcile has already changed the
    * StatefulSet, and the next reconcile decides again.
    */
-  readonly byRevision?: true;
+  readonly dependsOnRevision?: true;
 }

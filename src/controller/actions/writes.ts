@@ -9,7 +9,7 @@ import type {
   ImagePatch,
   Kind,
   Kinds,
-  Marks,
+  MetadataPatch,
   Named,
   SpecPatch,
 } from '../../kubernetes/cluster.ts';
@@ -25,17 +25,17 @@ interface Writes {
   readonly create: { readonly kind: Kind; readonly object: Named<Kinds[Kind]> };
   readonly delete: { readonly target: Identity };
   /** Sets labels. A null value removes the label. */
-  readonly relabel: { readonly target: Identity; readonly labels: NonNullable<Marks['labels']> };
+  readonly relabel: { readonly target: Identity; readonly labels: NonNullable<MetadataPatch['labels']> };
   /**
    * Sets annotations. A null value removes the annotation. `announcement` is a Kubernetes Event to post after
    * the write has succeeded.
    */
   readonly annotate: {
     readonly target: Identity;
-    readonly annotations: NonNullable<Marks['annotations']>;
+    readonly annotations: NonNullable<MetadataPatch['annotations']>;
     readonly announcement?: Announcement;
   };
-  readonly patchMetadata: { readonly target: Identity; readonly marks: Marks };
+  readonly patchMetadata: { readonly target: Identity; readonly marks: MetadataPatch };
   readonly patchSpec: { readonly target: Identity; readonly patch: SpecPatch };
   readonly setImage: { readonly target: Identity; readonly patch: ImagePatch };
   /** A spec patch that takes all members out of service. Unlike `patchSpec`, it counts as disruptive. */
@@ -46,7 +46,7 @@ export type Write = WriteOf<keyof Writes>;
 
 interface Definition<W> extends Safeguards {
   /** Executes the write, and returns whether anything changed. Throws Retryable or Permanent. */
-  carryOut(write: W, cluster: Cluster, signal: AbortSignal): Promise<boolean>;
+  execute(write: W, cluster: Cluster, signal: AbortSignal): Promise<boolean>;
 }
 
 async function patchSpec(
@@ -60,7 +60,7 @@ async function patchSpec(
 
 const WRITES: { readonly [D in keyof Writes]: Definition<WriteOf<D>> } = {
   apply: {
-    async carryOut({ kind, object, live }, cluster, signal) {
+    async execute({ kind, object, live }, cluster, signal) {
       const { metadata } = await cluster.apply(kind, object, live, signal);
       // The API server may store an object in a different form than it was sent, and then every reconcile
       // applies it again. Count the apply as a change only if the resourceVersion changed, or the reconciler
@@ -69,48 +69,48 @@ const WRITES: { readonly [D in keyof Writes]: Definition<WriteOf<D>> } = {
     },
   },
   create: {
-    async carryOut({ kind, object }, cluster, signal) {
+    async execute({ kind, object }, cluster, signal) {
       await cluster.create(kind, object, signal);
       return true;
     },
   },
   delete: {
     disruptive: true,
-    byRevision: true,
-    async carryOut({ target }, cluster, signal) {
+    dependsOnRevision: true,
+    async execute({ target }, cluster, signal) {
       await cluster.delete(target, signal);
       return true;
     },
   },
   relabel: {
-    async carryOut({ target, labels }, cluster, signal) {
+    async execute({ target, labels }, cluster, signal) {
       await cluster.patchMetadata(target, { labels }, signal);
       return true;
     },
   },
   annotate: {
-    async carryOut({ target, annotations, announcement }, cluster, signal) {
+    async execute({ target, annotations, announcement }, cluster, signal) {
       await cluster.patchMetadata(target, { annotations }, signal);
       if (announcement) await cluster.announce(announcement, signal);
       return true;
     },
   },
   patchMetadata: {
-    async carryOut({ target, marks }, cluster, signal) {
+    async execute({ target, marks }, cluster, signal) {
       await cluster.patchMetadata(target, marks, signal);
       return true;
     },
   },
-  patchSpec: { carryOut: patchSpec },
+  patchSpec: { execute: patchSpec },
   setImage: {
     disruptive: true,
-    byRevision: true,
-    async carryOut({ target, patch }, cluster, signal) {
+    dependsOnRevision: true,
+    async execute({ target, patch }, cluster, signal) {
       await cluster.setImage(target, patch, signal);
       return true;
     },
   },
-  stop: { disruptive: true, carryOut: patchSpec },
+  stop: { disruptive: true, execute: patchSpec },
 };
 
 export const definitionOfWrite = <D extends keyof Writes>(write: WriteOf<D>): Definition<WriteOf<D>> =>

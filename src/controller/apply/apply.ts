@@ -12,7 +12,7 @@ import { PREEMPTIVE_GC } from '../../mysql/group/certification.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import { messageOf } from '../../util/message-of.ts';
 import type { Action } from '../actions/action.ts';
-import { type Connections, definitionOfCommand, isCommand } from '../actions/commands.ts';
+import { type CommandContext, definitionOfCommand, isCommand } from '../actions/commands.ts';
 import type { Safeguards } from '../actions/safeguards.ts';
 import { definitionOfWrite, objectOf, type Write } from '../actions/writes.ts';
 import type { Decision } from '../decide/decision.ts';
@@ -32,7 +32,7 @@ export interface Applied {
  * The maximum age of an observation on which a disruptive action may be based. A process that was frozen for
  * longer must observe again.
  */
-const STALE_AFTER = 5_000;
+const MAX_OBSERVATION_AGE_MS = 5_000;
 
 export async function apply(
   { actions }: Decision,
@@ -40,10 +40,10 @@ export async function apply(
   sources: Sources,
   signal: AbortSignal,
 ): Promise<Applied> {
-  const attempt = async ({ disruptive }: Safeguards, carryOut: () => Promise<boolean>) => {
+  const attempt = async ({ disruptive }: Safeguards, execute: () => Promise<boolean>) => {
     try {
       if (disruptive) refuseWhenStale(observed, sources);
-      return await carryOut();
+      return await execute();
     } catch (error) {
       return error instanceof Permanent || error instanceof Retryable ? error : unexpected(error);
     }
@@ -59,10 +59,10 @@ export async function apply(
     // Leave the write to the next reconcile if this one has changed the StatefulSet or the target. For
     // example, a pod that was just relabelled has a new resourceVersion, so the API server would refuse its
     // deletion.
-    if (definition.byRevision && (changed.has(set) || changed.has(objectOf(write)))) continue;
+    if (definition.dependsOnRevision && (changed.has(set) || changed.has(objectOf(write)))) continue;
     const isOptional = write.do === 'apply' && write.optional;
     if (isOptional && skipsOptional) continue;
-    const result = await attempt(definition, () => definition.carryOut(write, sources.cluster, signal));
+    const result = await attempt(definition, () => definition.execute(write, sources.cluster, signal));
     if (result === true) changed.add(objectOf(write));
     // After one optional write fails, skip the other optional ones. Otherwise every reconcile would create
     // the agent's token without its ServiceAccount, and Kubernetes would delete the token again.
@@ -73,16 +73,16 @@ export async function apply(
   // Commands run concurrently, because each may take a second.
   const commands = actions.filter(isCommand).map(async (command) => {
     const definition = definitionOfCommand(command);
-    if (definition.byRevision && changed.has(set)) return false;
+    if (definition.dependsOnRevision && changed.has(set)) return false;
     return attempt(definition, async () => {
-      const connections = connectionsOf(observed, sources, signal);
+      const context = commandContextOf(observed, sources, signal);
       if (command.endsSessions) {
-        const ending = await sources.members.endSessions(command.endsSessions, connections.access, signal);
+        const ending = await sources.members.endSessions(command.endsSessions, context.access, signal);
         ended.push(...ending.ended);
         if (!ending.isClear) return ending.ended.length > 0;
         refuseWhenStale(observed, sources);
       }
-      await definition.carryOut(command, connections, signal);
+      await definition.execute(command, context, signal);
       return true;
     });
   });
@@ -100,11 +100,15 @@ const unexpected = (cause: unknown): Retryable => new Retryable(`unexpected: ${m
 
 function refuseWhenStale(observed: Observed, { clock }: Sources): void {
   const age = clock().getTime() - observed.at.getTime();
-  if (age > STALE_AFTER)
+  if (age > MAX_OBSERVATION_AGE_MS)
     throw new Retryable(`the observed state is ${age} ms old: requeueing before any disruptive action`);
 }
 
-function connectionsOf(observed: Observed, { members, cluster }: Sources, signal: AbortSignal): Connections {
+function commandContextOf(
+  observed: Observed,
+  { members, cluster }: Sources,
+  signal: AbortSignal,
+): CommandContext {
   const { mysql, pods, access } = observed;
   if (!access) throw new Retryable('the credentials Secret is not complete yet');
   return {

@@ -6,22 +6,22 @@ import type { State } from '../../api/reasons.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import { describeActivities } from '../../mysql/activity/activity.ts';
 import {
-  type Change,
-  DEFAULT_GRACE_PERIOD,
+  classifySessions,
+  DEFAULT_GRACE_PERIOD_SECONDS,
   type GraceVerdict,
+  type GraceWait,
   isLongDdl,
-  LONGEST_BEFORE_STOP,
+  MAX_WAIT_BEFORE_STOP_SECONDS,
   overdueBlockers,
-  verdictOn,
-  type Wait,
+  type PlannedChange,
 } from '../../mysql/activity/grace-period.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
 import type { Action } from '../actions/action.ts';
 import { isCommand } from '../actions/commands.ts';
 import type { Facts } from '../facts/facts.ts';
-import { type Answering, isAnswering, type MemberView } from '../facts/member-view.ts';
+import { isResponding, type MemberView, type RespondingMember } from '../facts/member-view.ts';
 
-export interface AfterSessions {
+export interface SessionDeferral {
   /**
    * The actions that need not wait for sessions. A command for a planned change first ends the sessions that
    * have exceeded the grace period.
@@ -38,33 +38,37 @@ export interface AfterSessions {
 }
 
 interface Changing {
-  readonly view: Answering;
-  readonly change: Change;
+  readonly view: RespondingMember;
+  readonly change: PlannedChange;
 }
 
 type Judged = Changing & GraceVerdict;
 
 const mustWait = ({ awaited }: Judged): boolean => awaited.length > 0;
 
-export function afterSessions(facts: Facts, state: State, all: readonly Action[]): AfterSessions {
+export function deferForSessions(facts: Facts, state: State, all: readonly Action[]): SessionDeferral {
   const { at, spec, observed } = facts;
   const recorded = observed.mysql.status?.awaitingSessionsSince;
-  const wait: Wait = {
-    gracePeriod: spec.transactionGracePeriodSeconds ?? DEFAULT_GRACE_PERIOD,
+  const wait: GraceWait = {
+    gracePeriod: spec.transactionGracePeriodSeconds ?? DEFAULT_GRACE_PERIOD_SECONDS,
     waited: recorded ? Math.max(0, at.getTime() - millisOf(recorded)) / 1_000 : 0,
   };
   const judged = all.map((action) => ({
     action,
     servers: changedBy(action, facts, state).map(
-      (one): Judged => ({ ...one, ...verdictOn(one.view.answer.activities ?? [], one.change, wait) }),
+      (one): Judged => ({ ...one, ...classifySessions(one.view.report.activities ?? [], one.change, wait) }),
     ),
   }));
   const actions = judged.flatMap(({ action, servers }) => nextStep(action, servers, wait));
   const servers = judged.flatMap((one) => one.servers);
   const waiting = servers.filter(mustWait);
   const notes = [
-    ...new Set(waiting.length > 0 ? waiting.map((one) => awaiting(one, wait)) : servers.flatMap(ending)),
-    ...handoverNotes(facts, wait.gracePeriod),
+    ...new Set(
+      waiting.length > 0
+        ? waiting.map((one) => waitingSentence(one, wait))
+        : servers.flatMap(endingSentences),
+    ),
+    ...handoverSentences(facts, wait.gracePeriod),
   ];
   // Keep the start time of the wait while the change is pending, because its command may have to be repeated.
   if (waiting.length === 0)
@@ -85,8 +89,8 @@ export function afterSessions(facts: Facts, state: State, all: readonly Action[]
  * because the repair of an outage never waits for sessions.
  */
 function changedBy(action: Action, { primary, memberViews }: Facts, state: State): readonly Changing[] {
-  const as = (change: Change, view: MemberView | undefined): Changing[] =>
-    view?.steady && isAnswering(view) ? [{ view, change }] : [];
+  const as = (change: PlannedChange, view: MemberView | undefined): Changing[] =>
+    view?.steady && isResponding(view) ? [{ view, change }] : [];
   switch (action.do) {
     case 'setPrimary': {
       const successor = memberViews.find(({ name }) => name === action.target.name);
@@ -107,7 +111,7 @@ function changedBy(action: Action, { primary, memberViews }: Facts, state: State
   }
 }
 
-function nextStep(action: Action, servers: readonly Judged[], wait: Wait): readonly Action[] {
+function nextStep(action: Action, servers: readonly Judged[], wait: GraceWait): readonly Action[] {
   const endsSessions = { on: servers.map(({ view, change }) => ({ member: view.member, change })), wait };
   if (servers.some(mustWait))
     return servers.flatMap(overdueBlockers).length > 0 ? [{ do: 'endSessions', endsSessions }] : [];
@@ -115,7 +119,7 @@ function nextStep(action: Action, servers: readonly Judged[], wait: Wait): reado
   return [isCommand(action) && servers.length > 0 ? { ...action, endsSessions } : action];
 }
 
-function awaiting({ view, awaited, blocking }: Judged, { gracePeriod }: Wait): string {
+function waitingSentence({ view, awaited, blocking }: Judged, { gracePeriod }: GraceWait): string {
   const blockers = blocking.filter(({ kind }) => kind !== 'ddl');
   // Leave out the DDL of replication appliers, because the message must never advise killing an applier.
   const ddl = awaited.filter(({ kind, isOwn }) => kind === 'ddl' && !isOwn);
@@ -124,14 +128,14 @@ function awaiting({ view, awaited, blocking }: Judged, { gracePeriod }: Wait): s
   const waiting = `Waiting on ${view.name} for ${describeActivities(named)}${behind}.`;
   const causes = (blockers.length > 0 ? blockers : named).filter(({ isOwn }) => !isOwn);
   // DDL that waits for a prepared XA transaction is not the cause, and queued-writers.ts gives the remedy.
-  const waitsForXa = ddl.length > 0 && readValue(view.answer.agent, 'idle_holder')?.holder === 'xa';
+  const waitsForXa = ddl.length > 0 && readValue(view.report.agent, 'idle_holder')?.holder === 'xa';
   if (causes.length === 0 || waitsForXa) return waiting;
   return causes.some(({ kind }) => kind === 'ddl')
     ? `${waiting} The operator does not interrupt this DDL: to go on without it, KILL its session.`
     : `${waiting} Sessions are ended after ${gracePeriod} s (spec.transactionGracePeriodSeconds).`;
 }
 
-const ending = ({ view, overdue }: Judged): readonly string[] =>
+const endingSentences = ({ view, overdue }: Judged): readonly string[] =>
   overdue.length > 0
     ? [
         `Ending sessions on ${view.name}, and waiting for their rollback or commit: ${describeActivities(overdue)}.`,
@@ -142,19 +146,22 @@ const ending = ({ view, overdue }: Judged): readonly string[] =>
  * Returns status sentences on the sessions that a terminating primary waits for or has ended. The primary's
  * agent applies the grace period itself before it hands over.
  */
-function handoverNotes(facts: Facts, gracePeriod: number): readonly string[] {
+function handoverSentences(facts: Facts, gracePeriod: number): readonly string[] {
   const { primary, online } = facts;
   const ended = endedByAgents(facts);
   if (ended.length > 0 || !primary?.deleting || !primary.agent || online.length < 2) return ended;
-  const { awaited } = verdictOn(primary.answer?.activities ?? [], 'demotion', { gracePeriod, waited: 0 });
+  const { awaited } = classifySessions(primary.report?.activities ?? [], 'demotion', {
+    gracePeriod,
+    waited: 0,
+  });
   return awaited.length > 0
     ? [
-        `Before it hands over, ${primary.name} waits at most ${LONGEST_BEFORE_STOP} s for ${describeActivities(awaited)}.`,
+        `Before it hands over, ${primary.name} waits at most ${MAX_WAIT_BEFORE_STOP_SECONDS} s for ${describeActivities(awaited)}.`,
       ]
     : [];
 }
 
 export const endedByAgents = ({ memberViews }: Facts): readonly string[] =>
   memberViews.flatMap(
-    ({ deleting, answer }) => (deleting && readValue(answer?.agent, 'ended_sessions')) || [],
+    ({ deleting, report }) => (deleting && readValue(report?.agent, 'ended_sessions')) || [],
   );

@@ -13,7 +13,7 @@ import { AFTER_TOTAL_LOSS, acceptLossOf, names } from './sentences.ts';
  * a pod's problem may be temporary. Only later does the message explain how to accept their loss, and the
  * reconciler stops requeueing.
  */
-export function awaiting(facts: Facts, missing: readonly MemberView[]) {
+export function adviceOnMissing(facts: Facts, missing: readonly MemberView[]) {
   const late = missing.filter((view) => isLateStarting(view, facts));
   if (late.length > 0) return { transitional: true, wayOut: adviceOnLate(late) };
   const overdue = facts.isLongOutage && !missing.some((view) => isOnItsWay(view, facts.at));
@@ -21,7 +21,7 @@ export function awaiting(facts: Facts, missing: readonly MemberView[]) {
   const busy = perhapsGone.filter((view) => isAlive(view, facts));
   if (busy.length > 0) return { transitional: true, wayOut: adviceOnBusy(busy) };
   if (perhapsGone.some(hasReadyPod)) return { transitional: true, wayOut: ADVICE_ON_READY };
-  return { transitional: !overdue, wayOut: perhapsGone.length > 0 ? wayOutWithout(perhapsGone, facts) : '' };
+  return { transitional: !overdue, wayOut: perhapsGone.length > 0 ? adviceOnLoss(perhapsGone, facts) : '' };
 }
 
 /**
@@ -78,7 +78,7 @@ const isOnItsWay = ({ pod, stuck, busy, silentSince }: MemberView, now: Date): b
  * Returns the advice on how to continue without the `gone` members. It says what would be lost, because
  * giving up the only members with current data leaves old data or none.
  */
-function wayOutWithout(gone: readonly MemberView[], facts: Facts): string {
+function adviceOnLoss(gone: readonly MemberView[], facts: Facts): string {
   const who = names(gone);
   const condition = ` Bring ${gone.length > 1 ? 'them' : 'it'} back if you can. If ${who} will not come back,`;
   const acceptance = acceptLossOf(facts, gone);

@@ -20,19 +20,19 @@ export const configWarnings = ({ observed: { mysql }, primary, members }: Facts)
   ...(primary?.config?.detail ? [`MySQL warns about spec.config: ${primary.config.detail}.`] : []),
   ...closedLogs(mysql, members),
   ...fullLogTables(mysql, members),
-  ...tradedDurability(members),
+  ...durabilityWarnings(members),
 ];
 
 const closedLogs = ({ spec }: Mysql, members: readonly MemberView[]): readonly string[] =>
   QUERY_LOGS.filter((log) => turnsOn(spec.config, log)).flatMap((log) => {
-    const closed = members.filter(({ answer }) => answer?.settings?.running[log] === '0');
+    const closed = members.filter(({ report }) => report?.settings?.running[log] === '0');
     return closed.length === 0
       ? []
       : `spec.config turns ${log} on, but it is off on ${names(closed)}: mysqld could not open ${log}_file, whose folder must exist, or SQL turned it off. ${READING_LOGS}`;
   });
 
 function fullLogTables({ spec }: Mysql, members: readonly MemberView[]): readonly string[] {
-  const moved = members.filter(({ answer }) => answer?.settings?.running.log_output === 'FILE');
+  const moved = members.filter(({ report }) => report?.settings?.running.log_output === 'FILE');
   return moved.length > 0 && optionLines(spec.config, ['log_output']).some((line) => /table/i.test(line))
     ? [
         `spec.config asks for log tables, but log_output is FILE on ${names(moved)}: a table has reached ${LOG_TABLE_PERCENT}% of the volume, or SQL changed it. See docs/user/configuration.md#slow-and-general-log.`,
@@ -40,10 +40,10 @@ function fullLogTables({ spec }: Mysql, members: readonly MemberView[]): readonl
     : [];
 }
 
-function tradedDurability(members: readonly MemberView[]): readonly string[] {
-  const tradesOf = ({ answer }: MemberView): readonly string[] =>
+function durabilityWarnings(members: readonly MemberView[]): readonly string[] {
+  const tradesOf = ({ report }: MemberView): readonly string[] =>
     Object.entries(DURABLE).flatMap(([name, durable]) => {
-      const value = answer?.settings?.running[name];
+      const value = report?.settings?.running[name];
       return value === undefined || durable.test(value) ? [] : `${name} = ${value}`;
     });
   const trading = members.filter((member) => tradesOf(member).length > 0);

@@ -57,13 +57,13 @@ export const configuring: Rule = (facts) => {
  * Annotates each pod with the digest of the spec.config that it was offered or has applied. Changing an
  * annotation also makes the kubelet refresh the pod's ConfigMap at once, rather than within a minute or two.
  */
-export const noteConfig = ({ staying }: Facts): readonly Action[] =>
-  staying.flatMap(({ pod, config, answer, deleting }): Action[] => {
-    if (!pod || !config || deleting || !readValue(answer?.agent, 'config')) return [];
+export const annotateConfig = ({ staying }: Facts): readonly Action[] =>
+  staying.flatMap(({ pod, config, report, deleting }): Action[] => {
+    if (!pod || !config || deleting || !readValue(report?.agent, 'config')) return [];
     const { wanted, is } = config;
-    const isNoted =
+    const isAnnotated =
       (is === 'applied' ? configOn(pod) : pod.metadata.annotations?.[ANNOTATION.configOffered]) === wanted;
-    if (isNoted || is === 'restart') return [];
+    if (isAnnotated || is === 'restart') return [];
     const annotations = {
       [ANNOTATION.configOffered]: wanted,
       ...(is === 'applied' ? { [ANNOTATION.config]: wanted === NO_CONFIG ? null : wanted } : {}),

@@ -7,10 +7,10 @@ import { fieldOf, grantedDatabasesOf, presentUsers } from '../../api/users.ts';
 import { andMore } from '../../util/and-more.ts';
 import type { Facts } from '../facts/facts.ts';
 
-const MOST_NAMED = 5;
+const MAX_NAMED = 5;
 
 export function databaseWarnings({ spec, primary }: Facts): readonly string[] {
-  const missing = primary?.answer?.missingDatabases ?? [];
+  const missing = primary?.report?.missingDatabases ?? [];
   const all = presentUsers({ spec }).flatMap((user) =>
     missing
       .filter((name) => grantedDatabasesOf(user).includes(name))
@@ -18,6 +18,6 @@ export function databaseWarnings({ spec, primary }: Facts): readonly string[] {
   );
   if (all.length === 0) return [];
   return [
-    `A user refers to a database that is neither declared nor present: ${andMore(all.slice(0, MOST_NAMED), all.length)}. Correct the name, or add it to spec.databases.`,
+    `A user refers to a database that is neither declared nor present: ${andMore(all.slice(0, MAX_NAMED), all.length)}. Correct the name, or add it to spec.databases.`,
   ];
 }

@@ -13,16 +13,16 @@ import { agentRollout } from '../features/agent/decide-rollout.ts';
 import { agentWarnings } from '../features/agent/decide-warnings.ts';
 import { lagMessage } from '../features/lag/decide.ts';
 import { digestWarnings, memoryTableWarnings } from '../features/unlogged/decide.ts';
-import { afterSessions } from './awaiting-sessions.ts';
+import { deferForSessions } from './awaiting-sessions.ts';
 import { firstOf } from './conclusion.ts';
 import { configWarnings } from './config-warnings.ts';
 import { databaseWarnings } from './database-warnings.ts';
 import type { Decision } from './decision.ts';
 import { fullTextWarnings } from './full-text-warnings.ts';
 import { hasCompletedAnnotations, nonDisruptiveActions } from './non-disruptive.ts';
-import { queuedWriters } from './queued-writers.ts';
-import { rebuildNotes, rebuildsAfter } from './rebuilding.ts';
-import { copyUsedRequests, requestNotes, requestsAfter } from './requests.ts';
+import { idleLockWarnings } from './queued-writers.ts';
+import { rebuildsAfter, rebuildWarnings } from './rebuilding.ts';
+import { copyUsedRequests, ignoredRequestWarnings, requestsAfter } from './requests.ts';
 import { requeueOf } from './requeue.ts';
 import { rootWarnings } from './root-warnings.ts';
 import { rules } from './rules.ts';
@@ -31,7 +31,7 @@ import { stateOf } from './starting.ts';
 import { policyHint } from './unreachable.ts';
 import { unsafeSentences } from './unsafe.ts';
 
-function notesOn(state: State, facts: Facts): readonly string[] {
+function warningsFor(state: State, facts: Facts): readonly string[] {
   if (TRAITS[state].isSteady)
     return [
       ...configWarnings(facts),
@@ -69,7 +69,7 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
   const transitional = isUnderWay || facts.awaitsController || hasCompletedAnnotations(facts, allowedWork);
   const agents = agentRollout(facts, conclusion);
   const agentProgress = agents.progress;
-  const sessions = afterSessions(facts, state, [
+  const sessions = deferForSessions(facts, state, [
     ...nonDisruptiveActions(facts, { membership, settings, isUnderWay, isRebuilding }, allowedWork),
     ...agents.actions,
     ...resumed,
@@ -79,18 +79,18 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
   const requests = requestsAfter(facts);
   const copies = allowedWork === 'all' ? copyUsedRequests(facts, sessions.actions) : [];
   // Append only the sentences that the message lacks, because a rule may reuse the previous status message.
-  const notes = [
-    ...requestNotes(facts),
-    ...rebuildNotes(facts, conclusion),
+  const sentences = [
+    ...ignoredRequestWarnings(facts),
+    ...rebuildWarnings(facts, conclusion),
     ...sessions.notes,
-    ...queuedWriters(facts),
-    ...notesOn(state, facts),
+    ...idleLockWarnings(facts),
+    ...warningsFor(state, facts),
     ...agentSentences(facts),
     lagMessage(facts),
-  ].filter((note) => !message.includes(note));
+  ].filter((sentence) => !message.includes(sentence));
   return {
     state,
-    message: [message, ...notes].join(' '),
+    message: [message, ...sentences].join(' '),
     transitional,
     requeue: requeueOf(
       facts,

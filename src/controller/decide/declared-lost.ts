@@ -10,10 +10,10 @@ import { isOurs } from '../desired/owner.ts';
 import type { Membership } from '../desired/settings.ts';
 import { type Claim, markedNames } from '../facts/claims.ts';
 import type { Facts } from '../facts/facts.ts';
-import { isAnswering, type MemberView } from '../facts/member-view.ts';
+import { isResponding, type MemberView } from '../facts/member-view.ts';
 import { agentRole } from '../features/agent/desired.ts';
 import type { Rule } from './conclusion.ts';
-import { withoutGroup } from './not-bootstrapped.ts';
+import { stateWithoutGroup } from './not-bootstrapped.ts';
 import { names } from './sentences.ts';
 
 /**
@@ -21,16 +21,16 @@ import { names } from './sentences.ts';
  * (docs/adr/0012). Each member that the user gave up gets the annotation, even if the StatefulSet no longer
  * includes it. A member needs none if the bootstrap member has all of its transactions.
  */
-export function missingNotes(
+export function markLostVolumes(
   { members, claims, acceptedLosses, at }: Facts,
-  starter: MemberView,
+  bootstrapMember: MemberView,
 ): readonly Action[] {
   return claims
     .filter(({ name, declaredLostAt }) => {
-      if (!acceptedLosses.has(name) || name === starter.name) return false;
+      if (!acceptedLosses.has(name) || name === bootstrapMember.name) return false;
       const view = members.find((one) => one.name === name);
       if (!view) return declaredLostAt === undefined;
-      const hasAll = view.answer && contains(starter.transactions, view.transactions);
+      const hasAll = view.report && contains(bootstrapMember.transactions, view.transactions);
       return !view.declaredLost && !hasAll;
     })
     .map(({ identity }) => ({
@@ -48,9 +48,9 @@ export function missingNotes(
  */
 export const fencingLost: Rule = (facts) => {
   const running = facts.memberViews
-    .filter(isAnswering)
-    .filter(({ declaredLost, answer }) => declaredLost && answer.state !== 'OFFLINE');
-  const next = running.find(({ answer }) => answer.role === 'PRIMARY') ?? running[0];
+    .filter(isResponding)
+    .filter(({ declaredLost, report }) => declaredLost && report.state !== 'OFFLINE');
+  const next = running.find(({ report }) => report.role === 'PRIMARY') ?? running[0];
   if (!next || facts.foreign.length > 0) return undefined;
   return {
     state: facts.group ? 'Errant' : 'FullOutage',
@@ -68,14 +68,14 @@ export const fencingLost: Rule = (facts) => {
  * abandoned transactions.
  */
 export const stoppingRejoins: Rule = (facts) => {
-  const starter = facts.bootstrapPlan?.starter;
-  if (!starter || !facts.members.some(({ declaredLost }) => declaredLost)) return undefined;
+  const bootstrapMember = facts.bootstrapPlan?.bootstrapMember;
+  if (!bootstrapMember || !facts.members.some(({ declaredLost }) => declaredLost)) return undefined;
   const rejoining = facts.members
-    .filter(isAnswering)
-    .filter(({ name, answer }) => answer.state === 'ERROR' && name !== starter.name);
+    .filter(isResponding)
+    .filter(({ name, report }) => report.state === 'ERROR' && name !== bootstrapMember.name);
   if (rejoining.length === 0) return undefined;
   return {
-    state: withoutGroup(facts),
+    state: stateWithoutGroup(facts),
     message: `Stopping Group Replication on ${names(rejoining)} before the group is bootstrapped.`,
     transitional: true,
     actions: rejoining.map(({ member }) => ({ do: 'leave', member })),
@@ -87,12 +87,12 @@ export const stoppingRejoins: Rule = (facts) => {
  * declared lost after this one, so its data count again. With the annotation, it would be stopped right after
  * the bootstrap.
  */
-export const unmarkingStarter: Rule = (facts) => {
-  const name = facts.bootstrapPlan?.starter?.name;
+export const unmarkingBootstrapMember: Rule = (facts) => {
+  const name = facts.bootstrapPlan?.bootstrapMember?.name;
   const claim = facts.claims.find((one) => one.name === name && one.declaredLostAt !== undefined);
   return (
     claim && {
-      state: withoutGroup(facts),
+      state: stateWithoutGroup(facts),
       message: `${name} was declared lost, but no other member is left to bootstrap the group.`,
       transitional: true,
       actions: [unmark(claim)],
@@ -108,9 +108,9 @@ export const unmarkingStarter: Rule = (facts) => {
 export const unmarkRebuilt = ({ group, claims, memberViews }: Facts): readonly Action[] =>
   claims
     .filter(({ name, declaredLostAt }) => {
-      const { answer, declaredLost, halfCloned } = memberViews.find((one) => one.name === name) ?? {};
+      const { report, declaredLost, halfCloned } = memberViews.find((one) => one.name === name) ?? {};
       return (
-        group && declaredLostAt !== undefined && answer && !declaredLost && !halfCloned && !answer.cloning
+        group && declaredLostAt !== undefined && report && !declaredLost && !halfCloned && !report.cloning
       );
     })
     .map(unmark);

@@ -18,7 +18,7 @@ import { names } from './sentences.ts';
  */
 export const errant: Rule = (facts) => {
   const { group, staying, rebuildRequest, donor } = facts;
-  const errants = staying.filter((view) => view.answer && isErrant(view));
+  const errants = staying.filter((view) => view.report && isErrant(view));
   const [first] = errants;
   if (!group || !first) return undefined;
   const rebuilt = errants.find((view) => view.name === rebuildRequest);
@@ -33,7 +33,7 @@ export const errant: Rule = (facts) => {
   const obstacle = whyNoClone(first, donor);
   return {
     state: 'Errant',
-    message: `${errants.map(held).join('; ')}. ${names(errants)} ${errants.length > 1 ? 'stay' : 'stays'} out of service. Save what only ${first.name} has, as it may be the only copy; then, ${wayOut(facts.name, first, obstacle)}.`,
+    message: `${errants.map(describeErrant).join('; ')}. ${names(errants)} ${errants.length > 1 ? 'stay' : 'stays'} out of service. Save what only ${first.name} has, as it may be the only copy; then, ${rebuildAdvice(facts.name, first, obstacle)}.`,
     transitional: false,
     ...(!obstacle && { rebuildCandidate: first.name }),
   };
@@ -55,12 +55,16 @@ function whyNoClone(view: MemberView, donor: MemberView | undefined): string | u
  * Returns the advice on how to replace an errant member's data. A member that cannot clone needs a new
  * volume, and then gets the group's data as a new member does.
  */
-const wayOut = (cluster: string, { name, ordinal }: MemberView, obstacle: string | undefined): string =>
+const rebuildAdvice = (
+  cluster: string,
+  { name, ordinal }: MemberView,
+  obstacle: string | undefined,
+): string =>
   obstacle
     ? `to replace all its data, delete the volume claim ${claimName(cluster, ordinal)} and the pod ${name}: ${obstacle}`
     : `to replace all its data by a clone, annotate with ${ANNOTATION.rebuild}: ${name}`;
 
-const held = ({ name, errantTransactions, declaredLost }: MemberView): string =>
+const describeErrant = ({ name, errantTransactions, declaredLost }: MemberView): string =>
   declaredLost
     ? `${name} was declared lost when the group was bootstrapped again, and may hold transactions that the group does not have`
     : `${name} holds ${formatGtidSet(errantTransactions)}, transactions that the group does not have`;

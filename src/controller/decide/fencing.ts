@@ -12,7 +12,7 @@ import type { Rule } from './conclusion.ts';
  * bootstrap and afterwards only by its agent: a command from the reconciler could race with the promotion.
  */
 function isDue({ primary, readOnly, follow }: Facts): boolean {
-  const answer = primary?.answer;
+  const answer = primary?.report;
   if (!answer || (follow && !follow.isPromoted)) return false;
   return readOnly ? !(answer.fenced && answer.superReadOnly) : answer.fenced === true;
 }
@@ -22,7 +22,7 @@ function isDue({ primary, readOnly, follow }: Facts): boolean {
  * applied its backlog.
  */
 export const setFence = (facts: Facts): readonly Action[] =>
-  facts.primary?.member && isDue(facts) && (facts.readOnly || !isCatchingUp(facts.primary.answer))
+  facts.primary?.member && isDue(facts) && (facts.readOnly || !isCatchingUp(facts.primary.report))
     ? [{ do: 'setReadOnly', primary: facts.primary.member, readOnly: facts.readOnly }]
     : [];
 
@@ -33,6 +33,6 @@ export const fencing: Rule = (facts) =>
         message: `Making ${facts.primary?.name} ${facts.readOnly ? 'read-only' : 'writable'}.`,
         // Do not requeue for a server that lacks Group Replication's member actions, because it will always
         // refuse the fence.
-        transitional: facts.primary?.answer?.fenced !== undefined,
+        transitional: facts.primary?.report?.fenced !== undefined,
       }
     : undefined;

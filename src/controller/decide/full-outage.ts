@@ -11,13 +11,13 @@ import { firstTimeline, newTimeline, timelineOf, UNMARKED } from '../../mysql/gr
 import { contains, formatGtidSet, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import type { StartKind } from '../../mysql/members.ts';
 import { type Facts, recordOf } from '../facts/facts.ts';
-import type { Answering } from '../facts/member-view.ts';
-import { isRefusedAgainAndAgain, mustWait } from '../facts/refusals.ts';
+import type { RespondingMember } from '../facts/member-view.ts';
+import { isRepeatedlyRefused, mustWait } from '../facts/refusals.ts';
 import { isWaking } from '../features/sleep/facts.ts';
-import { awaiting } from './awaiting.ts';
+import { adviceOnMissing } from './awaiting.ts';
 import type { Rule } from './conclusion.ts';
-import { missingNotes } from './declared-lost.ts';
-import { withoutGroup } from './not-bootstrapped.ts';
+import { markLostVolumes } from './declared-lost.ts';
+import { stateWithoutGroup } from './not-bootstrapped.ts';
 import { replace } from './rolling-out.ts';
 import { AFTER_TOTAL_LOSS, acceptLossOf, names, troubles } from './sentences.ts';
 import { isStartingReplication, startsStandalone } from './standalone.ts';
@@ -25,15 +25,15 @@ import { unknownAvailability } from './unreachable.ts';
 
 /** Delays the bootstrap while any member does not respond, because that member may have the latest writes. */
 export const silentMembers: Rule = (facts) => {
-  if (!facts.bootstrapPlan || facts.silent.length === 0) return undefined;
-  const { transitional, wayOut } = awaiting(facts, facts.silent);
+  if (!facts.bootstrapPlan || facts.unresponsive.length === 0) return undefined;
+  const { transitional, wayOut } = adviceOnMissing(facts, facts.unresponsive);
   const finding =
     unknownAvailability(facts) ??
     'No member is known to be in a group, and all must answer before it can be bootstrapped.';
   const why = isWaking(facts.observed) ? 'The members start after their sleep' : `${finding} Still missing`;
   return {
     state: 'FullOutage',
-    message: `${why}: ${troubles(facts.silent)}.${wayOut}`,
+    message: `${why}: ${troubles(facts.unresponsive)}.${wayOut}`,
     transitional,
   };
 };
@@ -43,14 +43,14 @@ export const busyMembers: Rule = (facts) => {
   if (!facts.bootstrapPlan) return undefined;
   // Do not wait for a terminating member that does not respond, once the user has accepted its loss.
   const busy = facts.members.filter(
-    ({ name, deleting, answer }) =>
-      answer?.cloning || (deleting && (answer || !facts.acceptedLosses.has(name))),
+    ({ name, deleting, report }) =>
+      report?.cloning || (deleting && (report || !facts.acceptedLosses.has(name))),
   );
-  const cloning = busy.filter(({ answer }) => answer?.cloning);
+  const cloning = busy.filter(({ report }) => report?.cloning);
   return busy.length === 0
     ? undefined
     : {
-        state: withoutGroup(facts),
+        state: stateWithoutGroup(facts),
         message: `Waiting for ${names(busy)}: a clone or a deletion is under way.${cloning.length > 0 ? ` ${troubles(cloning)}.` : ''}`,
         transitional: true,
       };
@@ -66,12 +66,12 @@ export const lostWrites: Rule = (facts) => {
   if (lost.length === 0) return undefined;
   const acceptance = acceptLossOf(facts, lost);
   const message = isEmpty
-    ? `The data of this Mysql are gone: no volume in the cluster holds any. ${wayBack(facts)} To begin with an empty database instead, ${acceptance}.`
+    ? `The data of this Mysql are gone: no volume in the cluster holds any. ${restoreAdvice(facts)} To begin with an empty database instead, ${acceptance}.`
     : `The last writes may have been on ${names(lost)} alone, whose data is gone. A restore of the backup under another name may still have them. To go on with what the others hold, and lose those writes, ${acceptance}.`;
   return { state: 'FullOutage', message, transitional: false };
 };
 
-function wayBack({ spec, observed }: Facts): string {
+function restoreAdvice({ spec, observed }: Facts): string {
   const again = 'delete the Mysql and its empty volume claims, and apply it again';
   if (spec.follow && !isPromoted(observed.mysql))
     return `To copy them from ${spec.follow.host} once more, ${again} (${AFTER_TOTAL_LOSS}).`;
@@ -85,12 +85,12 @@ export const nothingLeft: Rule = (facts) => {
   if (facts.bootstrapPlan?.counted.length !== 0) return undefined;
   const half = facts.members.filter((view) => view.halfCloned);
   const unasked = facts.claims.filter(
-    ({ name }) => !facts.members.some((one) => one.name === name && one.answer),
+    ({ name }) => !facts.members.some((one) => one.name === name && one.report),
   );
   const wayOut =
     unasked.length > 0
       ? `. ${names(unasked.map(({ identity }) => identity))} may hold the only copy: bring back ${names(unasked)}, or see ${AFTER_TOTAL_LOSS}.`
-      : `, and no other member holds any. ${wayBack(facts)} To begin with an empty database instead, delete their volume claims and pods.`;
+      : `, and no other member holds any. ${restoreAdvice(facts)} To begin with an empty database instead, delete their volume claims and pods.`;
   return half.length > 0
     ? {
         state: 'FullOutage',
@@ -98,7 +98,7 @@ export const nothingLeft: Rule = (facts) => {
         transitional: false,
       }
     : {
-        state: withoutGroup(facts),
+        state: stateWithoutGroup(facts),
         message: `No member answers: waiting for ${names(facts.members)}.`,
         transitional: !facts.members.some(({ stuck }) => stuck),
       };
@@ -108,13 +108,13 @@ export const nothingLeft: Rule = (facts) => {
  * Matches if no single member has all transactions. Only the user can decide which transactions may be lost.
  */
 export const divergedMembers: Rule = (facts) => {
-  if (!facts.bootstrapPlan || facts.bootstrapPlan.starter) return undefined;
-  const { counted, everything } = facts.bootstrapPlan;
+  if (!facts.bootstrapPlan || facts.bootstrapPlan.bootstrapMember) return undefined;
+  const { counted, allTransactions } = facts.bootstrapPlan;
   const lacks = counted.map(
-    ({ name, transactions }) => `${name} lacks ${formatGtidSet(subtract(everything, transactions))}`,
+    ({ name, transactions }) => `${name} lacks ${formatGtidSet(subtract(allTransactions, transactions))}`,
   );
   return {
-    state: withoutGroup(facts),
+    state: stateWithoutGroup(facts),
     message: `No member has every transaction: ${lacks.join('; ')}. Save what you need from each. To go on and lose what only some members hold, name those members: ${acceptLossOf(facts, [{ name: '<member>,…' }])}.`,
     transitional: false,
   };
@@ -124,15 +124,15 @@ export const divergedMembers: Rule = (facts) => {
  * Marks the volume claims of lost members before the bootstrap. The new group will reuse the GTIDs of the
  * lost transactions, so only the mark identifies the old data if such a member comes back.
  */
-export const notingLost: Rule = (facts) => {
-  const starter = facts.bootstrapPlan?.starter;
-  const notes = starter ? missingNotes(facts, starter) : [];
-  return starter && notes.length > 0
+export const markingLost: Rule = (facts) => {
+  const bootstrapMember = facts.bootstrapPlan?.bootstrapMember;
+  const marks = bootstrapMember ? markLostVolumes(facts, bootstrapMember) : [];
+  return bootstrapMember && marks.length > 0
     ? {
-        state: withoutGroup(facts),
-        message: `${starter.name} has every transaction that is to be kept; recording the lost members first.`,
+        state: stateWithoutGroup(facts),
+        message: `${bootstrapMember.name} has every transaction that is to be kept; recording the lost members first.`,
         transitional: true,
-        actions: notes,
+        actions: marks,
       }
     : undefined;
 };
@@ -141,22 +141,22 @@ export const notingLost: Rule = (facts) => {
  * Records the bootstrap member in the status before any reconcile acts on the choice. This keeps two
  * reconciler instances from starting two groups or two timelines.
  */
-export const choosingStarter: Rule = (facts) => {
-  const starter = facts.bootstrapPlan?.starter;
-  if (!starter) return undefined;
-  const record = facts.bootstrapRecord?.member === starter.name ? facts.bootstrapRecord : undefined;
+export const choosingBootstrapMember: Rule = (facts) => {
+  const bootstrapMember = facts.bootstrapPlan?.bootstrapMember;
+  if (!bootstrapMember) return undefined;
+  const record = facts.bootstrapRecord?.member === bootstrapMember.name ? facts.bootstrapRecord : undefined;
   // Keep a timeline that is already recorded for this member. No group has run since it was chosen, but the
   // member may have committed the timeline marker.
-  const timeline = record?.history ?? timelineToBegin(facts, starter);
-  if (record?.executed === starter.answer.executed && record.history === timeline && !record.done)
+  const timeline = record?.history ?? timelineToBegin(facts, bootstrapMember);
+  if (record?.executed === bootstrapMember.report.executed && record.history === timeline && !record.done)
     return undefined;
-  const standalone = startsStandalone(facts, starter);
+  const standalone = startsStandalone(facts, bootstrapMember);
   return {
     state: starting(facts),
-    message: `${starter.name} has every transaction and is chosen to bootstrap the group.`,
+    message: `${bootstrapMember.name} has every transaction and is chosen to bootstrap the group.`,
     transitional: true,
     bootstrap: {
-      ...recordOf(starter.answer, facts.at),
+      ...recordOf(bootstrapMember.report, facts.at),
       ...(timeline ? { history: timeline } : {}),
       ...(standalone ? { standalone } : {}),
       ...(record?.growth ? { growth: record.growth } : {}),
@@ -169,9 +169,9 @@ export const choosingStarter: Rule = (facts) => {
  * Empty data and data without a timeline marker begin one. So does a loss of data, because the group will
  * reuse the GTIDs of the lost transactions.
  */
-function timelineToBegin(facts: Facts, { transactions, answer }: Answering): string | undefined {
-  if (transactions.size === 0) return firstTimeline(facts.at, answer.uuid);
-  const hasLost = facts.acceptedLosses.size > 0 || wentBack(facts, transactions);
+function timelineToBegin(facts: Facts, { transactions, report }: RespondingMember): string | undefined {
+  if (transactions.size === 0) return firstTimeline(facts.at, report.uuid);
+  const hasLost = facts.acceptedLosses.size > 0 || isBehindArchive(facts, transactions);
   if (!hasLost && timelineOf(transactions) !== UNMARKED) return undefined;
   const { uid, resourceVersion } = facts.observed.mysql.metadata;
   return newTimeline(facts.at, transactions, `${uid} ${resourceVersion}`);
@@ -181,7 +181,7 @@ function timelineToBegin(facts: Facts, { transactions, answer }: Answering): str
  * True if the binlog archive has transactions that the members no longer have. Either the volumes were
  * restored from an old snapshot, or the disks lost writes.
  */
-function wentBack({ archive }: Facts, transactions: GtidSet): boolean {
+function isBehindArchive({ archive }: Facts, transactions: GtidSet): boolean {
   const { history: timeline, gtids = '' } = archive?.archiverStatus ?? {};
   return timeline === timelineOf(transactions) && !contains(transactions, parseGtidSet(gtids));
 }
@@ -192,27 +192,27 @@ function wentBack({ archive }: Facts, transactions: GtidSet): boolean {
  * cause. Otherwise the bootstrap is retried with backoff.
  */
 export const refusedStart: Rule = (facts) => {
-  const starter = facts.bootstrapPlan?.starter;
-  if (!starter || !isRefused(starter, facts)) return undefined;
-  if (starter.isNewest === false)
-    return replace(starter, 'cannot bootstrap the group and is outdated: replacing it');
+  const bootstrapMember = facts.bootstrapPlan?.bootstrapMember;
+  if (!bootstrapMember || !isRefused(bootstrapMember, facts)) return undefined;
+  if (bootstrapMember.isNewest === false)
+    return replace(bootstrapMember, 'cannot bootstrap the group and is outdated: replacing it');
   return {
-    state: withoutGroup(facts),
-    message: `${facts.bootstrapRecord?.standalone ? 'The standalone server cannot start' : 'The group cannot be bootstrapped'}: ${troubles([starter])}. Retrying every few minutes.`,
+    state: stateWithoutGroup(facts),
+    message: `${facts.bootstrapRecord?.standalone ? 'The standalone server cannot start' : 'The group cannot be bootstrapped'}: ${troubles([bootstrapMember])}. Retrying every few minutes.`,
     transitional: false,
-    actions: mustWait(starter.answer) ? [] : [bootstrap(starter, facts)],
+    actions: mustWait(bootstrapMember.report) ? [] : [bootstrap(bootstrapMember, facts)],
   };
 };
 
 /** Bootstraps the group on the member that is recorded in the status, which has every transaction. */
 export const startingGroup: Rule = (facts) => {
-  const starter = facts.bootstrapPlan?.starter;
+  const bootstrapMember = facts.bootstrapPlan?.bootstrapMember;
   return (
-    starter && {
+    bootstrapMember && {
       state: starting(facts),
-      message: `${starter.name} ${facts.bootstrapRecord?.standalone ? 'starts as a standalone server' : 'bootstraps the group'}.${lastFailure(starter, facts)}`,
+      message: `${bootstrapMember.name} ${facts.bootstrapRecord?.standalone ? 'starts as a standalone server' : 'bootstraps the group'}.${lastFailure(bootstrapMember, facts)}`,
       transitional: true,
-      actions: [bootstrap(starter, facts)],
+      actions: [bootstrap(bootstrapMember, facts)],
     }
   );
 };
@@ -221,26 +221,30 @@ export const startingGroup: Rule = (facts) => {
  * Returns a sentence on the last failed start, if there is one. Without it, a start that fails slowly would
  * show no error for minutes, until `refusedStart` matches.
  */
-const lastFailure = (starter: Answering, facts: Facts): string =>
-  starter.answer.refused?.failed === kindOfStart(facts)
-    ? ` The last attempt failed: ${troubles([starter])}.`
+const lastFailure = (bootstrapMember: RespondingMember, facts: Facts): string =>
+  bootstrapMember.report.refused?.failed === kindOfStart(facts)
+    ? ` The last attempt failed: ${troubles([bootstrapMember])}.`
     : '';
 
 const kindOfStart = ({ bootstrapRecord }: Facts): StartKind =>
   bootstrapRecord?.standalone ? 'standalone' : 'group';
 
-const starting = (facts: Facts): State => (isStartingReplication(facts) ? 'ScalingUp' : withoutGroup(facts));
+const starting = (facts: Facts): State =>
+  isStartingReplication(facts) ? 'ScalingUp' : stateWithoutGroup(facts);
 
-const bootstrap = ({ member, answer }: Answering, { bootstrapRecord, users, readOnly, observed }: Facts) =>
+const bootstrap = (
+  { member, report }: RespondingMember,
+  { bootstrapRecord, users, readOnly, observed }: Facts,
+) =>
   ({
     do: 'bootstrap',
     member,
     data: {
-      expected: answer.executed,
+      expected: report.executed,
       history: bootstrapRecord?.history,
       ...(bootstrapRecord?.standalone ? { standalone: bootstrapRecord.standalone } : {}),
       ...(readOnly ? { readOnly } : {}),
-      ...(observed.sleepNote && users ? { logins: users.wanted.users } : {}),
+      ...(observed.sleepRecord && users ? { logins: users.wanted.users } : {}),
     },
   }) as const;
 
@@ -248,9 +252,9 @@ const bootstrap = ({ member, answer }: Answering, { bootstrapRecord, users, read
  * True if the bootstrap member has repeatedly failed to start. Failures from before it was chosen came from
  * attempts to join, so they do not count.
  */
-function isRefused({ answer }: Answering, { bootstrapRecord, at }: Facts): boolean {
-  const { refused } = answer;
-  if (!refused || !bootstrapRecord || !isRefusedAgainAndAgain(answer)) return false;
+function isRefused({ report }: RespondingMember, { bootstrapRecord, at }: Facts): boolean {
+  const { refused } = report;
+  if (!refused || !bootstrapRecord || !isRepeatedlyRefused(report)) return false;
   // Failures to start a group must not keep the member from starting standalone.
   if (bootstrapRecord.standalone && refused.failed !== 'standalone') return false;
   // A standalone member's attempts to start its group have their own backoff, during which it serves. Ignore

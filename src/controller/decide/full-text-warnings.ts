@@ -9,11 +9,11 @@ import { andMore } from '../../util/and-more.ts';
 import type { Facts } from '../facts/facts.ts';
 import { names } from './sentences.ts';
 
-const MOST_NAMED = 5;
+const MAX_NAMED = 5;
 
 export function fullTextWarnings({ name, members, observed }: Facts): readonly string[] {
   const found = members.flatMap((member) => {
-    const recovered = readValue(member.answer?.agent, 'recovered_full_text');
+    const recovered = readValue(member.report?.agent, 'recovered_full_text');
     return recovered ? [{ ...member, ...recovered }] : [];
   });
   if (found.length === 0) return [];
@@ -22,13 +22,13 @@ export function fullTextWarnings({ name, members, observed }: Facts): readonly s
   const skipped = found
     .flatMap((one) => one.tables)
     .filter(({ reason }) => reason)
-    .slice(0, MOST_NAMED)
+    .slice(0, MAX_NAMED)
     .map((table) => `${shownTable(table)} (${table.reason})`);
   const ofRestore = skipped.length > 0 ? ` The restore could not rebuild ${skipped.join(', ')}.` : '';
   const where = isFollower(observed.mysql)
     ? 'Rebuild the indexes on the source, or after the promotion with'
     : 'To rebuild the indexes:';
   return [
-    `After a crash or a clone, full-text searches on ${names(found)} may miss rows of ${andMore(tables.slice(0, MOST_NAMED), total)}.${ofRestore} ${where} kubectl mysql rebuild-full-text ${name}. A READ ONLY database must be made writable for that.`,
+    `After a crash or a clone, full-text searches on ${names(found)} may miss rows of ${andMore(tables.slice(0, MAX_NAMED), total)}.${ofRestore} ${where} kubectl mysql rebuild-full-text ${name}. A READ ONLY database must be made writable for that.`,
   ];
 }

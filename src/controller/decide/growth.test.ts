@@ -2,16 +2,16 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, gtids, MARKER, secondsAgo, steps } from '../../../test/support/cluster.ts';
 import type { BootstrapRecord } from '../../api/mysql.ts';
-import type { MemberAnswer } from '../../mysql/members.ts';
+import type { SuccessfulReport } from '../../mysql/members.ts';
 
 const executed = `${MARKER},${gtids('1-10')}`;
 const growth = (seconds: number) => ({ generation: 1, at: secondsAgo(seconds), failures: 0 });
 const trouble = 'Unable to bind.';
 
-const decisionOn = (record: Partial<BootstrapRecord>, answer: Partial<MemberAnswer>) =>
+const decisionOn = (record: Partial<BootstrapRecord>, report: Partial<SuccessfulReport>) =>
   aCluster({ size: 3 })
     .replicas(1)
-    .offline(0, executed, { executed, trouble, ...answer })
+    .offline(0, executed, { executed, trouble, ...report })
     .status({ bootstrap: { member: 'db-0', executed, at: secondsAgo(600), ...record } })
     .decide().decision;
 

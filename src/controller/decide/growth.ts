@@ -8,7 +8,7 @@ import type { BootstrapRecord } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import { contains, parseGtidSet } from '../../mysql/gtid.ts';
 import type { Facts } from '../facts/facts.ts';
-import type { Answering } from '../facts/member-view.ts';
+import type { RespondingMember } from '../facts/member-view.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 
 type Growth = NonNullable<BootstrapRecord['growth']>;
@@ -17,26 +17,26 @@ type Growth = NonNullable<BootstrapRecord['growth']>;
  * The time after which an attempt to start the group counts as failed. A bootstrap normally takes a few
  * seconds, and one that crashes mysqld can be detected only by this timeout.
  */
-const TIMEOUT = 30_000;
+const ATTEMPT_TIMEOUT_MS = 30_000;
 /**
  * The minimum delay before a failed attempt is retried. It matches the resync, which triggers a reconcile
  * every five minutes while a Mysql is not Ready.
  */
-const SHORTEST_PAUSE = 300_000;
-const LONGEST_PAUSE = 3_600_000;
+const MIN_BACKOFF_MS = 300_000;
+const MAX_BACKOFF_MS = 3_600_000;
 
 /**
  * True if the member has applied every transaction that it has received. Otherwise it cannot run standalone,
  * because only Group Replication applies the rest of its relay log.
  */
-export const hasAppliedAll = ({ answer, transactions }: Answering): boolean =>
-  contains(parseGtidSet(answer.executed), transactions);
+export const hasAppliedAll = ({ report, transactions }: RespondingMember): boolean =>
+  contains(parseGtidSet(report.executed), transactions);
 
 /**
  * Returns the record of attempts to start the group, if it belongs to the current generation. Failures under
  * an earlier spec do not count.
  */
-const ofThisSpec = ({ bootstrapRecord, observed }: Facts): Growth | undefined =>
+const growthOfThisGeneration = ({ bootstrapRecord, observed }: Facts): Growth | undefined =>
   bootstrapRecord?.growth?.generation === observed.mysql.metadata.generation
     ? bootstrapRecord?.growth
     : undefined;
@@ -44,11 +44,11 @@ const ofThisSpec = ({ bootstrapRecord, observed }: Facts): Growth | undefined =>
 export const nextAttempt = (facts: Facts): Growth => ({
   generation: facts.observed.mysql.metadata.generation ?? 0,
   at: timestamp(facts.at),
-  failures: ofThisSpec(facts)?.failures ?? 0,
+  failures: growthOfThisGeneration(facts)?.failures ?? 0,
 });
 
 export function backingOff(facts: Facts): Conclusion | undefined {
-  const { message, retryAt } = ofThisSpec(facts) ?? {};
+  const { message, retryAt } = growthOfThisGeneration(facts) ?? {};
   if (millisOf(retryAt) <= facts.at.getTime()) return undefined;
   return {
     state: 'ScalingUp',
@@ -65,7 +65,7 @@ export const givingUpStop: Rule = (facts) =>
   isOverdue(facts)
     ? failed(
         facts,
-        `it could not be made read-only within ${TIMEOUT / 1_000} s, as under LOCK TABLES or a long write`,
+        `it could not be made read-only within ${ATTEMPT_TIMEOUT_MS / 1_000} s, as under LOCK TABLES or a long write`,
         true,
       )
     : undefined;
@@ -77,19 +77,19 @@ export const givingUpStop: Rule = (facts) =>
  */
 export const givingUpGrowth: Rule = (facts) => {
   const { bootstrapRecord, size, bootstrapPlan, at } = facts;
-  const starter = bootstrapPlan?.starter;
+  const bootstrapMember = bootstrapPlan?.bootstrapMember;
   if (
     !bootstrapRecord?.growth ||
     bootstrapRecord.standalone ||
-    starter?.name !== bootstrapRecord.member ||
-    !hasAppliedAll(starter)
+    bootstrapMember?.name !== bootstrapRecord.member ||
+    !hasAppliedAll(bootstrapMember)
   )
     return undefined;
   if (size <= 1) {
     const { growth: _, ...rest } = bootstrapRecord;
     return servingAlone({ ...rest, standalone: true }, 'spec.size is 1 again');
   }
-  const { refused } = starter.answer;
+  const { refused } = bootstrapMember.report;
   if (refused?.failed !== 'group' && !isOverdue(facts)) return undefined;
   // Also count an error that was logged during this attempt. A start that cannot listen on its port logs the
   // error at once, but fails only a minute later.
@@ -98,23 +98,25 @@ export const givingUpGrowth: Rule = (facts) => {
     (refused.failed ||
       at.getTime() - refused.secondsAgo * 1_000 >= millisOf(bootstrapRecord.growth.at) - 1_000);
   return isOfThisAttempt
-    ? failed(facts, starter.trouble.replace(/[.\s]+$/, ''), false)
+    ? failed(facts, bootstrapMember.trouble.replace(/[.\s]+$/, ''), false)
     : failed(
         facts,
-        `Group Replication did not start within ${TIMEOUT / 1_000} s; see the log of ${starter.name}`,
+        `Group Replication did not start within ${ATTEMPT_TIMEOUT_MS / 1_000} s; see the log of ${bootstrapMember.name}`,
         true,
       );
 };
 
 const isOverdue = ({ bootstrapRecord, at }: Facts): boolean =>
-  bootstrapRecord?.growth !== undefined && at.getTime() - millisOf(bootstrapRecord.growth.at) > TIMEOUT;
+  bootstrapRecord?.growth !== undefined &&
+  at.getTime() - millisOf(bootstrapRecord.growth.at) > ATTEMPT_TIMEOUT_MS;
 
 function failed({ bootstrapRecord, at }: Facts, message: string, isTimeout: boolean): Conclusion | undefined {
   if (!bootstrapRecord?.growth) return undefined;
   const { failures } = bootstrapRecord.growth;
   // Retry at once after a first timeout, which may only mean that the reconciler was not running.
-  const pause = isTimeout && failures === 0 ? 0 : Math.min(SHORTEST_PAUSE * 2 ** failures, LONGEST_PAUSE);
-  const retryAt = timestamp(new Date(at.getTime() + pause));
+  const backoffMs =
+    isTimeout && failures === 0 ? 0 : Math.min(MIN_BACKOFF_MS * 2 ** failures, MAX_BACKOFF_MS);
+  const retryAt = timestamp(new Date(at.getTime() + backoffMs));
   const growth = { ...bootstrapRecord.growth, failures: failures + 1, message, retryAt };
   return servingAlone({ ...bootstrapRecord, standalone: true, growth }, message);
 }

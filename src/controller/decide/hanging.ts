@@ -1,7 +1,7 @@
 /** The rule that restarts members which hang while leaving or joining a group that no longer exists. */
 
 import type { Rule } from './conclusion.ts';
-import { withoutGroup } from './not-bootstrapped.ts';
+import { stateWithoutGroup } from './not-bootstrapped.ts';
 import { names } from './sentences.ts';
 
 /**
@@ -10,16 +10,18 @@ import { names } from './sentences.ts';
  * while a group may still exist, because that group could need them for its majority.
  */
 export const restartingHung: Rule = (facts) => {
-  const { bootstrapPlan, silent } = facts;
+  const { bootstrapPlan, unresponsive } = facts;
   if (!bootstrapPlan) return undefined;
   // Members that do not respond for an unknown reason may still form a group.
-  if (silent.some(({ busy }) => !busy)) return undefined;
-  const { starter } = bootstrapPlan;
-  const leaving = silent.filter(({ busy }) => busy === 'leaving');
-  const hung = [...leaving, ...(starter?.answer.joining ? [starter] : [])].filter(({ agent }) => agent);
+  if (unresponsive.some(({ busy }) => !busy)) return undefined;
+  const { bootstrapMember } = bootstrapPlan;
+  const leaving = unresponsive.filter(({ busy }) => busy === 'leaving');
+  const hung = [...leaving, ...(bootstrapMember?.report.joining ? [bootstrapMember] : [])].filter(
+    ({ agent }) => agent,
+  );
   if (hung.length === 0) return undefined;
   return {
-    state: withoutGroup(facts),
+    state: stateWithoutGroup(facts),
     message: `Group Replication on ${names(hung)} waits for a group that is gone: restarting mysqld there.`,
     transitional: true,
     actions: hung.flatMap(({ member }) => (member ? [{ do: 'cancel', member }] : [])),

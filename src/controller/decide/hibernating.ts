@@ -8,7 +8,7 @@ import { shutdownStep } from './shutdown.ts';
  * The maximum time that hibernation waits for the last writes to be archived. It is short because users
  * expect a prompt stop, and the volumes keep any writes that were not archived.
  */
-const TIMEOUT = 120_000;
+const ARCHIVE_TIMEOUT_MS = 120_000;
 
 /**
  * Matches if `spec.size` is 0 and members still run. Their last writes are archived first, because only the
@@ -20,7 +20,7 @@ export const hibernating: Rule = (facts) => {
   const { size, replicas, sizeBeforeStop = 0, memberViews } = facts;
   if (size !== 0) return undefined;
   if (replicas > 0) {
-    const { waitsFor, ...step } = shutdownStep(facts, TIMEOUT);
+    const { waitsFor, ...step } = shutdownStep(facts, ARCHIVE_TIMEOUT_MS);
     if (waitsFor) {
       const message = `Waiting until ${waitsFor}, for two minutes at most. Then the members stop.`;
       return { ...step, state: 'Hibernating', message, transitional: true };

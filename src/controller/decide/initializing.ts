@@ -36,7 +36,7 @@ const LONG_SECONDS = 10;
  * statement, or what may be blocking it.
  */
 function longWork({ primary }: Facts): string {
-  const long = primary?.answer?.activities?.filter(({ isOwn, seconds }) => !isOwn && seconds >= LONG_SECONDS);
+  const long = primary?.report?.activities?.filter(({ isOwn, seconds }) => !isOwn && seconds >= LONG_SECONDS);
   return long?.length ? ` Long-running sessions: ${describeActivities(long)}.` : '';
 }
 

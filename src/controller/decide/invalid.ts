@@ -3,11 +3,11 @@
 import { quantity } from '../../kubernetes/quantity.ts';
 import { refusedConfig, unsafeEntries } from '../../mysql/config/options.ts';
 import { unsafeByName } from '../../mysql/config/unsafe.ts';
-import { obstacleTo } from '../../mysql/upgrade.ts';
+import { upgradeObstacle } from '../../mysql/upgrade.ts';
 import { ipAddress } from '../desired/certificate-names.ts';
-import { clashesIn } from '../desired/clashes.ts';
-import { isEnough, LEAST_MEMORY, LEAST_STANDALONE_MEMORY } from '../desired/memory.ts';
-import { faultsInMetadata } from '../desired/metadata-faults.ts';
+import { podTemplateConflicts } from '../desired/clashes.ts';
+import { isEnoughMemory, MIN_MEMORY, MIN_STANDALONE_MEMORY } from '../desired/memory.ts';
+import { metadataErrors } from '../desired/metadata-faults.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isRolledOut } from '../facts/settings.ts';
 import { refusedFollow } from '../features/follow/decide-invalid.ts';
@@ -19,12 +19,12 @@ import { firstOf, type Rule } from './conclusion.ts';
  * such as reserved variables. Owned objects are not written, but the other non-disruptive steps continue. If
  * the cluster has lost its group, the `outage` rules still recover it.
  */
-export const invalidBut =
+export const invalidUnless =
   (outage: readonly Rule[]): Rule =>
   (facts) => {
-    const faults = faultsOf(facts);
-    if (faults.length === 0) return undefined;
-    const message = `${faults.join('; ')}.`;
+    const errors = specErrors(facts);
+    if (errors.length === 0) return undefined;
+    const message = `${errors.join('; ')}.`;
     const isOut =
       facts.bootstrapRecord !== undefined && !facts.group && facts.spec.size > 0 && facts.replicas > 0;
     const repair = isOut ? firstOf(outage, facts) : undefined;
@@ -33,27 +33,27 @@ export const invalidBut =
       : { state: 'Invalid', message, transitional: false, allowedWork: 'noObjects' };
   };
 
-function faultsOf(facts: Facts): readonly string[] {
+function specErrors(facts: Facts): readonly string[] {
   const { name, spec } = facts;
-  const faults: string[] = [];
+  const errors: string[] = [];
   if (name.length > 40)
-    faults.push('metadata.name may have at most 40 characters: create it again under a shorter one');
+    errors.push('metadata.name may have at most 40 characters: create it again under a shorter one');
   if (!/^[a-z]([-a-z0-9]*[a-z0-9])?$/.test(name)) {
-    faults.push('metadata.name must begin with a letter and hold only lower-case letters, digits and "-"');
+    errors.push('metadata.name must begin with a letter and hold only lower-case letters, digits and "-"');
   }
   if (!Number.isInteger(spec.size) || spec.size < 0 || spec.size > 9) {
-    faults.push('spec.size must be a whole number from 0 to 9');
+    errors.push('spec.size must be a whole number from 0 to 9');
   }
   if (typeof spec.image !== 'string' || spec.image.trim() === '') {
-    faults.push('spec.image must name an image, for example mysql:9.7');
+    errors.push('spec.image must name an image, for example mysql:9.7');
   }
   const storage = spec.storage?.size;
   if (storage !== undefined && !((quantity(storage) ?? 0) > 0)) {
-    faults.push('spec.storage.size must be a quantity above 0, for example 10Gi');
+    errors.push('spec.storage.size must be a quantity above 0, for example 10Gi');
   }
   const { maxSize, binlogPercent } = spec.storage ?? {};
   if (maxSize !== undefined && (quantity(maxSize) ?? 0) < (quantity(storage ?? 1) ?? 1)) {
-    faults.push(
+    errors.push(
       `spec.storage.maxSize must be at least spec.storage.size, not ${maxSize}: give more, with a unit as in 100Gi, or remove it`,
     );
   }
@@ -61,25 +61,25 @@ function faultsOf(facts: Facts): readonly string[] {
     binlogPercent !== undefined &&
     !(Number.isInteger(binlogPercent) && binlogPercent >= 1 && binlogPercent <= 80)
   ) {
-    faults.push('spec.storage.binlogPercent must be a whole number from 1 to 80');
+    errors.push('spec.storage.binlogPercent must be a whole number from 1 to 80');
   }
   if (spec.primary !== undefined && spec.size > 0 && !isOrdinalBelow(spec.primary, spec.size)) {
-    faults.push('spec.primary must be a member below spec.size: members are numbered from 0');
+    errors.push('spec.primary must be a member below spec.size: members are numbered from 0');
   }
   for (const address of spec.certificate?.ipAddresses ?? [])
     if (!ipAddress(address))
-      faults.push(
+      errors.push(
         `spec.certificate.ipAddresses: ${address} is not an IP address: correct it, or move it to dnsNames`,
       );
   return [
-    ...faults,
+    ...errors,
     ...refusedFollow(facts),
     ...refusedUpgrade(facts),
     ...refusedMemory(facts),
     ...refusedConfig(spec.config),
     ...refusedUnsafe(facts),
-    ...clashesIn(facts.observed.mysql),
-    ...faultsInMetadata(spec),
+    ...podTemplateConflicts(facts.observed.mysql),
+    ...metadataErrors(spec),
   ];
 }
 
@@ -91,7 +91,7 @@ function faultsOf(facts: Facts): readonly string[] {
  */
 function refusedUpgrade({ spec, image, oldestVersion }: Facts): readonly string[] {
   if (!image || image === spec.image || !oldestVersion) return [];
-  const obstacle = obstacleTo(spec.image, oldestVersion);
+  const obstacle = upgradeObstacle(spec.image, oldestVersion);
   return obstacle ? [`spec.image: ${obstacle}`] : [];
 }
 
@@ -104,13 +104,13 @@ function refusedMemory({ spec, memoryLimit, bootstrapRecord, standalone }: Facts
   const wanted = spec.resources?.limits?.memory;
   const isStandalone = standalone || bootstrapRecord?.standalone === true;
   const staysAlone = spec.size <= 1 && !spec.follow && (isStandalone || !bootstrapRecord);
-  const least = staysAlone ? LEAST_STANDALONE_MEMORY : LEAST_MEMORY;
-  if (wanted === undefined || isEnough(wanted, least)) return [];
+  const minimum = staysAlone ? MIN_STANDALONE_MEMORY : MIN_MEMORY;
+  if (wanted === undefined || isEnoughMemory(wanted, minimum)) return [];
   const isGrowing = isStandalone && spec.size > 1;
   const bytes = (limit: string | number): number => Math.ceil(quantity(limit) ?? Number.NaN);
   if (!isGrowing && memoryLimit !== undefined && bytes(wanted) === bytes(memoryLimit)) return [];
   return [
-    `spec.resources.limits.memory is ${wanted}: a member needs at least ${least}${staysAlone ? '' : ' in a group'}`,
+    `spec.resources.limits.memory is ${wanted}: a member needs at least ${minimum}${staysAlone ? '' : ' in a group'}`,
   ];
 }
 

@@ -152,8 +152,8 @@ describe('a decision about any cluster', () => {
       const record = facts.observed.mysql.status?.bootstrap;
       for (const { member, data } of of(decision.actions, 'bootstrap')) {
         assert.equal(facts.group, undefined);
-        assert.ok(facts.members.every(({ answer, name }) => answer || facts.acceptedLosses.has(name)));
-        assert.ok(facts.memberViews.every(({ answer }) => !answer || !inSomeGroup(answer)));
+        assert.ok(facts.members.every(({ report, name }) => report || facts.acceptedLosses.has(name)));
+        assert.ok(facts.memberViews.every(({ report }) => !report || !inSomeGroup(report)));
         assert.ok(facts.members.every((one) => !one.lockedOut));
         assert.deepEqual(
           [record?.member, record?.executed, record?.history],

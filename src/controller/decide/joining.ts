@@ -5,7 +5,7 @@ import { isCloneUnderWay } from '../facts/clones.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { canCloneFrom } from '../facts/rebuilds.ts';
-import { isRefusedAgainAndAgain, isStuckApplying, mustWait } from '../facts/refusals.ts';
+import { isRepeatedlyRefused, isStuckApplying, mustWait } from '../facts/refusals.ts';
 import type { Rule } from './conclusion.ts';
 import { names, troubles } from './sentences.ts';
 
@@ -15,10 +15,10 @@ import { names, troubles } from './sentences.ts';
  * Compared with the older reports, the member would seem to be in another group, or to have errant
  * transactions.
  */
-export const askingAgain: Rule = ({ group, sayInGroup }) => {
+export const awaitingConsistentView: Rule = ({ group, selfReportedInGroup }) => {
   if (!group) return undefined;
-  const ahead = sayInGroup.filter(
-    ({ listed, answer }) => !listed && answer?.viewId && isLaterView(answer.viewId, group.viewId),
+  const ahead = selfReportedInGroup.filter(
+    ({ listed, report }) => !listed && report?.viewId && isLaterView(report.viewId, group.viewId),
   );
   return ahead.length === 0
     ? undefined
@@ -35,9 +35,9 @@ export const askingAgain: Rule = ({ group, sayInGroup }) => {
  * partition. Leaving also fences the member. Only members that report ONLINE are affected, because a joining
  * member may already report the new view while the others still report the old one.
  */
-export const removingStray: Rule = ({ group, sayInGroup }) => {
+export const removingStray: Rule = ({ group, selfReportedInGroup }) => {
   if (!group) return undefined;
-  const strays = sayInGroup.filter((view) => !view.listed && view.answer?.state === 'ONLINE');
+  const strays = selfReportedInGroup.filter((view) => !view.listed && view.report?.state === 'ONLINE');
   const stray = strays.find((view) => view.member);
   return stray?.member
     ? {
@@ -53,8 +53,8 @@ export const removingStray: Rule = ({ group, sayInGroup }) => {
  * Repeats the clone of a member that cannot join because an interrupted clone erased its data. Members are
  * cloned one at a time. The user's consent is not needed, since such a member has nothing left to save.
  */
-export const cloningAnew: Rule = (facts) => {
-  const due = facts.staying.filter((view) => view.halfCloned && !view.deleting && !mustWait(view.answer));
+export const retryingClone: Rule = (facts) => {
+  const due = facts.staying.filter((view) => view.halfCloned && !view.deleting && !mustWait(view.report));
   for (const half of due) {
     const { member } = half;
     const donor = donorFor(half, facts)?.member;
@@ -90,7 +90,7 @@ export const joining: Rule = ({ group, staying, primary, follow }) => {
       : { state: 'Joining', message: 'Waiting for the group to elect a primary.', transitional: true };
   }
   const message = `Waiting for ${names(absent)} to be ONLINE: ${troubles(absent)}.`;
-  if (primary && absent.every(({ listed, answer }) => !listed && isStuckApplying(answer)))
+  if (primary && absent.every(({ listed, report }) => !listed && isStuckApplying(report)))
     return {
       state: 'Joining',
       message: `${message} Retrying every hour, or when you delete the pod.`,
@@ -102,7 +102,7 @@ export const joining: Rule = ({ group, staying, primary, follow }) => {
       message: `${message} The primary first finishes the transactions that it applies in parallel.`,
       transitional: true,
     };
-  const refused = absent.every(({ inGroup, answer }) => !inGroup && isRefusedAgainAndAgain(answer));
+  const refused = absent.every(({ inGroup, report }) => !inGroup && isRepeatedlyRefused(report));
   return refused && primary
     ? { state: 'Joining', message: `${message} Retrying every few minutes.`, transitional: false }
     : { state: 'Joining', message, transitional: true };

@@ -10,7 +10,9 @@ import type { Facts } from '../facts/facts.ts';
  * A non-disruptive step that patches the labels and annotations of Secrets and volume claims. Other owned
  * objects get theirs through server-side apply.
  */
-export function keepMetadata({ observed: { mysql, children, bindings, claims } }: Facts): readonly Action[] {
+export function patchCommonMetadata({
+  observed: { mysql, children, bindings, claims },
+}: Facts): readonly Action[] {
   const patch = (kind: Kind, live: Live | undefined, own?: typeof NEVER_PRUNED): Action[] => {
     const marks = live && isOurs(mysql, live) && metadataPatch(mysql, live.metadata, own);
     return marks ? [{ do: 'patchMetadata', target: identityOf(kind, live), marks }] : [];

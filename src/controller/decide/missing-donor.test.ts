@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, gtids, steps } from '../../../test/support/cluster.ts';
 import { NO_DONOR } from '../../mysql/group/start-trouble.ts';
-import type { MemberAnswer } from '../../mysql/members.ts';
+import type { SuccessfulReport } from '../../mysql/members.ts';
 import { factsOf } from '../facts/facts.ts';
 import { upgradingDonor } from './missing-donor.ts';
 
@@ -46,10 +46,10 @@ test('nor while another member is away', () => {
 });
 
 /** Two outdated members of 8.4, and one whose clone has failed. */
-function afterClone(version: string, answer: Partial<MemberAnswer>, executed = '') {
+function afterClone(version: string, report: Partial<SuccessfulReport>, executed = '') {
   const cluster = aCluster({ size: 3 }).inView('v', [0, 1], { primary: 0 });
   for (const ordinal of [0, 1]) cluster.version(ordinal, '8.4.2').pod(ordinal, { outdated: true });
-  return cluster.offline(2, executed, { refused, trouble: 'clone failed', ...answer }).version(2, version);
+  return cluster.offline(2, executed, { refused, trouble: 'clone failed', ...report }).version(2, version);
 }
 const failedAgo = (secondsAgo: number) => ({ failedClone: { secondsAgo, why: 'another version' } });
 

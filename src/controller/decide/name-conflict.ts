@@ -1,6 +1,6 @@
 /** The rule for the state NameConflict. */
 
-import type { Foreign } from '../facts/foreign.ts';
+import type { ForeignObject } from '../facts/foreign.ts';
 import type { Rule } from './conclusion.ts';
 
 /**
@@ -18,10 +18,10 @@ export const nameConflict: Rule = ({ foreign }) => {
       ? `${list} still belongs to a deleted Mysql of this name: waiting for garbage collection.`
       : `${list} belongs to somebody else and is not taken over: create this Mysql under another name, or remove the object if nothing needs it or its content.`,
     transitional: leftOver,
-    allowedWork: fewest(foreign),
+    allowedWork: strictestAllowedWork(foreign),
   };
 };
 
-const fewest = (foreign: readonly Foreign[]) =>
+const strictestAllowedWork = (foreign: readonly ForeignObject[]) =>
   (['none', 'noObjects'] as const).find((left) => foreign.some(({ allowedWork }) => allowedWork === left)) ??
   'all';

@@ -6,7 +6,7 @@
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import { endOf } from '../../api/ended.ts';
+import { finishedAtMs } from '../../api/ended.ts';
 import { ANNOTATION, bindingName, LABEL } from '../../api/names.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { fieldOf, presentUsers } from '../../api/users.ts';
@@ -19,7 +19,7 @@ import { withTrackedMetadata } from '../desired/common-metadata.ts';
 import { withDigest } from '../desired/digest.ts';
 import { type AllowedWork, owned } from '../desired/owned.ts';
 import { isOurs } from '../desired/owner.ts';
-import { isTooEarly } from '../desired/revisions.ts';
+import { mustAwaitRevision } from '../desired/revisions.ts';
 import type { DesiredSettings, Membership } from '../desired/settings.ts';
 import { isTakingOver } from '../facts/blocked.ts';
 import { markedNames } from '../facts/claims.ts';
@@ -33,17 +33,17 @@ import { runningPods } from '../facts/runs.ts';
 import { renewToken } from '../features/agent/decide-token.ts';
 import { backupDueNow, backupNow, isPremature } from '../features/backup/desired-now.ts';
 import { verificationDue } from '../features/backup/desired-restore-differs.ts';
-import { noteFollow } from '../features/follow/decide.ts';
+import { annotateFollowSettings } from '../features/follow/decide.ts';
 import { readersOf } from '../features/lag/decide.ts';
 import { setUpPooler } from '../features/pooler/decide.ts';
-import { dropNote, isHeldBack } from '../features/sleep/decide-note.ts';
+import { isHeldBack, removeSleepRecord } from '../features/sleep/decide-note.ts';
 import { route } from '../features/sleep/decide-routes.ts';
 import { isWakeUnrecorded } from '../features/sleep/facts.ts';
-import { noteConfig } from './configuring.ts';
+import { annotateConfig } from './configuring.ts';
 import { revokeRouting, unmarkRebuilt } from './declared-lost.ts';
 import { setFence } from './fencing.ts';
-import { keepMetadata } from './metadata.ts';
-import { endOfRequest, memberToRebuild } from './rebuilding.ts';
+import { patchCommonMetadata } from './metadata.ts';
+import { memberToRebuild, rebuildRequestRemovedEvent } from './rebuilding.ts';
 import { requestsAfter } from './requests.ts';
 import { removeRestoredRuns } from './waiting-for-velero.ts';
 
@@ -88,8 +88,8 @@ const NONE: Wanted = { role: null, reads: null };
 function wantedLabels(facts: Facts, view: MemberView): Wanted | undefined {
   if (view.declaredLost) return NONE;
   if (!facts.group) {
-    const up = view.answer?.state === 'ONLINE' || view.answer?.state === 'RECOVERING';
-    return view.answer && !up ? NONE : undefined;
+    const up = view.report?.state === 'ONLINE' || view.report?.state === 'RECOVERING';
+    return view.report && !up ? NONE : undefined;
   }
   if (!view.inGroup || view.state !== 'ONLINE') return NONE;
   const isPrimary = view.ordinal === facts.primary?.ordinal;
@@ -112,7 +112,7 @@ const applyOwned: Step = (facts, { membership, settings }) => {
       !(change.kind === 'Role' && revokeRouting(facts, { membership }).length > 0) &&
       !(
         change.kind === 'StatefulSet' &&
-        (holdsBackPods(facts) || isTooEarly(mysql, children.statefulSet, change.object as StatefulSet))
+        (holdsBackPods(facts) || mustAwaitRevision(mysql, children.statefulSet, change.object as StatefulSet))
       ),
   );
 };
@@ -120,9 +120,9 @@ const applyOwned: Step = (facts, { membership, settings }) => {
 /**
  * Deletes owned objects that the spec no longer needs. The doorbell is kept while the Services route to it.
  */
-const remove: Step = ({ observed: { mysql, children, sleepNote } }) =>
+const deleteUnwanted: Step = ({ observed: { mysql, children, sleepRecord } }) =>
   owned.flatMap(([child, { kind, isWanted }]): Action[] => {
-    const live = child === 'doorbell' && sleepNote ? undefined : children[child];
+    const live = child === 'doorbell' && sleepRecord ? undefined : children[child];
     return live && !(isWanted?.(mysql) ?? true) && isOurs(mysql, live)
       ? [{ do: 'delete', target: identityOf(kind, live) }]
       : [];
@@ -132,7 +132,7 @@ const remove: Step = ({ observed: { mysql, children, sleepNote } }) =>
  * The maximum time that a due backup waits for members to join. A member that has not joined by then may
  * never do so.
  */
-const MEMBERS_FIRST = 300_000;
+const MAX_BACKUP_DELAY_MS = 300_000;
 
 /**
  * Creates a Job for a backup that should not wait for the schedule, such as the first one, or one after a gap
@@ -142,7 +142,7 @@ const backUp: Step = ({ observed, protection, online }, { isUnderWay }) => {
   const { mysql, jobs, children, dueBackup, at } = observed;
   if (online.length === 0 || !dueBackup || dueBackup.job) return [];
   if (isPremature(dueBackup, at)) return [];
-  if (isUnderWay && at.getTime() - dueBackup.since < MEMBERS_FIRST) return [];
+  if (isUnderWay && at.getTime() - dueBackup.since < MAX_BACKUP_DELAY_MS) return [];
   const isRunning = runningPods(jobs.pods, 'backup').length > 0;
   // Check again that the backup is due, because a backup Job may have finished since the status was written.
   const good = protection.status?.lastSuccessfulBackup;
@@ -169,27 +169,30 @@ const verifyAgain: Step = ({ observed: { mysql, jobs, children }, protection, on
  * scratch volume as large as the data. The pod of the last failure is kept until a later run succeeds, since
  * its log may say more than its termination message.
  */
-const tidy: Step = ({ observed: { mysql, jobs } }) => {
+const deleteFinishedJobPods: Step = ({ observed: { mysql, jobs } }) => {
   const { seenUntil = '', lastSuccessfulBackup: good, lastVerified: verified } = mysql.status?.backup ?? {};
   const runs = jobs.pods.filter(
     (pod) =>
-      pod.metadata.labels?.[LABEL.job] !== 'restore' && endOf(pod) > 0 && !pod.metadata.deletionTimestamp,
+      pod.metadata.labels?.[LABEL.job] !== 'restore' &&
+      finishedAtMs(pod) > 0 &&
+      !pod.metadata.deletionTimestamp,
   );
   const lastFailure = runs
     .filter(({ status }) => status?.phase === 'Failed')
-    .toSorted((a, b) => endOf(b) - endOf(a))[0];
-  const mendedAt = Math.max(...[good?.time, verified?.time].map(millisOf));
+    .toSorted((a, b) => finishedAtMs(b) - finishedAtMs(a))[0];
+  const lastSuccessAt = Math.max(...[good?.time, verified?.time].map(millisOf));
   // Keep the failed pod while a row difference is reported, because only its log lists all tables that
   // differ.
   const isDifferent = mysql.status?.backup?.difference !== undefined;
-  const isWorthReading = (pod: Live<Pod>) => pod === lastFailure && (isDifferent || endOf(pod) > mendedAt);
+  const isWorthReading = (pod: Live<Pod>) =>
+    pod === lastFailure && (isDifferent || finishedAtMs(pod) > lastSuccessAt);
   return runs
-    .filter((pod) => endOf(pod) <= (Date.parse(seenUntil) || 0) && !isWorthReading(pod))
+    .filter((pod) => finishedAtMs(pod) <= (Date.parse(seenUntil) || 0) && !isWorthReading(pod))
     .map((pod) => ({ do: 'delete', target: identityOf('Pod', pod) }));
 };
 
 /** How long a Job waits for a lost node to return after Kubernetes has given up on the Job's pod. */
-const NODE_RETURNS_WITHIN = 300_000;
+const LOST_NODE_TIMEOUT_MS = 300_000;
 
 /**
  * Deletes backup and verification Jobs whose pod is stuck on a lost node. Such a Job neither replaces the pod
@@ -199,7 +202,7 @@ const NODE_RETURNS_WITHIN = 300_000;
 const abandonLostJobs: Step = ({ observed }) =>
   observed.jobs.idle.flatMap(({ job, pod }): Action[] => {
     if (pod) return [];
-    const kind = stuckPodOf(job, observed, NODE_RETURNS_WITHIN)?.metadata.labels?.[LABEL.job];
+    const kind = stuckPodOf(job, observed, LOST_NODE_TIMEOUT_MS)?.metadata.labels?.[LABEL.job];
     return kind === 'backup' || kind === 'verify' ? [{ do: 'delete', target: identityOf('Job', job) }] : [];
   });
 
@@ -215,18 +218,18 @@ const join: Step = (facts, { isRebuilding }) => {
   if (seeds.length === 0) return [];
   if (facts.follow?.holdsJoins) return [];
   const joiners = staying.filter((view) => {
-    const { answer } = view;
+    const { report } = view;
     return (
-      answer &&
+      report &&
       !view.listed &&
       !view.deleting &&
-      (answer.state === 'OFFLINE' || answer.state === 'ERROR') &&
-      !answer.cloning &&
+      (report.state === 'OFFLINE' || report.state === 'ERROR') &&
+      !report.cloning &&
       !view.halfCloned &&
       view !== memberToRebuild(facts) &&
-      !mustWait(answer) &&
-      !isStuckApplying(answer) &&
-      !(answer.applierError && view.blocker) &&
+      !mustWait(report) &&
+      !isStuckApplying(report) &&
+      !(report.applierError && view.blocker) &&
       !markedNames(facts.claims).includes(view.name) &&
       !isErrant(view)
     );
@@ -245,9 +248,9 @@ const join: Step = (facts, { isRebuilding }) => {
 const setUsers: Step = ({ users, primary, readOnly }) =>
   users?.isDue &&
   !readOnly &&
-  primary?.answer &&
-  !primary.answer.fenced &&
-  !isTakingOver(primary.answer) &&
+  primary?.report &&
+  !primary.report.fenced &&
+  !isTakingOver(primary.report) &&
   primary.member
     ? [{ do: 'setUsers', primary: primary.member, wanted: users.wanted }]
     : [];
@@ -257,7 +260,7 @@ const setUsers: Step = ({ users, primary, readOnly }) =>
  * can start. A changed password is written only after the server accepts it, so that applications do not fail
  * to log in with it.
  */
-const bind: Step = ({ observed: { mysql, children, bindings }, users }) =>
+const writeConnectionSecrets: Step = ({ observed: { mysql, children, bindings }, users }) =>
   presentUsers(mysql).flatMap((user): Action[] => {
     const password = users?.wanted.users.find(({ name }) => name === user.name)?.password;
     if (!password) return [];
@@ -285,13 +288,13 @@ const doneRequests = (facts: Facts): readonly string[] =>
   requestsAfter(facts).present.flatMap(({ annotation, state }) => (state === 'Done' ? annotation : []));
 
 const isWoken = ({ observed, group, size, annotations }: Facts): boolean =>
-  ANNOTATION.wake in annotations && !observed.sleepNote && (group !== undefined || size === 0);
+  ANNOTATION.wake in annotations && !observed.sleepRecord && (group !== undefined || size === 0);
 
 /**
  * Removes the annotations of completed requests from the Mysql. The wake annotation is removed only once the
  * status shows the primary and the ONLINE members.
  */
-const cleanUp: Step = (facts) => {
+const removeCompletedAnnotations: Step = (facts) => {
   const { observed, primary, online, rebuildRequest } = facts;
   const { status } = observed.mysql;
   const isReported = status?.primary === primary?.name && status?.nodes?.length === online.length;
@@ -300,7 +303,7 @@ const cleanUp: Step = (facts) => {
   if (completed.length === 0) return [];
   const annotations = Object.fromEntries(completed.map((key) => [key, null]));
   const announcement =
-    ANNOTATION.rebuild in annotations && rebuildRequest !== undefined && endOfRequest(facts);
+    ANNOTATION.rebuild in annotations && rebuildRequest !== undefined && rebuildRequestRemovedEvent(facts);
   const target = identityOf('Mysql', observed.mysql);
   return [{ do: 'annotate', target, annotations, ...(announcement && { announcement }) }];
 };
@@ -309,15 +312,15 @@ const steps: readonly Step[] = [
   relabel,
   revokeRouting,
   route,
-  dropNote,
+  removeSleepRecord,
   applyOwned,
   renewToken,
-  remove,
-  bind,
-  keepMetadata,
+  deleteUnwanted,
+  writeConnectionSecrets,
+  patchCommonMetadata,
   backUp,
   verifyAgain,
-  tidy,
+  deleteFinishedJobPods,
   abandonLostJobs,
   removeRestoredRuns,
   unmarkRebuilt,
@@ -325,18 +328,18 @@ const steps: readonly Step[] = [
   setFence,
   setUsers,
   setUpPooler,
-  noteConfig,
-  noteFollow,
-  cleanUp,
+  annotateConfig,
+  annotateFollowSettings,
+  removeCompletedAnnotations,
 ];
 
 /** The steps that write owned objects, which are skipped when the allowed work is `noObjects`. */
-const OBJECTS: ReadonlySet<Step> = new Set([
+const OBJECT_STEPS: ReadonlySet<Step> = new Set([
   applyOwned,
   renewToken,
-  remove,
-  bind,
-  keepMetadata,
+  deleteUnwanted,
+  writeConnectionSecrets,
+  patchCommonMetadata,
   backUp,
   verifyAgain,
 ]);
@@ -345,7 +348,9 @@ const OBJECTS: ReadonlySet<Step> = new Set([
 export const nonDisruptiveActions = (facts: Facts, plan: Plan, allowed: AllowedWork): readonly Action[] =>
   allowed === 'none'
     ? []
-    : steps.filter((step) => allowed === 'all' || !OBJECTS.has(step)).flatMap((step) => step(facts, plan));
+    : steps
+        .filter((step) => allowed === 'all' || !OBJECT_STEPS.has(step))
+        .flatMap((step) => step(facts, plan));
 
 /**
  * True if the Mysql still has annotations of completed requests, which a later reconcile may have to remove.

@@ -14,11 +14,11 @@ import { troubles } from './sentences.ts';
  * bootstrap the group.
  */
 export const notBootstrapped: Rule = (facts) =>
-  facts.bootstrapPlan && facts.silent.length > 0 && isNew(facts)
+  facts.bootstrapPlan && facts.unresponsive.length > 0 && isNew(facts)
     ? {
         state: 'NotBootstrapped',
-        message: `No member is known to be in a group, and all must answer before it can be bootstrapped. Still missing: ${troubles(facts.silent)}.`,
-        transitional: !facts.silent.some(({ stuck }) => stuck),
+        message: `No member is known to be in a group, and all must answer before it can be bootstrapped. Still missing: ${troubles(facts.unresponsive)}.`,
+        transitional: !facts.unresponsive.some(({ stuck }) => stuck),
       }
     : undefined;
 
@@ -26,8 +26,8 @@ export const notBootstrapped: Rule = (facts) =>
  * True if the cluster has no data to recover. If it once had a group, a member that does not respond may have
  * all the data, so the cluster does not count as new.
  */
-const isNew = ({ members, silent, bootstrapRecord }: Facts): boolean =>
-  !members.some(holdsData) && (silent.length === 0 || bootstrapRecord === undefined);
+const isNew = ({ members, unresponsive, bootstrapRecord }: Facts): boolean =>
+  !members.some(holdsData) && (unresponsive.length === 0 || bootstrapRecord === undefined);
 
 /** Returns the state to report for a cluster that has no group. */
-export const withoutGroup = (facts: Facts): State => (isNew(facts) ? 'NotBootstrapped' : 'FullOutage');
+export const stateWithoutGroup = (facts: Facts): State => (isNew(facts) ? 'NotBootstrapped' : 'FullOutage');

@@ -10,14 +10,14 @@ import {
   steps,
 } from '../../../test/support/cluster.ts';
 import { conditionOf } from '../../api/mysql.ts';
-import type { MemberAnswer } from '../../mysql/members.ts';
-import { BLOCKED } from '../facts/blocked.ts';
+import type { SuccessfulReport } from '../../mysql/members.ts';
+import { BLOCKER_MESSAGES } from '../facts/blocked.ts';
 import { factsOf } from '../facts/facts.ts';
 import { statusOf } from '../report/status.ts';
 import { decide } from './decide.ts';
 
-type Says = Readonly<Record<number, Partial<MemberAnswer>>>;
-const agent = (blocker: string): Partial<MemberAnswer> => ({ agent: { blocker } });
+type Says = Readonly<Record<number, Partial<SuccessfulReport>>>;
+const agent = (blocker: string): Partial<SuccessfulReport> => ({ agent: { blocker } });
 const FULL = agent('DiskFull');
 
 /**
@@ -45,7 +45,7 @@ const since = (says: Says, size = 3) =>
     .status(reconcile(aCluster({ size }).online(), says, -3_600).status);
 
 describe('a primary that cannot commit', () => {
-  for (const [blocker, wayOut] of Object.entries(BLOCKED)) {
+  for (const [blocker, wayOut] of Object.entries(BLOCKER_MESSAGES)) {
     test(`is reported once as ${blocker}, until that ends`, () => {
       const cluster = since({ 0: agent(blocker) });
       const { reported, available, decision, status } = reconcile(cluster, { 0: agent(blocker) });

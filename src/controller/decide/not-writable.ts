@@ -4,7 +4,7 @@
  */
 
 import { identityOf } from '../../kubernetes/cluster.ts';
-import { isOfDisk } from '../../mysql/protocol/blocker.ts';
+import { isDiskBlocker } from '../../mysql/protocol/blocker.ts';
 import { andMore } from '../../util/and-more.ts';
 import { isReadOnlyPrimary } from '../facts/blocked.ts';
 import type { MemberView } from '../facts/member-view.ts';
@@ -26,7 +26,7 @@ export const leavingBlockedPrimary: Rule = (facts) => {
   const canCarryOn = others.length >= 2 && others.every(({ steady, blocker }) => steady && !blocker);
   if (!canCarryOn || !canSwitchTo(facts, target)) return undefined;
   if (primary.blocker === 'TooManyConnections' && primary.lockedOut) return switchingOver(facts);
-  if (!isOfDisk(primary.blocker)) return undefined;
+  if (!isDiskBlocker(primary.blocker)) return undefined;
   return {
     state: 'SwitchingOver',
     message: `${primary.name} cannot hand over while it cannot write to its volume: restarting it, so that the others elect a primary.`,
@@ -46,7 +46,7 @@ export const notWritable: Rule = ({ primary, readOnly }) => {
       message: `${blockers([primary])}${lockHolders(primary)}`,
       transitional: false,
     };
-  return primary && !readOnly && isReadOnlyPrimary(primary.answer)
+  return primary && !readOnly && isReadOnlyPrimary(primary.report)
     ? {
         state: 'Joining',
         message: `Waiting for the primary ${primary.name} to become writable.`,
@@ -55,19 +55,19 @@ export const notWritable: Rule = ({ primary, readOnly }) => {
     : undefined;
 };
 
-const MOST_NAMED = 3;
+const MAX_NAMED = 3;
 
 /**
  * Returns a sentence that lists the sessions behind a global read lock. It omits their ages, which would keep
  * changing the status while the lock lasts.
  */
-function lockHolders({ blocker, answer }: MemberView): string {
-  const holders = (answer?.activities ?? [])
+function lockHolders({ blocker, report }: MemberView): string {
+  const holders = (report?.activities ?? [])
     .filter(({ kind, statement }) => kind === 'lock' || statement === 'FLUSH')
     .map(({ id, user }) => `${id} of ${user}`)
     .sort();
   return blocker === 'GlobalReadLock' && holders.length > 0
-    ? ` Sessions that hold or ask for locks: ${andMore(holders.slice(0, MOST_NAMED), holders.length)}.`
+    ? ` Sessions that hold or ask for locks: ${andMore(holders.slice(0, MAX_NAMED), holders.length)}.`
     : '';
 }
 
@@ -76,7 +76,7 @@ function lockHolders({ blocker, answer }: MemberView): string {
  * behind.
  */
 export const storageDegraded: Rule = ({ online }) => {
-  const failing = online.filter(({ blocker }) => isOfDisk(blocker));
+  const failing = online.filter(({ blocker }) => isDiskBlocker(blocker));
   return failing.length === 0
     ? undefined
     : { state: 'StorageDegraded', message: blockers(failing), transitional: false };

@@ -7,14 +7,14 @@ import { resumeWrites } from './shutdown.ts';
 /** Matches if `spec.paused` is true. The operator then makes no changes, but keeps the status up to date. */
 export const paused: Rule = (facts) => {
   if (!facts.spec.paused) return undefined;
-  const { sleepNote } = facts.observed;
+  const { sleepRecord } = facts.observed;
   return {
     state: 'Paused',
-    message: `spec.paused is true: nothing is changed until it is false again.${sleepNote ? ' Until then no connection wakes it.' : ''}`,
+    message: `spec.paused is true: nothing is changed until it is false again.${sleepRecord ? ' Until then no connection wakes it.' : ''}`,
     transitional: false,
     allowedWork: 'none',
     // If the pause has cancelled a sleep or a hibernation, route the clients back to the members and allow
     // writes again.
-    actions: sleepNote ? [] : [...route(facts), ...resumeWrites(facts)],
+    actions: sleepRecord ? [] : [...route(facts), ...resumeWrites(facts)],
   };
 };

@@ -6,8 +6,8 @@ import { describeHolder, howToRelease } from '../../mysql/activity/lock-holders.
 import { readValue } from '../../mysql/protocol/values.ts';
 import type { Facts } from '../facts/facts.ts';
 
-export function queuedWriters({ primary }: Facts): readonly string[] {
-  const found = readValue(primary?.answer?.agent, 'idle_holder');
+export function idleLockWarnings({ primary }: Facts): readonly string[] {
+  const found = readValue(primary?.report?.agent, 'idle_holder');
   if (!found) return [];
   const { holder, object } = found;
   return [

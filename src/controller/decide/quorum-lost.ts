@@ -3,7 +3,7 @@
 import { seesMajority } from '../../mysql/group/group.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { mayHaveServedUnseen } from '../facts/unanswered.ts';
-import { awaiting } from './awaiting.ts';
+import { adviceOnMissing } from './awaiting.ts';
 import type { Rule } from './conclusion.ts';
 import { names, troubles } from './sentences.ts';
 import { unknownAvailability } from './unreachable.ts';
@@ -15,16 +15,16 @@ import { unknownAvailability } from './unreachable.ts';
  * loses nothing, because a group without a majority acknowledges no write.
  */
 export const quorumLost: Rule = (facts) => {
-  const { group, sayInGroup, silent, isLongOutage } = facts;
-  if (group || sayInGroup.length === 0) return undefined;
-  const who = `${names(sayInGroup)} cannot form a majority`;
-  const unsure = (mayReform(sayInGroup) && !isLongOutage) || mayHaveServedUnseen(facts);
-  if (silent.length > 0) {
-    const { transitional, wayOut } = awaiting(facts, silent);
+  const { group, selfReportedInGroup, unresponsive, isLongOutage } = facts;
+  if (group || selfReportedInGroup.length === 0) return undefined;
+  const who = `${names(selfReportedInGroup)} cannot form a majority`;
+  const unsure = (mayReform(selfReportedInGroup) && !isLongOutage) || mayHaveServedUnseen(facts);
+  if (unresponsive.length > 0) {
+    const { transitional, wayOut } = adviceOnMissing(facts, unresponsive);
     const finding = unknownAvailability(facts) ?? `${who}.`;
     return {
       state: 'QuorumLost',
-      message: `${finding} Still missing: ${troubles(silent)}.${wayOut}`,
+      message: `${finding} Still missing: ${troubles(unresponsive)}.${wayOut}`,
       transitional,
       unsure,
     };
@@ -41,7 +41,7 @@ export const quorumLost: Rule = (facts) => {
     state: 'QuorumLost',
     message: `${who} although every member answers: stopping the group to bootstrap it again.`,
     transitional: true,
-    actions: sayInGroup.flatMap(({ member }) => (member ? [{ do: 'leave', member }] : [])),
+    actions: selfReportedInGroup.flatMap(({ member }) => (member ? [{ do: 'leave', member }] : [])),
   };
 };
 
@@ -51,9 +51,11 @@ export const quorumLost: Rule = (facts) => {
  * view change, some show the old view and some the new one, and the group lists a joining member before that
  * member reports so itself. A member that did not respond may only have been slow.
  */
-const mayReform = (sayInGroup: readonly MemberView[]): boolean =>
-  sayInGroup.some(({ answer }) => {
-    if (!answer) return false;
-    const up = answer.peers.filter((peer) => sayInGroup.some((other) => other.answer?.uuid === peer.uuid));
-    return seesMajority(answer) || up.length * 2 > answer.peers.length;
+const mayReform = (selfReportedInGroup: readonly MemberView[]): boolean =>
+  selfReportedInGroup.some(({ report }) => {
+    if (!report) return false;
+    const up = report.peers.filter((peer) =>
+      selfReportedInGroup.some((other) => other.report?.uuid === peer.uuid),
+    );
+    return seesMajority(report) || up.length * 2 > report.peers.length;
   });

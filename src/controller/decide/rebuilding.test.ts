@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aCluster, type ClusterBuilder, gtids, settings, steps } from '../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import type { MemberAnswer } from '../../mysql/members.ts';
+import type { SuccessfulReport } from '../../mysql/members.ts';
 import { factsOf } from '../facts/facts.ts';
 import { statusOf } from '../report/status.ts';
 import { decide } from './decide.ts';
 
-type Says = Partial<MemberAnswer>;
+type Says = Partial<SuccessfulReport>;
 
 const AGENT = { unlogged: '{"marks":{}}' };
 const SIGN: Says = { unlogged: { marks: { set: '1/1' } } };
@@ -81,7 +81,7 @@ describe('a secondary that cannot apply', () => {
     });
 
   test('is kept after a filter on the binary log, and with a difference that the primary does not explain', () => {
-    const uuid = reconcile(without2(), []).facts.members[2]?.answer?.uuid ?? '';
+    const uuid = reconcile(without2(), []).facts.members[2]?.report?.uuid ?? '';
     const differs = (from: string) => ({
       unloggedWrites: { differences: [{ name: 'db-2', uuid, from, tables: 'a.t' }] },
     });
@@ -149,7 +149,7 @@ describe('a secondary that cannot apply', () => {
 
   test('does not start a group that another member can start', () => {
     const down = () => aCluster().offline(0).offline(1).offline(2).bootstrapped(0, gtids('1'));
-    const starter = (...says: Says[]) => reconcile(down(), says).facts.bootstrapPlan?.starter?.name;
+    const starter = (...says: Says[]) => reconcile(down(), says).facts.bootstrapPlan?.bootstrapMember?.name;
     assert.equal(starter(stuck(), stuck()), 'db-2');
     assert.equal(starter(stuck({ starting: true })), 'db-0');
   });

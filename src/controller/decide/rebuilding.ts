@@ -6,15 +6,15 @@
 import { ANNOTATION, claimName } from '../../api/names.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import type { Announcement } from '../../kubernetes/cluster.ts';
-import { applierTrouble } from '../../mysql/group/applier-error.ts';
+import { describeApplierError } from '../../mysql/group/applier-error.ts';
 import { isCloneUnderWay } from '../facts/clones.ts';
 import type { Facts } from '../facts/facts.ts';
-import { type Answering, isAnswering, isErrant, type MemberView } from '../facts/member-view.ts';
+import { isErrant, isResponding, type MemberView, type RespondingMember } from '../facts/member-view.ts';
 import {
+  autoRebuildObstacle,
   canCloneFrom,
   cloneObstacle,
   endOf,
-  healingObstacle,
   isRequestServed,
   lastRebuild,
   nextCount,
@@ -29,18 +29,20 @@ import { troubles } from './sentences.ts';
  * True if an open `rebuild` annotation names this member, and the member's data differ or its applier has
  * failed. This never applies to the primary.
  */
-function isRequested(named: Answering, facts: Facts): boolean {
+function isRequested(named: RespondingMember, facts: Facts): boolean {
   const { rebuildRequest, differing } = facts;
   if (named.name !== rebuildRequest || isRequestServed(facts)) return false;
-  const cannotJoin = named.answer.applierError !== undefined;
+  const cannotJoin = named.report.applierError !== undefined;
   return differing.includes(named) || cannotJoin;
 }
 
-export function memberToRebuild(facts: Facts): Answering | undefined {
+export function memberToRebuild(facts: Facts): RespondingMember | undefined {
   const able = facts.staying
-    .filter(isAnswering)
+    .filter(isResponding)
     .filter((view) => !view.deleting && !cloneObstacle(view, facts));
-  const healable = able.filter((view) => keepsFailingToApply(view.answer) && !healingObstacle(view, facts));
+  const healable = able.filter(
+    (view) => keepsFailingToApply(view.report) && !autoRebuildObstacle(view, facts),
+  );
   return (
     able.find((view) => isRequested(view, facts)) ??
     healable.find((view) => recordFor(view, facts) === lastRebuild(facts, view.name)) ??
@@ -52,14 +54,14 @@ export function memberToRebuild(facts: Facts): Answering | undefined {
  * Returns the status.rebuilds entry for a member whose applier has failed. The existing entry is reused if it
  * describes the same failure on the same copy of the data.
  */
-function recordFor(view: Answering, facts: Facts): Rebuild | undefined {
-  const { name, answer } = view;
-  if (!answer.applierError) return undefined;
+function recordFor(view: RespondingMember, facts: Facts): Rebuild | undefined {
+  const { name, report } = view;
+  if (!report.applierError) return undefined;
   const last = lastRebuild(facts, name);
   const about = {
     name,
-    cause: applierTrouble(answer.applierError),
-    ...copyOf(answer),
+    cause: describeApplierError(report.applierError),
+    ...copyOf(report),
     ...(isRequested(view, facts) && { requested: true }),
   };
   return last?.cause === about.cause && last.requested === about.requested && !isReplaced(last, [view])
@@ -71,16 +73,16 @@ function recordFor(view: Answering, facts: Facts): Rebuild | undefined {
  * How long to wait for a rebuilt member to rejoin. A member that stays out for longer, without cloning or
  * recovering, has a different problem.
  */
-const RETURN_MS = 3_600_000;
+const REJOIN_TIMEOUT_MS = 3_600_000;
 
 /** True if the member's rebuild has begun, and the member has neither joined nor failed since. */
 function isReturning(view: MemberView, facts: Facts): boolean {
-  const { name, steady, state, answer } = view;
+  const { name, steady, state, report } = view;
   const last = lastRebuild(facts, name);
   if (!last || steady) return false;
-  if (answer?.cloning) return true;
-  const isRecent = facts.at.getTime() - endOf(last, view) < RETURN_MS;
-  return !answer?.applierError && (isRecent || state === 'RECOVERING');
+  if (report?.cloning) return true;
+  const isRecent = facts.at.getTime() - endOf(last, view) < REJOIN_TIMEOUT_MS;
+  return !report?.applierError && (isRecent || state === 'RECOVERING');
 }
 
 /**
@@ -99,7 +101,7 @@ export const rebuilding: Rule = (facts) => {
     isAsked ? rebuilt.listed && view.listed && !view.steady : isReturning(view, facts),
   );
   const isNeeded = awaited.length > 0;
-  const isTrying = record !== undefined && (rebuilt.listed || rebuilt.answer.starting === true);
+  const isTrying = record !== undefined && (rebuilt.listed || rebuilt.report.starting === true);
   const isUnrecorded = !isAsked && record !== lastRebuild(facts, rebuilt.name);
   const isBusy = isCloneUnderWay(facts) || isTrying || isUnrecorded;
   const soFar = rebuilt.progress ? ` (${rebuilt.progress})` : '';
@@ -127,9 +129,9 @@ export function rebuildsAfter({ observed, rebuildRequest }: Facts, { rebuilt }: 
  * Returns the Event that announces the removal of the `rebuild` annotation. An annotation has no timestamp,
  * so the Event gives the time of the last clone, from which the user can see whether the request caused one.
  */
-export function endOfRequest(facts: Facts): Announcement {
+export function rebuildRequestRemovedEvent(facts: Facts): Announcement {
   const { observed, members, rebuildRequest: name } = facts;
-  const clonedAt = members.find((view) => view.name === name)?.answer?.clonedAt;
+  const clonedAt = members.find((view) => view.name === name)?.report?.clonedAt;
   const last = clonedAt ? `was last cloned at ${timestamp(new Date(clonedAt))}` : 'was not cloned';
   const why = isRequestServed(facts)
     ? ''
@@ -147,34 +149,34 @@ export function endOfRequest(facts: Facts): Announcement {
  * Returns status sentences on members that are not being rebuilt despite a request or a failing applier. Each
  * gives the reason and what the user can do.
  */
-export function rebuildNotes(facts: Facts, { rebuilt }: Conclusion): readonly string[] {
+export function rebuildWarnings(facts: Facts, { rebuilt }: Conclusion): readonly string[] {
   const { staying, rebuildRequest } = facts;
   const isUnknown = rebuildRequest !== undefined && !staying.some(({ name }) => name === rebuildRequest);
   return [
     ...(isUnknown ? [`The annotation ${ANNOTATION.rebuild} names no running member.`] : []),
     ...staying
-      .filter(isAnswering)
+      .filter(isResponding)
       .filter(
-        (view) => view.name !== rebuilt?.name && !isErrant(view) && !view.halfCloned && !view.answer.cloning,
+        (view) => view.name !== rebuilt?.name && !isErrant(view) && !view.halfCloned && !view.report.cloning,
       )
-      .flatMap((view) => noteOn(view, facts) ?? []),
+      .flatMap((view) => warningFor(view, facts) ?? []),
   ];
 }
 
-function noteOn(view: Answering, facts: Facts): string | undefined {
-  const { name, ordinal, answer, inGroup } = view;
+function warningFor(view: RespondingMember, facts: Facts): string | undefined {
+  const { name, ordinal, report, inGroup } = view;
   const { primary, rebuildRequest } = facts;
   const save = `Save what only ${name} has; then, to replace all its data,`;
   const byNewVolume = `${save} delete the volume claim ${claimName(facts.name, ordinal)} and the pod ${name}.`;
   const isAsked = isRequested(view, facts);
-  if (!isAsked && !keepsFailingToApply(answer))
-    return primary && name === rebuildRequest && !inGroup && answer.refused && !answer.applierError
+  if (!isAsked && !keepsFailingToApply(report))
+    return primary && name === rebuildRequest && !inGroup && report.refused && !report.applierError
       ? `${name} is not rebuilt: it has no applier error and is not known to differ. ${byNewVolume}`
       : undefined;
   const obstacle = cloneObstacle(view, facts);
   if (obstacle)
     return `${name} is not rebuilt: ${obstacle}.${primary?.steady && !inGroup && !canCloneFrom(primary, view) ? ` ${byNewVolume}` : ''}`;
-  const doubt = isAsked ? undefined : healingObstacle(view, facts);
+  const doubt = isAsked ? undefined : autoRebuildObstacle(view, facts);
   return doubt
     ? `${name} is not rebuilt automatically: ${doubt}. ${save} annotate with ${ANNOTATION.rebuild}: ${name}.`
     : `${name} is waiting for its turn to be rebuilt.`;

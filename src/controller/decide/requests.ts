@@ -23,7 +23,7 @@ export function requestsAfter(facts: Facts): Requests {
   const rebuilt =
     isRequestServed(facts) || online.some((one) => one.name === rebuildRequest && !differing.includes(one));
   const awaitsPromotion = isSourceDeclaredLost(observed.mysql) && followKeys(observed.mysql) !== undefined;
-  const isAtRest = sizeBeforeStop !== undefined && (size === 0 || observed.sleepNote !== undefined);
+  const isAtRest = sizeBeforeStop !== undefined && (size === 0 || observed.sleepRecord !== undefined);
   return withDone(requests, [
     ...((group || isAtRest) && !awaitsPromotion ? [ANNOTATION.acceptDataLoss] : []),
     ...(isPromoted(observed.mysql) ? [ANNOTATION.acceptDifferences] : []),
@@ -36,7 +36,10 @@ export function requestsAfter(facts: Facts): Requests {
  * Returns a status sentence for each request annotation that is ignored because it may have been used before.
  * The operator does not remove such an annotation, because the tool that applied it would add it again.
  */
-export const requestNotes = ({ requests: { present, used }, annotations }: Facts): readonly string[] =>
+export const ignoredRequestWarnings = ({
+  requests: { present, used },
+  annotations,
+}: Facts): readonly string[] =>
   present
     .filter(({ state }) => state === 'Ignored')
     .map(

@@ -9,12 +9,12 @@ import type { Facts } from '../facts/facts.ts';
 import { awaitsJobs } from '../facts/pending-jobs.ts';
 import { isPremature } from '../features/backup/desired-now.ts';
 import { isClientWaiting } from '../features/sleep/facts.ts';
-import type { AfterSessions } from './awaiting-sessions.ts';
+import type { SessionDeferral } from './awaiting-sessions.ts';
 import type { Decision, Requeue } from './decision.ts';
 
 type Decided = Pick<Decision, 'state' | 'transitional' | 'shutdown' | 'agentProgress'>;
 
-export function requeueOf(facts: Facts, decided: Decided, sessions?: AfterSessions['awaits']): Requeue {
+export function requeueOf(facts: Facts, decided: Decided, sessions?: SessionDeferral['awaits']): Requeue {
   const hasTimeout =
     sessions === 'timeout' ||
     (decided.shutdown !== undefined && TRAITS[decided.state].stopsMembers === true) ||
@@ -45,9 +45,9 @@ const awaitsChange = (
   awaitsJobs(observed) ||
   // A restarting member must be rejoined even while an errant one waits for the user. Making the state
   // `transitional` instead would delay the Warning Event.
-  (state === 'Errant' && staying.some(({ answer, stuck }) => !answer && !stuck)) ||
+  (state === 'Errant' && staying.some(({ report, stuck }) => !report && !stuck)) ||
   // A doorbell sends no event when it stops requesting a wake.
-  (TRAITS[state].maySleep && observed.doorbells.some(({ answer }) => answer?.ringing)) ||
+  (TRAITS[state].maySleep && observed.doorbells.some(({ response }) => response?.ringing)) ||
   isPremature(observed.dueBackup, at);
 
 /**

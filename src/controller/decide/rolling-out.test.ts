@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { aCluster, steps } from '../../../test/support/cluster.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import { noteOn } from '../../api/revisions.ts';
+import { revisionRecordOn } from '../../api/revisions.ts';
 import { withDigest } from '../desired/digest.ts';
 import type { Children } from '../desired/owned.ts';
 import { statefulSet } from '../desired/statefulset.ts';
@@ -19,7 +19,7 @@ const outdated = (...ordinals: readonly number[]) => {
  * revisions.
  */
 function upgraded(mysql: Mysql, live: NonNullable<Children['statefulSet']>, alike: readonly string[]) {
-  const note = JSON.stringify({ ...noteOn(live), alike });
+  const note = JSON.stringify({ ...revisionRecordOn(live), alike });
   const noted = { ...live, metadata: { ...live.metadata, annotations: { [ANNOTATION.revisions]: note } } };
   const { annotations = {} } = withDigest(
     statefulSet(mysql, { replicas: 3 }, noted, 'operator:1') ?? assert.fail(),

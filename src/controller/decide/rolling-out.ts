@@ -2,9 +2,9 @@
 
 import { identityOf } from '../../kubernetes/cluster.ts';
 import { canHandOver } from '../../mysql/dialect.ts';
-import { isOfDisk } from '../../mysql/protocol/blocker.ts';
+import { isDiskBlocker } from '../../mysql/protocol/blocker.ts';
 import { isAppliedFrom } from '../desired/digest.ts';
-import { isAsAsked } from '../desired/revisions.ts';
+import { hasCurrentPodFields } from '../desired/revisions.ts';
 import { agentImageFor, statefulSet } from '../desired/statefulset.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isServing, type MemberView } from '../facts/member-view.ts';
@@ -23,21 +23,21 @@ import { UNKNOWN_AGENT_IMAGE } from './waiting-for-pods.ts';
  * must serve first. During an outage the pod is kept, because it may have the latest writes.
  */
 export const replacingBroken: Rule = (facts) => {
-  const mayTouchRunning = facts.group ? isProven(facts) : !facts.bootstrapRecord;
+  const mayTouchRunning = facts.group ? isNewRevisionServing(facts) : !facts.bootstrapRecord;
   const broken = facts.memberViews.find((view) => {
-    const { outdated, isNewest, deleting, stuck, state, answer } = view;
+    const { outdated, isNewest, deleting, stuck, state, report } = view;
     if (deleting) return false;
     // Skip a member that a scale-down is about to remove. Its new pod could be stopped in the middle of
     // upgrading its data.
     if (facts.group && view.ordinal >= facts.size) return false;
     if (!outdated) return isNewest === false && stuck;
-    return state === 'NotReady' || (mayTouchRunning && !isServing(view) && !answer?.cloning);
+    return state === 'NotReady' || (mayTouchRunning && !isServing(view) && !report?.cloning);
   });
   return broken && replace(broken, 'does not serve and is outdated: replacing it');
 };
 
 /** True if every member that runs the new revision, or is about to, is serving. */
-const isProven = (facts: Facts): boolean =>
+const isNewRevisionServing = (facts: Facts): boolean =>
   facts.staying.every(
     (view) => isServing(view) || (view.outdated && !view.deleting && view.state !== 'Missing'),
   );
@@ -57,7 +57,7 @@ export const rollingOut: Rule = (facts) => {
   if (secondary) return replace(secondary, `is outdated: replacing it (${outdated.length} to go)`);
   // Keep the primary while a member with a full or failing volume could succeed it. `storageDegraded` reports
   // the cause.
-  if (facts.staying.some((view) => view !== primary && isOfDisk(view.blocker))) return undefined;
+  if (facts.staying.some((view) => view !== primary && isDiskBlocker(view.blocker))) return undefined;
   const successor = successorOf(facts);
   if (successor && primary) {
     if (!canSwitchTo(facts, successor))
@@ -74,9 +74,9 @@ export const rollingOut: Rule = (facts) => {
   );
 };
 
-const whyNot = ({ answer }: MemberView): string =>
-  answer && !canHandOver(answer.version)
-    ? `cannot hand over on command in MySQL ${answer.version}`
+const whyNot = ({ report }: MemberView): string =>
+  report && !canHandOver(report.version)
+    ? `cannot hand over on command in MySQL ${report.version}`
     : 'cannot hand over to a newer version';
 
 /**
@@ -116,7 +116,7 @@ export const awaitingRevision: Rule = (facts) => (facts.awaitsController ? AWAIT
  */
 export const newSpec: Rule = ({ membership, observed: { mysql, children, jobs, podDefaults } }) => {
   const live = children.statefulSet;
-  if (live && !agentImageFor(jobs.image, live) && !isAsAsked(mysql, live))
+  if (live && !agentImageFor(jobs.image, live) && !hasCurrentPodFields(mysql, live))
     return { state: 'RollingOut', message: UNKNOWN_AGENT_IMAGE, transitional: true };
   const wanted = statefulSet(mysql, membership, live, jobs.image, podDefaults);
   return wanted && isAppliedFrom(wanted, live) ? undefined : AWAITING_REVISION;

@@ -14,7 +14,7 @@ import { names } from './sentences.ts';
 export function rootWarnings({ name, spec, members }: Facts): readonly string[] {
   const secret = `the Secret ${spec.credentialsSecret ?? secretName(name)}`;
   const on = (outcome: RootLogin): string =>
-    names(members.filter(({ answer }) => readValue(answer?.agent, 'root') === outcome));
+    names(members.filter(({ report }) => readValue(report?.agent, 'root') === outcome));
   const missing = on('missing');
   const denied = on('denied');
   const policy = "If MySQL has refused to set a password, as validate_password may, the pod's log says so.";

@@ -9,19 +9,19 @@ import { following } from '../features/follow/decide.ts';
 import { applyingBacklog, replicaLagging } from '../features/lag/decide.ts';
 import { asleep, awake, fallingAsleep, startingToSleep, waking } from '../features/sleep/decide.ts';
 import { wakingForTenants } from '../features/sleep/decide-waking-for-tenants.ts';
-import { keepingUncompared, onceSignsAreRead, uncompared } from '../features/unlogged/decide.ts';
+import { holdingUntilCompared, onceEvidenceIsRead, uncompared } from '../features/unlogged/decide.ts';
 import type { Rule } from './conclusion.ts';
 import { configuring } from './configuring.ts';
-import { fencingLost, stoppingRejoins, unmarkingStarter } from './declared-lost.ts';
+import { fencingLost, stoppingRejoins, unmarkingBootstrapMember } from './declared-lost.ts';
 import { errant } from './errant.ts';
 import { fencing } from './fencing.ts';
 import {
   busyMembers,
-  choosingStarter,
+  choosingBootstrapMember,
   divergedMembers,
   lostWrites,
+  markingLost,
   nothingLeft,
-  notingLost,
   refusedStart,
   silentMembers,
   startingGroup,
@@ -32,8 +32,8 @@ import { healthy } from './healthy.ts';
 import { hibernated } from './hibernated.ts';
 import { hibernating } from './hibernating.ts';
 import { initializing, initSqlFailed } from './initializing.ts';
-import { invalidBut } from './invalid.ts';
-import { askingAgain, cloningAnew, joining, removingStray } from './joining.ts';
+import { invalidUnless } from './invalid.ts';
+import { awaitingConsistentView, joining, removingStray, retryingClone } from './joining.ts';
 import { lockedOut } from './locked-out.ts';
 import { upgradingDonor } from './missing-donor.ts';
 import { nameConflict } from './name-conflict.ts';
@@ -44,7 +44,7 @@ import { quorumLost } from './quorum-lost.ts';
 import { rebuilding } from './rebuilding.ts';
 import { awaitingRevision, newSpec, replacingBroken, rollingOut } from './rolling-out.ts';
 import { scalingDown, shrinkingUnstarted } from './scaling-down.ts';
-import { askingVolumes, growingUnstarted, scalingUp } from './scaling-up.ts';
+import { growingUnstarted, scalingUp, startingMembersWithVolumes } from './scaling-up.ts';
 import { haltingRollout, unreadySidecars } from './sidecars.ts';
 import { growingStandalone } from './standalone.ts';
 import { switchingOver } from './switching-over.ts';
@@ -66,11 +66,11 @@ const outage: readonly Rule[] = [
   lostWrites,
   nothingLeft,
   divergedMembers,
-  notingLost,
+  markingLost,
   stoppingRejoins,
   givingUpGrowth,
-  choosingStarter,
-  unmarkingStarter,
+  choosingBootstrapMember,
+  unmarkingBootstrapMember,
   refusedStart,
   startingGroup,
 ];
@@ -94,7 +94,7 @@ export const rules: readonly Rule[] = [
   // The members serve again after a sleep, so route the clients back to them.
   awake,
   // If the spec is invalid, name the field and change nothing, except to recover from an outage.
-  invalidBut(outage),
+  invalidUnless(outage),
   // Report an object that has a name which this Mysql needs but another owner, and leave it alone.
   nameConflict,
   // If spec.size is 0 and no pod is left, there is nothing to do.
@@ -118,7 +118,7 @@ export const rules: readonly Rule[] = [
   // While a new primary applies its backlog, report how much is left.
   applyingBacklog,
   // During an outage, start the members that have a volume but no replica, to learn their transactions.
-  askingVolumes,
+  startingMembersWithVolumes,
   // Replace an outdated pod first if it is not serving anyway.
   replacingBroken,
   // Report the pods that are missing or not running, with the reasons.
@@ -148,15 +148,15 @@ export const rules: readonly Rule[] = [
   // If no member has every transaction, let the user decide which transactions may be lost.
   divergedMembers,
   // Mark the volumes of members that were declared lost, before the new group reuses their GTIDs.
-  notingLost,
+  markingLost,
   // Keep surviving members from automatically rejoining those that were declared lost.
   stoppingRejoins,
   // Return a member to standalone mode if its first group has failed or is no longer wanted.
   givingUpGrowth,
   // Record the bootstrap member in the status.
-  choosingStarter,
+  choosingBootstrapMember,
   // If the only member left was itself declared lost earlier, remove that mark from its volume.
-  unmarkingStarter,
+  unmarkingBootstrapMember,
   // If the bootstrap keeps failing, replace the pod if it is outdated, or else retry with backoff.
   refusedStart,
   // Bootstrap the group on the recorded member.
@@ -165,11 +165,11 @@ export const rules: readonly Rule[] = [
   // --- A group exists, but some members are outside it or have different data.
 
   // If one member reports a newer group view than the others, query all members again.
-  askingAgain,
+  awaitingConsistentView,
   // If a member reports a different group than the majority, make it leave that group.
   removingStray,
   // Clone a member again if an interrupted clone has erased its data.
-  cloningAnew,
+  retryingClone,
   // Report a member that has transactions which the group lacks, and wait for the user.
   errant,
   // Clone the primary into a member whose applier fails, or on request into one whose data differ.
@@ -177,7 +177,7 @@ export const rules: readonly Rule[] = [
   // Report members whose tables differ from the primary's, and keep the current primary.
   tablesDiffer,
   // If writes may have bypassed the binary log, keep the current primary until the members' rows agree.
-  keepingUncompared,
+  holdingUntilCompared,
   // If spec.primary names another member and the primary is too blocked to hand over, force the change.
   leavingBlockedPrimary,
   // If new members have no clone donor of their MySQL version, upgrade an existing member.
@@ -194,7 +194,7 @@ export const rules: readonly Rule[] = [
   // If a setting kept writes from replicating, keep the current primary until the user has saved them.
   keepingUnloggedWrites,
   // Make the members beyond spec.size leave the group, and then remove their pods.
-  onceSignsAreRead(scalingDown),
+  onceEvidenceIsRead(scalingDown),
   // Wait until the running members have checked a changed spec.config, and report what they refuse.
   configuring,
   // Add members up to spec.size, but only after any new image is rolled out.
@@ -202,13 +202,13 @@ export const rules: readonly Rule[] = [
   // Replace no further pod while a sidecar of an updated pod is not ready.
   haltingRollout,
   // Replace outdated pods: the secondaries one at a time, and the primary last.
-  onceSignsAreRead(rollingOut),
+  onceEvidenceIsRead(rollingOut),
   // Wait until the StatefulSet controller shows which pods are outdated.
   awaitingRevision,
   // Hold back a switchover to a member whose settings may make it skip writes.
   refusingUnsafeSuccessor,
   // Switch over if spec.primary names another member.
-  onceSignsAreRead(switchingOver),
+  onceEvidenceIsRead(switchingOver),
   // If this reconcile applies a changed StatefulSet, report a rollout and requeue.
   newSpec,
 

@@ -14,8 +14,8 @@ import { canSwitchTo, switchTo } from './switching-over.ts';
  */
 export const scalingDown: Rule = (facts) => {
   const { group, size, primary } = facts;
-  const doomed = facts.members.filter((view) => view.ordinal >= size);
-  if (!group || doomed.length === 0) return undefined;
+  const surplus = facts.members.filter((view) => view.ordinal >= size);
+  if (!group || surplus.length === 0) return undefined;
   const base = { state: 'ScalingDown', transitional: true } as const;
   const successor = freshestOf([facts.preferredPrimary ?? [], facts.staying].flat());
   if (primary && primary.ordinal >= size && successor && canSwitchTo(facts, successor)) {
@@ -25,26 +25,32 @@ export const scalingDown: Rule = (facts) => {
       actions: switchTo(facts, successor),
     };
   }
-  const listed = doomed.filter((view) => view.listed);
-  const leaver = listed.findLast((view) => view.inGroup && view.answer);
+  const listed = surplus.filter((view) => view.listed);
+  const leaver = listed.findLast((view) => view.inGroup && view.report);
   const member = leaver?.member && leaver === primary ? announcing(facts, leaver.member) : leaver?.member;
   if (listed.length > 0) {
     return {
       ...base,
-      message: `Waiting for ${names(listed)} to leave the group${wayOutOf(listed)}.`,
+      message: `Waiting for ${names(listed)} to leave the group${adviceOnUnresponsive(listed)}.`,
       actions: member ? [{ do: 'leave', member }] : [],
     };
   }
-  return { ...base, message: `Removing ${names(doomed)}; the volumes stay.`, membership: { replicas: size } };
+  return {
+    ...base,
+    message: `Removing ${names(surplus)}; the volumes stay.`,
+    membership: { replicas: size },
+  };
 };
 
 /**
  * Returns the advice for members that are in the group but do not respond to the operator. They cannot be
  * sent the command to leave, so the user has to delete their pods.
  */
-function wayOutOf(listed: readonly MemberView[]): string {
-  const deaf = listed.filter((view) => view.pod && !view.answer);
-  return deaf.length === 0 ? '' : `: ${troubles(deaf)}. If that stays so, delete the pod of ${names(deaf)}`;
+function adviceOnUnresponsive(listed: readonly MemberView[]): string {
+  const unresponsive = listed.filter((view) => view.pod && !view.report);
+  return unresponsive.length === 0
+    ? ''
+    : `: ${troubles(unresponsive)}. If that stays so, delete the pod of ${names(unresponsive)}`;
 }
 
 /**
@@ -54,14 +60,14 @@ function wayOutOf(listed: readonly MemberView[]): string {
 export const shrinkingUnstarted: Rule = (facts) => {
   const { size, claims } = facts;
   if (facts.group || facts.bootstrapRecord) return undefined;
-  const doomed = facts.members.filter((view) => view.ordinal >= size);
+  const surplus = facts.members.filter((view) => view.ordinal >= size);
   const mayHoldData = claims.some(
-    ({ ordinal, hasHistory }) => hasHistory && doomed.some((one) => one.ordinal === ordinal),
+    ({ ordinal, mayHoldEarlierData }) => mayHoldEarlierData && surplus.some((one) => one.ordinal === ordinal),
   );
-  if (doomed.length === 0 || mayHoldData) return undefined;
+  if (surplus.length === 0 || mayHoldData) return undefined;
   return {
     state: 'ScalingDown',
-    message: `Removing ${names(doomed)}, which never were in a group.`,
+    message: `Removing ${names(surplus)}, which never were in a group.`,
     transitional: true,
     membership: { replicas: size },
   };

@@ -39,7 +39,7 @@ export const growingUnstarted: Rule = (facts) =>
  * StatefulSet was scaled down by hand, or spec.size was raised during the outage. These members must be
  * queried before the bootstrap, because only their volumes may have the latest writes.
  */
-export const askingVolumes: Rule = (facts) => {
+export const startingMembersWithVolumes: Rule = (facts) => {
   const { group, size, replicas, claims } = facts;
   if (group || replicas === 0) return undefined;
   return claims.some(({ ordinal }) => ordinal >= replicas && ordinal < size) ? growing(facts) : undefined;

@@ -30,7 +30,7 @@ export const troubles = (memberViews: readonly MemberView[]): string =>
 /** Returns a sentence for each member that cannot commit, with the cause and the remedy. */
 export const blockers = (memberViews: readonly MemberView[]): string =>
   memberViews
-    .flatMap(({ name, blocker, answer }) => (blocker ? `${name} ${blockedText(blocker, answer)}.` : []))
+    .flatMap(({ name, blocker, report }) => (blocker ? `${name} ${blockedText(blocker, report)}.` : []))
     .join(' ');
 
 /**

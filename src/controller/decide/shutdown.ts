@@ -26,13 +26,13 @@ export interface ShutdownStep {
  * Returns the next step before the members may stop. After `timeoutMs` they may stop even if the archive is
  * incomplete.
  */
-export function shutdownStep(facts: Facts, timeout = Number.POSITIVE_INFINITY): ShutdownStep {
+export function shutdownStep(facts: Facts, timeoutMs = Number.POSITIVE_INFINITY): ShutdownStep {
   const { spec, primary, archive, at, observed } = facts;
   const { status, metadata } = observed.mysql;
   if (!spec.backup) return {};
   const live = status?.shutdown?.generation === metadata.generation ? status.shutdown : undefined;
   const since = live?.since ?? timestamp(at);
-  const isOverdue = at.getTime() - millisOf(since) >= timeout;
+  const isOverdue = at.getTime() - millisOf(since) >= timeoutMs;
   const last = lastTransactions(facts);
   // After the timeout, stop recording a GTID set that is still changing, as a follower's may do forever.
   const executed = isOverdue && last !== live?.executed ? undefined : last;
@@ -49,7 +49,7 @@ export function shutdownStep(facts: Facts, timeout = Number.POSITIVE_INFINITY): 
       ? {
           shutdown,
           waitsFor,
-          actions: primary.answer?.superReadOnly
+          actions: primary.report?.superReadOnly
             ? []
             : [{ do: 'setReadOnly', primary: primary.member, readOnly: 'untilRestart' }],
         }
@@ -67,11 +67,11 @@ export function shutdownStep(facts: Facts, timeout = Number.POSITIVE_INFINITY): 
  */
 function lastTransactions({ primary, members }: Facts): string | undefined {
   if (primary)
-    return primary.answer?.superReadOnly && !primary.answer.becomingReadOnly && !isCatchingUp(primary.answer)
-      ? primary.answer.executed
+    return primary.report?.superReadOnly && !primary.report.becomingReadOnly && !isCatchingUp(primary.report)
+      ? primary.report.executed
       : undefined;
   const counted = members.filter(({ declaredLost }) => !declaredLost);
-  return counted.every(({ answer }) => answer?.superReadOnly)
+  return counted.every(({ report }) => report?.superReadOnly)
     ? formatGtidSet(union(...counted.map(({ transactions }) => transactions)))
     : undefined;
 }
@@ -84,12 +84,12 @@ const isLeftReadOnly = ({ primary, readOnly, replicas, observed }: Facts): boole
   observed.mysql.status?.shutdown !== undefined &&
   replicas > 0 &&
   !readOnly &&
-  (primary?.answer?.superReadOnly === true ||
-    readValue(primary?.answer?.agent, 'blocker') === 'PrimaryReadOnly');
+  (primary?.report?.superReadOnly === true ||
+    readValue(primary?.report?.agent, 'blocker') === 'PrimaryReadOnly');
 
 /** Makes the primary writable again after a hibernation or sleep was cancelled. */
 export const resumeWrites = (facts: Facts): readonly Action[] =>
-  facts.primary?.member && isLeftReadOnly(facts) && !isCatchingUp(facts.primary.answer)
+  facts.primary?.member && isLeftReadOnly(facts) && !isCatchingUp(facts.primary.report)
     ? [{ do: 'setReadOnly', primary: facts.primary.member, readOnly: false }]
     : [];
 
@@ -103,5 +103,5 @@ export function keptShutdown(facts: Facts): ShutdownRecord | undefined {
   const live = observed.mysql.status?.shutdown;
   if (!live || !primary || replicas === 0) return live;
   const { executed: _, ...rest } = live;
-  return !primary.answer || isLeftReadOnly(facts) ? rest : undefined;
+  return !primary.report || isLeftReadOnly(facts) ? rest : undefined;
 }

@@ -9,7 +9,7 @@ import { isFollowerGroup } from '../../mysql/group/follower.ts';
 import { incompatibleTables } from '../../mysql/report/incompatible-tables.ts';
 import { hasOwnScripts } from '../desired/pod-template.ts';
 import type { Facts } from '../facts/facts.ts';
-import type { Answering } from '../facts/member-view.ts';
+import type { RespondingMember } from '../facts/member-view.ts';
 import { failingAgents } from '../features/agent/decide-failing.ts';
 import { announcing } from '../features/pooler/decide.ts';
 import { startingToSleep } from '../features/sleep/decide.ts';
@@ -19,13 +19,13 @@ import { healthy } from './healthy.ts';
 import { unreadySidecars } from './sidecars.ts';
 import { unsafe } from './unsafe.ts';
 
-export function startsStandalone(facts: Facts, starter: Answering): boolean {
-  const { ordinal, answer, pod } = starter;
+export function startsStandalone(facts: Facts, bootstrapMember: RespondingMember): boolean {
+  const { ordinal, report, pod } = bootstrapMember;
   const { bootstrapRecord, size, replicas } = facts;
-  if (ordinal !== 0 || !hasAppliedAll(starter)) return false;
+  if (ordinal !== 0 || !hasAppliedAll(bootstrapMember)) return false;
   if (isFollowerGroup(facts.observed.access?.groupName)) return false;
   if (bootstrapRecord) return bootstrapRecord.standalone === true;
-  return size === 1 && replicas === 1 && canClone(answer.version) && hasOwnScripts(pod?.spec);
+  return size === 1 && replicas === 1 && canClone(report.version) && hasOwnScripts(pod?.spec);
 }
 
 /**
@@ -75,7 +75,7 @@ export const growingStandalone: Rule = (facts) => {
 };
 
 function obstacle({ primary }: Facts): Conclusion | undefined {
-  const tables = incompatibleTables(primary?.answer);
+  const tables = incompatibleTables(primary?.report);
   if (tables?.count === 0) return undefined;
   return {
     state: 'ScalingUp',

@@ -14,14 +14,14 @@ import type { Conclusion } from './conclusion.ts';
  * The time that a pod gets to be scheduled, and then again for its server to respond, before a planned start
  * counts as an outage.
  */
-const START_TIMEOUT = 300_000;
+const START_TIMEOUT_MS = 300_000;
 
 export function stateOf({ state, transitional }: Conclusion, facts: Facts): State {
   if (!transitional) return state;
   if (isWaking(facts.observed) && facts.size > 0) return 'Waking';
   return state === 'FullOutage' &&
     isPlannedStart(facts) &&
-    facts.silent.every((member) => isOnItsWay(member, facts.at))
+    facts.unresponsive.every((member) => isOnItsWay(member, facts.at))
     ? 'Starting'
     : state;
 }
@@ -32,5 +32,5 @@ function isOnItsWay({ pod, stuck, deleting }: MemberView, now: Date): boolean {
   // A stuck pod counts as failed only once it has a node. For an unschedulable pod, an autoscaler may be
   // adding one.
   if (stuck && placedAt) return false;
-  return now.getTime() - millisOf(placedAt ?? pod.metadata.creationTimestamp) < START_TIMEOUT;
+  return now.getTime() - millisOf(placedAt ?? pod.metadata.creationTimestamp) < START_TIMEOUT_MS;
 }

@@ -1,7 +1,7 @@
 /** The rule for the state SwitchingOver, and the switchover helpers that other rules share. */
 
 import { compareVersions, mayBeMadePrimary } from '../../mysql/dialect.ts';
-import { isOfDisk } from '../../mysql/protocol/blocker.ts';
+import { isDiskBlocker } from '../../mysql/protocol/blocker.ts';
 import type { Action } from '../actions/action.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
@@ -14,14 +14,14 @@ export const switchingOver: Rule = (facts) => {
   const { preferredPrimary: target, primary } = facts;
   if (!target || !primary || target.ordinal === primary.ordinal) return undefined;
   // Do not promote a member whose volume is full or failing. `storageDegraded` reports the cause.
-  if (isOfDisk(target.blocker)) return undefined;
+  if (isDiskBlocker(target.blocker)) return undefined;
   // Do not promote a lagging member, because no client could write until it caught up. `replicaLagging`
   // reports the lag.
   if (target.lag.isLagging) return undefined;
-  if (target.answer && !canSwitchTo(facts, target)) {
+  if (target.report && !canSwitchTo(facts, target)) {
     return {
       state: 'SwitchingOver',
-      message: whyNot(target, target.answer.version, facts),
+      message: whyNot(target, target.report.version, facts),
       transitional: false,
     };
   }
@@ -38,7 +38,7 @@ export const switchingOver: Rule = (facts) => {
  * different MySQL versions indefinitely.
  */
 function whyNot({ name }: MemberView, version: string, { online, primary }: Facts): string {
-  const older = online.filter(({ answer }) => answer && compareVersions(answer.version, version) < 0);
+  const older = online.filter(({ report }) => report && compareVersions(report.version, version) < 0);
   return older.length === 0
     ? `${name} cannot be made the primary on command in MySQL ${version}: without ${primary?.name} the group elects another one.`
     : `${name} runs MySQL ${version} and cannot be the primary while ${names(older)} ${older.length === 1 ? 'is' : 'are'} older: delete an older pod to restart it with the current image.`;
@@ -49,10 +49,10 @@ function whyNot({ name }: MemberView, version: string, { online, primary }: Fact
  * primary of the lowest version.
  */
 export const canSwitchTo = (facts: Facts, target: MemberView): boolean =>
-  target.answer !== undefined &&
+  target.report !== undefined &&
   mayBeMadePrimary(
-    target.answer.version,
-    facts.online.flatMap(({ answer }) => answer?.version ?? []),
+    target.report.version,
+    facts.online.flatMap(({ report }) => report?.version ?? []),
   );
 
 /**
@@ -60,8 +60,8 @@ export const canSwitchTo = (facts: Facts, target: MemberView): boolean =>
  * and otherwise to the target itself.
  */
 export function switchTo(facts: Facts, target: MemberView): readonly Action[] {
-  const via = facts.primary?.answer ? facts.primary.member : target.member;
-  return target.answer && target.member && via
-    ? [{ do: 'setPrimary', via: announcing(facts, via), target: target.member, uuid: target.answer.uuid }]
+  const via = facts.primary?.report ? facts.primary.member : target.member;
+  return target.report && target.member && via
+    ? [{ do: 'setPrimary', via: announcing(facts, via), target: target.member, uuid: target.report.uuid }]
     : [];
 }

@@ -3,12 +3,12 @@ import { describe, test } from 'node:test';
 import { aCluster, type ClusterBuilder, gtids, settings, steps } from '../../../test/support/cluster.ts';
 import { conditionOf } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import type { MemberAnswer } from '../../mysql/members.ts';
+import type { SuccessfulReport } from '../../mysql/members.ts';
 import { factsOf } from '../facts/facts.ts';
 import { statusOf } from '../report/status.ts';
 import { decide } from './decide.ts';
 
-type Says = Partial<MemberAnswer>;
+type Says = Partial<SuccessfulReport>;
 
 /**
  * Builds an agent's report of `count` tables in `shop`, scanned at transaction `at` and unchanged up to

@@ -23,7 +23,7 @@ export const tablesDiffer: Rule = (facts) => {
   const sentences = [
     `The members' tables or columns differ after a change that bypassed the binary log (${counts(tables)}).`,
     'Switchovers, rollouts and scaling wait.',
-    wayOut(primary, first),
+    rebuildAdvice(primary, first),
     ...(absent ? [absent.message] : []),
   ];
   return {
@@ -39,7 +39,7 @@ const counts = ({ record = [] }: Tables): string =>
     .map((alike) => `tables on ${names(alike)}: ${alike[0]?.tables}`)
     .join('; ');
 
-export const wayOut = (primary: MemberView, member: MemberView): string =>
+export const rebuildAdvice = (primary: MemberView, member: MemberView): string =>
   canCloneFrom(primary, member)
     ? `Save what only ${member.name} has, which kubectl mysql checksum helps to find; then, to replace all its data by a clone of the primary ${primary.name}, annotate with ${ANNOTATION.rebuild}: ${member.name}.`
     : `MySQL ${member.version} cannot clone from ${primary.version}: dump the tables, drop them on ${primary.name} with DROP TABLE IF EXISTS, and import them.`;

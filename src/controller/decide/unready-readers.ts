@@ -40,9 +40,9 @@ export const needsUnreadyReaders = (facts: Facts): boolean =>
  * cannot be applied. A Service that routes to the doorbell is left to features/sleep/decide-routes.ts.
  */
 export function publishUnready(facts: Facts, isWanted: boolean): readonly Action[] {
-  const { mysql, children, sleepNote } = facts.observed;
+  const { mysql, children, sleepRecord } = facts.observed;
   const live = children.readService;
-  if (!live || !isOurs(mysql, live) || sleepNote || live.spec?.selector?.[LABEL.doorbell]) return [];
+  if (!live || !isOurs(mysql, live) || sleepRecord || live.spec?.selector?.[LABEL.doorbell]) return [];
   if (publishesUnready(facts) === isWanted) return [];
   const patch = { spec: { publishNotReadyAddresses: isWanted } };
   return [{ do: 'patchSpec', target: identityOf('Service', live), patch }];

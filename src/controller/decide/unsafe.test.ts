@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { aCluster, type ClusterBuilder, secondsAgo, settings, steps } from '../../../test/support/cluster.ts';
 import { conditionOf, type MysqlStatus } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import type { MemberAnswer } from '../../mysql/members.ts';
+import type { SuccessfulReport } from '../../mysql/members.ts';
 import type { ServerSettings } from '../../mysql/server-settings.ts';
 import { configDigest } from '../desired/config-digest.ts';
 import { factsOf } from '../facts/facts.ts';
@@ -23,7 +23,7 @@ const ACCEPTED = { [ANNOTATION.acceptUnloggedWrites]: 'true' };
 function reconcile(
   cluster: ClusterBuilder,
   said: ServerSettings | readonly ServerSettings[] = SAFE,
-  agent: MemberAnswer['agent'] = {},
+  agent: SuccessfulReport['agent'] = {},
 ) {
   const observed = cluster.observed();
   const config = `${configDigest(observed.mysql.spec)} applied`;

@@ -18,7 +18,7 @@ import { names } from './sentences.ts';
  * one member. Switchovers, rollouts and scaling wait, since their rules come later.
  */
 export const keepingUnloggedWrites: Rule = (facts) =>
-  facts.group && facts.settings.keepsPrimary ? concluding(facts) : undefined;
+  facts.group && facts.settings.keepsPrimary ? unsafeConclusion(facts) : undefined;
 
 /**
  * Holds back a switchover if `spec.primary` names a member whose settings may have made it skip writes. A
@@ -30,14 +30,14 @@ export const refusingUnsafeSuccessor: Rule = (facts) => {
     (finding) => finding.member === target?.name && harmOf(finding) === 'skipped',
   );
   return primary && target !== primary && mayLackRows
-    ? concluding(facts, `The switchover to ${target?.name} waits.`)
+    ? unsafeConclusion(facts, `The switchover to ${target?.name} waits.`)
     : undefined;
 };
 
 export const unsafe: Rule = (facts) => {
   const { group, settings, observed } = facts;
   if (!group) return undefined;
-  if (unsafeSentences(facts).length > 0) return concluding(facts);
+  if (unsafeSentences(facts).length > 0) return unsafeConclusion(facts);
   // Stay transitional, so that another reconcile follows and removes the annotation that accepts the unlogged
   // writes.
   return settings.isAccepted && observed.mysql.status?.settings?.membersMayDiffer
@@ -64,7 +64,7 @@ export const isAcceptanceOver = ({ settings, unlogged, observed: { mysql } }: Fa
  * Returns the Unsafe conclusion, unless there is a more urgent problem with writes, storage or a follower's
  * replication.
  */
-function concluding(facts: Facts, ...more: readonly string[]): Conclusion {
+function unsafeConclusion(facts: Facts, ...more: readonly string[]): Conclusion {
   const other = firstOf([notWritable, storageDegraded, following], facts);
   return other && other.state !== 'Following'
     ? other
@@ -85,7 +85,7 @@ export function unsafeSentences(facts: Facts): readonly string[] {
     ...([...findings, ...entries].some((one) => harmOf(one) === 'skipped')
       ? ['Members may differ already: kubectl mysql checksum compares them.']
       : []),
-    ...(facts.settings.keepsPrimary ? [whileHeld(facts)] : []),
+    ...(facts.settings.keepsPrimary ? [unloggedRowsAdvice(facts)] : []),
   ];
 }
 
@@ -106,7 +106,7 @@ function sentenceFor(alike: readonly Finding[]): readonly string[] {
   return [`On ${members}, ${name} = ${value} ${unsafe.effect}.`, ...wayOut];
 }
 
-const whileHeld = ({ name, primary, settings }: Facts): string =>
+const unloggedRowsAdvice = ({ name, primary, settings }: Facts): string =>
   `Rows that ${settings.membersMayDiffer} kept out of the binary log are only on the member that was the primary then, so a failover hides them. ` +
   `Switchovers, rollouts and scaling wait. Stop those writes, compare the members with kubectl mysql checksum ${name}, and save the databases that differ` +
   ` from ${primary?.name ?? 'the primary'} with kubectl mysql export. Then annotate with ${ANNOTATION.acceptUnloggedWrites}: "true", and import them once the state is TablesDiffer or Healthy.` +

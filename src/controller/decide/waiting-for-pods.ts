@@ -17,7 +17,7 @@ export const waitingForPods: Rule = (facts) => {
   if (waitsForLeftovers(facts)) {
     return {
       state: 'WaitingForPods',
-      message: `Waiting for the pods of the deleted Mysql of this name to end: ${names(observed.leftovers.map((name) => ({ name })))}.`,
+      message: `Waiting for the pods of the deleted Mysql of this name to end: ${names(observed.leftoverPods.map((name) => ({ name })))}.`,
       transitional: true,
     };
   }

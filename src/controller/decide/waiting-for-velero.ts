@@ -88,7 +88,7 @@ const awaitsFiles = ({ spec, status }: Pod): boolean =>
  * snapshots of them. A Mysql that has ever served has at least one transaction, its timeline marker.
  */
 export const restoredEmpty: Rule = (facts) =>
-  isUnstarted(facts) && facts.bootstrapPlan?.isEmpty && facts.bootstrapPlan.everything.size === 0
+  isUnstarted(facts) && facts.bootstrapPlan?.isEmpty && facts.bootstrapPlan.allTransactions.size === 0
     ? waiting(
         facts,
         'Velero has restored this Mysql, but its volumes are empty. Restore it with its volumes, or from its ' +

@@ -5,7 +5,7 @@ import { ANNOTATION } from '../../api/names.ts';
 import { traitsOf } from '../../api/state-traits.ts';
 import { WAITS } from '../../api/state-waits.ts';
 import { EMPTY } from '../../mysql/gtid.ts';
-import type { MemberAnswer } from '../../mysql/members.ts';
+import type { SuccessfulReport } from '../../mysql/members.ts';
 import { factsOf } from '../facts/facts.ts';
 import { progressOf } from '../facts/progress.ts';
 import { decide } from './decide.ts';
@@ -13,7 +13,7 @@ import { decide } from './decide.ts';
 function messageWhen(
   cluster: ReturnType<typeof aCluster>,
   name: string,
-  says: Partial<MemberAnswer>,
+  says: Partial<SuccessfulReport>,
 ): string {
   const observed = cluster.observed();
   const reports = observed.reports.map((one) =>
@@ -21,7 +21,7 @@ function messageWhen(
   );
   return decide(factsOf({ ...observed, reports }), settings).message;
 }
-const joining = (says: Partial<MemberAnswer>): string =>
+const joining = (says: Partial<SuccessfulReport>): string =>
   messageWhen(
     aCluster().inView('v', [0, 1, 2], { primary: 0, executed: gtids('1-50000'), sees: { 2: 'RECOVERING' } }),
     'db-2',

@@ -6,16 +6,16 @@ import type { IssueRequest } from './pair.ts';
 
 type Names = Required<Pick<IssueRequest, 'hosts' | 'addresses'>>;
 
-const USUAL_DOMAIN = 'cluster.local';
+const DEFAULT_DOMAIN = 'cluster.local';
 
 /**
  * Returns all DNS names and IP addresses by which clients can reach the members, whatever their DNS search
  * path.
  */
-export function namesOf(mysql: Mysql, domain: string = USUAL_DOMAIN): Names {
+export function namesOf(mysql: Mysql, domain: string = DEFAULT_DOMAIN): Names {
   const { dnsNames = [], ipAddresses = [] } = mysql.spec.certificate ?? {};
   const hosts = [
-    ...usualHosts(mysql),
+    ...defaultHosts(mysql),
     ...inZone(mysql, `.svc.${domain}`),
     ...poolerHosts(mysql, domain),
     ...dnsNames.map((name) => name.toLowerCase()),
@@ -37,7 +37,7 @@ export function hasNames(
   { hosts, addresses }: Names,
 ): boolean {
   const listed = certificate?.subjectAltName?.split(', ') ?? [];
-  const usual = usualHosts(mysql);
+  const usual = defaultHosts(mysql);
   return (
     listed.length <= hosts.length + addresses.length &&
     hosts.every((host) => usual.includes(host) || listed.includes(`DNS:${host}`)) &&
@@ -54,14 +54,14 @@ export function ipAddress(text: string): string | undefined {
   return /^[0-9a-f:.]+$/i.test(text) ? URL.parse(`http://[${text}]`)?.hostname.slice(1, -1) : undefined;
 }
 
-const usualHosts = (mysql: Mysql): readonly string[] => [
+const defaultHosts = (mysql: Mysql): readonly string[] => [
   ...servicesOf(mysql),
-  ...['', '.svc', `.svc.${USUAL_DOMAIN}`].flatMap((zone) => inZone(mysql, zone)),
+  ...['', '.svc', `.svc.${DEFAULT_DOMAIN}`].flatMap((zone) => inZone(mysql, zone)),
   'localhost',
 ];
 
 function poolerHosts({ metadata: { name, namespace }, spec }: Mysql, domain: string): readonly string[] {
-  const zones = ['', '.svc', `.svc.${USUAL_DOMAIN}`, `.svc.${domain}`];
+  const zones = ['', '.svc', `.svc.${DEFAULT_DOMAIN}`, `.svc.${domain}`];
   return spec.pooler
     ? [poolerName(name), ...zones.map((zone) => `${poolerName(name)}.${namespace}${zone}`)]
     : [];

@@ -4,9 +4,9 @@ import { withGeneration } from '../../api/generation.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import type { Identity, Kind, Kinds, Live, Named } from '../../kubernetes/cluster.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
-import { isHeldBy, withDigest } from './digest.ts';
+import { isSubsetOf, withDigest } from './digest.ts';
 
-export interface Change<K extends Kind = Kind> {
+export interface ObjectChange<K extends Kind = Kind> {
   readonly do: 'create' | 'apply';
   readonly kind: K;
   readonly object: Named<Kinds[K]>;
@@ -23,8 +23,8 @@ export function changeTo<K extends Kind>(
   kind: K,
   wanted: Named<Kinds[K]>,
   live: Live<Kinds[K]> | undefined,
-): Change<K> | undefined {
+): ObjectChange<K> | undefined {
   const object = withDigest(wanted);
-  if (live && isHeldBy(object, live)) return undefined;
+  if (live && isSubsetOf(object, live)) return undefined;
   return { do: 'apply', kind, object: withGeneration(object, mysql), live: live && identityOf(kind, live) };
 }

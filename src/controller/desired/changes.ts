@@ -4,18 +4,18 @@ import type { PersistentVolumeClaim, Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION, parsePodName, podName } from '../../api/names.ts';
 import { SECRET_KEY, valueIn } from '../../api/secrets.ts';
-import { isStopped, type SleepNote } from '../../api/sleep.ts';
+import { isStopped, type SleepRecord } from '../../api/sleep.ts';
 import { identityOf, type Live } from '../../kubernetes/cluster.ts';
 import { isFollowerGroup } from '../../mysql/group/follower.ts';
 import type { MemberReport } from '../../mysql/members.ts';
-import { canProve } from '../../mysql/pods.ts';
+import { canPresentCertificate } from '../../mysql/pods.ts';
 import { isSeeding } from '../features/backup/desired-restore.ts';
-import type { Change } from './change.ts';
-import { mendedClaim } from './claims.ts';
+import type { ObjectChange } from './change.ts';
+import { updatedClaim } from './claims.ts';
 import { type BuildInput, type Children, hasOwnPooler, owned } from './owned.ts';
 import { isOurs } from './owner.ts';
-import type { Pair } from './pair.ts';
-import { releasedReaders } from './script-keys.ts';
+import type { TlsKeyPair } from './pair.ts';
+import { legacyScriptReaders } from './script-keys.ts';
 import { groupNameOf } from './secret.ts';
 import type { DesiredSettings, Membership } from './settings.ts';
 import { volumeSize } from './volume-size.ts';
@@ -27,9 +27,9 @@ interface Found extends Pick<BuildInput, 'passwords'> {
   readonly pods?: readonly Live<Pod>[];
   readonly reports?: readonly MemberReport[];
   readonly jobs: { readonly image: string | undefined; readonly pods?: readonly Live<Pod>[] };
-  readonly pair: Pair | undefined;
+  readonly pair: TlsKeyPair | undefined;
   readonly warnings?: Readonly<Record<string, string>>;
-  readonly sleepNote?: SleepNote | undefined;
+  readonly sleepRecord?: SleepRecord | undefined;
 }
 
 /**
@@ -37,14 +37,14 @@ interface Found extends Pick<BuildInput, 'passwords'> {
  * to date.
  */
 export function changes(
-  { mysql, children, claims, pods = [], reports = [], jobs, pair, sleepNote, warnings, passwords }: Found,
+  { mysql, children, claims, pods = [], reports = [], jobs, pair, sleepRecord, warnings, passwords }: Found,
   membership: Membership,
   settings: DesiredSettings,
-): readonly Change[] {
+): readonly ObjectChange[] {
   const liveName = valueIn(children.secret, SECRET_KEY.groupName);
   const isAbandoned = isFollowerGroup(liveName) && startsAfresh(mysql, claims, pods);
   const groupName = isAbandoned || isSeeding(mysql, claims) ? groupNameOf(mysql) : liveName;
-  const canVerify = pods.every((pod) => canProve(mysql, pod));
+  const canVerify = pods.every((pod) => canPresentCertificate(mysql, pod));
   const liveDoorbell = children.doorbell && isOurs(mysql, children.doorbell) ? children.doorbell : undefined;
   const input = {
     mysql,
@@ -59,9 +59,9 @@ export function changes(
     membersPolicy: children.membersPolicy,
     forPooler: hasOwnPooler(mysql, children) ? children : undefined,
     podRefusal: warnings?.[children.statefulSet?.metadata.uid ?? ''],
-    releasedReaders: releasedReaders(children.statefulSet, pods, jobs.pods ?? []),
+    legacyScriptReaders: legacyScriptReaders(children.statefulSet, pods, jobs.pods ?? []),
     declaredLost: claims.flatMap((claim) => lostMember(mysql, claim) ?? []),
-    isStopped: isStopped(sleepNote),
+    isStopped: isStopped(sleepRecord),
   };
   const size = volumeSize(mysql, claims, reports);
   return [
@@ -70,9 +70,9 @@ export function changes(
       // Secret's write failed, the new volumes would keep that name permanently.
       .filter(([child]) => !(isAbandoned && child === 'statefulSet'))
       .flatMap(([child, { change }]) => change(input, children[child]) ?? []),
-    ...claims.flatMap((live): Change[] => {
+    ...claims.flatMap((live): ObjectChange[] => {
       const kind = 'PersistentVolumeClaim';
-      const object = mendedClaim(mysql, live, size);
+      const object = updatedClaim(mysql, live, size);
       return object ? [{ do: 'apply', kind, object, live: identityOf(kind, live) }] : [];
     }),
   ];

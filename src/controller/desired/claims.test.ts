@@ -5,7 +5,7 @@ import type { OwnerReference } from 'kubernetes-types/meta/v1.d.ts';
 import { aMysql } from '../../../test/support/settings.ts';
 import type { Live } from '../../api/live.ts';
 import { selectorLabels } from '../../api/names.ts';
-import { mendedClaim } from './claims.ts';
+import { updatedClaim } from './claims.ts';
 import { ownerReference } from './owner.ts';
 
 const claim = (storage: string): Live<PersistentVolumeClaim> => ({
@@ -20,7 +20,7 @@ const claim = (storage: string): Live<PersistentVolumeClaim> => ({
   status: { phase: 'Bound' },
 });
 const grown = (has: string, wanted?: string | number) =>
-  mendedClaim(aMysql(wanted === undefined ? {} : { storage: { size: wanted } }), claim(has));
+  updatedClaim(aMysql(wanted === undefined ? {} : { storage: { size: wanted } }), claim(has));
 
 describe('a volume claim', () => {
   test('grows when it is smaller than asked for, and nothing else of it is touched', () => {
@@ -40,7 +40,10 @@ describe('a volume claim', () => {
 
   test('is left as it is while it waits for its volume', () => {
     const status = { phase: 'Pending' };
-    assert.equal(mendedClaim(aMysql({ storage: { size: '20Gi' } }), { ...claim('10Gi'), status }), undefined);
+    assert.equal(
+      updatedClaim(aMysql({ storage: { size: '20Gi' } }), { ...claim('10Gi'), status }),
+      undefined,
+    );
   });
 
   test('is never asked to shrink', () => {
@@ -52,7 +55,7 @@ describe('the owner of a volume claim', () => {
   const mended = (whenDeleted: 'Retain' | 'Delete', owner?: OwnerReference) => {
     const live = claim('20Gi');
     const metadata = { ...live.metadata, ...(owner ? { ownerReferences: [owner] } : {}) };
-    return mendedClaim(aMysql({ storage: { whenDeleted } }), { ...live, metadata });
+    return updatedClaim(aMysql({ storage: { whenDeleted } }), { ...live, metadata });
   };
   const ours = ownerReference(aMysql());
 

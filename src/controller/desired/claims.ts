@@ -15,7 +15,7 @@ import { isOurs, isOwnedBy, ownerReference } from './owner.ts';
  * together, because an apply removes any field that an earlier apply set and this one omits. A claim that a
  * deleted Mysql of the same name still owns gets no second owner, which would stop its garbage collection.
  */
-export function mendedClaim(
+export function updatedClaim(
   mysql: Mysql,
   live: Live<PersistentVolumeClaim>,
   wanted: string = specSize(mysql),

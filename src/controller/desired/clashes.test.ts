@@ -4,8 +4,8 @@ import { aCluster } from '../../../test/support/cluster.ts';
 import { aMysql } from '../../../test/support/settings.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { readScripts } from '../../mysql/scripts.ts';
-import { clashesIn, SCRIPT_VARIABLES } from './clashes.ts';
-import { faultsInMetadata } from './metadata-faults.ts';
+import { podTemplateConflicts, SCRIPT_VARIABLES } from './clashes.ts';
+import { metadataErrors } from './metadata-faults.ts';
 
 const image = 'any:1';
 const own = { volumes: [{ name: 'own', emptyDir: {} }] };
@@ -79,7 +79,7 @@ test('what only resembles a name of ours is no clash, nor is a malformed list an
     { podTemplate: { env: [{ name: 'TZ' }, { name: 'LD_PRELOAD' }, { name: 'TMPDIR' }] } },
     { commonMetadata: { labels: { 'app.kubernetes.io/part-of': 'shop', constructor: 'a' } } },
   ])
-    assert.deepEqual([...clashesIn(aMysql(spec)), ...faultsInMetadata(aMysql(spec).spec)], []);
+    assert.deepEqual([...podTemplateConflicts(aMysql(spec)), ...metadataErrors(aMysql(spec).spec)], []);
 });
 
 test('all variables that the scripts take from their environment are reserved', () => {

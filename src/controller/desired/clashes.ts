@@ -22,7 +22,7 @@ export const SCRIPT_VARIABLES: ReadonlySet<string> = new Set(
   ),
 );
 
-export function clashesIn(mysql: Mysql): readonly string[] {
+export function podTemplateConflicts(mysql: Mysql): readonly string[] {
   const user = mysql.spec.podTemplate;
   if (!user) return [];
   const { env = [], volumes = [], volumeMounts = [] } = user;

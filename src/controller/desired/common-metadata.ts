@@ -6,7 +6,7 @@
 import type { ObjectMeta } from 'kubernetes-types/meta/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import type { Marks } from '../../kubernetes/cluster.ts';
+import type { MetadataPatch } from '../../kubernetes/cluster.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -47,7 +47,11 @@ export function withTrackedMetadata<Metadata extends ObjectMeta>(
  * Returns the merge patch that updates a live object's labels and annotations, or undefined if they are up to
  * date.
  */
-export function metadataPatch(mysql: Mysql, live: ObjectMeta, ownAnnotations: Texts = {}): Marks | undefined {
+export function metadataPatch(
+  mysql: Mysql,
+  live: ObjectMeta,
+  ownAnnotations: Texts = {},
+): MetadataPatch | undefined {
   const wanted = wantedOn(mysql, ownAnnotations);
   const [labelKeys = [], annotationKeys = []] = trackedOn(live);
   const labels = difference(wanted.labels, live.labels ?? {}, labelKeys);

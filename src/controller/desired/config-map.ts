@@ -16,7 +16,7 @@ import { idleSettings } from '../features/sleep/desired-idle.ts';
 import { configStamp } from './config-digest.ts';
 import { initSqlSettings } from './init-sql.ts';
 import { ownedMetadata } from './owner.ts';
-import { type ReleasedReaders, scriptKeys } from './script-keys.ts';
+import { type LegacyScriptReaders, scriptKeys } from './script-keys.ts';
 import { groupNameOf } from './secret.ts';
 import type { DesiredSettings } from './settings.ts';
 import { bytesOf, largest } from './volume-size.ts';
@@ -26,7 +26,7 @@ export function configMap(
   liveGroupName: string | undefined,
   settings: DesiredSettings,
   live?: ConfigMap,
-  readers?: ReleasedReaders,
+  readers?: LegacyScriptReaders,
   replicas = mysql.spec.size,
 ): Named<ConfigMap> {
   const { name } = mysql.metadata;

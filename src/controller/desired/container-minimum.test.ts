@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import { aMysql } from '../../../test/support/settings.ts';
 import type { Live } from '../../api/live.ts';
-import { noteOn } from '../../api/revisions.ts';
+import { revisionRecordOn } from '../../api/revisions.ts';
 import { statefulSet } from './statefulset.ts';
 
 const REFUSAL = `create Pod db-0 in StatefulSet db failed error: pods "db-0" is forbidden: [minimum cpu usage per Container is 100m, but request is 50m, \
@@ -29,7 +29,7 @@ describe('under the minimum of a LimitRange', () => {
   test('the agent gets it beside the whole of spec.resources, and no running pod is replaced', () => {
     const least = { cpu: '100m', memory: '100Mi' };
     assert.deepEqual(resourcesOf(raised), [resources, { requests: least, limits: least }]);
-    assert.deepEqual(noteOn(raised)?.alike, ['db-old']);
+    assert.deepEqual(revisionRecordOn(raised)?.alike, ['db-old']);
   });
 
   test('it stays when the refusal is gone', () => {

@@ -10,7 +10,7 @@ import { ANNOTATION } from '../../api/names.ts';
 /** The minimum Kubernetes quantity for each resource name, such as `cpu` or `memory`. */
 export type ContainerMinimum = Readonly<Record<string, string>>;
 
-const NOTED = /(cpu|memory)=([\d.]+\w*)/g;
+const ANNOTATION_ENTRY = /(cpu|memory)=([\d.]+\w*)/g;
 /** Matches the error with which the LimitRanger admission plugin rejects a container that is too small. */
 const REFUSED = /minimum (cpu|memory) usage per Container is ([\d.]+\w*), but/g;
 
@@ -19,13 +19,13 @@ export function containerMinimum(
   live: StatefulSet | undefined,
   refusal = '',
 ): ContainerMinimum | undefined {
-  const noted = live?.metadata?.annotations?.[ANNOTATION.containerMinimum] ?? '';
-  const found = [...noted.matchAll(NOTED), ...refusal.matchAll(REFUSED)];
+  const recorded = live?.metadata?.annotations?.[ANNOTATION.containerMinimum] ?? '';
+  const found = [...recorded.matchAll(ANNOTATION_ENTRY), ...refusal.matchAll(REFUSED)];
   if (spec.agent?.resources || found.length === 0) return undefined;
-  return Object.fromEntries(found.map(([, resource, least]) => [resource, least]));
+  return Object.fromEntries(found.map(([, resource, amount]) => [resource, amount]));
 }
 
-export const minimumNote = (minimum: ContainerMinimum): string =>
+export const minimumAnnotation = (minimum: ContainerMinimum): string =>
   Object.entries(minimum)
     .map((entry) => entry.join('='))
     .sort()

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from '../../../test/support/property.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import { digest, isHeldBy, withDigest } from './digest.ts';
+import { digest, isSubsetOf, withDigest } from './digest.ts';
 
 describe('the digest', () => {
   test('does not depend on the order of keys, nor on keys without a value', () => {
@@ -62,7 +62,7 @@ describe('a live object still matches the wanted one with', () => {
     ],
   };
   for (const [what, [wanted, live]] of Object.entries(held)) {
-    test(what, () => assert.ok(isHeldBy(wanted, live)));
+    test(what, () => assert.ok(isSubsetOf(wanted, live)));
   }
 });
 
@@ -88,12 +88,12 @@ describe('a live object no longer matches the wanted one with', () => {
     ],
   };
   for (const [what, [wanted, live]] of Object.entries(changed)) {
-    test(what, () => assert.ok(!isHeldBy(wanted, live)));
+    test(what, () => assert.ok(!isSubsetOf(wanted, live)));
   }
 });
 
 describe('any object', () => {
   test('matches itself', () => {
-    fc.assert(fc.property(fc.jsonValue(), (value) => assert.ok(isHeldBy(value, structuredClone(value)))));
+    fc.assert(fc.property(fc.jsonValue(), (value) => assert.ok(isSubsetOf(value, structuredClone(value)))));
   });
 });

@@ -47,27 +47,27 @@ export const isAppliedFrom = (wanted: KubernetesObject, live: KubernetesObject |
  * value may be absent, because the API server drops such values. Lists of named objects are compared by name,
  * and other lists and selectors as a whole. Quantities are compared by value.
  */
-export function isHeldBy(wanted: unknown, live: unknown): boolean {
+export function isSubsetOf(wanted: unknown, live: unknown): boolean {
   if (wanted === undefined || wanted === null) return true;
   if (live === undefined) return isEmpty(wanted);
-  if (Array.isArray(wanted)) return Array.isArray(live) && listIsHeldBy(wanted, live);
+  if (Array.isArray(wanted)) return Array.isArray(live) && listIsSubsetOf(wanted, live);
   if (isRecord(wanted)) {
     return (
       isRecord(live) &&
       Object.entries(wanted).every(([key, value]) =>
-        ATOMIC_MAPS.has(key) ? canonical(value) === canonical(live[key] ?? {}) : isHeldBy(value, live[key]),
+        ATOMIC_MAPS.has(key) ? canonical(value) === canonical(live[key] ?? {}) : isSubsetOf(value, live[key]),
       )
     );
   }
   return wanted === live || sameQuantity(wanted, live);
 }
 
-function listIsHeldBy(wanted: readonly unknown[], live: readonly unknown[]): boolean {
+function listIsSubsetOf(wanted: readonly unknown[], live: readonly unknown[]): boolean {
   return wanted.every(isNamed)
     ? wanted.every((item) =>
-        live.some((one) => isNamed(one) && one.name === item.name && isHeldBy(item, one)),
+        live.some((one) => isNamed(one) && one.name === item.name && isSubsetOf(item, one)),
       )
-    : wanted.length === live.length && wanted.every((item, index) => isHeldBy(item, live[index]));
+    : wanted.length === live.length && wanted.every((item, index) => isSubsetOf(item, live[index]));
 }
 
 /**

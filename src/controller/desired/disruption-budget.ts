@@ -6,7 +6,7 @@ import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1.d.ts';
 import type { Named } from '../../api/live.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { disruptionBudgetName, selectorLabels } from '../../api/names.ts';
-import { butDoorbell } from './members-only.ts';
+import { withoutDoorbell } from './members-only.ts';
 import { ownedMetadata } from './owner.ts';
 
 export function disruptionBudget(mysql: Mysql): Named<PodDisruptionBudget> {
@@ -15,6 +15,6 @@ export function disruptionBudget(mysql: Mysql): Named<PodDisruptionBudget> {
     apiVersion: 'policy/v1',
     kind: 'PodDisruptionBudget',
     metadata: ownedMetadata(mysql, disruptionBudgetName(mysql.metadata.name)),
-    spec: { maxUnavailable: 1, selector: mysql.spec.sleep ? butDoorbell(selector) : selector },
+    spec: { maxUnavailable: 1, selector: mysql.spec.sleep ? withoutDoorbell(selector) : selector },
   };
 }

@@ -42,7 +42,7 @@ export function exporter({ metadata: { name }, spec }: Mysql, { exporterImage }:
         },
       ],
       ports: [{ name: 'metrics', containerPort: METRICS_PORT, protocol: 'TCP' }],
-      resources: (resources as ResourceRequirements | undefined) ?? resourcesBeside(spec),
+      resources: (resources as ResourceRequirements | undefined) ?? defaultResources(spec),
       securityContext: restricted,
     },
   ];
@@ -54,7 +54,7 @@ const flagOf = (arg: string): string => arg.replace(/^--(no-)?|=.*/gs, '');
  * Returns the exporter's default resources. It gets a CPU limit if the members have one, because a quota on
  * CPU limits rejects a container without one.
  */
-const resourcesBeside = ({ resources }: MysqlSpec): ResourceRequirements => ({
+const defaultResources = ({ resources }: MysqlSpec): ResourceRequirements => ({
   requests: { cpu: '10m', memory: '32Mi' },
   limits: { memory: '64Mi', ...(resources?.limits?.cpu === undefined ? {} : { cpu: '200m' }) },
 });

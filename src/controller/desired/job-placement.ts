@@ -4,7 +4,7 @@ import type { Mysql } from '../../api/mysql.ts';
 import { LABEL } from '../../api/names.ts';
 import type { JobKind } from './job-step.ts';
 import { NATIVE_SIDECARS } from './native-sidecars.ts';
-import { apartFromMembers, withoutOwn } from './pod-template.ts';
+import { apartFromMembers, withoutOperatorKeys } from './pod-template.ts';
 
 type Marks = Readonly<Record<string, string>>;
 type Selecting = Pick<PodAffinityTerm, 'labelSelector'> | undefined;
@@ -36,7 +36,7 @@ export function jobAffinity({ metadata: { name }, spec }: Mysql, kind: JobKind):
  * Services, the PodDisruptionBudget and the lists of members select by them.
  */
 export const jobLabels = (mysql: Mysql, kind: JobKind): Marks =>
-  withoutOwn({
+  withoutOperatorKeys({
     ...(kind === 'restore' ? mysql.spec.podTemplate?.labels : inheritedLabels(mysql)),
     ...mysql.spec.jobPodTemplate?.labels,
   });
@@ -59,14 +59,14 @@ export function inheritedLabels({ spec: { podTemplate = {} } }: Mysql): Marks {
  * dropped, because the API server rejects an AppArmor profile for a container that the pod lacks.
  */
 export const inheritedAnnotations = ({ spec }: Mysql): Marks =>
-  withoutOwn(without(spec.podTemplate?.annotations, (key) => key.endsWith('/mysqld')));
+  withoutOperatorKeys(without(spec.podTemplate?.annotations, (key) => key.endsWith('/mysqld')));
 
 export const jobAnnotations = (mysql: Mysql): Marks => ({
   // Ask Karpenter not to evict the pod, because the Job would have to copy everything again.
   'karpenter.sh/do-not-disrupt': 'true',
   ...inheritedAnnotations(mysql),
   ...NATIVE_SIDECARS,
-  ...withoutOwn(mysql.spec.jobPodTemplate?.annotations),
+  ...withoutOperatorKeys(mysql.spec.jobPodTemplate?.annotations),
 });
 
 const without = (marks: Marks | undefined, isLeftOut: (key: string) => boolean): Marks =>

@@ -12,7 +12,7 @@ import { memberResources } from './member-resources.ts';
  * The maximum CPU request of a backup or verification. It is small so that the databases take priority,
  * because a busy node shares CPU in proportion to the requests.
  */
-const LITTLE_CPU = '100m';
+const MAX_CPU_REQUEST = '100m';
 const DISK = 'ephemeral-storage';
 
 export function jobResources(
@@ -30,14 +30,14 @@ export function jobResources(
   if (kind === 'restore') return withServer ? shareOf(spec, of) : (spec.resources as ResourceRequirements);
   const { requests = {}, limits = {} } = spec.resources;
   const cpu = requests.cpu ?? limits.cpu;
-  const isLittle = (quantity(cpu ?? 0) ?? 0) < (quantity(LITTLE_CPU) ?? 0);
+  const isBelowMax = (quantity(cpu ?? 0) ?? 0) < (quantity(MAX_CPU_REQUEST) ?? 0);
   // The Job's own mysqld takes 250 MiB, plus 17 kB for each table that it opens in a fresh copy. A member
   // that joins by a clone needs as much, so the members' memory limit is enough here too.
-  const [memory, mostMemory] = of === 'operator' ? ['128Mi', '384Mi'] : ['384Mi', limits.memory];
-  const most = present({ cpu: limits.cpu, memory: mostMemory, [DISK]: limits[DISK] });
+  const [memory, memoryLimit] = of === 'operator' ? ['128Mi', '384Mi'] : ['384Mi', limits.memory];
+  const jobLimits = present({ cpu: limits.cpu, memory: memoryLimit, [DISK]: limits[DISK] });
   return {
-    requests: present({ cpu: isLittle ? cpu : LITTLE_CPU, memory, [DISK]: requests[DISK] }),
-    ...(Object.keys(most).length > 0 ? { limits: most } : {}),
+    requests: present({ cpu: isBelowMax ? cpu : MAX_CPU_REQUEST, memory, [DISK]: requests[DISK] }),
+    ...(Object.keys(jobLimits).length > 0 ? { limits: jobLimits } : {}),
   };
 }
 
@@ -57,10 +57,10 @@ function shareOf({ agent: _, ...spec }: MysqlSpec, of: Step['of']): ResourceRequ
   const names = Object.keys({ ...limits, ...requests }).filter(
     (name) => of === 'member' || ['cpu', 'memory', DISK].includes(name),
   );
-  const most = present(Object.fromEntries(names.map((name) => [name, limits[name]])));
+  const jobLimits = present(Object.fromEntries(names.map((name) => [name, limits[name]])));
   return {
     requests: present(Object.fromEntries(names.map((name) => [name, shares[name] ?? '0']))),
-    ...(Object.keys(most).length > 0 ? { limits: most } : {}),
+    ...(Object.keys(jobLimits).length > 0 ? { limits: jobLimits } : {}),
   };
 }
 

@@ -14,7 +14,9 @@ const ZONE_FILES = /^\/(etc\/localtime|usr\/share\/zoneinfo)\//;
  */
 const SHAREABLE = ['hostPath', 'configMap', 'secret', 'projected'];
 
-export function zoneOf({ podTemplate = {} }: MysqlSpec): Mounted & { readonly env: readonly EnvVar[] } {
+export function timeZoneParts({
+  podTemplate = {},
+}: MysqlSpec): Mounted & { readonly env: readonly EnvVar[] } {
   const { env = [], volumes = [], volumeMounts = [] } = podTemplate;
   const shareable = volumes.filter((volume) => SHAREABLE.some((kind) => kind in volume));
   const mounts = volumeMounts.filter(

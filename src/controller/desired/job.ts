@@ -24,7 +24,7 @@ import { withCleanup } from './job-cleanup.ts';
 import { jobAffinity, jobAnnotations, jobLabels } from './job-placement.ts';
 import { jobResources } from './job-resources.ts';
 import { JOB_SERVER_CONTAINER, type JobKind, type Step } from './job-step.ts';
-import { zoneOf } from './job-zone.ts';
+import { timeZoneParts } from './job-zone.ts';
 import { withCommonMetadata } from './owner.ts';
 import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-security.ts';
 import { memberMounts, memberVolumes, placement } from './pod-template.ts';
@@ -51,7 +51,7 @@ export interface JobInput {
  * The deadline of a Job. It keeps a hung run from blocking the next one forever, but leaves time to copy
  * terabytes.
  */
-const MOST_SECONDS = 24 * 3_600;
+const DEADLINE_SECONDS = 24 * 3_600;
 
 const SERVER = { name: JOB_SERVER_CONTAINER, of: 'member', run: 'serve.sh' } as const;
 
@@ -59,7 +59,7 @@ const SERVER = { name: JOB_SERVER_CONTAINER, of: 'member', run: 'serve.sh' } as 
  * Returns a digest of the backup destination: the store and the name of the encryption Secret. After the user
  * changes either, backups at the earlier destination no longer count.
  */
-export const placeOf = ({
+export const destinationDigest = ({
   store,
   encryptionSecret,
 }: Partial<Pick<JobInput, 'store' | 'encryptionSecret'>>): string => digest({ store, encryptionSecret });
@@ -91,11 +91,11 @@ export function jobTemplate(input: JobInput, retries: number): JobTemplateSpec &
       podFailurePolicy: {
         rules: [{ action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget', status: 'True' }] }],
       },
-      activeDeadlineSeconds: MOST_SECONDS,
+      activeDeadlineSeconds: DEADLINE_SECONDS,
       template: {
         metadata: {
           labels: { ...jobLabels(mysql, kind), ...labels },
-          annotations: { ...jobAnnotations(mysql), [ANNOTATION.place]: placeOf(input) },
+          annotations: { ...jobAnnotations(mysql), [ANNOTATION.place]: destinationDigest(input) },
         },
         spec: {
           restartPolicy: 'Never',
@@ -112,7 +112,7 @@ export function jobTemplate(input: JobInput, retries: number): JobTemplateSpec &
             data,
             ...memberVolumes(mysql),
             ...(input.mounted?.volumes ?? []),
-            ...zoneOf(mysql.spec).volumes,
+            ...timeZoneParts(mysql.spec).volumes,
             ...secretVolume('keys', encryptionSecret),
             ...secretVolume('store-ca', store?.caSecret),
           ],
@@ -148,7 +148,7 @@ function container(
     volumeMounts: [
       ...memberMounts,
       ...(mounted?.mounts ?? []),
-      ...(isOperator ? [] : zoneOf(mysql.spec).mounts),
+      ...(isOperator ? [] : timeZoneParts(mysql.spec).mounts),
       ...(isOperator && encryptionSecret
         ? [{ name: 'keys', mountPath: '/etc/backup-keys', readOnly: true }]
         : []),
@@ -177,7 +177,7 @@ const memberEnv = ({ metadata: { namespace, name }, spec }: Mysql): readonly Env
   { name: 'POD_NAMESPACE', value: namespace },
   { name: 'CLUSTER', value: name },
   { name: 'NODES_SERVICE', value: nodesServiceName(name) },
-  ...zoneOf(spec).env,
+  ...timeZoneParts(spec).env,
   // If the members have their own TMPDIR, put temporary files on the data volume. A replayed ALTER TABLE
   // needs as much space as it did on the members, and a Job lacks their extra volumes.
   ...(spec.podTemplate?.env?.some(({ name }) => name === 'TMPDIR')

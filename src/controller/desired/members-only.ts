@@ -6,7 +6,7 @@ import type { PodSpec } from 'kubernetes-types/core/v1.d.ts';
 import type { LabelSelector } from 'kubernetes-types/meta/v1.d.ts';
 import { LABEL } from '../../api/names.ts';
 
-export const butDoorbell = (selector: LabelSelector): LabelSelector => ({
+export const withoutDoorbell = (selector: LabelSelector): LabelSelector => ({
   ...selector,
   matchExpressions: [
     selector.matchExpressions ?? [],
@@ -20,7 +20,7 @@ export const butDoorbell = (selector: LabelSelector): LabelSelector => ({
  */
 const inAllSelectors = <Part>(part: Part): Part =>
   JSON.parse(JSON.stringify(part), (key, value) =>
-    key === 'labelSelector' && value ? butDoorbell(value) : value,
+    key === 'labelSelector' && value ? withoutDoorbell(value) : value,
   );
 
 export function spreadAmongMembers(pod: PodSpec): PodSpec {

@@ -14,18 +14,18 @@ const KEY = new RegExp(`^([A-Za-z0-9]([-A-Za-z0-9.]{0,251}[A-Za-z0-9])?/)?${NAME
 const VALUE = new RegExp(`^(${NAME})?$`);
 const SYNTAX = 'use up to 63 letters, digits, "-", "_" and ".", with a letter or digit at each end';
 
-const isOurs = (key: string): boolean =>
+const isReservedKey = (key: string): boolean =>
   key.startsWith(`${DOMAIN}/`) ||
   Object.hasOwn(ownedLabels(''), key) ||
   key.startsWith('kubernetes.io/service-account.');
 
-function faultOf(kind: 'labels' | 'annotations', key: string, value: string): string | undefined {
-  if (isOurs(key)) return 'is set by the operator: remove it';
+function errorOf(kind: 'labels' | 'annotations', key: string, value: string): string | undefined {
+  if (isReservedKey(key)) return 'is set by the operator: remove it';
   if (!KEY.test(key)) return `is not a valid key: after an optional prefix such as example.com/, ${SYNTAX}`;
   return kind === 'labels' && !VALUE.test(value) ? `has an invalid value: ${SYNTAX}` : undefined;
 }
 
-export function faultsInMetadata({ commonMetadata, services, pooler }: MysqlSpec): readonly string[] {
+export function metadataErrors({ commonMetadata, services, pooler }: MysqlSpec): readonly string[] {
   const places = {
     commonMetadata,
     'services.primary': services?.primary,
@@ -35,8 +35,8 @@ export function faultsInMetadata({ commonMetadata, services, pooler }: MysqlSpec
   return Object.entries(places).flatMap(([field, place]) =>
     (['labels', 'annotations'] as const).flatMap((kind) =>
       Object.entries(place?.[kind] ?? {}).flatMap(([key, value]) => {
-        const fault = faultOf(kind, key, value);
-        return fault ? `spec.${field}.${kind}[${key}] ${fault}` : [];
+        const error = errorOf(kind, key, value);
+        return error ? `spec.${field}.${kind}[${key}] ${error}` : [];
       }),
     ),
   );

@@ -36,14 +36,14 @@ import { backupJob, suspended, verifyJob } from '../features/backup/desired.ts';
 import { isBackedUp } from '../features/backup/desired-due.ts';
 import { poolerBudget, poolerDeployment, poolerService } from '../features/pooler/desired.ts';
 import { awakeService, doorbell, hasDoorbell } from '../features/sleep/desired-doorbell.ts';
-import { type Change, changeTo } from './change.ts';
+import { changeTo, type ObjectChange } from './change.ts';
 import { configMap } from './config-map.ts';
 import { disruptionBudget } from './disruption-budget.ts';
 import { replicationPolicy } from './legacy/replication-policy.ts';
 import { networkPolicy } from './network-policies.ts';
 import { isOurs } from './owner.ts';
-import type { Pair } from './pair.ts';
-import type { ReleasedReaders } from './script-keys.ts';
+import type { TlsKeyPair } from './pair.ts';
+import type { LegacyScriptReaders } from './script-keys.ts';
 import { givenValues, secretChange } from './secret.ts';
 import { nodesService, primaryService, readService } from './services.ts';
 import type { DesiredSettings, Membership } from './settings.ts';
@@ -67,14 +67,14 @@ export interface BuildInput {
   /** The operator's own image, or undefined if it is currently unknown. */
   readonly image: string | undefined;
   /** A new TLS certificate and key for the members, or undefined to keep the current ones. */
-  readonly pair: Pair | undefined;
+  readonly pair: TlsKeyPair | undefined;
   /** Whether Jobs can verify the members' TLS certificate. False while any member is unable to present it. */
   readonly canVerify?: boolean;
   /** Members whose volumes are marked as declared lost. */
   readonly declaredLost?: readonly string[];
   /** True while the Mysql sleeps, and until all members are back after a wake. */
   readonly isStopped?: boolean;
-  readonly releasedReaders?: ReleasedReaders;
+  readonly legacyScriptReaders?: LegacyScriptReaders;
   /** The warning that says why the StatefulSet cannot create a pod, if there is one. */
   readonly podRefusal?: string | undefined;
   readonly liveDoorbell?: Live<Deployment> | undefined;
@@ -103,7 +103,7 @@ interface Owned<K extends Kind = Kind> {
   readonly kind: K;
   readonly name: (cluster: string) => string;
   /** Returns the necessary write, or undefined if the live object is up to date. */
-  change(input: BuildInput, live: Live<Kinds[K]> | undefined): Change<K> | undefined;
+  change(input: BuildInput, live: Live<Kinds[K]> | undefined): ObjectChange<K> | undefined;
   /**
    * The work that may continue if this object has another owner. If absent, that case is not reported as a
    * NameConflict.
@@ -121,7 +121,7 @@ interface Owned<K extends Kind = Kind> {
 }
 
 /** Defines an owned object that is applied again whenever the live one differs. */
-const kept = <K extends Kind>(
+const appliedObject = <K extends Kind>(
   kind: K,
   name: (cluster: string) => string,
   build: (input: BuildInput, live: Live<Kinds[K]> | undefined) => Named<Kinds[K]>,
@@ -143,7 +143,7 @@ type Build = typeof backupJob;
 const scheduled = (
   name: (cluster: string) => string,
   build: Build,
-  restsInSleep: (mysql: Mysql) => boolean = () => true,
+  isSuspendedInSleep: (mysql: Mysql) => boolean = () => true,
 ): Owned<'CronJob'> => ({
   kind: 'CronJob',
   name,
@@ -151,7 +151,12 @@ const scheduled = (
     const { backup } = mysql.spec;
     if (!backup || !image) return undefined;
     const wanted = build(mysql, backup, image, settings.podDefaults, canVerify);
-    return changeTo(mysql, 'CronJob', isStopped && restsInSleep(mysql) ? suspended(wanted) : wanted, live);
+    return changeTo(
+      mysql,
+      'CronJob',
+      isStopped && isSuspendedInSleep(mysql) ? suspended(wanted) : wanted,
+      live,
+    );
   },
   whenForeign: 'all',
   isWanted: hasBackups,
@@ -249,17 +254,19 @@ const OWNED = {
   },
   agentRoleBinding: ofAgent('RoleBinding', agentRoleBinding),
   agentToken: ofAgent('Secret', agentToken),
-  configMap: kept(
+  configMap: appliedObject(
     'ConfigMap',
     configMapName,
-    ({ mysql, groupName, settings, releasedReaders, membership }, live) =>
-      configMap(mysql, groupName, settings, live, releasedReaders, membership.replicas),
+    ({ mysql, groupName, settings, legacyScriptReaders, membership }, live) =>
+      configMap(mysql, groupName, settings, live, legacyScriptReaders, membership.replicas),
     'noObjects',
   ),
-  nodesService: kept('Service', nodesServiceName, ({ mysql }) => nodesService(mysql), 'none'),
-  primaryService: kept('Service', primaryServiceName, ({ mysql }) => primaryService(mysql)),
-  readService: kept('Service', readServiceName, ({ mysql }) => readService(mysql)),
-  disruptionBudget: kept('PodDisruptionBudget', disruptionBudgetName, ({ mysql }) => disruptionBudget(mysql)),
+  nodesService: appliedObject('Service', nodesServiceName, ({ mysql }) => nodesService(mysql), 'none'),
+  primaryService: appliedObject('Service', primaryServiceName, ({ mysql }) => primaryService(mysql)),
+  readService: appliedObject('Service', readServiceName, ({ mysql }) => readService(mysql)),
+  disruptionBudget: appliedObject('PodDisruptionBudget', disruptionBudgetName, ({ mysql }) =>
+    disruptionBudget(mysql),
+  ),
   statefulSet: {
     kind: 'StatefulSet',
     name: statefulSetName,

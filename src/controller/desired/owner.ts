@@ -53,7 +53,7 @@ export function ownedMetadata(mysql: Mysql, name: string, own: Marked = {}): Obj
  * Makes a Deployment the object's owner, so that the object is garbage-collected with it. The operator has no
  * permission to delete Services or PodDisruptionBudgets itself.
  */
-export const goingWith = <T extends Named>({ metadata: { name, uid } }: Live, object: T): T => ({
+export const ownedByDeployment = <T extends Named>({ metadata: { name, uid } }: Live, object: T): T => ({
   ...object,
   metadata: {
     ...object.metadata,

@@ -6,13 +6,16 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { issue } from '../issuer.ts';
-import { type Pair, pairIn } from './pair.ts';
+import { pairIn, type TlsKeyPair } from './pair.ts';
 
 const now = new Date('2026-01-02T03:04:05Z');
 const newPair = (at = now) => issue({ name: 'db', hosts: ['db'], authority: undefined, now: at });
 
 /** Builds a TLS Secret as cert-manager writes it. */
-const secretOf = ({ certificate, key, authority }: Pair, more: Record<string, string> = {}): Secret => ({
+const secretOf = (
+  { certificate, key, authority }: TlsKeyPair,
+  more: Record<string, string> = {},
+): Secret => ({
   data: Object.fromEntries(
     Object.entries({ 'tls.crt': certificate, 'tls.key': key, 'ca.crt': authority, ...more }).map(
       ([name, text]) => [name, Buffer.from(text).toString('base64')],

@@ -8,7 +8,7 @@ import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { certificateIn, PAIR_KEY, textIn } from '../../api/secrets.ts';
 import { timestamp } from '../../api/timestamp.ts';
 
-export interface Pair {
+export interface TlsKeyPair {
   readonly certificate: string;
   readonly key: string;
   /** The certificate of the CA. */
@@ -36,23 +36,23 @@ export interface IssueRequest {
    */
   readonly needsRsa?: true;
 }
-export type Issue = (request: IssueRequest) => Promise<Pair>;
+export type IssueCertificate = (request: IssueRequest) => Promise<TlsKeyPair>;
 
 /**
  * Returns the certificate, key and CA in a Secret. If a server could not use them, returns the reason as a
  * phrase to follow the Secret's name, such as "has no tls.key".
  */
-export function pairIn(secret: Secret, now: Date): Pair | string {
+export function pairIn(secret: Secret, now: Date): TlsKeyPair | string {
   const missing = Object.values(PAIR_KEY).find((key) => textIn(secret, key).trim() === '');
   if (missing) return `has no ${missing}`;
   const key = textIn(secret, PAIR_KEY.key);
   const chain = certificatesIn(textIn(secret, PAIR_KEY.certificate));
   const authorities = certificatesIn(textIn(secret, PAIR_KEY.authority));
-  const [own, ...between] = chain;
+  const [own, ...intermediates] = chain;
   if (!own) return 'has a tls.crt that is no certificate';
-  if (!fits(own, key)) return 'has a tls.key that does not belong to its tls.crt';
+  if (!matchesPrivateKey(own, key)) return 'has a tls.key that does not belong to its tls.crt';
   if (own.validToDate <= now) return `has a tls.crt that has expired on ${timestamp(own.validToDate)}`;
-  const root = rootOf(own, [...between, ...authorities]);
+  const root = rootOf(own, [...intermediates, ...authorities]);
   if (!authorities.some(({ fingerprint256 }) => fingerprint256 === root?.fingerprint256))
     return 'has a ca.crt without the root CA of its tls.crt';
   return {
@@ -60,7 +60,7 @@ export function pairIn(secret: Secret, now: Date): Pair | string {
     key,
     // Add the intermediate CAs, because mysqld looks for them only in the CA file, and rejects a certificate
     // that it cannot chain to a root.
-    authority: pemOf([...authorities, ...between]),
+    authority: pemOf([...authorities, ...intermediates]),
   };
 }
 
@@ -71,7 +71,7 @@ export function pairIn(secret: Secret, now: Date): Pair | string {
 const keyDigests = new WeakMap<X509Certificate, string>();
 const signerFingerprints = new WeakMap<X509Certificate, string>();
 
-export function fits(certificate: X509Certificate | undefined, key: string): boolean {
+export function matchesPrivateKey(certificate: X509Certificate | undefined, key: string): boolean {
   if (!certificate) return false;
   const keyDigest = hash('sha256', key);
   if (keyDigests.get(certificate) === keyDigest) return true;

@@ -78,14 +78,14 @@ export function podTemplate(mysql: Mysql, agentImage: string, defaults: PodDefau
     'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': 'tmp,run',
     'kubectl.kubernetes.io/default-container': SERVER_CONTAINER,
     ...NATIVE_SIDECARS,
-    ...withoutOwn(user.annotations),
+    ...withoutOperatorKeys(user.annotations),
     [ANNOTATION.agentImage]: agentImage,
     ...(config === NO_CONFIG ? {} : { [ANNOTATION.config]: config }),
   };
   const pod = withAdditions(ownPod(mysql, agentImage, defaults), mysql.spec);
   return {
     metadata: {
-      labels: { ...withoutOwn(user.labels), ...ownedLabels(name) },
+      labels: { ...withoutOperatorKeys(user.labels), ...ownedLabels(name) },
       annotations,
     },
     spec: mysql.spec.sleep ? spreadAmongMembers(pod) : pod,
@@ -250,7 +250,7 @@ const agentVolume = (cluster: string): Volume => ({
  * Removes the keys in the operator's domain from the user's labels or annotations. For example, a role label
  * in the template would put every new pod behind the primary Service.
  */
-export const withoutOwn = (labels: Readonly<Record<string, string>> = {}): Record<string, string> =>
+export const withoutOperatorKeys = (labels: Readonly<Record<string, string>> = {}): Record<string, string> =>
   Object.fromEntries(Object.entries(labels).filter(([key]) => !key.startsWith(`${DOMAIN}/`)));
 
 function container(mysql: Mysql): Container {

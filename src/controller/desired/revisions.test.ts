@@ -6,17 +6,17 @@ import type { MysqlSpec } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import { ownerReference } from './owner.ts';
 import { podTemplate } from './pod-template.ts';
-import { revisionNote } from './revisions.ts';
+import { revisionRecord } from './revisions.ts';
 
 describe('the note of revisions', () => {
   const noteOf = (spec: Partial<MysqlSpec>) =>
-    revisionNote(aMysql(spec), podTemplate(aMysql(spec), 'operator:1'), undefined);
+    revisionRecord(aMysql(spec), podTemplate(aMysql(spec), 'operator:1'), undefined);
 
   test('leaves it to the pods whether another spec.config replaces them', () => {
     const live = aCluster().observed().children.statefulSet;
     const alikeAfter = (spec: Partial<MysqlSpec>) => {
       const { mysql } = aCluster(spec).observed();
-      return revisionNote(mysql, podTemplate(mysql, 'operator:1'), live).alike;
+      return revisionRecord(mysql, podTemplate(mysql, 'operator:1'), live).alike;
     };
     assert.deepEqual(alikeAfter({ config: { a: 1 } }), ['new']);
     assert.deepEqual(alikeAfter({ config: { a: 1 }, credentialsSecret: 'mine' }), []);
@@ -28,7 +28,7 @@ describe('the note of revisions', () => {
     const alikeIf = (generation: number, owner = ownerReference(mysql)) => {
       const annotations = { [ANNOTATION.generation]: `${generation}` };
       const live = { ...set, metadata: { ...set.metadata, annotations, ownerReferences: [owner] } };
-      return revisionNote(mysql, podTemplate(mysql, 'operator:1'), live).alike;
+      return revisionRecord(mysql, podTemplate(mysql, 'operator:1'), live).alike;
     };
     const { generation } = mysql.metadata;
     assert.deepEqual(alikeIf(generation), ['new']);

@@ -7,14 +7,14 @@ import type { PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
 import { isOfGeneration } from '../../api/generation.ts';
 import type { Live } from '../../api/live.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { newestRevision, noteOn, type RevisionNote, restartedAt } from '../../api/revisions.ts';
+import { newestRevision, type RevisionRecord, restartedAt, revisionRecordOn } from '../../api/revisions.ts';
 import { digest } from './digest.ts';
 
 /**
  * Returns a digest of all spec fields on which the pod template depends. A test detects fields that are
  * missing here.
  */
-const askedOfPods = ({
+const podFieldsDigest = ({
   spec: { image, resources, agent, config, credentialsSecret, podTemplate, initSql, metrics, sleep, follow },
   status,
 }: Mysql): string =>
@@ -38,28 +38,28 @@ const askedOfPods = ({
  * Legacy (data of 256a944): StatefulSets of that release have no revision record, so a template that was
  * applied from the current generation is assumed to match the spec.
  */
-const noteOrImplied = (mysql: Mysql, live: Live<StatefulSet>): RevisionNote | undefined =>
-  noteOn(live) ??
+const recordOrImplied = (mysql: Mysql, live: Live<StatefulSet>): RevisionRecord | undefined =>
+  revisionRecordOn(live) ??
   (isOfGeneration(mysql, live)
-    ? { template: '', asked: askedOfPods(mysql), restartedAt: restartedAt(live), alike: [] }
+    ? { template: '', asked: podFieldsDigest(mysql), restartedAt: restartedAt(live), alike: [] }
     : undefined);
 
-export function revisionNote(
+export function revisionRecord(
   mysql: Mysql,
   template: PodTemplateSpec,
   live: Live<StatefulSet> | undefined,
-): RevisionNote {
-  const note = live && noteOrImplied(mysql, live);
-  const now: RevisionNote = {
+): RevisionRecord {
+  const record = live && recordOrImplied(mysql, live);
+  const now: RevisionRecord = {
     template: digest(template),
-    asked: askedOfPods(mysql),
-    askedButConfig: askedOfPods({ ...mysql, spec: { ...mysql.spec, config: {} } }),
+    asked: podFieldsDigest(mysql),
+    askedButConfig: podFieldsDigest({ ...mysql, spec: { ...mysql.spec, config: {} } }),
     restartedAt: live ? restartedAt(live) : '',
     alike: [],
   };
-  if (!note || note.restartedAt !== now.restartedAt) return now;
-  if (isOnlyOurs(mysql, note, now, live)) return { ...now, alike: alikeFromNowOn(note, live) };
-  return note.template === now.template ? { ...now, alike: note.alike } : now;
+  if (!record || record.restartedAt !== now.restartedAt) return now;
+  if (canKeepPods(mysql, record, now, live)) return { ...now, alike: nextEquivalentRevisions(record, live) };
+  return record.template === now.template ? { ...now, alike: record.alike } : now;
 }
 
 /**
@@ -67,12 +67,17 @@ export function revisionNote(
  * (facts/config.ts). The existing pods can then stay. The live image is compared too, because pods from a
  * template that was edited by hand do not match the spec.
  */
-const isOnlyOurs = (mysql: Mysql, note: RevisionNote, now: RevisionNote, live: Live<StatefulSet>): boolean =>
-  note.template !== now.template &&
-  (note.asked === now.asked || note.askedButConfig === now.askedButConfig) &&
+const canKeepPods = (
+  mysql: Mysql,
+  record: RevisionRecord,
+  now: RevisionRecord,
+  live: Live<StatefulSet>,
+): boolean =>
+  record.template !== now.template &&
+  (record.asked === now.asked || record.askedButConfig === now.askedButConfig) &&
   live.spec?.template.spec?.containers[0]?.image === mysql.spec.image;
 
-function alikeFromNowOn({ alike }: RevisionNote, live: Live<StatefulSet>): readonly string[] {
+function nextEquivalentRevisions({ alike }: RevisionRecord, live: Live<StatefulSet>): readonly string[] {
   const { updatedReplicas = 0, replicas = 0 } = live.status ?? {};
   const newest = newestRevision(live);
   const stillNeeded = updatedReplicas === replicas ? [] : alike;
@@ -83,12 +88,16 @@ function alikeFromNowOn({ alike }: RevisionNote, live: Live<StatefulSet>): reado
  * True if the StatefulSet's update must wait until its controller has published the current revision. That
  * revision has to be recorded as equivalent, or the update would restart every member.
  */
-export function isTooEarly(mysql: Mysql, live: Live<StatefulSet> | undefined, wanted: StatefulSet): boolean {
-  const note = live && noteOrImplied(mysql, live);
-  if (!note || !wanted.spec || newestRevision(live) !== undefined) return false;
-  return isOnlyOurs(mysql, note, revisionNote(mysql, wanted.spec.template, live), live);
+export function mustAwaitRevision(
+  mysql: Mysql,
+  live: Live<StatefulSet> | undefined,
+  wanted: StatefulSet,
+): boolean {
+  const record = live && recordOrImplied(mysql, live);
+  if (!record || !wanted.spec || newestRevision(live) !== undefined) return false;
+  return canKeepPods(mysql, record, revisionRecord(mysql, wanted.spec.template, live), live);
 }
 
 /** True if the live template was built from the same pod-related spec fields as the current ones. */
-export const isAsAsked = (mysql: Mysql, live: Live<StatefulSet>): boolean =>
-  noteOrImplied(mysql, live)?.asked === askedOfPods(mysql);
+export const hasCurrentPodFields = (mysql: Mysql, live: Live<StatefulSet>): boolean =>
+  recordOrImplied(mysql, live)?.asked === podFieldsDigest(mysql);

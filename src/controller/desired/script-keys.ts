@@ -7,7 +7,7 @@
  */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod, PodSpec } from 'kubernetes-types/core/v1.d.ts';
-import { endOf } from '../../api/ended.ts';
+import { finishedAtMs } from '../../api/ended.ts';
 import type { Live } from '../../api/live.ts';
 import { newestRevision } from '../../api/revisions.ts';
 import type { Scripts } from '../../mysql/scripts.ts';
@@ -30,13 +30,13 @@ export const ownCopyCommand = (script: string): string[] => ['bash', `${OWN_COPY
 const forEach = (names: readonly string[], text: (name: string) => string): Scripts =>
   Object.fromEntries(names.map((name) => [name, `${text(name)}\n`]));
 
-const starter = (name: string): string => `exec bash "\${0%/*}/${START}" ${name}`;
+const wrapper = (name: string): string => `exec bash "\${0%/*}/${START}" ${name}`;
 
 /**
  * Unprefixed wrappers that the Jobs of all releases call. They run the current scripts, so a Job's results
  * match the operator that reads them.
  */
-const JOB_STARTERS = forEach(['adopt.sh', 'clone.sh', 'facts.sh', 'serve.sh'], starter);
+const JOB_WRAPPERS = forEach(['adopt.sh', 'clone.sh', 'facts.sh', 'serve.sh'], wrapper);
 
 /**
  * The wrapper for passwd.sh, which an init container runs.
@@ -44,7 +44,7 @@ const JOB_STARTERS = forEach(['adopt.sh', 'clone.sh', 'facts.sh', 'serve.sh'], s
  * Legacy (pods of 3b61ee4): The passwd.sh of that release takes precedence over the current one, because its
  * pods must not start with a copy of the current scripts.
  */
-const PASSWD_STARTER = forEach(['passwd.sh'], starter);
+const PASSWD_WRAPPER = forEach(['passwd.sh'], wrapper);
 
 /**
  * Fallback scripts that redirect to the pod's own copy.
@@ -66,32 +66,36 @@ const TO_OWN_COPY = forEach(['run.sh', 'probe.sh', 'stop.sh'], (name) =>
  * Which pods may still read the unprefixed script keys of an earlier release: some `members`, `none`, or
  * `unknown` if such a pod may have just started.
  */
-export type ReleasedReaders = 'members' | 'unknown' | 'none';
+export type LegacyScriptReaders = 'members' | 'unknown' | 'none';
 
-export function releasedReaders(
+export function legacyScriptReaders(
   set: Live<StatefulSet> | undefined,
   members: readonly Pod[],
   jobs: readonly Pod[],
-): ReleasedReaders {
-  if ([set?.spec?.template, ...members].some((pod) => isReleased(pod?.spec))) return 'members';
+): LegacyScriptReaders {
+  if ([set?.spec?.template, ...members].some((pod) => readsLegacyScripts(pod?.spec))) return 'members';
   // A StatefulSet controller that has not seen the new template still creates pods from the old one.
   const mayStartOld = set !== undefined && newestRevision(set) === undefined;
-  return mayStartOld || jobs.some((pod) => endOf(pod) === 0) ? 'unknown' : 'none';
+  return mayStartOld || jobs.some((pod) => finishedAtMs(pod) === 0) ? 'unknown' : 'none';
 }
 
-const isReleased = (pod: PodSpec | undefined): boolean =>
+const readsLegacyScripts = (pod: PodSpec | undefined): boolean =>
   pod?.containers.some(({ command = [], args = [] }) =>
     [...command, ...args].includes('/etc/mysql-operator/run.sh'),
   ) ?? false;
 
-export function scriptKeys(scripts: Scripts, live: Scripts = {}, readers: ReleasedReaders = 'none'): Scripts {
-  const released = Object.entries(live).filter(([key]) => /^[a-z-]+\.sh$/.test(key));
+export function scriptKeys(
+  scripts: Scripts,
+  live: Scripts = {},
+  readers: LegacyScriptReaders = 'none',
+): Scripts {
+  const legacy = Object.entries(live).filter(([key]) => /^[a-z-]+\.sh$/.test(key));
   const own = Object.entries(scripts).map(([name, text]) => [name === START ? name : PREFIX + name, text]);
   return {
-    ...PASSWD_STARTER,
+    ...PASSWD_WRAPPER,
     ...(readers === 'members' && TO_OWN_COPY),
-    ...(readers !== 'none' && Object.fromEntries(released)),
-    ...JOB_STARTERS,
+    ...(readers !== 'none' && Object.fromEntries(legacy)),
+    ...JOB_WRAPPERS,
     ...Object.fromEntries(own),
   };
 }

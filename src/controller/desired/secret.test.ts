@@ -4,7 +4,7 @@ import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { aMysql, someSettings } from '../../../test/support/settings.ts';
 import { SECRET_KEY, valueIn } from '../../api/secrets.ts';
 import { ownerReference } from './owner.ts';
-import { groupName, mendedSecret, newSecret } from './secret.ts';
+import { groupName, newSecret, updatedSecret } from './secret.ts';
 
 const retained = aMysql();
 const deleted = aMysql({ storage: { whenDeleted: 'Delete' } });
@@ -35,12 +35,12 @@ describe('a new Secret', () => {
 describe('a live Secret', () => {
   test('is left alone when it has every key, whatever the values are', () => {
     const own = { ...complete, data: { ...complete.data, [SECRET_KEY.root]: 'bWluZQ==', extra: 'eA==' } };
-    assert.equal(mendedSecret(own, retained, newPassword), undefined);
+    assert.equal(updatedSecret(own, retained, newPassword), undefined);
   });
 
   for (const key of Object.values(SECRET_KEY)) {
     test(`that lacks ${key} gets it again, and keeps the other keys`, () => {
-      const mended = mendedSecret(without(key), retained, newPassword);
+      const mended = updatedSecret(without(key), retained, newPassword);
       const { [key]: fresh, ...rest } = mended?.data ?? {};
       assert.ok(fresh);
       assert.deepEqual(rest, without(key).data);
@@ -49,24 +49,27 @@ describe('a live Secret', () => {
 
   test('that has an empty value gets a new one', () => {
     const empty = { ...complete, data: { ...complete.data, [SECRET_KEY.operator]: '' } };
-    assert.match(valueIn(mendedSecret(empty, retained, newPassword), SECRET_KEY.operator) ?? '', /^password/);
+    assert.match(
+      valueIn(updatedSecret(empty, retained, newPassword), SECRET_KEY.operator) ?? '',
+      /^password/,
+    );
   });
 
   test('without data gets every key', () => {
     const { data, ...bare } = complete;
     assert.deepEqual(
-      Object.keys(mendedSecret(bare, retained, newPassword)?.data ?? {}),
+      Object.keys(updatedSecret(bare, retained, newPassword)?.data ?? {}),
       Object.keys(data ?? {}),
     );
   });
 
   test('has the Mysql as its owner only while it shall be deleted with it', () => {
-    const owned = mendedSecret(complete, deleted, newPassword);
+    const owned = updatedSecret(complete, deleted, newPassword);
     assert.deepEqual(owned?.metadata?.ownerReferences, [ownerReference(deleted)]);
     assert.deepEqual(owned?.data, complete.data);
     assert.ok(owned);
-    assert.equal(mendedSecret(owned, deleted, newPassword), undefined);
-    const released = mendedSecret(owned, retained, newPassword);
+    assert.equal(updatedSecret(owned, deleted, newPassword), undefined);
+    const released = updatedSecret(owned, retained, newPassword);
     assert.ok(released);
     assert.equal(released.metadata?.ownerReferences, undefined);
   });

@@ -22,7 +22,7 @@ import {
 import { type GivenPassword, presentUsers } from '../../api/users.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
 import { followerGroupName } from '../../mysql/group/follower.ts';
-import type { Change } from './change.ts';
+import type { ObjectChange } from './change.ts';
 import { NEVER_PRUNED, withTrackedMetadata } from './common-metadata.ts';
 import { isOwnedBy, ownerReference } from './owner.ts';
 
@@ -69,12 +69,12 @@ export function secretChange(
   newPassword: () => string,
   wantedGroup?: string,
   given: Values = {},
-): Change<'Secret'> | undefined {
+): ObjectChange<'Secret'> | undefined {
   const kind = 'Secret';
   if (!live) return { do: 'create', kind, object: newSecret(mysql, newPassword, given), live: undefined };
   const isRenamed = wantedGroup !== undefined && wantedGroup !== valueIn(live, SECRET_KEY.groupName);
   const known = isRenamed ? { ...live, data: { ...live.data, [SECRET_KEY.groupName]: '' } } : live;
-  const object = mendedSecret(known, mysql, newPassword, given);
+  const object = updatedSecret(known, mysql, newPassword, given);
   return object && { do: 'apply', kind, object, live: identityOf(kind, live) };
 }
 
@@ -95,7 +95,7 @@ export const asCreated = (mysql: Mysql, secret: Named<Secret>): Named<Secret> =>
  * includes all live values, because an apply removes any field that an earlier apply set and this one omits.
  * It is applied with the live resourceVersion, so it overwrites no concurrent change.
  */
-export function mendedSecret(
+export function updatedSecret(
   live: Secret,
   mysql: Mysql,
   newPassword: () => string,
@@ -110,13 +110,13 @@ export function mendedSecret(
   return livingAsLongAsData(mysql, secretWith({ ...live.data, ...encoded(given) }, mysql, newPassword));
 }
 
-const goesWithMysql = ({ spec }: Mysql): boolean => spec.storage?.whenDeleted === 'Delete';
+const isDeletedWithMysql = ({ spec }: Mysql): boolean => spec.storage?.whenDeleted === 'Delete';
 
 export const livesAsLongAsData = (mysql: Mysql, live: Secret): boolean =>
-  isOwnedBy(mysql, live) === goesWithMysql(mysql);
+  isOwnedBy(mysql, live) === isDeletedWithMysql(mysql);
 
 export const livingAsLongAsData = (mysql: Mysql, object: Named<Secret>): Named<Secret> =>
-  goesWithMysql(mysql)
+  isDeletedWithMysql(mysql)
     ? { ...object, metadata: { ...object.metadata, ownerReferences: [ownerReference(mysql)] } }
     : object;
 

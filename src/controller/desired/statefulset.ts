@@ -13,11 +13,11 @@ import { DEFAULT_STORAGE } from '../../api/mysql.ts';
 import { ANNOTATION, nodesServiceName, selectorLabels, statefulSetName } from '../../api/names.ts';
 import { NOT_BACKED_UP } from '../../api/velero.ts';
 import { withTrackedMetadata } from './common-metadata.ts';
-import { containerMinimum, minimumNote } from './container-minimum.ts';
+import { containerMinimum, minimumAnnotation } from './container-minimum.ts';
 import { withMinimum } from './member-resources.ts';
 import { ownedMetadata } from './owner.ts';
 import { podTemplate } from './pod-template.ts';
-import { revisionNote } from './revisions.ts';
+import { revisionRecord } from './revisions.ts';
 import type { Membership, PodDefaults } from './settings.ts';
 
 /**
@@ -49,7 +49,7 @@ export function statefulSet(
   const template = agentImage ? podTemplate(fitted, agentImage, defaults) : live?.spec?.template;
   if (!template) return undefined;
   const revisions = agentImage
-    ? JSON.stringify(revisionNote(mysql, template, live))
+    ? JSON.stringify(revisionRecord(mysql, template, live))
     : live?.metadata.annotations?.[ANNOTATION.revisions];
   return {
     apiVersion: 'apps/v1',
@@ -60,7 +60,7 @@ export function statefulSet(
       labels: NOT_BACKED_UP,
       annotations: {
         ...(revisions && { [ANNOTATION.revisions]: revisions }),
-        ...(minimum && { [ANNOTATION.containerMinimum]: minimumNote(minimum) }),
+        ...(minimum && { [ANNOTATION.containerMinimum]: minimumAnnotation(minimum) }),
         ...(membership.sizeBeforeStop === undefined
           ? {}
           : { [ANNOTATION.members]: `${membership.sizeBeforeStop}` }),

@@ -7,7 +7,7 @@ import type { Live } from '../../api/live.ts';
 import { knownCertificates, textIn } from '../../api/secrets.ts';
 import { issue } from '../issuer.ts';
 import { ownerReference } from './owner.ts';
-import type { Pair } from './pair.ts';
+import type { TlsKeyPair } from './pair.ts';
 import { duePair, tlsChange } from './tls.ts';
 
 const NOW = new Date('2026-01-02T03:04:05Z');
@@ -33,9 +33,9 @@ async function reconcile(
   } as Live<Secret>;
 }
 
-const newPair = (now = NOW): Promise<Pair> =>
+const newPair = (now = NOW): Promise<TlsKeyPair> =>
   issue({ name: 'mine', hosts: ['db'], authority: undefined, now });
-const secretWith = ({ certificate, key, authority }: Pair): Secret => ({
+const secretWith = ({ certificate, key, authority }: TlsKeyPair): Secret => ({
   data: Object.fromEntries(
     Object.entries({ 'tls.crt': certificate, 'tls.key': key, 'ca.crt': authority }).map(([name, text]) => [
       name,
@@ -43,7 +43,7 @@ const secretWith = ({ certificate, key, authority }: Pair): Secret => ({
     ]),
   ),
 });
-const digestOf = ({ certificate }: Pair) => new X509Certificate(certificate).fingerprint256;
+const digestOf = ({ certificate }: TlsKeyPair) => new X509Certificate(certificate).fingerprint256;
 
 describe('the certificate of the members', () => {
   test('is good for all names by which clients reach them', async () => {

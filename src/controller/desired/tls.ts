@@ -9,37 +9,43 @@ import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Live, Named } from '../../api/live.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { certificateName, ownedLabels } from '../../api/names.ts';
-import { certificateIn, EARLIER, knownCertificates, PAIR_KEY, textIn } from '../../api/secrets.ts';
+import {
+  certificateIn,
+  EARLIER_CERTIFICATES_KEY,
+  knownCertificates,
+  PAIR_KEY,
+  textIn,
+} from '../../api/secrets.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
 import { hasNames, namesOf } from './certificate-names.ts';
-import type { Change } from './change.ts';
-import { fits, type IssueRequest, type Pair, pairIn } from './pair.ts';
+import type { ObjectChange } from './change.ts';
+import { type IssueRequest, matchesPrivateKey, pairIn, type TlsKeyPair } from './pair.ts';
 import { asCreated, livesAsLongAsData, livingAsLongAsData } from './secret.ts';
 
-const DAY = 86_400_000;
+const DAY_MS = 86_400_000;
 /**
  * How long before expiry the operator renews a certificate that it has issued. The hourly resync ensures a
  * reconcile within that time.
  */
-const RENEWAL = 30 * DAY;
+const RENEW_BEFORE_MS = 30 * DAY_MS;
 /**
  * The minimum remaining validity with which the operator's CA signs another certificate. Otherwise the CA is
  * replaced, because no certificate may outlive its CA.
  */
-const AUTHORITY_RENEWAL = 120 * DAY;
+const CA_RENEW_BEFORE_MS = 120 * DAY_MS;
 
 /**
  * The entry for the CA's private key, which only the operator's Secret has. It is empty if the user supplied
  * the certificate.
  */
 const AUTHORITY_KEY = 'ca.key';
-const MOST_EARLIER = 5;
+const MAX_EARLIER_CERTIFICATES = 5;
 
 /**
  * The update that the certificate Secret needs: `take` the user's certificate, or `issue` a new one.
  * Undefined if the current one can stay.
  */
-export type DuePair = { readonly take: Pair } | { readonly issue: IssueRequest } | undefined;
+export type DuePair = { readonly take: TlsKeyPair } | { readonly issue: IssueRequest } | undefined;
 
 /**
  * Decides whether the members need a new certificate. `given` is the Secret that spec.tlsSecret names. While
@@ -62,14 +68,14 @@ export function duePair(
   if (live && typeof pairIn(live, now) === 'object') {
     const pem = textIn(live, PAIR_KEY.certificate);
     const mayStay = isOwn
-      ? lasts(pem, RENEWAL) && hasNames(certificateIn(pem), mysql, names)
+      ? lasts(pem, RENEW_BEFORE_MS) && hasNames(certificateIn(pem), mysql, names)
       : mysql.spec.tlsSecret;
     if (mayStay) return undefined;
   }
   // Reuse the CA even if the server certificate is lost, because clients trust that CA.
   const canSign =
-    fits(certificateIn(authority.certificate), authority.key) &&
-    lasts(authority.certificate, AUTHORITY_RENEWAL);
+    matchesPrivateKey(certificateIn(authority.certificate), authority.key) &&
+    lasts(authority.certificate, CA_RENEW_BEFORE_MS);
   const { name } = mysql.metadata;
   return {
     issue: {
@@ -82,7 +88,7 @@ export function duePair(
   };
 }
 
-const holds = (live: Secret | undefined, { certificate, key, authority }: Pair): boolean =>
+const holds = (live: Secret | undefined, { certificate, key, authority }: TlsKeyPair): boolean =>
   textIn(live, PAIR_KEY.certificate) === certificate &&
   textIn(live, PAIR_KEY.key) === key &&
   textIn(live, PAIR_KEY.authority) === authority;
@@ -94,8 +100,8 @@ const holds = (live: Secret | undefined, { certificate, key, authority }: Pair):
 export function tlsChange(
   mysql: Mysql,
   live: Live<Secret> | undefined,
-  pair: Pair | undefined,
-): Change<'Secret'> | undefined {
+  pair: TlsKeyPair | undefined,
+): ObjectChange<'Secret'> | undefined {
   const kind = 'Secret';
   if (!live)
     return (
@@ -103,7 +109,7 @@ export function tlsChange(
     );
   if (!pair && livesAsLongAsData(mysql, live)) return undefined;
   const object = pair
-    ? secretWith(mysql, pair, knownCertificates(live).slice(0, MOST_EARLIER))
+    ? secretWith(mysql, pair, knownCertificates(live).slice(0, MAX_EARLIER_CERTIFICATES))
     : { ...secretOf(mysql), data: live.data ?? {} };
   return { do: 'apply', kind, object: livingAsLongAsData(mysql, object), live: identityOf(kind, live) };
 }
@@ -115,7 +121,7 @@ const secretOf = ({ metadata: { name, namespace } }: Mysql): Named<Secret> => ({
   metadata: { name: certificateName(name), namespace, labels: ownedLabels(name) },
 });
 
-function secretWith(mysql: Mysql, pair: Pair, earlier: readonly string[]): Named<Secret> {
+function secretWith(mysql: Mysql, pair: TlsKeyPair, earlier: readonly string[]): Named<Secret> {
   const values = {
     [PAIR_KEY.certificate]: pair.certificate,
     [PAIR_KEY.key]: pair.key,
@@ -123,7 +129,7 @@ function secretWith(mysql: Mysql, pair: Pair, earlier: readonly string[]): Named
     // Write an empty value rather than omit the key, because an apply cannot remove a key that the create has
     // set.
     [AUTHORITY_KEY]: pair.authorityKey ?? '',
-    [EARLIER]: earlier.join('\n'),
+    [EARLIER_CERTIFICATES_KEY]: earlier.join('\n'),
   };
   const data = Object.entries(values).map(([key, text]) => [key, Buffer.from(text).toString('base64')]);
   return { ...secretOf(mysql), data: Object.fromEntries(data) };

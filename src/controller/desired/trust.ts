@@ -4,7 +4,7 @@
  */
 import type { JobTemplateSpec } from 'kubernetes-types/batch/v1.d.ts';
 import { certificateName } from '../../api/names.ts';
-import { EARLIER, PAIR_KEY } from '../../api/secrets.ts';
+import { EARLIER_CERTIFICATES_KEY, PAIR_KEY } from '../../api/secrets.ts';
 
 export function withTrust(cluster: string, template: JobTemplateSpec): JobTemplateSpec {
   const job = structuredClone(template);
@@ -13,7 +13,10 @@ export function withTrust(cluster: string, template: JobTemplateSpec): JobTempla
     name: 'trust',
     secret: {
       secretName: certificateName(cluster),
-      items: [PAIR_KEY.certificate, PAIR_KEY.authority, EARLIER].map((key) => ({ key, path: key })),
+      items: [PAIR_KEY.certificate, PAIR_KEY.authority, EARLIER_CERTIFICATES_KEY].map((key) => ({
+        key,
+        path: key,
+      })),
       defaultMode: 0o440,
       // If the Secret is missing, the folder is empty and the Job trusts no member.
       optional: true,

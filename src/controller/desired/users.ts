@@ -7,13 +7,13 @@ import type { Mysql } from '../../api/mysql.ts';
 import { bindingName } from '../../api/names.ts';
 import { passwordKey, SECRET_KEY, valueIn } from '../../api/secrets.ts';
 import { databasesOf, fieldOf, presentUsers, type User } from '../../api/users.ts';
-import type { Grant, Refused, WantedUser, WantedUsers } from '../../mysql/members.ts';
+import type { Grant, RefusedEntries, WantedUser, WantedUsers } from '../../mysql/members.ts';
 import { keyedDigest } from './digest.ts';
 
 export interface Requested {
   readonly wanted: WantedUsers;
   /** The entries that the reconciler rejects without sending them to MySQL, each with its reason. */
-  readonly refused: Refused;
+  readonly refused: RefusedEntries;
 }
 
 /**

@@ -10,7 +10,7 @@ import { specSize } from '../../api/mysql.ts';
 import { parsePodName, podName } from '../../api/names.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
 import type { MemberReport } from '../../mysql/members.ts';
-import { NEARLY_FULL, usageIn } from '../../mysql/report/usage.ts';
+import { NEARLY_FULL_PERCENT, usageIn } from '../../mysql/report/usage.ts';
 
 type Claim = Live<PersistentVolumeClaim>;
 type Size = string | number | undefined;
@@ -20,12 +20,12 @@ const GIB = 2 ** 30;
  * The factor by which a nearly full volume grows. It is large because some providers allow only a few
  * expansions a day.
  */
-const GROWTH = 1.5;
+const GROWTH_FACTOR = 1.5;
 /**
  * The minimum fraction of a volume that its file system offers. If a member reports a smaller size, its
  * measurement is from before the last expansion.
  */
-const USABLE = 0.8;
+const MIN_USABLE_FRACTION = 0.8;
 
 export const bytesOf = (size: Size): number => quantity(size ?? 0) ?? 0;
 export const requestOf = (claim: Claim): Size => claim.spec?.resources?.requests?.storage;
@@ -33,7 +33,7 @@ export const capacityOf = (claim: Claim): Size => claim.status?.capacity?.storag
 
 /** Returns the largest of the quantities, and the first of them if several are equal. */
 export const largest = (...sizes: readonly Size[]): string =>
-  `${sizes.reduce((most, size) => (bytesOf(size) > bytesOf(most) ? size : most), 0)}`;
+  `${sizes.reduce((max, size) => (bytesOf(size) > bytesOf(max) ? size : max), 0)}`;
 
 export const isExpanding = (claim: Claim): boolean =>
   capacityOf(claim) !== undefined && bytesOf(requestOf(claim)) > bytesOf(capacityOf(claim));
@@ -56,8 +56,8 @@ export function reportOn(
  * spec.storage.size.
  */
 export function withinSpec(mysql: Mysql, size: Size): string {
-  const most = mysql.spec.storage?.maxSize;
-  return largest(specSize(mysql), bytesOf(size) > bytesOf(most) ? most : size);
+  const max = mysql.spec.storage?.maxSize;
+  return largest(specSize(mysql), bytesOf(size) > bytesOf(max) ? max : size);
 }
 
 /**
@@ -69,8 +69,9 @@ export function volumeSize(mysql: Mysql, claims: readonly Claim[], reports: read
   const needed = claims.map((claim) => {
     const usage = usageIn(reportOn(mysql, claim, reports));
     const has = bytesOf(capacityOf(claim));
-    const isTooSmall = usage && usage.usedPercent >= NEARLY_FULL && usage.bytes >= has * USABLE;
-    return isTooSmall && !isPending ? `${Math.ceil((has * GROWTH) / GIB)}Gi` : undefined;
+    const isTooSmall =
+      usage && usage.usedPercent >= NEARLY_FULL_PERCENT && usage.bytes >= has * MIN_USABLE_FRACTION;
+    return isTooSmall && !isPending ? `${Math.ceil((has * GROWTH_FACTOR) / GIB)}Gi` : undefined;
   });
   return withinSpec(mysql, largest(...claims.map(requestOf), ...needed));
 }

@@ -6,17 +6,17 @@
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { contains, type GtidSet, union } from '../../mysql/gtid.ts';
 import type { Claim } from './claims.ts';
-import { type Answering, holdsData, isAnswering, type MemberView } from './member-view.ts';
-import { preferredStarter } from './preferred-starter.ts';
+import { holdsData, isResponding, type MemberView, type RespondingMember } from './member-view.ts';
+import { preferredBootstrapMember } from './preferred-starter.ts';
 import { isStuckApplying } from './refusals.ts';
 
 export interface BootstrapPlan {
   /** The members whose transactions must not be lost. */
   readonly counted: readonly MemberView[];
   /** The union of the transactions of the counted members. */
-  readonly everything: GtidSet;
+  readonly allTransactions: GtidSet;
   /** The member that is to bootstrap the group. Undefined if no single member has all the transactions. */
-  readonly starter: Answering | undefined;
+  readonly bootstrapMember: RespondingMember | undefined;
   /**
    * The members of the last group whose data is gone, if they are so many that an acknowledged write may be
    * lost. Members whose loss the user has accepted are left out.
@@ -26,7 +26,7 @@ export interface BootstrapPlan {
   readonly isEmpty: boolean;
 }
 
-interface Known {
+interface PlanInput {
   readonly members: readonly MemberView[];
   readonly claims: readonly Claim[];
   readonly acceptedLosses: ReadonlySet<string>;
@@ -35,16 +35,16 @@ interface Known {
   readonly primary: number | undefined;
 }
 
-export function bootstrapPlanOf(known: Known): BootstrapPlan {
-  const counted = countedMembers(known);
+export function bootstrapPlanOf(input: PlanInput): BootstrapPlan {
+  const counted = countedMembers(input);
   const holders = counted.filter(holdsData);
-  const everything = union(...(holders.length > 0 ? holders : counted).map((view) => view.transactions));
+  const allTransactions = union(...(holders.length > 0 ? holders : counted).map((view) => view.transactions));
   return {
     counted,
-    everything,
-    starter: starterOf(counted, everything, known),
-    lost: lostMembers(known),
-    isEmpty: nothingIsLeft(known),
+    allTransactions,
+    bootstrapMember: bootstrapMemberOf(counted, allTransactions, input),
+    lost: lostMembers(input),
+    isEmpty: nothingIsLeft(input),
   };
 }
 
@@ -52,9 +52,9 @@ export function bootstrapPlanOf(known: Known): BootstrapPlan {
  * True if every volume is known to be empty. A volume whose member cannot be queried may hold all the data,
  * even if the user has declared it lost or scaled its member away.
  */
-const nothingIsLeft = ({ members, claims }: Known): boolean =>
+const nothingIsLeft = ({ members, claims }: PlanInput): boolean =>
   !members.some(holdsData) &&
-  claims.every(({ name }) => members.some((one) => one.name === name && one.answer));
+  claims.every(({ name }) => members.some((one) => one.name === name && one.report));
 
 /**
  * Returns the members whose transactions a bootstrap must preserve. Normally these are the responding members
@@ -62,11 +62,11 @@ const nothingIsLeft = ({ members, claims }: Known): boolean =>
  * volumes are marked as declared lost. Failing that, every responding member counts, since its data may be
  * all that is left.
  */
-function countedMembers({ members, acceptedLosses }: Known): readonly MemberView[] {
-  const answering = members.filter((view) => view.answer && !view.halfCloned);
-  const trusted = answering.filter((view) => !acceptedLosses.has(view.name));
-  const comparable = answering.filter((view) => !view.declaredLost && holdsData(view));
-  return [trusted, comparable].find((some) => some.length > 0) ?? answering;
+function countedMembers({ members, acceptedLosses }: PlanInput): readonly MemberView[] {
+  const responding = members.filter((view) => view.report && !view.halfCloned);
+  const trusted = responding.filter((view) => !acceptedLosses.has(view.name));
+  const comparable = responding.filter((view) => !view.declaredLost && holdsData(view));
+  return [trusted, comparable].find((some) => some.length > 0) ?? responding;
 }
 
 /**
@@ -74,17 +74,19 @@ function countedMembers({ members, acceptedLosses }: Known): readonly MemberView
  * stays chosen, even after a refused attempt: its bootstrap may still be running unseen, and another member
  * would start a second group. The preferred primary can replace it only once that bootstrap is over.
  */
-function starterOf(
+function bootstrapMemberOf(
   counted: readonly MemberView[],
-  everything: GtidSet,
-  { members, primary, status }: Known,
-): Answering | undefined {
-  const complete = counted.filter(isAnswering).filter((view) => contains(view.transactions, everything));
+  allTransactions: GtidSet,
+  { members, primary, status }: PlanInput,
+): RespondingMember | undefined {
+  const complete = counted
+    .filter(isResponding)
+    .filter((view) => contains(view.transactions, allTransactions));
   // Avoid a member whose applier has failed twice at the same transaction, even if it is the recorded one.
-  const able = complete.filter(({ answer }) => answer.starting || !isStuckApplying(answer));
+  const able = complete.filter(({ report }) => report.starting || !isStuckApplying(report));
   const candidates = able.length > 0 ? able : complete;
   const recorded = candidates.find((view) => view.name === status?.bootstrap?.member);
-  return preferredStarter(candidates, members, primary, status) ?? recorded ?? candidates[0];
+  return preferredBootstrapMember(candidates, members, primary, status) ?? recorded ?? candidates[0];
 }
 
 /**
@@ -92,12 +94,12 @@ function starterOf(
  * only if they are a majority. A majority holds each write before it is acknowledged, so any half of the
  * volumes still has all acknowledged writes.
  */
-function lostMembers({ members, claims, acceptedLosses, status }: Known): BootstrapPlan['lost'] {
+function lostMembers({ members, claims, acceptedLosses, status }: PlanInput): BootstrapPlan['lost'] {
   const last = Object.entries(status?.volumes ?? {});
   const gone = last.filter(
     ([name, volume]) =>
       volume !== claims.find((claim) => claim.name === name)?.volume ||
-      !members.some((one) => one.name === name && one.answer && !one.halfCloned),
+      !members.some((one) => one.name === name && one.report && !one.halfCloned),
   );
   return gone.length * 2 <= last.length
     ? []

@@ -11,7 +11,7 @@ import type { Observed } from '../observe/observed.ts';
  * How long before the certificate expires the status warns. The operator and cert-manager both renew their
  * certificates much earlier.
  */
-const SOON = 7 * 86_400_000;
+const EXPIRY_WARNING_MS = 7 * 86_400_000;
 
 /**
  * Returns `status.tls`, or undefined if there is neither a certificate nor a warning. The warning's text
@@ -28,7 +28,7 @@ export function certificateOf({ mysql, children, givenTls, at }: Observed): Mysq
           `spec.tlsSecret: the Secret ${tlsSecret} ${given}. Until that is fixed, the members present the certificate in ${certificateName(name)}.`,
         ]
       : []),
-    ...(end && end.getTime() - at.getTime() < SOON
+    ...(end && end.getTime() - at.getTime() < EXPIRY_WARNING_MS
       ? [
           `The certificate of the members ${end > at ? 'expires' : 'has expired'} on ${timestamp(end)}. ${
             tlsSecret

@@ -8,7 +8,7 @@ import { ANNOTATION, parsePodName, podName } from '../../api/names.ts';
 import { isFromVelero } from '../../api/velero.ts';
 import { type Identity, identityOf, type Live } from '../../kubernetes/cluster.ts';
 import { inSomeGroup, newestTimeline } from '../../mysql/group/group.ts';
-import type { MemberAnswer, MemberReport } from '../../mysql/members.ts';
+import type { MemberReport, SuccessfulReport } from '../../mysql/members.ts';
 
 /** A member's PersistentVolumeClaim, which can outlive the member. */
 export interface Claim {
@@ -23,7 +23,7 @@ export interface Claim {
    * True if Velero restored the claim or it is older than this Mysql. It may then hold transactions of an
    * earlier Mysql with the same name.
    */
-  readonly hasHistory: boolean;
+  readonly mayHoldEarlierData: boolean;
   /** When the user declared the volume's data lost, in milliseconds since 1970. */
   readonly declaredLostAt: number | undefined;
   readonly identity: Identity;
@@ -40,7 +40,7 @@ export function claimFrom(mysql: Mysql, live: Live<PersistentVolumeClaim>): Clai
     volume: uid,
     createdAt: createdAt(live),
     // The comparison is negated so that an unreadable timestamp (NaN) also gives true.
-    hasHistory: !(createdAt(live) >= createdAt(mysql)) || isFromVelero(live),
+    mayHoldEarlierData: !(createdAt(live) >= createdAt(mysql)) || isFromVelero(live),
     declaredLostAt: declaredLost === undefined ? undefined : Date.parse(declaredLost),
     identity: identityOf('PersistentVolumeClaim', live),
   };
@@ -63,16 +63,16 @@ export const markedNames = (claims: readonly Claim[]): readonly string[] =>
 export function lostMembers(claims: readonly Claim[], reports: readonly MemberReport[]): ReadonlySet<string> {
   const marked = markedNames(claims);
   if (marked.length === 0) return new Set();
-  const answers = reports.filter((report) => report.answered);
-  const current = newestTimeline(answers.filter((one) => inSomeGroup(one) && !marked.includes(one.name)));
-  const isReplaced = (answer: MemberAnswer, since: number): boolean =>
-    (answer.halfCloned && !inSomeGroup(answer)) ||
-    (answer.executed === '' && answer.received === '') ||
-    (answer.clonedAt !== undefined && answer.clonedAt > since && newestTimeline([answer]) >= current);
+  const responding = reports.filter((report) => report.answered);
+  const current = newestTimeline(responding.filter((one) => inSomeGroup(one) && !marked.includes(one.name)));
+  const isReplaced = (report: SuccessfulReport, since: number): boolean =>
+    (report.halfCloned && !inSomeGroup(report)) ||
+    (report.executed === '' && report.received === '') ||
+    (report.clonedAt !== undefined && report.clonedAt > since && newestTimeline([report]) >= current);
   return new Set(
     claims.flatMap(({ name, declaredLostAt }) => {
-      const answer = answers.find((one) => one.name === name);
-      return declaredLostAt === undefined || (answer && isReplaced(answer, declaredLostAt)) ? [] : name;
+      const report = responding.find((one) => one.name === name);
+      return declaredLostAt === undefined || (report && isReplaced(report, declaredLostAt)) ? [] : name;
     }),
   );
 }
@@ -85,7 +85,7 @@ export function withoutLostGroups(
   reports: readonly MemberReport[],
   declaredLost: ReadonlySet<string>,
 ): readonly MemberReport[] {
-  const answers = reports.filter((report) => report.answered);
-  const views = new Set(answers.filter(({ name }) => !declaredLost.has(name)).map(({ viewId }) => viewId));
-  return answers.filter(({ viewId }) => views.has(viewId));
+  const responding = reports.filter((report) => report.answered);
+  const views = new Set(responding.filter(({ name }) => !declaredLost.has(name)).map(({ viewId }) => viewId));
+  return responding.filter(({ viewId }) => views.has(viewId));
 }

@@ -9,10 +9,10 @@ import type { Facts } from './facts.ts';
 import type { MemberView } from './member-view.ts';
 
 /** True if Group Replication would recover the joining member by a clone instead of from the binary logs. */
-export function joinsByClone({ answer }: MemberView, { online, observed }: Facts): boolean {
-  const donors = online.flatMap((view) => view.answer ?? []);
-  if (!answer || !canClone(answer.version)) return false;
-  return clonesToJoin(answer.executed, donors, observed.access?.groupName ?? '');
+export function joinsByClone({ report }: MemberView, { online, observed }: Facts): boolean {
+  const donors = online.flatMap((view) => view.report ?? []);
+  if (!report || !canClone(report.version)) return false;
+  return clonesToJoin(report.executed, donors, observed.access?.groupName ?? '');
 }
 
 /**
@@ -21,8 +21,8 @@ export function joinsByClone({ answer }: MemberView, { online, observed }: Facts
  */
 export const isCloneUnderWay = (facts: Facts): boolean =>
   facts.memberViews.some((view) => {
-    const { answer, state } = view;
-    if (!answer) return state === 'RECOVERING';
-    const isJoining = answer.starting || state === 'RECOVERING';
-    return answer.cloning || (isJoining && joinsByClone(view, facts));
+    const { report, state } = view;
+    if (!report) return state === 'RECOVERING';
+    const isJoining = report.starting || state === 'RECOVERING';
+    return report.cloning || (isJoining && joinsByClone(view, facts));
   });

@@ -5,7 +5,7 @@
  */
 import type { Pod, PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import type { MemberAnswer } from '../../mysql/members.ts';
+import type { SuccessfulReport } from '../../mysql/members.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
 import { NO_CONFIG } from '../desired/config-digest.ts';
 
@@ -24,27 +24,27 @@ export const configOn = ({ metadata }: Pod | PodTemplateSpec): string =>
 export function memberConfig(
   pod: Pod,
   template: PodTemplateSpec,
-  answer: MemberAnswer | undefined,
+  report: SuccessfulReport | undefined,
   { isStuck, isReplaced, awaitsAgent }: Readonly<Record<'isStuck' | 'isReplaced' | 'awaitsAgent', boolean>>,
 ): MemberConfig {
   const wanted = configOn(template);
-  const said = readValue(answer?.agent, 'config');
-  const that = (is: MemberConfig['is'], detail = ''): MemberConfig => ({ wanted, is, detail });
+  const published = readValue(report?.agent, 'config');
+  const withState = (is: MemberConfig['is'], detail = ''): MemberConfig => ({ wanted, is, detail });
   // Ignore a refusal if the pod is about to get another image, since a server cannot validate the variables
   // of another version. The pod's revision must be outdated too, because admission webhooks rewrite image
   // names.
   const getsImage = pod.spec?.containers[0]?.image !== template.spec?.containers[0]?.image;
-  if (said?.digest === wanted)
-    return said.outcome === 'refused' && getsImage && isReplaced
-      ? that('restart')
-      : that(said.outcome, said.detail);
-  if (said) return that('pending');
-  if (configOn(pod) === wanted) return that('applied');
+  if (published?.digest === wanted)
+    return published.outcome === 'refused' && getsImage && isReplaced
+      ? withState('restart')
+      : withState(published.outcome, published.detail);
+  if (published) return withState('pending');
+  if (configOn(pod) === wanted) return withState('applied');
   // If the agent is only temporarily absent, wait for it instead of restarting the server with a
   // configuration that has not been validated.
   //
   // Legacy (pods of 78f6dde): Agents of that release do not apply `spec.config`, so their pods are replaced
   // when it changes.
   const hasAgent = awaitsAgent || pod.metadata?.annotations?.[ANNOTATION.configOffered] !== undefined;
-  return that(hasAgent && !isStuck ? 'pending' : 'restart');
+  return withState(hasAgent && !isStuck ? 'pending' : 'restart');
 }

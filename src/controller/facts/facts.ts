@@ -12,7 +12,7 @@ import type { Live } from '../../kubernetes/cluster.ts';
 import { compareVersions } from '../../mysql/dialect.ts';
 import { type Group, inSomeGroup, quorateGroup } from '../../mysql/group/group.ts';
 import { EMPTY, parseGtidSet, union } from '../../mysql/gtid.ts';
-import type { MemberAnswer, MemberReport } from '../../mysql/members.ts';
+import type { MemberReport, SuccessfulReport } from '../../mysql/members.ts';
 import type { InitSqlProgress } from '../../mysql/protocol/init-sql.ts';
 import { memoryLimitOf } from '../desired/member-resources.ts';
 import { mayHavePolicies } from '../desired/owned.ts';
@@ -23,19 +23,19 @@ import { type Protection, protectionOf } from '../features/backup/facts-protecti
 import { type Restore, restoreOf } from '../features/backup/facts-restore.ts';
 import { type Follow, followOf } from '../features/follow/facts.ts';
 import { type Pooler, poolerOf } from '../features/pooler/facts.ts';
-import { protectionDespite, type Unlogged, unloggedOf } from '../features/unlogged/facts.ts';
+import { protectionWithUnloggedWrites, type Unlogged, unloggedOf } from '../features/unlogged/facts.ts';
 import type { Observed } from '../observe/observed.ts';
 import { type BootstrapPlan, bootstrapPlanOf } from './bootstrap-plan.ts';
 import { certificateOf } from './certificate.ts';
 import { type Claim, claimFrom, lostMembers, withoutLostGroups } from './claims.ts';
-import { type Foreign, foreignObjects } from './foreign.ts';
+import { type ForeignObject, foreignObjects } from './foreign.ts';
 import { initSqlOf } from './init-sql.ts';
-import { lapsedRequests } from './lapsed-requests.ts';
-import { type MemberView, memberViewOf, type Surroundings, transactionsOf } from './member-view.ts';
+import { expiredRequests } from './lapsed-requests.ts';
+import { type MemberContext, type MemberView, memberViewOf, transactionsOf } from './member-view.ts';
 import { membershipOf, sizeBeforeStopOn } from './membership.ts';
 import { isLongOutage } from './outage.ts';
 import { type PendingJob, pendingJobsOf } from './pending-jobs.ts';
-import { withEndNoted } from './preferred-starter.ts';
+import { withEndRecorded } from './preferred-starter.ts';
 import { requestsOf, withDone, withOpenRequests } from './requests.ts';
 import { type SettingsFacts, settingsOf } from './settings.ts';
 import { storageOf } from './storage.ts';
@@ -90,9 +90,9 @@ export interface Facts {
   /** The members that the group's majority sees as ONLINE, whether or not they respond to the operator. */
   readonly online: readonly MemberView[];
   /** The members that report themselves as part of a group, whether or not that group has a majority. */
-  readonly sayInGroup: readonly MemberView[];
+  readonly selfReportedInGroup: readonly MemberView[];
   /** The members that did not respond, except for those whose loss the user has accepted. */
-  readonly silent: readonly MemberView[];
+  readonly unresponsive: readonly MemberView[];
   /**
    * The member from which others are cloned. A secondary is preferred, to keep load off the primary, unless
    * unlogged writes are suspected and secondaries may therefore lack rows.
@@ -113,7 +113,7 @@ export interface Facts {
   readonly isLongOutage: boolean;
   /** The volume claims, sorted by ordinal, including those of removed members. */
   readonly claims: readonly Claim[];
-  readonly foreign: readonly Foreign[];
+  readonly foreign: readonly ForeignObject[];
   /** The state of the binlog archive, or undefined if the binary log is not to be archived. */
   readonly archive: Archive | undefined;
   readonly protection: Protection;
@@ -174,8 +174,8 @@ export interface Facts {
 
 export function factsOf(observed: Observed): Facts {
   const facts = factsWith(observed, requestsOf(observed));
-  const lapsed = lapsedRequests(facts);
-  return lapsed.length > 0 ? factsWith(observed, withDone(facts.requests, lapsed)) : facts;
+  const expired = expiredRequests(facts);
+  return expired.length > 0 ? factsWith(observed, withDone(facts.requests, expired)) : facts;
 }
 
 function factsWith(live: Observed, requests: Requests): Facts {
@@ -186,20 +186,20 @@ function factsWith(live: Observed, requests: Requests): Facts {
   const replicas = children.statefulSet?.spec?.replicas ?? 0;
   const container = children.statefulSet?.spec?.template.spec?.containers[0];
   const sizeBeforeStop =
-    sizeBeforeStopOn(children.statefulSet) ?? (replicas === 0 ? observed.sleepNote?.members : undefined);
-  const reports = observed.reports.map(legible);
+    sizeBeforeStopOn(children.statefulSet) ?? (replicas === 0 ? observed.sleepRecord?.members : undefined);
+  const reports = observed.reports.map(withValidGtids);
   const claims = observed.claims.flatMap((claim) => claimFrom(mysql, claim) ?? []);
   const declaredLost = lostMembers(claims, reports);
   const group = quorateGroup(withoutLostGroups(reports, declaredLost), status?.bootstrap?.member);
-  const groupHas = group ? union(...group.reporters.map(transactionsOf)) : EMPTY;
+  const groupTransactions = group ? union(...group.reporters.map(transactionsOf)) : EMPTY;
   const ordinals = new Set([
     ...Array.from({ length: replicas }, (_, ordinal) => ordinal),
     ...pods.flatMap((pod) => parsePodName(pod.metadata.name)?.ordinal ?? []),
   ]);
-  const around: Surroundings = { observed, declaredLost, reports, group, groupHas };
-  const memberViews = [...ordinals].sort((a, b) => a - b).map((ordinal) => memberViewOf(ordinal, around));
+  const context: MemberContext = { observed, declaredLost, reports, group, groupTransactions };
+  const memberViews = [...ordinals].sort((a, b) => a - b).map((ordinal) => memberViewOf(ordinal, context));
   const members = memberViews.filter((view) => view.ordinal < replicas);
-  const standalone = group?.reporters.some((answer) => answer.standalone) ?? false;
+  const standalone = group?.reporters.some((report) => report.standalone) ?? false;
   const staying = members.filter((view) => view.ordinal < (standalone ? Math.min(size, 1) : size));
   const online = memberViews.filter((view) => view.inGroup && view.state === 'ONLINE');
   const primary = online.find((view) => view.role === 'PRIMARY');
@@ -217,7 +217,7 @@ function factsWith(live: Observed, requests: Requests): Facts {
   ]);
   const follow = followOf(observed, memberViews, primary);
   const readOnly = spec.readOnly === true || (follow !== undefined && !follow.isPromoted);
-  const written = writtenOf(observed, members, group && groupHas);
+  const written = writtenOf(observed, members, group && groupTransactions);
   const archive = archiveOf(observed, written, primary?.agent?.failure !== undefined);
   return {
     observed,
@@ -238,23 +238,25 @@ function factsWith(live: Observed, requests: Requests): Facts {
     standalone,
     primary,
     online,
-    sayInGroup: memberViews.filter((view) => view.answer && inSomeGroup(view.answer)),
-    silent: members.filter((view) => !view.answer && !acceptedLosses.has(view.name)),
+    selfReportedInGroup: memberViews.filter((view) => view.report && inSomeGroup(view.report)),
+    unresponsive: members.filter((view) => !view.report && !acceptedLosses.has(view.name)),
     donor: donors.find((view) => view.role === (unlogged.isSuspected ? 'PRIMARY' : 'SECONDARY')) ?? donors[0],
     preferredPrimary: staying.find((view) => view.ordinal === spec.primary),
     bootstrapPlan:
       group || members.length === 0
         ? undefined
         : bootstrapPlanOf({ members, claims, acceptedLosses, status, primary: spec.primary }),
-    bootstrapRecord: withEndNoted(
-      group ? begun(status?.bootstrap ?? recordFor(primary, observed.at), standalone) : status?.bootstrap,
+    bootstrapRecord: withEndRecorded(
+      group
+        ? afterBootstrap(status?.bootstrap ?? recordFor(primary, observed.at), standalone)
+        : status?.bootstrap,
       { spec, replicas, memberViews },
     ),
     isLongOutage: isLongOutage(observed),
     claims,
     foreign: foreignObjects(observed),
     archive,
-    protection: protectionDespite(unlogged, protectionOf(observed, written, archive)),
+    protection: protectionWithUnloggedWrites(unlogged, protectionOf(observed, written, archive)),
     certificate: certificateOf(observed),
     storage: storageOf(
       observed,
@@ -280,7 +282,7 @@ function factsWith(live: Observed, requests: Requests): Facts {
     initSql: initSqlOf(observed, primary, readOnly),
     follow,
     readOnly,
-    awaitsController: isUnseen(children.statefulSet),
+    awaitsController: isUnobserved(children.statefulSet),
     requests,
     annotations: { ...live.mysql.metadata.annotations },
     rebuildRequest: requested(mysql, ANNOTATION.rebuild),
@@ -290,7 +292,7 @@ function factsWith(live: Observed, requests: Requests): Facts {
 }
 
 /** Returns the `status.bootstrap` record that names this member as the bootstrap member. */
-export const recordOf = ({ name, executed, standalone }: MemberAnswer, at: Date): BootstrapRecord => ({
+export const recordOf = ({ name, executed, standalone }: SuccessfulReport, at: Date): BootstrapRecord => ({
   member: name,
   executed,
   at: timestamp(at),
@@ -302,14 +304,17 @@ export const recordOf = ({ name, executed, standalone }: MemberAnswer, at: Date)
  * without a status. Without a record, the members would be taken for new ones after a full outage.
  */
 const recordFor = (primary: MemberView | undefined, at: Date): BootstrapRecord | undefined =>
-  primary?.answer && recordOf(primary.answer, at);
+  primary?.report && recordOf(primary.report, at);
 
 /**
  * Returns the bootstrap record as it should be once the group runs. The pending timeline (`history`) is
  * removed, so that the next outage does not begin the same one again. With Group Replication running,
  * `standalone` and `growth` are removed too, since a group never returns to standalone.
  */
-function begun(record: BootstrapRecord | undefined, isStandalone: boolean): BootstrapRecord | undefined {
+function afterBootstrap(
+  record: BootstrapRecord | undefined,
+  isStandalone: boolean,
+): BootstrapRecord | undefined {
   if (!record) return undefined;
   const { history: _, standalone, ...rest } = record;
   if (isStandalone) return standalone ? { ...rest, standalone } : rest;
@@ -317,7 +322,7 @@ function begun(record: BootstrapRecord | undefined, isStandalone: boolean): Boot
   return ofGroup;
 }
 
-const isUnseen = (set: Live<StatefulSet> | undefined): boolean =>
+const isUnobserved = (set: Live<StatefulSet> | undefined): boolean =>
   set !== undefined && set.status?.observedGeneration !== set.metadata.generation;
 
 const namesIn = (list: string | undefined): readonly string[] | undefined =>
@@ -330,7 +335,7 @@ const namesIn = (list: string | undefined): readonly string[] | undefined =>
  * Turns a report with unparsable GTID sets into that of a member that did not respond. If the sets were taken
  * as empty, the member's transactions could be lost.
  */
-function legible(report: MemberReport): MemberReport {
+function withValidGtids(report: MemberReport): MemberReport {
   if (!report.answered) return report;
   try {
     parseGtidSet(report.executed);

@@ -5,7 +5,7 @@ import { owned } from '../desired/owned.ts';
 import { isLeftOver, isOurs } from '../desired/owner.ts';
 import type { Observed } from '../observe/observed.ts';
 
-export interface Foreign {
+export interface ForeignObject {
   /** The object's kind and name, such as `Service db-read`. */
   readonly what: string;
   /**
@@ -16,7 +16,7 @@ export interface Foreign {
   readonly allowedWork: AllowedWork;
 }
 
-export const foreignObjects = ({ mysql, children }: Observed): readonly Foreign[] =>
+export const foreignObjects = ({ mysql, children }: Observed): readonly ForeignObject[] =>
   owned.flatMap(([child, { kind, whenForeign }]) => {
     const object = children[child];
     if (!object || !whenForeign || isOurs(mysql, object)) return [];

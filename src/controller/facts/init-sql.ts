@@ -20,7 +20,7 @@ export function initSqlOf(
   if (!spec.initSql) return undefined;
   // Fall back on the status during the seconds in which a new primary's agent has not checked yet.
   const progress =
-    readValue(primary?.answer?.agent, 'init_sql') ??
+    readValue(primary?.report?.agent, 'init_sql') ??
     (status?.initSql && initSqlProgress.read(status.initSql.toLowerCase()));
   if (progress) return progress;
   const isMounted = primary?.pod?.spec?.volumes?.some(({ name }) => name === INIT_SQL_VOLUME);

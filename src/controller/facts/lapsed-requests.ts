@@ -13,7 +13,7 @@ import type { Observed } from '../observe/observed.ts';
 import type { Claim } from './claims.ts';
 import { isErrant, type MemberView } from './member-view.ts';
 
-interface Known {
+interface ExpiryInput {
   readonly observed: Observed;
   readonly spec: MysqlSpec;
   readonly group: Group | undefined;
@@ -24,14 +24,14 @@ interface Known {
   readonly rebuildRequest: string | undefined;
 }
 
-type Lapse = (facts: Known, sinceMs: number) => boolean;
+type ExpiryCheck = (facts: ExpiryInput, sinceMs: number) => boolean;
 
 /**
  * True if a new outage has begun while the annotation that accepts data loss names both a follower's source
  * and members. Such an annotation stays until the promotion, even while a group runs, and must not cover a
  * later outage.
  */
-const isAnotherOutage: Lapse = ({ group, acceptance = [], observed }) =>
+const isAnotherOutage: ExpiryCheck = ({ group, acceptance = [], observed }) =>
   !group &&
   observed.mysql.status?.primary !== undefined &&
   acceptance.length > 1 &&
@@ -41,31 +41,31 @@ const isAnotherOutage: Lapse = ({ group, acceptance = [], observed }) =>
  * True if a follower's source has come back after the user accepted its loss. Only a promotion that
  * `spec.readOnly` or `spec.paused` delays lasts long enough for this.
  */
-const isSourceBack: Lapse = ({ spec, follow, observed }) =>
+const isSourceBack: ExpiryCheck = ({ spec, follow, observed }) =>
   Boolean(spec.readOnly || spec.paused) &&
   follow?.channel?.state === 'running' &&
   observed.mysql.status?.follow?.channel !== 'Running';
 
-const isCalledOff: Lapse = ({ spec, observed }) =>
+const isPromotionCancelled: ExpiryCheck = ({ spec, observed }) =>
   !spec.follow?.promote && observed.mysql.status?.follow?.comparison !== undefined;
 
-const isAnotherVolume: Lapse = ({ claims, rebuildRequest }, sinceMs) =>
+const isAnotherVolume: ExpiryCheck = ({ claims, rebuildRequest }, sinceMs) =>
   claims.some(({ name, createdAt }) => name === rebuildRequest && createdAt > sinceMs);
 
-const isErrantAgain: Lapse = ({ members, rebuildRequest }, sinceMs) =>
+const isErrantAgain: ExpiryCheck = ({ members, rebuildRequest }, sinceMs) =>
   members.some(
-    (view) => view.name === rebuildRequest && isErrant(view) && (view.answer?.clonedAt ?? 0) > sinceMs,
+    (view) => view.name === rebuildRequest && isErrant(view) && (view.report?.clonedAt ?? 0) > sinceMs,
   );
 
-const LAPSES: Readonly<Record<RequestKey, readonly Lapse[]>> = {
+const EXPIRY_CHECKS: Readonly<Record<RequestKey, readonly ExpiryCheck[]>> = {
   [ANNOTATION.acceptDataLoss]: [isAnotherOutage, isSourceBack],
-  [ANNOTATION.acceptDifferences]: [isCalledOff],
+  [ANNOTATION.acceptDifferences]: [isPromotionCancelled],
   [ANNOTATION.acceptUnloggedWrites]: [],
   [ANNOTATION.rebuild]: [isAnotherVolume, isErrantAgain],
 };
 
-export const lapsedRequests = (facts: Known): readonly RequestKey[] =>
+export const expiredRequests = (facts: ExpiryInput): readonly RequestKey[] =>
   REQUESTS.filter((key) => {
     const record = recordedRequest(facts.observed.mysql, key);
-    return record && LAPSES[key].some((hasLapsed) => hasLapsed(facts, millisOf(record.since)));
+    return record && EXPIRY_CHECKS[key].some((hasExpired) => hasExpired(facts, millisOf(record.since)));
   });

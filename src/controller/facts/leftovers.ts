@@ -9,7 +9,7 @@ import type { Observed } from '../observe/observed.ts';
  * new pods by up to ten seconds. Once the old pods are gone, it creates the new ones at once.
  */
 export const waitsForLeftovers = ({ observed }: { readonly observed: Observed }): boolean =>
-  observed.children.statefulSet === undefined && observed.leftovers.length > 0;
+  observed.children.statefulSet === undefined && observed.leftoverPods.length > 0;
 
 /**
  * True if no member pods may be created yet, because a restore is unfinished or old pods still exist. Pods

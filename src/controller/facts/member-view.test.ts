@@ -93,7 +93,7 @@ describe('a GTID set that cannot be read', () => {
   test('counts as no answer', () => {
     // If an unparsable GTID set were taken as empty, the member's transactions could be lost.
     const odd = view(aCluster().offline(1, 'what is this'), 1);
-    assert.equal(odd.answer, undefined);
+    assert.equal(odd.report, undefined);
     assert.equal(odd.state, 'Unanswering');
     assert.match(odd.trouble, /cannot be read/);
   });

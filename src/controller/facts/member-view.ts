@@ -2,18 +2,18 @@
 
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { podName } from '../../api/names.ts';
-import { revisionsAsAsked } from '../../api/revisions.ts';
+import { upToDateRevisions } from '../../api/revisions.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
 import { type Group, inSomeGroup } from '../../mysql/group/group.ts';
 import { withoutMarkers } from '../../mysql/group/timeline.ts';
 import { EMPTY, type GtidSet, isEmpty, parseGtidSet, subtract, union } from '../../mysql/gtid.ts';
 import type {
   Member,
-  MemberAnswer,
   MemberReport,
   MemberRole,
   MemberState,
   Peer,
+  SuccessfulReport,
 } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import type { Lag } from '../../mysql/protocol/applier.ts';
@@ -42,7 +42,7 @@ export interface MemberView extends Silence {
   readonly deleting: boolean;
   /** The member's name and address, or undefined while its pod has no address. */
   readonly member: Member | undefined;
-  readonly answer: MemberAnswer | undefined;
+  readonly report: SuccessfulReport | undefined;
   /**
    * The state of the member's agent container, or undefined without a pod.
    *
@@ -121,70 +121,74 @@ export interface MemberView extends Silence {
 }
 
 /** A member that has responded to the operator's query. */
-export type Answering = MemberView & { readonly member: Member; readonly answer: MemberAnswer };
+export type RespondingMember = MemberView & { readonly member: Member; readonly report: SuccessfulReport };
 
-export const isAnswering = (view: MemberView): view is Answering =>
-  view.member !== undefined && view.answer !== undefined;
+export const isResponding = (view: MemberView): view is RespondingMember =>
+  view.member !== undefined && view.report !== undefined;
 
 /** The cluster-wide inputs from which each MemberView is derived. */
-export interface Surroundings {
+export interface MemberContext {
   readonly observed: Observed;
   /** The names of the members that hold data which the user has declared lost. */
   readonly declaredLost: ReadonlySet<string>;
   readonly reports: readonly MemberReport[];
   readonly group: Group | undefined;
   /** All transactions of the group. */
-  readonly groupHas: GtidSet;
+  readonly groupTransactions: GtidSet;
 }
 
-export function memberViewOf(ordinal: number, around: Surroundings): MemberView {
-  const { observed, reports, group, groupHas } = around;
+export function memberViewOf(ordinal: number, context: MemberContext): MemberView {
+  const { observed, reports, group, groupTransactions } = context;
   const name = podName(observed.mysql.metadata.name, ordinal);
   const pod = observed.pods.find((one) => one.metadata.name === name);
-  const report = reports.find((one) => one.name === name);
-  const answer = report?.answered ? report : undefined;
-  const listing = group?.peers.find((peer) => isThis(peer, name, answer));
-  const declaredLost = around.declaredLost.has(name);
+  const queryResult = reports.find((one) => one.name === name);
+  const report = queryResult?.answered ? queryResult : undefined;
+  const listing = group?.peers.find((peer) => isSameMember(peer, name, report));
+  const declaredLost = context.declaredLost.has(name);
   // A restarted server reports no group, while the others still list it as ONLINE for some seconds. Its own
   // report wins then.
-  const peer = !pod || declaredLost || (answer && !inSomeGroup(answer)) ? undefined : listing;
-  const halfCloned = answer?.halfCloned === true && !listing;
-  const transactions = answer && !halfCloned ? transactionsOf(answer) : EMPTY;
+  const peer = !pod || declaredLost || (report && !inSomeGroup(report)) ? undefined : listing;
+  const halfCloned = report?.halfCloned === true && !listing;
+  const transactions = report && !halfCloned ? transactionsOf(report) : EMPTY;
   const deleting = pod?.metadata.deletionTimestamp !== undefined;
   const trouble = troubleOf(pod, observed);
-  const saidBefore = observed.mysql.status?.members?.find((one) => one.name === name);
+  const lastStatus = observed.mysql.status?.members?.find((one) => one.name === name);
   const isStuck = trouble?.stuck ?? false;
   const anyPublishes = reports.some((one) => one.answered && hasPublished(one));
-  const agent = pod && agentOf(pod, answer, observed.at, anyPublishes);
-  const blocker = report && blockerOf(report, observed, agent);
+  const agent = pod && agentOf(pod, report, observed.at, anyPublishes);
+  const blocker = queryResult && blockerOf(queryResult, observed, agent);
   // A crashing container also refuses connections, so a member whose pod has a problem does not count as
   // merely busy.
-  const busy = report?.answered === false && (deleting ? !isStuck : !trouble) ? report.busy : undefined;
+  const busy =
+    queryResult?.answered === false && (deleting ? !isStuck : !trouble) ? queryResult.busy : undefined;
   return {
     ordinal,
     name,
     pod,
     deleting,
     member: pod && memberOf(observed.mysql, pod),
-    answer,
+    report,
     agent,
-    version: answer?.version ?? saidBefore?.version,
-    lockedOut: report?.answered === false && report.lockedOut === true,
-    ...(!group && !answer && silenceInOutage(busy, saidBefore, observed)),
+    version: report?.version ?? lastStatus?.version,
+    lockedOut: queryResult?.answered === false && queryResult.lockedOut === true,
+    ...(!group && !report && silenceInOutage(busy, lastStatus, observed)),
     blocker,
-    state: pod ? (peer?.state ?? answer?.state ?? (trouble ? 'NotReady' : 'Unanswering')) : 'Missing',
+    state: pod ? (peer?.state ?? report?.state ?? (trouble ? 'NotReady' : 'Unanswering')) : 'Missing',
     role: peer?.role,
-    lag: lagOf(peer, answer, saidBefore),
+    lag: lagOf(peer, report, lastStatus),
     listed: listing !== undefined,
     inGroup: peer !== undefined,
-    steady: peer?.state === 'ONLINE' && answer?.state === 'ONLINE' && !deleting,
+    steady: peer?.state === 'ONLINE' && report?.state === 'ONLINE' && !deleting,
     transactions,
-    errantTransactions: group && !listing ? subtract(transactions, groupHas) : EMPTY,
+    errantTransactions: group && !listing ? subtract(transactions, groupTransactions) : EMPTY,
     declaredLost,
     halfCloned,
-    ...revisionOf({ pod, answer, agent }, isStuck, observed),
-    trouble: trouble?.why ?? reportedTrouble(report, blocker),
-    progress: report && pod && !trouble ? progressOf(report, pod, groupHas, observed.at) : undefined,
+    ...revisionOf({ pod, report, agent }, isStuck, observed),
+    trouble: trouble?.why ?? reportedTrouble(queryResult, blocker),
+    progress:
+      queryResult && pod && !trouble
+        ? progressOf(queryResult, pod, groupTransactions, observed.at)
+        : undefined,
     stuck: isStuck,
     crashed: trouble?.crashed ?? false,
   };
@@ -192,17 +196,17 @@ export function memberViewOf(ordinal: number, around: Surroundings): MemberView 
 
 /** Compares the member's pod and configuration with the StatefulSet's template. */
 function revisionOf(
-  { pod, answer, agent }: Pick<MemberView, 'pod' | 'answer' | 'agent'>,
+  { pod, report, agent }: Pick<MemberView, 'pod' | 'report' | 'agent'>,
   isStuck: boolean,
   observed: Observed,
 ): Pick<MemberView, 'isNewest' | 'outdated' | 'config'> {
   const revision = pod?.metadata.labels?.['controller-revision-hash'];
   const set = pod && observed.children.statefulSet;
-  const asAsked = set && revisionsAsAsked(set);
+  const asAsked = set && upToDateRevisions(set);
   const isReplaced = asAsked !== undefined && !asAsked.includes(revision ?? '');
   const template = asAsked && set?.spec?.template;
-  const awaitsAgent = agent !== undefined && (agent.isAway || (answer?.state === 'ONLINE' && !agent.isUp));
-  const config = pod && template && memberConfig(pod, template, answer, { isStuck, isReplaced, awaitsAgent });
+  const awaitsAgent = agent !== undefined && (agent.isAway || (report?.state === 'ONLINE' && !agent.isUp));
+  const config = pod && template && memberConfig(pod, template, report, { isStuck, isReplaced, awaitsAgent });
   return {
     isNewest: asAsked && revision === asAsked[0],
     outdated: isReplaced || config?.is === 'restart',
@@ -210,16 +214,16 @@ function revisionOf(
   };
 }
 
-function reportedTrouble(report: MemberReport | undefined, blocker: MemberView['blocker']): string {
-  if (!report) return '';
+function reportedTrouble(queryResult: MemberReport | undefined, blocker: MemberView['blocker']): string {
+  if (!queryResult) return '';
   // If the member did not respond at all, its blocker comes from the last status, so report the connection
   // failure instead.
-  if (blocker && (report.answered || report.crowded)) return blockedText(blocker, report);
-  return report.answered ? (report.trouble ?? '') : report.why;
+  if (blocker && (queryResult.answered || queryResult.crowded)) return blockedText(blocker, queryResult);
+  return queryResult.answered ? (queryResult.trouble ?? '') : queryResult.why;
 }
 
-export const transactionsOf = (answer: MemberAnswer): GtidSet =>
-  union(parseGtidSet(answer.executed), parseGtidSet(answer.received));
+export const transactionsOf = (report: SuccessfulReport): GtidSet =>
+  union(parseGtidSet(report.executed), parseGtidSet(report.received));
 
 /**
  * True if the member has any transaction other than timeline markers, which an interrupted bootstrap may have
@@ -242,8 +246,8 @@ export const isServing = ({ inGroup, state }: MemberView): boolean =>
  * True if this entry of a group view is the given member. A responding member is matched by server_uuid,
  * because a member with a replaced volume keeps its host name.
  */
-const isThis = (peer: Peer, name: string, answer: MemberAnswer | undefined): boolean =>
-  answer ? peer.uuid === answer.uuid : peer.host.split('.')[0] === name;
+const isSameMember = (peer: Peer, name: string, report: SuccessfulReport | undefined): boolean =>
+  report ? peer.uuid === report.uuid : peer.host.split('.')[0] === name;
 
 /**
  * Returns why the member's pod does not run or does not exist. Only an Event of the StatefulSet says why a

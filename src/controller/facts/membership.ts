@@ -3,7 +3,7 @@
  * Recovery from a full outage relies on that count and not on `spec.size`, so only a rule may change it.
  */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
-import { ANNOTATION, MOST_MEMBERS } from '../../api/names.ts';
+import { ANNOTATION, MAX_MEMBERS } from '../../api/names.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
 import type { Membership } from '../desired/settings.ts';
 import type { Claim } from './claims.ts';
@@ -15,11 +15,11 @@ import type { Claim } from './claims.ts';
 export function sizeBeforeStopOn(set: Live<StatefulSet> | undefined): number | undefined {
   const sizeBeforeStop = Number(set?.metadata.annotations?.[ANNOTATION.members]);
   return Number.isInteger(sizeBeforeStop) && sizeBeforeStop > 0
-    ? Math.min(sizeBeforeStop, MOST_MEMBERS)
+    ? Math.min(sizeBeforeStop, MAX_MEMBERS)
     : undefined;
 }
 
-interface Known {
+interface MembershipInput {
   readonly size: number;
   readonly replicas: number;
   readonly sizeBeforeStop: number | undefined;
@@ -32,9 +32,9 @@ interface Known {
  * size before the stop, or else with at least every member that has a volume: a retained volume may hold
  * transactions that no other has, so its member must be queried.
  */
-export function membershipOf({ size, replicas, sizeBeforeStop, claims }: Known): Membership {
+export function membershipOf({ size, replicas, sizeBeforeStop, claims }: MembershipInput): Membership {
   if (size === 0 && sizeBeforeStop !== undefined) return { replicas, sizeBeforeStop };
   if (size === 0 || replicas > 0) return { replicas };
   const withVolumes = Math.max(0, ...claims.map(({ ordinal }) => ordinal + 1));
-  return { replicas: sizeBeforeStop ?? Math.max(size, Math.min(withVolumes, MOST_MEMBERS)) };
+  return { replicas: sizeBeforeStop ?? Math.max(size, Math.min(withVolumes, MAX_MEMBERS)) };
 }

@@ -8,9 +8,10 @@ import type { Observed } from '../observe/observed.ts';
  * The time after which an outage counts as long. It exceeds both a member's start and
  * group_replication_unreachable_majority_timeout (20 s).
  */
-const LONG = 30_000;
+const LONG_OUTAGE_MS = 30_000;
 
-export const isLongAgo = (time: string, now: Date): boolean => now.getTime() - Date.parse(time) > LONG;
+export const isLongAgo = (time: string, now: Date): boolean =>
+  now.getTime() - Date.parse(time) > LONG_OUTAGE_MS;
 
 /**
  * True if this reason of the Available condition means that the group runs but its primary cannot take
@@ -34,7 +35,7 @@ export const countsAsUnavailable = (available: Pick<Condition, 'status' | 'reaso
  */
 export function isLongOutage({ mysql: { status }, at }: Observed): boolean {
   const isOverdue = (since: string) => isLongAgo(since, at);
-  const hasStood = (type: string, holds: (condition: Condition) => boolean) => {
+  const hasLasted = (type: string, holds: (condition: Condition) => boolean) => {
     const condition = status?.conditions?.find((one) => one.type === type);
     return condition !== undefined && holds(condition) && isOverdue(condition.lastTransitionTime);
   };
@@ -42,8 +43,8 @@ export function isLongOutage({ mysql: { status }, at }: Observed): boolean {
   return (
     (started === undefined || isOverdue(started.at)) &&
     !hasBlockedPrimary(conditionOf(status, 'Available')?.reason) &&
-    hasStood('Available', countsAsUnavailable) &&
-    hasStood('Degraded', (degraded) => degraded.status === 'True')
+    hasLasted('Available', countsAsUnavailable) &&
+    hasLasted('Degraded', (degraded) => degraded.status === 'True')
   );
 }
 

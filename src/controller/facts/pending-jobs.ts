@@ -3,12 +3,12 @@
  * retries, because otherwise each retry would cause a status write.
  */
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
-import { containersOf, dueToEnd } from '../../api/ended.ts';
+import { containerStatusesOf, terminationDeadlineMs } from '../../api/ended.ts';
 import { controllerOf, type Live } from '../../api/live.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
-import { hasNode, type IdleJob, stepsOf, USUAL_WAIT } from '../observe/idle-jobs.ts';
+import { hasNode, type IdleJob, stepsOf, USUAL_WAIT_MS } from '../observe/idle-jobs.ts';
 import type { Observed } from '../observe/observed.ts';
-import { STARTING } from './pod-trouble.ts';
+import { STARTING_REASONS } from './pod-trouble.ts';
 import { sentence } from './sentence.ts';
 
 export type PendingJob = NonNullable<MysqlStatus['pendingJobs']>[number];
@@ -28,13 +28,13 @@ export const pendingJobsOf = (observed: Observed): readonly PendingJob[] =>
  * because neither Kubernetes Events nor the passing of time trigger a reconcile.
  */
 export const awaitsJobs = ({ jobs, at }: Observed): boolean =>
-  jobs.idle.some(({ since, cause }) => !cause && at.getTime() - since < 2 * USUAL_WAIT);
+  jobs.idle.some(({ since, cause }) => !cause && at.getTime() - since < 2 * USUAL_WAIT_MS);
 
 function obstacleOf({ job, pod, since, cause }: IdleJob, observed: Observed): string | undefined {
   const { at, warnings } = observed;
   if (!pod && cause) return `cannot create its pod: ${withoutPodName(cause, job.metadata.name)}`;
-  const [failure] = pod ? containersOf(pod).flatMap((container) => failureOf(container) ?? []) : [];
-  if (failure || at.getTime() - since < USUAL_WAIT) return failure;
+  const [failure] = pod ? containerStatusesOf(pod).flatMap((container) => failureOf(container) ?? []) : [];
+  if (failure || at.getTime() - since < USUAL_WAIT_MS) return failure;
   if (job.spec?.suspend) return 'is suspended';
   if (!pod) return whyNoPod(job, observed);
   if (!hasNode(pod)) {
@@ -56,10 +56,12 @@ function obstacleOf({ job, pod, since, cause }: IdleJob, observed: Observed): st
 export const stuckPodOf = (
   { metadata }: IdleJob['job'],
   { at, jobs }: Observed,
-  by: number,
+  overdueMs: number,
 ): Live<Pod> | undefined =>
   jobs.pods.find(
-    (pod) => controllerOf(pod)?.uid === metadata.uid && at.getTime() - by > (dueToEnd(pod) ?? Infinity),
+    (pod) =>
+      controllerOf(pod)?.uid === metadata.uid &&
+      at.getTime() - overdueMs > (terminationDeadlineMs(pod) ?? Infinity),
   );
 
 function whyNoPod(job: IdleJob['job'], observed: Observed): string | undefined {
@@ -67,7 +69,7 @@ function whyNoPod(job: IdleJob['job'], observed: Observed): string | undefined {
   // A Job with a pod failure policy does not count an evicted pod, and replaces a pod only after it has
   // terminated.
   if (spec?.podFailurePolicy && status.startTime) {
-    const stuck = stuckPodOf(job, observed, USUAL_WAIT);
+    const stuck = stuckPodOf(job, observed, USUAL_WAIT_MS);
     return (
       stuck &&
       `cannot replace its pod: ${stuck.metadata.name} does not end. If its node is off, delete the Node or taint it node.kubernetes.io/out-of-service:NoExecute`
@@ -81,7 +83,7 @@ function whyNoPod(job: IdleJob['job'], observed: Observed): string | undefined {
 
 function failureOf({ name, image, state }: ContainerStatus): string | undefined {
   const { reason, message = reason } = state?.waiting ?? {};
-  if (!reason || STARTING.has(reason)) return undefined;
+  if (!reason || STARTING_REASONS.has(reason)) return undefined;
   // The kubelet alternates between ErrImagePull and ImagePullBackOff, so both get the same text.
   return reason.includes('Image')
     ? `cannot pull ${image}: ${message?.replace(/^Back-off pulling image "[^"]*": ErrImagePull: /, '')}`

@@ -20,7 +20,7 @@ export function isPlannedStart({
   members,
   observed,
 }: Facts): boolean {
-  const { phase } = observed.sleepNote ?? {};
+  const { phase } = observed.sleepRecord ?? {};
   if (group || size === 0 || phase === 'Asleep') return false;
   const { status } = observed.mysql;
   const before = conditionOf(status, 'Ready')?.reason;

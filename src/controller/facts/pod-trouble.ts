@@ -5,7 +5,7 @@ import { agentContainerOf } from '../../api/agent-container.ts';
 import { SERVER_CONTAINER } from '../../api/names.ts';
 import { redactedEntry } from '../../mysql/sql/redact.ts';
 import { memoryLimitOf } from '../desired/member-resources.ts';
-import { isEnough, LEAST_MEMORY } from '../desired/memory.ts';
+import { isEnoughMemory, MIN_MEMORY } from '../desired/memory.ts';
 
 export interface PodTrouble {
   /** A phrase that follows the pod's name, as in `db-1 is Pending` or `db-1 ImagePullBackOff: …`. */
@@ -21,7 +21,7 @@ export interface PodTrouble {
 /**
  * How long after its grace period a deleted pod counts as stuck. A healthy node has ended the pod by then.
  */
-const OVERDUE = 30_000;
+const STUCK_DELETION_MS = 30_000;
 
 /**
  * Returns the most informative reason why the pod's server does not run, or undefined if it may be running.
@@ -30,15 +30,16 @@ const OVERDUE = 30_000;
 export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | undefined {
   const { metadata, status } = pod;
   if (metadata?.deletionTimestamp) {
-    return now.getTime() - Date.parse(metadata.deletionTimestamp) < OVERDUE
+    return now.getTime() - Date.parse(metadata.deletionTimestamp) < STUCK_DELETION_MS
       ? { why: 'is being deleted', stuck: false }
       : {
-          why: `is being deleted and does not end: ${outOfService(pod)}`,
+          why: `is being deleted and does not end: ${outOfServiceAdvice(pod)}`,
           stuck: true,
         };
   }
   // The pod does not count as stuck, because the node may return and its server may be serving all along.
-  if (isOnLostNode(pod)) return { why: `is on a node that is not ready: ${outOfService(pod)}`, stuck: false };
+  if (isOnLostNode(pod))
+    return { why: `is on a node that is not ready: ${outOfServiceAdvice(pod)}`, stuck: false };
   const server = status?.containerStatuses?.find(isServer);
   // A running server is enough, whatever the sidecars do. The pod's phase stays Pending while any sidecar
   // lacks its image.
@@ -50,8 +51,8 @@ export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | 
   }
   if (server) {
     if (ranOutOfMemory(server)) return { why: outOfMemory(pod), stuck: true, crashed: true };
-    const said = terminationMessage(server);
-    if (said) return { why: `does not start: ${shareable(said)}`, stuck: true, crashed: true };
+    const message = terminationMessage(server);
+    if (message) return { why: `does not start: ${redactedMessage(message)}`, stuck: true, crashed: true };
     const why = waitingFor(server);
     if (why) return { why, stuck: true, ...(isBackingOff(server) && { crashed: true }) };
   }
@@ -66,8 +67,8 @@ export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | 
  * Redacts a server's termination message for use in the status. A message about refused settings stays whole,
  * because it quotes only the configuration.
  */
-const shareable = (said: string): string =>
-  said.startsWith('mysqld does not take its settings: ') ? said : redactedEntry(said);
+const redactedMessage = (message: string): string =>
+  message.startsWith('mysqld does not take its settings: ') ? message : redactedEntry(message);
 
 function whyUnscheduled({ status }: Pod): string | undefined {
   const refusal = status?.conditions?.find((one) => one.type === 'PodScheduled' && one.status === 'False');
@@ -114,7 +115,7 @@ function failureOf(container: ContainerStatus): string | undefined {
 
 function waitingFor({ state }: ContainerStatus): string | undefined {
   const { reason, message } = state?.waiting ?? {};
-  return reason && !STARTING.has(reason) ? `${reason}${message ? `: ${message}` : ''}` : undefined;
+  return reason && !STARTING_REASONS.has(reason) ? `${reason}${message ? `: ${message}` : ''}` : undefined;
 }
 
 /**
@@ -132,7 +133,7 @@ function isOnLostNode({ spec, status }: Pod): boolean {
  * Returns the advice to taint the pod's node as out of service. The taint detaches the volume at once, which
  * takes six minutes or more after `kubectl delete --force`.
  */
-const outOfService = ({ spec }: Pod, node: string = spec?.nodeName ?? '<node>'): string =>
+const outOfServiceAdvice = ({ spec }: Pod, node: string = spec?.nodeName ?? '<node>'): string =>
   `if ${node} is powered off, run kubectl taint node ${node} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`;
 
 const isBackingOff = ({ state }: ContainerStatus): boolean => state?.waiting?.reason === 'CrashLoopBackOff';
@@ -157,7 +158,7 @@ const ranOutOfMemory = (container: ContainerStatus): boolean =>
 export function outOfMemory({ spec }: Pod): string {
   const limit = memoryLimitOf(spec?.containers[0]);
   if (limit === undefined) return 'OOMKilled: its node has no memory left';
-  const more = isEnough(limit) ? 'more' : `at least ${LEAST_MEMORY}`;
+  const more = isEnoughMemory(limit) ? 'more' : `at least ${MIN_MEMORY}`;
   return `OOMKilled: limit ${limit}, give it ${more} in spec.resources.limits.memory`;
 }
 
@@ -178,4 +179,4 @@ export const lacksImage = ({ status }: Pod): boolean =>
   );
 
 /** The waiting reasons that containers have during a normal start. */
-export const STARTING: ReadonlySet<string> = new Set(['PodInitializing', 'ContainerCreating']);
+export const STARTING_REASONS: ReadonlySet<string> = new Set(['PodInitializing', 'ContainerCreating']);

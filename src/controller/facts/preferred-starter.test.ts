@@ -4,7 +4,7 @@ import { aCluster, type ClusterBuilder, gtids, secondsAgo } from '../../../test/
 
 const bootstrap = { member: 'db-0', executed: gtids('1-10'), at: secondsAgo(600), done: true };
 const stopped = () => aCluster({ size: 2, primary: 1 }).offline(0).offline(1).status({ bootstrap });
-const starter = (cluster: ClusterBuilder) => cluster.decide().facts.bootstrapPlan?.starter?.name;
+const starter = (cluster: ClusterBuilder) => cluster.decide().facts.bootstrapPlan?.bootstrapMember?.name;
 
 test('the wanted primary bootstraps once the last bootstrap is over', () => {
   assert.equal(starter(stopped()), 'db-1');

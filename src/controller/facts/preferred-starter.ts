@@ -5,11 +5,11 @@
 
 import type { BootstrapRecord, MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
 import { compareVersions } from '../../mysql/dialect.ts';
-import { isOfDisk } from '../../mysql/protocol/blocker.ts';
-import type { Answering, MemberView } from './member-view.ts';
+import { isDiskBlocker } from '../../mysql/protocol/blocker.ts';
+import type { MemberView, RespondingMember } from './member-view.ts';
 import { harmOf } from './settings.ts';
 
-interface Known {
+interface RecordInput {
   readonly spec: MysqlSpec;
   readonly replicas: number;
   readonly memberViews: readonly MemberView[];
@@ -19,9 +19,9 @@ interface Known {
  * Marks the bootstrap record as `done` once that bootstrap can no longer be running, because its member is in
  * the group or no pod is left. The next choice of a bootstrap member clears the mark.
  */
-export function withEndNoted(
+export function withEndRecorded(
   record: BootstrapRecord | undefined,
-  { spec, replicas, memberViews }: Known,
+  { spec, replicas, memberViews }: RecordInput,
 ): BootstrapRecord | undefined {
   if (!record || spec.primary === undefined || record.history || record.standalone || record.growth)
     return record;
@@ -35,15 +35,15 @@ export function withEndNoted(
  * Returns the preferred primary if it can safely bootstrap the group. `candidates` are the members that have
  * every transaction.
  */
-export function preferredStarter(
-  candidates: readonly Answering[],
+export function preferredBootstrapMember(
+  candidates: readonly RespondingMember[],
   members: readonly MemberView[],
   primary: number | undefined,
   status: MysqlStatus | undefined,
-): Answering | undefined {
+): RespondingMember | undefined {
   const wanted = candidates.find(({ ordinal }) => ordinal === primary);
   if (!wanted || !status?.bootstrap?.done) return undefined;
-  const { version, refused } = wanted.answer;
+  const { version, refused } = wanted.report;
   // A member with an older MySQL version could not join a group that a newer one has bootstrapped.
   const isNewer = members.some((other) => other.version && compareVersions(other.version, version) < 0);
   // In these cases, members with equal GTID sets may still have different rows.
@@ -52,5 +52,5 @@ export function preferredStarter(
     status.unloggedWrites?.signs !== undefined ||
     status.unloggedWrites?.differences?.some(({ name }) => name === wanted.name) ||
     status.settings?.unsafe?.some((one) => one.member === wanted.name && harmOf(one) === 'skipped');
-  return isNewer || mayDiffer || refused || isOfDisk(wanted.blocker) ? undefined : wanted;
+  return isNewer || mayDiffer || refused || isDiskBlocker(wanted.blocker) ? undefined : wanted;
 }

@@ -10,7 +10,7 @@ import { isServer } from './pod-trouble.ts';
 
 const STEP_PERCENT = 5;
 /** The smallest backlog that is reported. A smaller one is applied within seconds. */
-const LEAST_TRANSACTIONS = 1_000;
+const MIN_TRANSACTIONS = 1_000;
 const USUAL_START_MS = 60_000;
 
 export const inSteps = (percent: number): number => percent - (percent % STEP_PERCENT);
@@ -22,7 +22,12 @@ const roughly = (value: number): number => value - (value % 10 ** (String(value)
  * Describes the progress of a member that is starting or joining, or returns undefined if there is nothing to
  * report.
  */
-export function progressOf(report: MemberReport, pod: Pod, groupHas: GtidSet, now: Date): string | undefined {
+export function progressOf(
+  report: MemberReport,
+  pod: Pod,
+  groupTransactions: GtidSet,
+  now: Date,
+): string | undefined {
   if (!report.answered) {
     const server = pod.status?.containerStatuses?.find(isServer);
     const isLate = now.getTime() - Date.parse(server?.state?.running?.startedAt ?? '') > USUAL_START_MS;
@@ -33,6 +38,6 @@ export function progressOf(report: MemberReport, pod: Pod, groupHas: GtidSet, no
   }
   if (report.cloning) return `${inSteps(report.clonedPercent ?? 0)} % cloned`;
   if (report.state !== 'RECOVERING') return undefined;
-  const left = count(subtract(groupHas, parseGtidSet(report.executed)));
-  return left >= LEAST_TRANSACTIONS ? `at least ${roughly(left)} transactions to apply` : undefined;
+  const left = count(subtract(groupTransactions, parseGtidSet(report.executed)));
+  return left >= MIN_TRANSACTIONS ? `at least ${roughly(left)} transactions to apply` : undefined;
 }

@@ -5,11 +5,11 @@
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import { canClone, compareVersions } from '../../mysql/dialect.ts';
-import { isOfResources, showsSurplus } from '../../mysql/group/applier-error.ts';
+import { isResourceError, showsExtraData } from '../../mysql/group/applier-error.ts';
 import { contains, parseGtidSet } from '../../mysql/gtid.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
 import type { Facts } from './facts.ts';
-import type { Answering, MemberView } from './member-view.ts';
+import type { MemberView, RespondingMember } from './member-view.ts';
 import { harmOf } from './settings.ts';
 import { isReplaced } from './tables.ts';
 
@@ -20,8 +20,8 @@ const HOUR_MS = 3_600_000;
  * How long to wait after the first and the second rebuild of a member before rebuilding it again
  * automatically.
  */
-const PAUSES_MS = [HOUR_MS / 6, HOUR_MS];
-const LONGEST_PAUSE_MS = 24 * HOUR_MS;
+const BACKOFFS_MS = [HOUR_MS / 6, HOUR_MS];
+const MAX_BACKOFF_MS = 24 * HOUR_MS;
 /**
  * How soon a failed clone is retried. A clone that fails before it drops any data is cheap, as when a backup
  * occupies the donor.
@@ -35,16 +35,16 @@ export const lastRebuild = ({ observed }: Facts, member: string | undefined): Re
  * Returns when a rebuild's clone ended, or else when it began, in milliseconds since 1970. The backoff counts
  * from the end, because a clone may take longer than the backoff.
  */
-export const endOf = ({ time }: Rebuild, { answer }: MemberView): number =>
-  Math.max(millisOf(time), answer?.clonedAt ?? 0);
+export const endOf = ({ time }: Rebuild, { report }: MemberView): number =>
+  Math.max(millisOf(time), report?.clonedAt ?? 0);
 
 /**
  * Returns how many consecutive rebuilds the member will have had with the next one. The count restarts after
  * two days without a rebuild.
  */
-export function nextCount(view: Answering, facts: Facts): number {
+export function nextCount(view: RespondingMember, facts: Facts): number {
   const last = lastRebuild(facts, view.name);
-  if (!last || facts.at.getTime() - endOf(last, view) > 2 * LONGEST_PAUSE_MS) return 1;
+  if (!last || facts.at.getTime() - endOf(last, view) > 2 * MAX_BACKOFF_MS) return 1;
   return last.count + Number(isReplaced(last, [view]));
 }
 
@@ -70,42 +70,42 @@ export function canCloneFrom({ version: donor = '' }: MemberView, { version = ''
  * Returns why a clone would fail, possibly after dropping the member's data. No annotation overrides these
  * reasons.
  */
-export function cloneObstacle(view: Answering, { primary }: Facts): string | undefined {
+export function cloneObstacle(view: RespondingMember, { primary }: Facts): string | undefined {
   if (!primary?.steady) return 'there is no primary to clone';
   if (!canCloneFrom(primary, view)) return `MySQL ${view.version} cannot clone from ${primary.version}`;
   if (view.blocker) return 'its volume is full or fails';
   if (lacksRoom(view, primary)) return `its volume is too small for the data of ${primary.name}`;
   return hasJustFailedToClone(view)
-    ? `the last clone has failed (${view.answer.failedClone?.why}), and is tried again within minutes`
+    ? `the last clone has failed (${view.report.failedClone?.why}), and is tried again within minutes`
     : undefined;
 }
 
-export const hasJustFailedToClone = ({ answer }: MemberView): boolean =>
-  answer?.failedClone !== undefined && answer.failedClone.secondsAgo < CLONE_RETRY_SECONDS;
+export const hasJustFailedToClone = ({ report }: MemberView): boolean =>
+  report?.failedClone !== undefined && report.failedClone.secondsAgo < CLONE_RETRY_SECONDS;
 
 function lacksRoom(view: MemberView, primary: MemberView): boolean {
-  const [own, donor] = [view, primary].map(({ answer }) => readValue(answer?.agent, 'storage'));
+  const [own, donor] = [view, primary].map(({ report }) => readValue(report?.agent, 'storage'));
   return !!own && !!donor && own.bytes < (donor.bytes * (donor.usedPercent - donor.binlogPercent)) / 100;
 }
 
 /** Returns why a member whose applier fails must not be rebuilt automatically, or undefined if it may be. */
-export function healingObstacle(view: Answering, facts: Facts): string | undefined {
+export function autoRebuildObstacle(view: RespondingMember, facts: Facts): string | undefined {
   const { primary, at } = facts;
-  const { applierError: error, unlogged, agent } = view.answer;
-  if (!error || isOfResources(error)) return 'its data is not the cause';
-  if (showsSurplus(error)) return 'the error shows that it has a row or an object which the primary lacked';
+  const { applierError: error, unlogged, agent } = view.report;
+  if (!error || isResourceError(error)) return 'its data is not the cause';
+  if (showsExtraData(error)) return 'the error shows that it has a row or an object which the primary lacked';
   if (mayHoldUnlogged(view, facts)) return 'it may have the only copy of writes that bypassed the binary log';
   // Both sources of evidence are needed: the server has the latest, and the agent has the evidence from
   // before the server's last start.
   if (typeof unlogged !== 'object' || !readValue(agent, 'unlogged'))
     return 'it has not reported whether writes have bypassed its binary log';
   // A clone omits the transactions that the primary has received but not yet applied.
-  if (!contains(parseGtidSet(primary?.answer?.executed ?? ''), view.transactions))
+  if (!contains(parseGtidSet(primary?.report?.executed ?? ''), view.transactions))
     return 'the primary has not applied all of its transactions';
   if (primary?.blocker === 'DiskError') return 'the volume of the primary fails';
   const last = lastRebuild(facts, view.name);
   if (!last || !isReplaced(last, [view])) return undefined;
-  const due = endOf(last, view) + (PAUSES_MS[last.count - 1] ?? LONGEST_PAUSE_MS);
+  const due = endOf(last, view) + (BACKOFFS_MS[last.count - 1] ?? MAX_BACKOFF_MS);
   return at.getTime() < due
     ? `it has failed again after a clone, so the next one waits until ${timestamp(new Date(due))}`
     : undefined;

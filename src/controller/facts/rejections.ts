@@ -14,7 +14,7 @@ interface Rejection {
 }
 
 export function rejectionOf({ primary, observed: { mysql } }: Facts): Rejection | undefined {
-  const rejected = rejectedWrites(primary?.answer);
+  const rejected = rejectedWrites(primary?.report);
   const before =
     primary?.name === mysql.status?.primary ? conditionOf(mysql.status, 'WritesRejected') : undefined;
   if (!rejected) {
@@ -25,7 +25,7 @@ export function rejectionOf({ primary, observed: { mysql } }: Facts): Rejection 
   const causes = [...ofTables(rejected), ...ofSize(rejected)].join(' ');
   if (rejected.tables.length === 0)
     return causes ? { reason: 'TransactionTooLarge', message: causes } : undefined;
-  const all = incompatibleTables(primary?.answer);
+  const all = incompatibleTables(primary?.report);
   // The list of incompatible tables is unknown during a rescan, so keep the last message.
   const message = !all && before?.message.startsWith(causes + LIST) ? before.message : causes + listOf(all);
   return { reason: 'IncompatibleTable', message };

@@ -15,7 +15,7 @@ import {
 import { millisOf } from '../../api/timestamp.ts';
 import type { Observed } from '../observe/observed.ts';
 
-const MOST_USED = 100;
+const MAX_USED_IDS = 100;
 /** The field managers of the kubectl commands that edit an object directly instead of applying a manifest. */
 const IMPERATIVE: readonly string[] = ['kubectl-annotate', 'kubectl-edit', 'kubectl-patch'];
 
@@ -35,7 +35,7 @@ export function requestsOf({ mysql, claims, at }: Observed): Requests {
     const state = isFresh(mysql, annotation, used.includes(id)) ? 'Open' : 'Ignored';
     return [{ annotation, id, state, since: at.toISOString() }];
   });
-  return { present, used: [...new Set([...used, ...present.map(({ id }) => id)])].slice(-MOST_USED) };
+  return { present, used: [...new Set([...used, ...present.map(({ id }) => id)])].slice(-MAX_USED_IDS) };
 }
 
 /** True if the record is older than the Mysql, which happens when a restore includes the status. */

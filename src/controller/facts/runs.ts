@@ -1,7 +1,7 @@
 /** Reads the outcomes of finished backup, verification and restore Jobs from their pods. */
 
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import { containersOf, endOf } from '../../api/ended.ts';
+import { containerStatusesOf, finishedAtMs } from '../../api/ended.ts';
 import { controllerOf } from '../../api/live.ts';
 import { ANNOTATION, LABEL } from '../../api/names.ts';
 import { parseTerminationMessage, type TerminationMessage } from '../../backup/status/termination-message.ts';
@@ -9,7 +9,7 @@ import type { Live } from '../../kubernetes/cluster.ts';
 import { redactedLog } from '../../mysql/sql/redact.ts';
 import { JOB_SERVER_CONTAINER } from '../desired/job-step.ts';
 
-export interface Run {
+export interface JobRun {
   /** The kind of Job: `backup`, `verify` or `restore`. */
   readonly job: string;
   /** When the pod ended, in milliseconds since 1970. */
@@ -35,10 +35,10 @@ const isDisplaced = ({ metadata, status }: Live<Pod>): boolean =>
  * Returns the outcome of a Job's pod. Undefined while the pod runs, if a disruption such as a drain deleted
  * it, and for a restore that succeeded without a termination message.
  */
-export function runOf(pod: Live<Pod>): Run | undefined {
+export function runOf(pod: Live<Pod>): JobRun | undefined {
   const { metadata, status } = pod;
   const job = metadata.labels?.[LABEL.job] ?? '';
-  const endedAt = endOf(pod);
+  const endedAt = finishedAtMs(pod);
   if (!isJob(job) || !status || endedAt === 0) return undefined;
   const run = {
     job,
@@ -46,14 +46,14 @@ export function runOf(pod: Live<Pod>): Run | undefined {
     place: metadata.annotations?.[ANNOTATION.place],
     owner: controllerOf(pod)?.name,
   };
-  const failure = (message: string): Run => ({
+  const failure = (message: string): JobRun => ({
     ...run,
     outcome: { failed: { reason: REASONS[job], message } },
   });
   // Ignore the exit code of a native sidecar, which is killed when the Job's steps are over.
   const isSidecar = (name: string): boolean =>
     pod.spec?.initContainers?.find((one) => one.name === name)?.restartPolicy === 'Always';
-  const ends = containersOf(pod).flatMap(({ name, state }) =>
+  const ends = containerStatusesOf(pod).flatMap(({ name, state }) =>
     state?.terminated && !isSidecar(name) ? [{ name, ...state.terminated }] : [],
   );
   if (status.phase === 'Succeeded') {
@@ -98,7 +98,8 @@ export function runOf(pod: Live<Pod>): Run | undefined {
  */
 export const runningPods = (pods: readonly Live<Pod>[], job: keyof typeof REASONS): readonly Live<Pod>[] =>
   pods.filter(
-    (pod) => pod.metadata.labels?.[LABEL.job] === job && endOf(pod) === 0 && !pod.metadata.deletionTimestamp,
+    (pod) =>
+      pod.metadata.labels?.[LABEL.job] === job && finishedAtMs(pod) === 0 && !pod.metadata.deletionTimestamp,
   );
 
 const isJob = (job: string): job is keyof typeof REASONS => job in REASONS;

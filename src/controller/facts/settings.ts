@@ -14,7 +14,7 @@ import { currentName, type Harm, isUnsafe, unsafeByName } from '../../mysql/conf
 import type { ServerSettings } from '../../mysql/server-settings.ts';
 import { shorten } from '../../util/shorten.ts';
 import { configDigest } from '../desired/config-digest.ts';
-import type { Good } from '../features/backup/desired-due.ts';
+import type { LastSuccessfulBackup } from '../features/backup/desired-due.ts';
 import { unloggedAfter } from '../features/unlogged/desired.ts';
 import type { Observed } from '../observe/observed.ts';
 import { configOn } from './config.ts';
@@ -62,16 +62,16 @@ export function isRolledOut({ line }: Entry, { mysql, children }: Observed): boo
 }
 
 export function settingsOf(observed: Observed): SettingsFacts {
-  const { mysql, children, reports, sleepNote, at } = observed;
+  const { mysql, children, reports, sleepRecord, at } = observed;
   const before = mysql.status?.settings ?? {};
   const set = children.statefulSet;
-  const size = set?.spec?.replicas || (sizeBeforeStopOn(set) ?? sleepNote?.members ?? 0);
+  const size = set?.spec?.replicas || (sizeBeforeStopOn(set) ?? sleepRecord?.members ?? 0);
   const members = Array.from({ length: size }, (_, ordinal) => {
     const name = podName(mysql.metadata.name, ordinal);
     const report = reports.find((one) => one.name === name);
-    const said = report?.answered ? report.settings : undefined;
+    const reported = report?.answered ? report.settings : undefined;
     const earlier = (before.unsafe ?? []).filter(({ member }) => member === name);
-    return { said, findings: said ? findingsOn(name, said, earlier) : earlier };
+    return { said: reported, findings: reported ? findingsOn(name, reported, earlier) : earlier };
   });
   const findings = members.flatMap((member) => member.findings);
   const entries = unsafeEntries(mysql.spec.config).filter((entry) => isRolledOut(entry, observed));
@@ -79,7 +79,9 @@ export function settingsOf(observed: Observed): SettingsFacts {
   // reports.
   const unseen = entries.filter((entry) => !findings.some((finding) => isSame(finding, entry)));
   const bypassing = [
-    ...members.flatMap(({ said, findings }) => findings.filter((finding) => isBypassing(finding, said))),
+    ...members.flatMap(({ said: reported, findings }) =>
+      findings.filter((finding) => isBypassing(finding, reported)),
+    ),
     ...unseen,
   ].find((one) => harmOf(one) === 'unlogged');
   const isAccepted = requested(mysql, ANNOTATION.acceptUnloggedWrites) === 'true';
@@ -118,22 +120,26 @@ const breaksRestores = (setting: { readonly name: string }): boolean =>
   harmOf(setting) === 'unlogged' || harmOf(setting) === 'unreplayable';
 
 /** True if the setting is in effect on the running server and can keep writes out of its binary log. */
-function isBypassing({ name }: Finding, said: ServerSettings | undefined): boolean {
-  if (BINLOG_OPTIONS.includes(name)) return said?.binlog?.isComplete === false;
-  const value = said?.running[name];
+function isBypassing({ name }: Finding, reported: ServerSettings | undefined): boolean {
+  if (BINLOG_OPTIONS.includes(name)) return reported?.binlog?.isComplete === false;
+  const value = reported?.running[name];
   return value !== undefined && isUnsafe(name, value);
 }
 
-function findingsOn(member: string, said: ServerSettings, earlier: readonly Finding[]): readonly Finding[] {
+function findingsOn(
+  member: string,
+  reported: ServerSettings,
+  earlier: readonly Finding[],
+): readonly Finding[] {
   const unsafeIn = (values: ServerSettings['running']): readonly Finding[] =>
     Object.entries(values)
       .filter(([name, value]) => isUnsafe(name, value))
       .map(([name, value]) => ({ member, name, value: shorten(value, MAX_VALUE_CHARS) }));
   const all = [
-    ...unsafeIn(said.persisted).map((finding) => ({ ...finding, persisted: true })),
-    ...unsafeIn(said.running),
-    ...(said.binlog
-      ? unsafeIn(said.binlog.running)
+    ...unsafeIn(reported.persisted).map((finding) => ({ ...finding, persisted: true })),
+    ...unsafeIn(reported.running),
+    ...(reported.binlog
+      ? unsafeIn(reported.binlog.running)
       : earlier.filter(({ name }) => BINLOG_OPTIONS.includes(name))),
   ];
   // Remove duplicates, because SET PERSIST also stores a variable under its deprecated name.
@@ -147,7 +153,7 @@ function findingsOn(member: string, said: ServerSettings, earlier: readonly Find
  */
 export function troubleWithSettings(
   observed: Observed,
-  good: Good,
+  good: LastSuccessfulBackup,
 ): { readonly reason: ProtectionReason; readonly message: string } | undefined {
   const { unprotectedBy, status } = settingsOf(observed);
   if (unprotectedBy)

@@ -4,13 +4,13 @@
  */
 import { conditionOf, type MemberStatus } from '../../api/mysql.ts';
 import { timestamp } from '../../api/timestamp.ts';
-import type { MemberSilence } from '../../mysql/members.ts';
+import type { FailedReport } from '../../mysql/members.ts';
 import type { Observed } from '../observe/observed.ts';
 import { countsAsUnavailable } from './outage.ts';
 
 export interface Silence {
   /** The temporary reason why the member does not respond: it is restarting or leaving its group. */
-  readonly busy?: MemberSilence['busy'];
+  readonly busy?: FailedReport['busy'];
   /** When the member stopped responding, if that was during the current outage. */
   readonly silentSince?: string | undefined;
 }
@@ -20,7 +20,7 @@ const SILENT: readonly string[] = ['Missing', 'NotReady', 'Unanswering'];
  * The longest time for which a member that is leaving its group counts as busy. MySQL's own timeouts have
  * expired by then, so something else blocks it, such as a failing volume.
  */
-const LONGEST_LEAVE = 180_000;
+const MAX_LEAVE_MS = 180_000;
 
 export function silenceInOutage(
   busy: Silence['busy'],
@@ -30,6 +30,6 @@ export function silenceInOutage(
   if (!before || !countsAsUnavailable(conditionOf(mysql.status, 'Available'))) return { busy };
   const isNew = !SILENT.includes(before.state) || (busy === 'leaving' && !before.silentSince);
   const silentSince = isNew ? timestamp(at) : before.silentSince;
-  const isOverdue = busy === 'leaving' && at.getTime() - Date.parse(silentSince ?? '') > LONGEST_LEAVE;
+  const isOverdue = busy === 'leaving' && at.getTime() - Date.parse(silentSince ?? '') > MAX_LEAVE_MS;
   return { busy: isOverdue ? undefined : busy, silentSince };
 }

@@ -5,8 +5,8 @@ import type { Live } from '../../api/live.ts';
 import type { Mysql, MysqlStatus } from '../../api/mysql.ts';
 import { specSize } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
-import type { Held } from '../../mysql/protocol/storage.ts';
-import { NEARLY_FULL, type Usage, usageIn } from '../../mysql/report/usage.ts';
+import type { BinlogHoldReason } from '../../mysql/protocol/storage.ts';
+import { NEARLY_FULL_PERCENT, type Usage, usageIn } from '../../mysql/report/usage.ts';
 import { bytesOf, capacityOf, isExpanding, largest, reportOn, requestOf } from '../desired/volume-size.ts';
 import type { Observed } from '../observe/observed.ts';
 
@@ -16,9 +16,9 @@ type MemberUsage = NonNullable<Storage['members']>[number];
 /**
  * The time after which a volume expansion counts as stuck. Many storage drivers report errors only in Events.
  */
-const STUCK_AFTER = 600_000;
+const STUCK_AFTER_MS = 600_000;
 
-const HELD: Readonly<Record<Held, string>> = {
+const BINLOG_HOLD_MESSAGES: Readonly<Record<BinlogHoldReason, string>> = {
   retention: 'your own retention setting applies',
   archive: 'they are not archived yet',
   recovery: 'a joining member may need them',
@@ -39,9 +39,9 @@ export function storageOf(
   const size = largest(specSize(mysql), ...claims.map(capacityOf));
   const expanding = claims.filter((claim) => isExpanding(claim) && reportOn(mysql, claim, reports));
   const expandingSince = expanding.length > 0 ? (before?.expandingSince ?? timestamp(at)) : undefined;
-  const isStuck = at.getTime() - millisOf(expandingSince) > STUCK_AFTER;
+  const isStuck = at.getTime() - millisOf(expandingSince) > STUCK_AFTER_MS;
   const [trouble] = expanding.flatMap((claim) => expansionTrouble(claim, isStuck) ?? []);
-  const warning = [nearlyFull(members, wayOut(mysql, size, expanding.length > 0)), trouble]
+  const warning = [nearlyFull(members, expansionAdvice(mysql, size, expanding.length > 0)), trouble]
     .filter(Boolean)
     .join(' ');
   const storage: Storage = {
@@ -56,7 +56,7 @@ export function storageOf(
 function memberUsage(name: string, { usedPercent, binlogPercent, held }: Usage): MemberUsage {
   // Explain retained binary logs only on a nearly full volume. Otherwise a short delay in purging is not
   // worth a status write.
-  const why = held && usedPercent >= NEARLY_FULL ? HELD[held] : undefined;
+  const why = held && usedPercent >= NEARLY_FULL_PERCENT ? BINLOG_HOLD_MESSAGES[held] : undefined;
   return {
     name,
     usedPercent,
@@ -67,17 +67,17 @@ function memberUsage(name: string, { usedPercent, binlogPercent, held }: Usage):
 
 function nearlyFull(members: readonly MemberUsage[], advice: string): string | undefined {
   const [fullest] = members.toSorted((a, b) => b.usedPercent - a.usedPercent);
-  if (!fullest || fullest.usedPercent < NEARLY_FULL) return undefined;
+  if (!fullest || fullest.usedPercent < NEARLY_FULL_PERCENT) return undefined;
   return [`The volume of ${fullest.name} is ${fullest.usedPercent}% full.`, fullest.message, advice]
     .filter(Boolean)
     .join(' ');
 }
 
-function wayOut({ spec }: Mysql, size: string, isUnderWay: boolean): string {
-  const most = spec.storage?.maxSize;
+function expansionAdvice({ spec }: Mysql, size: string, isUnderWay: boolean): string {
+  const maxSize = spec.storage?.maxSize;
   if (isUnderWay) return 'An expansion is pending.';
-  if (most === undefined) return `Raise spec.storage.size above ${size}, or set spec.storage.maxSize.`;
-  return bytesOf(size) >= bytesOf(most)
+  if (maxSize === undefined) return `Raise spec.storage.size above ${size}, or set spec.storage.maxSize.`;
+  return bytesOf(size) >= bytesOf(maxSize)
     ? `Raise spec.storage.maxSize above ${size}.`
     : 'It grows if its StorageClass allows expansion; if not, remove spec.storage.maxSize and restore into a larger Mysql, or drop data that you no longer need.';
 }

@@ -5,12 +5,12 @@
 
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { parsePodName } from '../../api/names.ts';
-import type { MemberAnswer } from '../../mysql/members.ts';
+import type { SuccessfulReport } from '../../mysql/members.ts';
 import { provablyDiffer, type TableDigest, tableDigest } from '../../mysql/report/table-digest.ts';
-import { type Answering, isAnswering, type MemberView } from './member-view.ts';
+import { isResponding, type MemberView, type RespondingMember } from './member-view.ts';
 
 type Entry = NonNullable<MysqlStatus['differingTables']>[number];
-type Scanned = TableDigest & { readonly memberView: Answering };
+type Scanned = TableDigest & { readonly memberView: RespondingMember };
 
 export interface Tables {
   /** The last comparison, if it found a difference. */
@@ -33,8 +33,8 @@ interface Input {
 }
 
 export function tablesOf({ members, primary, status, size }: Input): Tables {
-  const scanned = members.filter(isAnswering).flatMap((view): Scanned[] => {
-    const digest = view.steady && tableDigest(view.answer);
+  const scanned = members.filter(isResponding).flatMap((view): Scanned[] => {
+    const digest = view.steady && tableDigest(view.report);
     return digest ? [{ ...digest, memberView: view }] : [];
   });
   const reference = scanned.find(({ memberView: view }) => view === primary) ?? scanned[0];
@@ -64,7 +64,7 @@ const areAlike = (all: readonly ({ readonly digest: string } | undefined)[]): bo
 type Copy = Pick<Entry, 'uuid' | 'clonedAt'>;
 
 /** Identifies a member's copy of the data by its server UUID and the time of its last clone. */
-export const copyOf = ({ uuid, clonedAt }: MemberAnswer): Copy => ({
+export const copyOf = ({ uuid, clonedAt }: SuccessfulReport): Copy => ({
   uuid,
   ...(clonedAt ? { clonedAt: Math.floor(clonedAt) } : {}),
 });
@@ -74,26 +74,26 @@ export function isReplaced(
   { name, uuid, clonedAt = 0 }: Copy & Pick<Entry, 'name'>,
   members: readonly MemberView[],
 ): boolean {
-  const answer = members.find((member) => member.name === name)?.answer;
-  return answer !== undefined && (answer.uuid !== uuid || Math.floor(answer.clonedAt ?? 0) > clonedAt);
+  const report = members.find((member) => member.name === name)?.report;
+  return report !== undefined && (report.uuid !== uuid || Math.floor(report.clonedAt ?? 0) > clonedAt);
 }
 
-const MOST_DATABASES = 3;
+const MAX_DATABASES = 3;
 
 function entriesOf(compared: readonly Scanned[]): Entry[] {
   const listed = compared.every(({ databases }) => databases) ? compared : [];
   const affected = [...new Set(listed.flatMap(({ databases }) => [...(databases?.keys() ?? [])]))]
     .filter((name) => !areAlike(listed.map(({ databases }) => databases?.get(name))))
     .sort();
-  const more = affected.length > MOST_DATABASES ? ', …' : '';
-  return compared.map(({ memberView: { name, answer }, digest, count, databases }) => ({
+  const more = affected.length > MAX_DATABASES ? ', …' : '';
+  return compared.map(({ memberView: { name, report }, digest, count, databases }) => ({
     name,
     digest,
     tables:
       affected
-        .slice(0, MOST_DATABASES)
+        .slice(0, MAX_DATABASES)
         .map((database) => `${databases?.get(database)?.count ?? 0} in ${database}`)
         .join(', ') + more || `${count} in total`,
-    ...copyOf(answer),
+    ...copyOf(report),
   }));
 }

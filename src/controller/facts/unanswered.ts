@@ -16,12 +16,12 @@ import type { MemberView } from './member-view.ts';
 export const hasReadyPod = ({ pod }: MemberView): boolean => pod !== undefined && isReady(pod);
 
 /** Whether another member, which reaches a majority, reports this one as ONLINE. */
-export const isOnlineForPeer = ({ name }: MemberView, { sayInGroup }: Facts): boolean =>
-  sayInGroup.some(
-    ({ answer }) =>
-      answer &&
-      seesMajority(answer) &&
-      answer.peers.some(({ host, state }) => host.split('.')[0] === name && state === 'ONLINE'),
+export const isOnlineForPeer = ({ name }: MemberView, { selfReportedInGroup }: Facts): boolean =>
+  selfReportedInGroup.some(
+    ({ report }) =>
+      report &&
+      seesMajority(report) &&
+      report.peers.some(({ host, state }) => host.split('.')[0] === name && state === 'ONLINE'),
   );
 
 /**
@@ -31,7 +31,7 @@ export const isOnlineForPeer = ({ name }: MemberView, { sayInGroup }: Facts): bo
  */
 export function possiblyServing(facts: Facts): readonly MemberView[] {
   if (facts.group) return [];
-  return facts.silent
+  return facts.unresponsive
     .filter(({ member, busy, stuck }) => member && !busy && !stuck)
     .filter((view) => hasReadyPod(view) || isOnlineForPeer(view, facts));
 }
@@ -40,7 +40,7 @@ export function possiblyServing(facts: Facts): readonly MemberView[] {
  * True if all members respond again after Available was Unknown, and one of them reaches a majority. The
  * group may have served all along, so that time must not count as an outage for which the group is stopped.
  */
-export const mayHaveServedUnseen = ({ observed, silent, sayInGroup }: Facts): boolean =>
+export const mayHaveServedUnseen = ({ observed, unresponsive, selfReportedInGroup }: Facts): boolean =>
   conditionOf(observed.mysql.status, 'Available')?.status === 'Unknown' &&
-  silent.length === 0 &&
-  sayInGroup.some(({ answer }) => answer && seesMajority(answer));
+  unresponsive.length === 0 &&
+  selfReportedInGroup.some(({ report }) => report && seesMajority(report));

@@ -24,7 +24,7 @@ function judge(
       seconds: age,
       holder: { session: 7, user: 'app' },
     }));
-    return { name: `db-${ordinal}`, answer: { users, lastingLocks } } as unknown as MemberView;
+    return { name: `db-${ordinal}`, report: { users, lastingLocks } } as unknown as MemberView;
   });
   return userLocksOf(
     { databases: DATABASES, users: [], digest },

@@ -3,12 +3,12 @@ import { fieldOf } from '../../api/users.ts';
 import {
   ALL_ACCOUNTS,
   describeHolder,
-  type Holder,
   holderIn,
   howToRelease,
   LONG_HELD_SECONDS,
+  type LockHolder,
 } from '../../mysql/activity/lock-holders.ts';
-import type { Refused, WantedUsers } from '../../mysql/members.ts';
+import type { RefusedEntries, WantedUsers } from '../../mysql/members.ts';
 import { LOCK_TIMEOUT_SECONDS } from '../../mysql/sql/lock-timeouts.ts';
 import type { MemberView } from './member-view.ts';
 
@@ -29,17 +29,17 @@ export interface UserLocks {
    * For each spec field whose change waits for a lock, a message that names the lock's holder, if that is
    * known.
    */
-  readonly waits: Refused;
+  readonly waits: RefusedEntries;
 }
 
 export interface MemberLock {
   readonly member: string;
-  readonly holder: Holder;
+  readonly holder: LockHolder;
 }
 
-function lockOn(members: readonly MemberView[], database: string, leastSeconds = 0): MemberLock | undefined {
-  for (const { name, answer } of members) {
-    const holder = holderIn(database, answer?.lastingLocks, leastSeconds);
+function lockOn(members: readonly MemberView[], database: string, minSeconds = 0): MemberLock | undefined {
+  for (const { name, report } of members) {
+    const holder = holderIn(database, report?.lastingLocks, minSeconds);
     if (holder) return { member: name, holder };
   }
   return undefined;
@@ -61,7 +61,7 @@ export function userLocksOf(
   online: readonly MemberView[],
   now: Date,
 ): UserLocks {
-  const last = primary?.answer?.users;
+  const last = primary?.report?.users;
   const isNew = last?.digest !== digest;
   const { fields: postponed = [], at = 0 } = (!isNew && last?.postponed) || {};
   const accountsLock = (isNew || postponed.length > 0) && accountsLockOn(online);
@@ -76,7 +76,7 @@ export function userLocksOf(
   // A drop waits neither for short transactions nor for a secondary's readers, who lose their database
   // anyway.
   const primaries = online.filter((view) => view === primary);
-  const isUnknown = online.some(({ answer }) => !answer?.lastingLocks);
+  const isUnknown = online.some(({ report }) => !report?.lastingLocks);
   const locked = databases.filter(({ name, absent }) =>
     absent ? lockOn(primaries, name, LOCK_TIMEOUT_SECONDS) : isUnknown || lockOn(online, name),
   );

@@ -1,7 +1,7 @@
 /** Determines how far `spec.databases` and `spec.users` have been applied on the primary. */
 
 import { fieldOf } from '../../api/users.ts';
-import type { Refused, WantedUser, WantedUsers } from '../../mysql/members.ts';
+import type { RefusedEntries, WantedUser, WantedUsers } from '../../mysql/members.ts';
 import { isLeftOver, isOurs } from '../desired/owner.ts';
 import { givenValues, holdsAll } from '../desired/secret.ts';
 import { requestedUsers } from '../desired/users.ts';
@@ -14,7 +14,7 @@ export interface Users extends Pick<UserLocks, 'isDue' | 'isPostponed'> {
   /** True if the primary has processed the current databases and users, although it may have refused some. */
   readonly areSet: boolean;
   /** For each spec field that is not applied, the server's or the operator's reason. */
-  readonly refused: Refused;
+  readonly refused: RefusedEntries;
 }
 
 /**
@@ -44,7 +44,7 @@ export function usersOf(
   };
   const request = requestedUsers(mysql, children.secret, isTaken);
   if (!request) return undefined;
-  const set = primary?.answer?.users;
+  const set = primary?.report?.users;
   const areSet = set?.digest === request.wanted.digest;
   const faults = Object.entries(passwords).flatMap(([name, { fault }]) =>
     fault ? [[fieldOf('users', { name }), fault]] : [],

@@ -7,7 +7,7 @@ import { type GtidSet, isGtidSet, parseGtidSet, union } from '../../mysql/gtid.t
 import type { Observed } from '../observe/observed.ts';
 import type { MemberView } from './member-view.ts';
 
-export interface Written {
+export interface WrittenTransactions {
   readonly transactions: GtidSet;
   /** False if members that cannot be queried may have further transactions. */
   readonly isComplete: boolean;
@@ -20,18 +20,18 @@ export interface Written {
  * group.
  */
 export function writtenOf(
-  { mysql: { spec, status }, children, sleepNote }: Observed,
+  { mysql: { spec, status }, children, sleepRecord }: Observed,
   members: readonly MemberView[],
   ofGroup: GtidSet | undefined,
-): Written {
-  const isDown = !children.statefulSet?.spec?.replicas && (spec.size === 0 || isStopped(sleepNote));
+): WrittenTransactions {
+  const isDown = !children.statefulSet?.spec?.replicas && (spec.size === 0 || isStopped(sleepRecord));
   if (ofGroup && !isDown) return { transactions: ofGroup, isComplete: true, isStopped: false };
   const last = status?.shutdown?.executed;
   const recorded = last !== undefined && isGtidSet(last) ? [parseGtidSet(last)] : [];
   const counted = members.filter(({ declaredLost }) => !declaredLost);
   return {
     transactions: union(...recorded, ...counted.map(({ transactions }) => transactions)),
-    isComplete: recorded.length > 0 || (counted.length > 0 && counted.every(({ answer }) => answer)),
+    isComplete: recorded.length > 0 || (counted.length > 0 && counted.every(({ report }) => report)),
     isStopped: isDown,
   };
 }

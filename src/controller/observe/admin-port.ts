@@ -19,7 +19,7 @@ import type { Observed } from './observed.ts';
 /** The timeout for listing NetworkPolicies. It is short because recovery from an outage may be waiting. */
 const LIST_TIMEOUT_MS = 2_000;
 /** The only namespace label whose value is known without reading the Namespace. */
-const NAMESPACE = 'kubernetes.io/metadata.name';
+const NAMESPACE_LABEL = 'kubernetes.io/metadata.name';
 
 const replicatesOnAdminPort = (report: MemberReport): boolean =>
   report.answered &&
@@ -40,12 +40,12 @@ export async function isAdminPortOpen(
 ): Promise<boolean> {
   const { mysql, pods, reports, access } = observed;
   if (reports.some(replicatesOnAdminPort)) return true;
-  const answers = reports.filter((report) => report.answered);
+  const responding = reports.filter((report) => report.answered);
   // A member that is already starting Group Replication ignores the command to start, so skip the probe.
-  if (!access || answers.some(({ name, starting }) => name === member.name && starting)) return false;
+  if (!access || responding.some(({ name, starting }) => name === member.name && starting)) return false;
   const peers = pods
     .flatMap((pod) => memberOf(mysql, pod) ?? [])
-    .filter(({ name }) => name !== member.name && answers.some((answer) => answer.name === name));
+    .filter(({ name }) => name !== member.name && responding.some((report) => report.name === name));
   const verdicts = await Promise.all([
     members.probeAdminPort(member, access, peers, signal),
     policiesAdmit(observed, cluster, signal),
@@ -100,7 +100,9 @@ export function admitAdminPort(
     );
     const open = rules.filter(({ ports = [] }) => ports.length === 0 || ports.some(hasAdminPort));
     const reaches = (other: Labels) =>
-      open.some(({ from = [] }) => from.length === 0 || from.some((peer) => names(peer, namespace, other)));
+      open.some(
+        ({ from = [] }) => from.length === 0 || from.some((peer) => matchesPod(peer, namespace, other)),
+      );
     return isolating.length === 0 || pods.every(reaches);
   }
   return pods.every((pod) => admits('Ingress', pod) && admits('Egress', pod));
@@ -114,12 +116,12 @@ const hasAdminPort = ({ protocol = 'TCP', port, endPort }: NetworkPolicyPort): b
  * True if this peer of a NetworkPolicy rule certainly matches the pod. An ipBlock never counts, because
  * network plugins differ in whether it covers pods.
  */
-const names = (
+const matchesPod = (
   { ipBlock, podSelector = {}, namespaceSelector = {} }: NetworkPolicyPeer,
   namespace: string,
   pod: Labels,
 ): boolean =>
   !ipBlock &&
   selects(podSelector, pod) &&
-  selects(namespaceSelector, { [NAMESPACE]: namespace }) &&
-  (namespaceSelector.matchExpressions ?? []).every(({ key }) => key === NAMESPACE);
+  selects(namespaceSelector, { [NAMESPACE_LABEL]: namespace }) &&
+  (namespaceSelector.matchExpressions ?? []).every(({ key }) => key === NAMESPACE_LABEL);

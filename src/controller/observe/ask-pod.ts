@@ -4,9 +4,9 @@
  */
 import { send } from '../../runtime/http/send.ts';
 
-const MAX_ANSWER_BYTES = 1_024;
+const MAX_RESPONSE_BYTES = 1_024;
 
-export interface Question {
+export interface PodRequest {
   readonly address: string;
   readonly port: number;
   readonly path: string;
@@ -16,8 +16,8 @@ export interface Question {
 }
 
 /** Returns the pod's JSON response, or undefined if the request fails in any way. */
-export const askPod = (
-  { address, port, path, timeout, maxBytes = MAX_ANSWER_BYTES }: Question,
+export const queryPod = (
+  { address, port, path, timeout, maxBytes = MAX_RESPONSE_BYTES }: PodRequest,
   signal: AbortSignal,
 ): Promise<Readonly<Record<string, unknown>> | undefined> =>
   send({ host: address, port, path }, { timeoutMs: timeout, signal, maxBodyBytes: maxBytes })

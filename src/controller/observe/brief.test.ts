@@ -8,9 +8,9 @@ test('brief reports suffice only while a reconcile changes nothing', async (t) =
   const report = members.report.bind(members);
   const asked: string[] = [];
   t.mock.method(members, 'report', async (...call: Parameters<typeof report>) => {
-    const isBrief = call[3]?.mayBeBrief;
-    asked.push(`${isBrief ? 'brief' : 'full'} ${call[0].length}`);
-    return (await report(...call)).map((one) => ({ ...one, ...(isBrief && { isBrief }) }));
+    const isPartial = call[3]?.allowPartial;
+    asked.push(`${isPartial ? 'brief' : 'full'} ${call[0].length}`);
+    return (await report(...call)).map((one) => ({ ...one, ...(isPartial && { isPartial }) }));
   });
   const askedByReconcile = () => stage.reconcile().then(() => asked.splice(0));
   assert.deepEqual(await askedByReconcile(), ['brief 3']);

@@ -14,9 +14,9 @@ export const wasSteady = ({ metadata, status }: Mysql): boolean =>
   status?.observedGeneration === metadata.generation &&
   traitsOf(conditionOf(status, 'Ready')?.reason ?? '')?.isSteady === true;
 
-const isBrief = (report: MemberReport): boolean => report.answered && report.isBrief === true;
+const isPartial = (report: MemberReport): boolean => report.answered && report.isPartial === true;
 
-export const hasBriefReports = ({ reports }: Observed): boolean => reports.some(isBrief);
+export const hasPartialReports = ({ reports }: Observed): boolean => reports.some(isPartial);
 
 /**
  * Queries the responding members again, for full reports. The others are skipped, because their timeout would
@@ -28,11 +28,11 @@ export async function withFullReports(
   signal: AbortSignal,
 ): Promise<Observed> {
   const { mysql, pods, access, reports } = observed;
-  const answering = pods
+  const responding = pods
     .flatMap((pod) => memberOf(mysql, pod) ?? [])
     .filter(({ name }) => reports.some((report) => report.name === name && report.answered));
   const options = reportOptionsFor(mysql);
-  const full = access ? await members.report(answering, access, signal, options) : [];
+  const full = access ? await members.report(responding, access, signal, options) : [];
   return {
     ...observed,
     reports: reports.map((report) => full.find(({ name }) => name === report.name) ?? report),

@@ -4,7 +4,7 @@
  */
 import type { Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { ContainerStatus, Event, Pod } from 'kubernetes-types/core/v1.d.ts';
-import { containersOf, dueToEnd, endOf } from '../../api/ended.ts';
+import { containerStatusesOf, finishedAtMs, terminationDeadlineMs } from '../../api/ended.ts';
 import { controllerOf } from '../../api/live.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import type { Cluster, Kind, Live } from '../../kubernetes/cluster.ts';
@@ -23,10 +23,10 @@ export interface IdleJob {
  * How long a Job may wait for its volume and node before it is reported. This must be less than the 30 s
  * after an event at which the reconciler scales to zero.
  */
-export const USUAL_WAIT = 20_000;
+export const USUAL_WAIT_MS = 20_000;
 /** The maximum number of idle Jobs to examine. Further ones most likely wait for the same reason. */
-const MOST = 3;
-const ENDS: ReadonlySet<string> = new Set(['Complete', 'Failed', 'SuccessCriteriaMet']);
+const MAX_JOBS = 3;
+const FINAL_CONDITIONS: ReadonlySet<string> = new Set(['Complete', 'Failed', 'SuccessCriteriaMet']);
 
 export function readIdleJobs(
   jobs: readonly Live<Job>[],
@@ -35,7 +35,7 @@ export function readIdleJobs(
   now: Date,
   signal: AbortSignal,
 ): Promise<readonly IdleJob[]> {
-  const idle = jobs.flatMap((job) => idleOf(job, pods) ?? []).slice(0, MOST);
+  const idle = jobs.flatMap((job) => idleOf(job, pods) ?? []).slice(0, MAX_JOBS);
   return Promise.all(idle.map(async (one) => ({ ...one, cause: await causeOf(one, cluster, now, signal) })));
 }
 
@@ -46,7 +46,7 @@ export function readIdleJobs(
 export function stepsOf({ spec }: Job, pod: Pod): readonly ContainerStatus[] {
   const { initContainers = [], containers = [] } = spec?.template.spec ?? {};
   const names = [...initContainers, ...containers].map(({ name }) => name);
-  return containersOf(pod).filter(({ name }) => names.includes(name));
+  return containerStatusesOf(pod).filter(({ name }) => names.includes(name));
 }
 
 export const hasNode = ({ spec, status }: Pod): boolean => Boolean(spec?.nodeName ?? status?.startTime);
@@ -56,12 +56,12 @@ function idleOf(job: Live<Job>, pods: readonly Live<Pod>[]): IdleJob | undefined
   const own = pods.filter((pod) => controllerOf(pod)?.uid === metadata.uid);
   // A Job past its deadline has the condition FailureTarget, but fails only once its pods have terminated.
   const isEnd = (type: string): boolean =>
-    ENDS.has(type) || (type === 'FailureTarget' && !own.some(dueToEnd));
+    FINAL_CONDITIONS.has(type) || (type === 'FailureTarget' && !own.some(terminationDeadlineMs));
   const hasEnded =
     status?.conditions?.some((one) => isEnd(one.type) && one.status === 'True') ||
     own.some((pod) => pod.status?.phase === 'Succeeded');
   if (hasEnded || metadata.deletionTimestamp) return undefined;
-  const pod = own.find((one) => endOf(one) === 0 && !one.metadata.deletionTimestamp);
+  const pod = own.find((one) => finishedAtMs(one) === 0 && !one.metadata.deletionTimestamp);
   const steps = pod ? stepsOf(job, pod) : [];
   // A step and the MySQL server beside it need each other, so the Job is also idle if only one of them runs.
   const isWaitedFor = ({ state }: ContainerStatus): boolean =>
@@ -73,7 +73,7 @@ function idleOf(job: Live<Job>, pods: readonly Live<Pod>[]): IdleJob | undefined
     pod?.status?.startTime,
     ...steps.map(({ state }) => state?.terminated?.finishedAt),
   ];
-  return { job, pod, since: Math.max(...times.map(millisOf), ...own.map(endOf)), cause: undefined };
+  return { job, pod, since: Math.max(...times.map(millisOf), ...own.map(finishedAtMs)), cause: undefined };
 }
 
 async function causeOf(
@@ -89,7 +89,7 @@ async function causeOf(
     const last = events.findLast(({ involvedObject }) => involvedObject.uid === job.metadata.uid);
     return last?.reason === 'FailedCreate' ? last.message : undefined;
   }
-  if (hasNode(pod) || now.getTime() - since < USUAL_WAIT) return undefined;
+  if (hasNode(pod) || now.getTime() - since < USUAL_WAIT_MS) return undefined;
   // Read the claim's Events, because the pod's status shows nothing for ten minutes while a volume is
   // provisioned for the chosen node.
   const data = pod.spec?.volumes?.find(({ name }) => name === 'data');

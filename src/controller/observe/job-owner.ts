@@ -9,11 +9,11 @@ import type { Cluster } from '../../kubernetes/cluster.ts';
  * The timeout of the lookup. Knative's adapter sends events one at a time, and the next may report a lost
  * primary.
  */
-const TIMEOUT = 2_000;
+const TIMEOUT_MS = 2_000;
 /**
  * The maximum number of concurrent lookups. Anyone can post events, and these reads bypass the work queue.
  */
-const MOST_AT_ONCE = 4;
+const MAX_CONCURRENT = 4;
 
 /**
  * Returns a function that looks up a Job's Mysql. That function never rejects: it resolves with undefined if
@@ -22,10 +22,10 @@ const MOST_AT_ONCE = 4;
 export function jobOwnerFrom(cluster: Cluster): (job: MysqlRef) => Promise<MysqlRef | undefined> {
   let underWay = 0;
   return async ({ namespace, name }) => {
-    if (underWay >= MOST_AT_ONCE) return undefined;
+    if (underWay >= MAX_CONCURRENT) return undefined;
     underWay += 1;
     const job = await cluster
-      .get('Job', namespace, name, AbortSignal.timeout(TIMEOUT))
+      .get('Job', namespace, name, AbortSignal.timeout(TIMEOUT_MS))
       .catch(() => undefined);
     underWay -= 1;
     const owner = job?.spec?.template.metadata?.labels?.[LABEL.jobOf];

@@ -7,7 +7,7 @@ import { isFromVelero } from '../../api/velero.ts';
 import type { Cluster, Live } from '../../kubernetes/cluster.ts';
 import { backupDueNow, type DueBackup } from '../features/backup/desired-now.ts';
 import { type IdleJob, readIdleJobs } from './idle-jobs.ts';
-import { downloaderOf, type Progress } from './progress.ts';
+import { downloaderOf, type QueryRestoreProgress } from './progress.ts';
 
 export interface Jobs {
   /** All remaining pods of these Jobs, including finished ones. */
@@ -33,7 +33,7 @@ export interface SeenBackup extends DueBackup {
 export interface JobSources {
   /** Returns the operator's own image, or undefined if the lookup fails. */
   readonly ownImage?: ((signal: AbortSignal) => Promise<string | undefined>) | undefined;
-  readonly progress?: Progress | undefined;
+  readonly progress?: QueryRestoreProgress | undefined;
 }
 
 const NONE: Jobs = { pods: [], restore: undefined, idle: [], percent: undefined, image: undefined };

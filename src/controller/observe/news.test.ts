@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, REF, type Stage, signal } from '../../../test/support/stage.ts';
-import { newsSince } from './news.ts';
+import { pollForChangesSince } from './news.ts';
 import { observe } from './observe.ts';
 
 async function seen(stage: Stage) {
   const observed = (await observe(REF, stage.ports, signal())) ?? assert.fail('no Mysql');
   stage.requests.length = 0;
-  return { observed, hasNews: () => newsSince(observed, stage.ports.members)(signal()) };
+  return { observed, hasNews: () => pollForChangesSince(observed, stage.ports.members)(signal()) };
 }
 
 describe('the members have news', () => {
@@ -32,7 +32,7 @@ describe('the members have news', () => {
     await using stage = await aConvergedStage();
     const { observed } = await seen(stage);
     const { members } = stage.ports;
-    assert.equal(await newsSince({ ...observed, access: undefined }, members)(signal()), true);
-    assert.equal(await newsSince({ ...observed, pods: [] }, members)(signal()), true);
+    assert.equal(await pollForChangesSince({ ...observed, access: undefined }, members)(signal()), true);
+    assert.equal(await pollForChangesSince({ ...observed, pods: [] }, members)(signal()), true);
   });
 });

@@ -12,16 +12,16 @@ import type { Observed } from './observed.ts';
  *
  * The function lives until the Mysql's next reconcile, so it must not retain the observed objects.
  */
-export function newsSince(
+export function pollForChangesSince(
   { mysql, pods, access, reports }: Observed,
   members: Members,
 ): (signal: AbortSignal) => Promise<boolean> {
   const all = membersOf(mysql, pods);
-  const before = gistOf(reports);
+  const before = fingerprintOf(reports);
   return async (signal) =>
     !access ||
     all.length === 0 ||
-    gistOf(await members.report(all, access, signal, { withoutSigns: true })) !== before;
+    fingerprintOf(await members.report(all, access, signal, { withoutEvidence: true })) !== before;
 }
 
 /**
@@ -31,7 +31,7 @@ export function newsSince(
 const membersOf = (mysql: Observed['mysql'], pods: Observed['pods']): readonly Member[] =>
   pods.flatMap((pod) => memberOf(mysql, pod) ?? []);
 
-const gistOf = (reports: readonly MemberReport[]): string =>
+const fingerprintOf = (reports: readonly MemberReport[]): string =>
   JSON.stringify(
     reports.map((report) => {
       if (!report.answered) return [report.name, report.why];

@@ -17,26 +17,26 @@ import {
   selectorLabels,
   statefulSetName,
 } from '../../api/names.ts';
-import { isStopped, sleepNoteOn } from '../../api/sleep.ts';
+import { isStopped, sleepRecordOn } from '../../api/sleep.ts';
 import { presentUsers } from '../../api/users.ts';
 import type { Cluster, Live } from '../../kubernetes/cluster.ts';
 import { accessOf } from '../../mysql/accounts/access.ts';
 import type { Access, MemberReport, Members } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import { isOurs } from '../desired/owner.ts';
-import type { Issue, Pair } from '../desired/pair.ts';
+import type { IssueCertificate, TlsKeyPair } from '../desired/pair.ts';
 import type { DesiredSettings } from '../desired/settings.ts';
 import { duePair } from '../desired/tls.ts';
 import { type PoolerSources, readPoolerPods, tryPoolers } from '../features/pooler/observe.ts';
-import { type AskDoorbell, readDoorbells } from '../features/sleep/observe-doorbells.ts';
+import { type QueryDoorbell, readDoorbells } from '../features/sleep/observe-doorbells.ts';
 import { wasSteady } from './brief.ts';
 import { readChildren } from './children.ts';
 import { mayBeIsolated } from './isolation.ts';
 import { type JobSources, readDueBackup, readJobs } from './jobs.ts';
 import type { Observed, Operator } from './observed.ts';
-import type { Surroundings } from './packed.ts';
+import type { RelatedObjects } from './packed.ts';
 import { readPasswords } from './passwords.ts';
-import type { Recent } from './recent.ts';
+import type { ObjectCache } from './recent.ts';
 import { reportOptionsFor } from './report-options.ts';
 import { warningsOf } from './warnings.ts';
 
@@ -45,12 +45,12 @@ export interface Sources extends JobSources, PoolerSources {
   readonly members: Members;
   readonly clock: () => Date;
   /** Issues TLS certificates. */
-  readonly issue: Issue;
+  readonly issue: IssueCertificate;
   readonly settings?: Pick<DesiredSettings, 'memberRouting' | 'podDefaults' | 'clusterDomain'>;
-  readonly doorbell?: AskDoorbell | undefined;
+  readonly doorbell?: QueryDoorbell | undefined;
   readonly operator?: Operator | undefined;
   /** The cache of recently read objects. Without it, every object is read from the API server. */
-  readonly recent?: Recent | undefined;
+  readonly cache?: ObjectCache | undefined;
 }
 
 /**
@@ -62,14 +62,14 @@ export async function observe(
   sources: Sources,
   signal: AbortSignal,
 ): Promise<Observed | undefined> {
-  const { cluster, members, clock, recent } = sources;
+  const { cluster, members, clock, cache } = sources;
   const { namespace, name } = ref;
-  const first = await wantedMysql(ref, cluster, signal);
+  const first = await readMysql(ref, cluster, signal);
   if (!first) return undefined;
 
-  const known = recent?.around(first, clock());
+  const cached = cache?.get(first, clock());
   const [{ children, claims, givenTls, bindings, passwords }, allPods, jobs, poolerPods] = await Promise.all([
-    known ?? readAround(first, sources, signal),
+    cached ?? readRelatedObjects(first, sources, signal),
     cluster.list('Pod', namespace, selectorLabels(name), signal),
     readJobs(first, cluster, sources, clock(), signal),
     readPoolerPods(first, cluster, signal),
@@ -77,29 +77,29 @@ export async function observe(
   // If an object was applied from a newer generation, another reconcile has overtaken this one, so read the
   // Mysql again. If the generation on the object was edited by hand, every reconcile makes this extra read
   // until the object is applied again.
-  const mysql = isOlderThan(first, Object.values(children)) ? await wantedMysql(ref, cluster, signal) : first;
+  const mysql = isOlderThan(first, Object.values(children)) ? await readMysql(ref, cluster, signal) : first;
   if (!mysql) return undefined;
 
   const pods = ownPods(name, allPods, children.statefulSet);
   const access = accessOf(children.secret, children.tls);
   const set = children.statefulSet;
-  const sleepNote = set && isOurs(mysql, set) ? sleepNoteOn(set) : undefined;
+  const sleepRecord = set && isOurs(mysql, set) ? sleepRecordOn(set) : undefined;
   const [warnings, reports, dueBackup, pair] = await Promise.all([
     warningsOf(children.statefulSet, pods, jobs.pods, cluster, clock(), signal),
-    ask(mysql, pods, access, members, signal),
-    isStopped(sleepNote) ? undefined : readDueBackup(mysql, children.backupJob, cluster, clock(), signal),
+    queryMembers(mysql, pods, access, members, signal),
+    isStopped(sleepRecord) ? undefined : readDueBackup(mysql, children.backupJob, cluster, clock(), signal),
     // A cached certificate needs no renewal, because it was checked when it was read.
-    known ? undefined : newPair(mysql, children.tls, givenTls, sources),
+    cached ? undefined : newPair(mysql, children.tls, givenTls, sources),
   ]);
   const [doorbells, poolers] = await Promise.all([
-    readDoorbells({ pods: allPods, note: sleepNote, reports }, sources.doorbell, signal),
-    tryPoolers(poolerPods, { mysql, reports, access, sleepNote }, sources, signal),
+    readDoorbells({ pods: allPods, sleepRecord, reports }, sources.doorbell, signal),
+    tryPoolers(poolerPods, { mysql, reports, access, sleepRecord }, sources, signal),
   ]);
   return {
     mysql,
     children,
     pods,
-    leftovers: leftovers(name, allPods, children.statefulSet),
+    leftoverPods: leftovers(name, allPods, children.statefulSet),
     claims,
     bindings,
     passwords,
@@ -111,21 +111,21 @@ export async function observe(
     warnings,
     jobs,
     dueBackup,
-    sleepNote,
+    sleepRecord,
     doorbells,
     poolers,
     podDefaults: sources.settings?.podDefaults,
     operator: sources.operator,
     at: clock(),
-    isPartlyRemembered: known !== undefined,
+    usedCache: cached !== undefined,
   };
 }
 
-async function readAround(
+async function readRelatedObjects(
   mysql: Mysql,
   { cluster, settings }: Sources,
   signal: AbortSignal,
-): Promise<Surroundings> {
+): Promise<RelatedObjects> {
   const { namespace, name } = mysql.metadata;
   const { tlsSecret } = mysql.spec;
   const [children, claims, givenTls, bindings, passwords] = await Promise.all([
@@ -157,13 +157,13 @@ async function newPair(
   live: Live<Secret> | undefined,
   given: Live<Secret> | undefined,
   { issue, clock, settings }: Sources,
-): Promise<Pair | undefined> {
+): Promise<TlsKeyPair | undefined> {
   const due = duePair(mysql, live, given, clock(), settings?.clusterDomain);
   return due && 'issue' in due ? issue(due.issue) : due?.take;
 }
 
 /** Reads the Mysql. Returns undefined if it does not exist or is being deleted. */
-async function wantedMysql(
+async function readMysql(
   { namespace, name }: MysqlRef,
   cluster: Cluster,
   signal: AbortSignal,
@@ -227,7 +227,7 @@ const leftovers = (
     .map(({ metadata }) => metadata.name)
     .sort();
 
-async function ask(
+async function queryMembers(
   mysql: Mysql,
   pods: readonly Live<Pod>[],
   access: Access | undefined,
@@ -246,7 +246,7 @@ async function ask(
   return reachable.length === 0
     ? []
     : members.report(reachable, access, signal, {
-        mayBeBrief: wasSteady(mysql),
+        allowPartial: wasSteady(mysql),
         ...reportOptionsFor(mysql),
       });
 }

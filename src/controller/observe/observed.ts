@@ -4,12 +4,12 @@
  */
 import type { PersistentVolumeClaim, Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import type { SleepNote } from '../../api/sleep.ts';
+import type { SleepRecord } from '../../api/sleep.ts';
 import type { GivenPassword } from '../../api/users.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
 import type { Access, MemberReport } from '../../mysql/members.ts';
 import type { Children } from '../desired/owned.ts';
-import type { Pair } from '../desired/pair.ts';
+import type { TlsKeyPair } from '../desired/pair.ts';
 import type { PodDefaults } from '../desired/settings.ts';
 import type { SeenPooler } from '../features/pooler/observe.ts';
 import type { SeenDoorbell } from '../features/sleep/observe-doorbells.ts';
@@ -31,7 +31,7 @@ export interface Observed {
    */
   readonly pods: readonly Live<Pod>[];
   /** The names of the pods that an earlier StatefulSet of the same name has left to garbage collection. */
-  readonly leftovers: readonly string[];
+  readonly leftoverPods: readonly string[];
   /** The cluster's volume claims, by ordinal. */
   readonly claims: readonly Live<PersistentVolumeClaim>[];
   /**
@@ -44,7 +44,7 @@ export interface Observed {
   /** The Secret that spec.tlsSecret names. */
   readonly givenTls: Live<Secret> | undefined;
   /** A new certificate and key for the members, or undefined if they keep their current ones. */
-  readonly pair: Pair | undefined;
+  readonly pair: TlsKeyPair | undefined;
   /** The member report of each pod that has an address, in the order of `pods`. */
   readonly reports: readonly MemberReport[];
   /** True if no member has replied, and a NetworkPolicy restricts ingress to their pods. */
@@ -61,7 +61,7 @@ export interface Observed {
   readonly jobs: Jobs;
   /** A backup that cannot wait for the schedule, or undefined if none is due. */
   readonly dueBackup: SeenBackup | undefined;
-  readonly sleepNote: SleepNote | undefined;
+  readonly sleepRecord: SleepRecord | undefined;
   readonly doorbells: readonly SeenDoorbell[];
   readonly poolers?: readonly SeenPooler[];
   readonly podDefaults?: PodDefaults | undefined;
@@ -69,5 +69,5 @@ export interface Observed {
   /** The time of the observation, from the injected clock. */
   readonly at: Date;
   /** True if the owned objects, claims and Secrets come from the cache, and so may be some seconds old. */
-  readonly isPartlyRemembered: boolean;
+  readonly usedCache: boolean;
 }

@@ -6,7 +6,7 @@
 import { FIELD_MANAGER, LABEL } from '../../api/names.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 
-interface Place {
+interface OwnPod {
   readonly namespace: string;
   readonly pod: string;
 }
@@ -15,7 +15,7 @@ interface Place {
  * Returns a function that looks up the operator's image and caches it. A failed lookup gives undefined, so
  * that it holds up no reconcile, and is retried on the next call.
  */
-export function ownImageFrom(cluster: Cluster, { namespace, pod }: Place) {
+export function ownImageFrom(cluster: Cluster, { namespace, pod }: OwnPod) {
   let known: string | undefined;
   return async (signal: AbortSignal): Promise<string | undefined> => {
     known ??= await find(signal).catch(() => undefined);

@@ -5,7 +5,7 @@
 import type { Scripts } from '../../mysql/scripts.ts';
 import type { Observed } from './observed.ts';
 
-export type Surroundings = Pick<Observed, 'children' | 'claims' | 'givenTls' | 'bindings' | 'passwords'>;
+export type RelatedObjects = Pick<Observed, 'children' | 'claims' | 'givenTls' | 'bindings' | 'passwords'>;
 
 export interface Packed {
   readonly json: string;
@@ -21,7 +21,7 @@ export interface Packed {
  * this process already holds.
  */
 export function pack(
-  { children, claims, givenTls, bindings, passwords }: Surroundings,
+  { children, claims, givenTls, bindings, passwords }: RelatedObjects,
   own: readonly string[],
 ): Packed {
   const data = children.configMap?.data;
@@ -30,15 +30,15 @@ export function pack(
     const script = own.find((one) => one === text);
     if (script !== undefined) scripts[key] = script;
   }
-  function lean(this: unknown, key: string, value: unknown): unknown {
+  function replacer(this: unknown, key: string, value: unknown): unknown {
     if (this === data && Object.hasOwn(scripts, key)) return '';
     return key === 'managedFields' && Array.isArray(value) ? undefined : value;
   }
-  return { json: JSON.stringify({ children, claims, givenTls, bindings, passwords }, lean), scripts };
+  return { json: JSON.stringify({ children, claims, givenTls, bindings, passwords }, replacer), scripts };
 }
 
-export function unpack({ json, scripts }: Packed): Surroundings {
-  const surroundings: Surroundings = JSON.parse(json);
-  Object.assign(surroundings.children.configMap?.data ?? {}, scripts);
-  return surroundings;
+export function unpack({ json, scripts }: Packed): RelatedObjects {
+  const objects: RelatedObjects = JSON.parse(json);
+  Object.assign(objects.children.configMap?.data ?? {}, scripts);
+  return objects;
 }

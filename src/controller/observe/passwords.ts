@@ -5,7 +5,7 @@ import type { GivenPassword, User } from '../../api/users.ts';
 import { Permanent } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import { versionEntry } from '../../kubernetes/versions.ts';
-import { eachAtOnce } from '../../util/at-once.ts';
+import { forEachConcurrently } from '../../util/at-once.ts';
 
 /** The maximum password length that caching_sha2_password accepts. */
 const MAX_PASSWORD_BYTES = 256;
@@ -24,7 +24,7 @@ export async function readPasswords<U extends Pick<User, 'passwordSecret'>>(
     user.passwordSecret ? { namespace, user, ...user.passwordSecret } : [],
   );
   const bySecret = Map.groupBy(asking, ({ namespace, name }) => `${namespace}/${name}`);
-  await eachAtOnce([...bySecret], async ([path, same]) => {
+  await forEachConcurrently([...bySecret], async ([path, same]) => {
     const [namespace = '', name = ''] = path.split('/');
     const secret = await cluster.get('Secret', namespace, name, signal).catch((error: unknown) => {
       if (error instanceof Permanent) return 'forbidden' as const;

@@ -3,12 +3,12 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
-import { askAt } from './progress.ts';
+import { queryProgressAt } from './progress.ts';
 
 async function asked(listener: RequestListener): Promise<number | undefined> {
   await using server = createServer(listener).listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const percent = await askAt(
+  const percent = await queryProgressAt(
     '127.0.0.1',
     (server.address() as AddressInfo).port,
     new AbortController().signal,

@@ -4,7 +4,7 @@ import { aConvergedStage, REF, signal } from '../../../test/support/stage.ts';
 import { readScripts } from '../../mysql/scripts.ts';
 import { observe } from './observe.ts';
 import { pack } from './packed.ts';
-import { Recent, ROOM } from './recent.ts';
+import { CAPACITY_CHARS, ObjectCache } from './recent.ts';
 
 const later = (at: Date, milliseconds: number): Date => new Date(at.getTime() + milliseconds);
 
@@ -13,23 +13,23 @@ describe('what was just read', () => {
     await using stage = await aConvergedStage();
     const observed = (await observe(REF, stage.ports, signal())) ?? assert.fail('no Mysql');
     const { mysql, at } = observed;
-    const recent = new Recent();
-    assert.equal(recent.around(mysql, at), undefined);
-    recent.keep(observed, mysql);
-    assert.ok(recent.around(mysql, later(at, 9_999)));
-    assert.equal(recent.around(mysql, later(at, 10_000)), undefined);
+    const recent = new ObjectCache();
+    assert.equal(recent.get(mysql, at), undefined);
+    recent.store(observed, mysql);
+    assert.ok(recent.get(mysql, later(at, 9_999)));
+    assert.equal(recent.get(mysql, later(at, 10_000)), undefined);
     const written = { ...mysql, metadata: { ...mysql.metadata, resourceVersion: '9999' } };
-    assert.equal(recent.around(written, at), undefined);
-    recent.follow(written);
-    assert.ok(recent.around(written, at));
-    recent.follow(mysql);
+    assert.equal(recent.get(written, at), undefined);
+    recent.updateVersion(written);
+    assert.ok(recent.get(written, at));
+    recent.updateVersion(mysql);
     const another = { ...mysql, metadata: { ...mysql.metadata, uid: 'another' } };
-    assert.equal(recent.around(another, at), undefined);
-    recent.soonForget(observed);
-    assert.ok(recent.around(mysql, later(at, 399)));
-    assert.equal(recent.around(mysql, later(at, 400)), undefined);
-    recent.forget(mysql.metadata.uid);
-    assert.equal(recent.around(mysql, at), undefined);
+    assert.equal(recent.get(another, at), undefined);
+    recent.expireSoon(observed);
+    assert.ok(recent.get(mysql, later(at, 399)));
+    assert.equal(recent.get(mysql, later(at, 400)), undefined);
+    recent.evict(mysql.metadata.uid);
+    assert.equal(recent.get(mysql, at), undefined);
   });
 
   test('takes no more than its room, which is free again after ten seconds', async () => {
@@ -37,10 +37,10 @@ describe('what was just read', () => {
     const observed = (await observe(REF, stage.ports, signal())) ?? assert.fail('no Mysql');
     const { mysql, at } = observed;
     const all = ['a', 'b', 'c'].map((uid) => ({ ...mysql, metadata: { ...mysql.metadata, uid } }));
-    const recent = new Recent({}, 2 * pack(observed, []).json.length);
+    const recent = new ObjectCache({}, 2 * pack(observed, []).json.length);
     const keptOf = (mysqls: typeof all, now: Date) => {
-      for (const one of mysqls) recent.keep({ ...observed, at: now }, one);
-      return all.filter((one) => recent.around(one, now)).map(({ metadata }) => metadata.uid);
+      for (const one of mysqls) recent.store({ ...observed, at: now }, one);
+      return all.filter((one) => recent.get(one, now)).map(({ metadata }) => metadata.uid);
     };
     assert.deepEqual(keptOf([...all, ...all], at), ['a', 'b']);
     assert.deepEqual(keptOf(all.toReversed(), later(at, 10_000)), ['b', 'c']);
@@ -53,11 +53,11 @@ describe('what was just read', () => {
     await stage.converged();
     const observed = (await observe(REF, stage.ports, signal())) ?? assert.fail('no Mysql');
     const { mysql, at, children, claims, bindings, passwords } = observed;
-    const recent = new Recent(scripts, ROOM / 1_000);
-    recent.keep(observed, mysql);
+    const recent = new ObjectCache(scripts, CAPACITY_CHARS / 1_000);
+    recent.store(observed, mysql);
     const read = JSON.stringify({ children, claims, bindings, passwords }, (key, value) =>
       key === 'managedFields' ? undefined : value,
     );
-    assert.equal(JSON.stringify(recent.around(mysql, at)), read);
+    assert.equal(JSON.stringify(recent.get(mysql, at)), read);
   });
 });

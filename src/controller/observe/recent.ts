@@ -6,34 +6,34 @@
 import type { Mysql } from '../../api/mysql.ts';
 import type { Scripts } from '../../mysql/scripts.ts';
 import type { Observed } from './observed.ts';
-import { type Packed, pack, type Surroundings, unpack } from './packed.ts';
+import { type Packed, pack, type RelatedObjects, unpack } from './packed.ts';
 
-interface Known extends Packed {
+interface CacheEntry extends Packed {
   /** The Mysql's resource version when this process last read or wrote it. */
   readonly resourceVersion: string;
   /** When the entry expires, in milliseconds since 1970. */
-  readonly goodUntil: number;
+  readonly expiresAt: number;
 }
 
 /** The lifetime of a cache entry, which is about as long as a failover. */
-const GOOD_FOR = 10_000;
+const TTL_MS = 10_000;
 /**
  * How long an entry stays once its Mysql is at rest. This covers the events that our own last writes cause,
  * and is less than the delay of a requeue.
  */
-const ECHOES = 400;
+const AT_REST_TTL_MS = 400;
 /** The capacity of the cache in characters of JSON, which is enough for 1,000 typical Mysqls. */
-export const ROOM = 24_000_000;
+export const CAPACITY_CHARS = 24_000_000;
 
-export class Recent {
+export class ObjectCache {
   /** The cache entries by the UID of their Mysql, oldest first. */
-  readonly #known = new Map<string, Known>();
+  readonly #entries = new Map<string, CacheEntry>();
   readonly #scripts: readonly string[];
-  #room: number;
+  #freeChars: number;
 
-  constructor(scripts: Scripts = {}, room: number = ROOM) {
+  constructor(scripts: Scripts = {}, capacityChars: number = CAPACITY_CHARS) {
     this.#scripts = Object.values(scripts);
-    this.#room = room;
+    this.#freeChars = capacityChars;
   }
 
   /**
@@ -41,9 +41,9 @@ export class Recent {
    * reconciler process has written the Mysql since. Two processes that each trusted their own cache could
    * overwrite each other's status endlessly.
    */
-  around({ metadata: { uid, resourceVersion } }: Mysql, now: Date): Surroundings | undefined {
-    const known = this.#known.get(uid);
-    return known?.resourceVersion === resourceVersion && isGood(known, now) ? unpack(known) : undefined;
+  get({ metadata: { uid, resourceVersion } }: Mysql, now: Date): RelatedObjects | undefined {
+    const entry = this.#entries.get(uid);
+    return entry?.resourceVersion === resourceVersion && isFresh(entry, now) ? unpack(entry) : undefined;
   }
 
   /**
@@ -51,43 +51,46 @@ export class Recent {
    * cache takes no new entry and evicts no valid one: Mysqls are reconciled in turn, so the oldest entry is
    * needed next.
    */
-  keep(observed: Observed, { metadata: { uid, resourceVersion } }: Mysql): void {
+  store(observed: Observed, { metadata: { uid, resourceVersion } }: Mysql): void {
     const { at } = observed;
-    this.forget(uid);
-    for (const [other, known] of this.#known) {
-      if (isGood(known, at)) break;
-      this.forget(other);
+    this.evict(uid);
+    for (const [other, entry] of this.#entries) {
+      if (isFresh(entry, at)) break;
+      this.evict(other);
     }
     const packed = pack(observed, this.#scripts);
-    if (packed.json.length > this.#room) return;
-    this.#room -= packed.json.length;
-    this.#known.set(uid, { ...packed, resourceVersion, goodUntil: at.getTime() + GOOD_FOR });
+    if (packed.json.length > this.#freeChars) return;
+    this.#freeChars -= packed.json.length;
+    this.#entries.set(uid, { ...packed, resourceVersion, expiresAt: at.getTime() + TTL_MS });
   }
 
   /**
    * Records the Mysql's new resource version after this process has written its status, so that the entry
    * stays valid.
    */
-  follow({ metadata: { uid, resourceVersion } }: Mysql): void {
-    const known = this.#known.get(uid);
-    if (known) this.#known.set(uid, { ...known, resourceVersion });
+  updateVersion({ metadata: { uid, resourceVersion } }: Mysql): void {
+    const entry = this.#entries.get(uid);
+    if (entry) this.#entries.set(uid, { ...entry, resourceVersion });
   }
 
   /**
    * Shortens the entry's lifetime once the Mysql seems to be at rest. That conclusion must not rely on cached
    * objects, so the requeued reconcile reads everything again.
    */
-  soonForget({ mysql, at }: Observed): void {
+  expireSoon({ mysql, at }: Observed): void {
     const { uid } = mysql.metadata;
-    const known = this.#known.get(uid);
-    if (known)
-      this.#known.set(uid, { ...known, goodUntil: Math.min(known.goodUntil, at.getTime() + ECHOES) });
+    const entry = this.#entries.get(uid);
+    if (entry)
+      this.#entries.set(uid, {
+        ...entry,
+        expiresAt: Math.min(entry.expiresAt, at.getTime() + AT_REST_TTL_MS),
+      });
   }
 
-  forget(uid: string): void {
-    this.#room += this.#known.get(uid)?.json.length ?? 0;
-    this.#known.delete(uid);
+  evict(uid: string): void {
+    this.#freeChars += this.#entries.get(uid)?.json.length ?? 0;
+    this.#entries.delete(uid);
   }
 }
 
-const isGood = ({ goodUntil }: Known, now: Date): boolean => now.getTime() < goodUntil;
+const isFresh = ({ expiresAt }: CacheEntry, now: Date): boolean => now.getTime() < expiresAt;

@@ -6,7 +6,7 @@ import type { Access, Member, Members } from '../../mysql/members.ts';
 
 export type Pause = (milliseconds: number) => Promise<unknown>;
 
-const POLL_EVERY = 50;
+const POLL_INTERVAL_MS = 50;
 
 interface Polling {
   readonly members: Members;
@@ -25,9 +25,9 @@ export async function untilPrimary(
   signal: AbortSignal,
 ): Promise<void> {
   const hasEnded = bootstrapping.then(() => true);
-  while (!(await Promise.race([hasEnded, pause(POLL_EVERY).then(() => false)]))) {
+  while (!(await Promise.race([hasEnded, pause(POLL_INTERVAL_MS).then(() => false)]))) {
     const [report] = await members.report([member], access, signal, {
-      withoutSigns: true,
+      withoutEvidence: true,
       duringBootstrap: true,
     });
     if (report?.answered && report.state === 'ONLINE' && !report.superReadOnly) return;

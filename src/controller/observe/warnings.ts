@@ -11,7 +11,7 @@ import type { Cluster, Kind, Live } from '../../kubernetes/cluster.ts';
  * How long a pod may be Pending on its node before its Events are read. Until then, the kubelet's warnings
  * are often transient.
  */
-const SLOW_START = 10_000;
+const SLOW_START_MS = 10_000;
 
 /**
  * Returns the message of each object's newest Event by UID, if that Event is a Warning. Events are read only
@@ -42,4 +42,4 @@ export async function warningsOf(
 const isHeldUp = ({ metadata, status }: Live<Pod>, now: Date): boolean =>
   status?.phase === 'Pending' &&
   !metadata.deletionTimestamp &&
-  now.getTime() - Date.parse(status.startTime ?? '') >= SLOW_START;
+  now.getTime() - Date.parse(status.startTime ?? '') >= SLOW_START_MS;

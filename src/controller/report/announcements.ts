@@ -8,11 +8,11 @@ import type { Announcement } from '../../kubernetes/cluster.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
 import { hasBlockedPrimary } from '../facts/outage.ts';
-import { ofBackups, ofRestore } from '../features/backup/report.ts';
+import { backupEvents, restoreEvents } from '../features/backup/report.ts';
 import { isBeingAccepted, whyHeld } from '../features/follow/decide-promotion-proof.ts';
-import { ofEndedBlockers } from '../features/lag/report.ts';
-import { ofCrashes } from './crashes.ts';
-import { ofAgents } from './ended-sessions.ts';
+import { endedBlockerEvents } from '../features/lag/report.ts';
+import { crashEvents } from './crashes.ts';
+import { agentKillEvents } from './ended-sessions.ts';
 
 export function announcements(
   facts: Facts,
@@ -20,19 +20,19 @@ export function announcements(
   status: MysqlStatus,
 ): readonly Announcement[] {
   return [
-    ...ofCrashes(facts, status),
-    ...ofState(facts, decision),
-    ...ofRoles(facts, decision, status),
-    ...ofWarnings(facts, status),
-    ...ofRebuilds(facts, status),
-    ...ofAgents(facts),
-    ...ofEndedBlockers(facts),
-    ...ofBackups(facts),
-    ...ofRestore(facts, decision.state),
+    ...crashEvents(facts, status),
+    ...stateEvents(facts, decision),
+    ...roleEvents(facts, decision, status),
+    ...warningEvents(facts, status),
+    ...rebuildEvents(facts, status),
+    ...agentKillEvents(facts),
+    ...endedBlockerEvents(facts),
+    ...backupEvents(facts),
+    ...restoreEvents(facts, decision.state),
   ];
 }
 
-function ofState(facts: Facts, decision: Decision): Announcement[] {
+function stateEvents(facts: Facts, decision: Decision): Announcement[] {
   const { mysql } = facts.observed;
   const stateBefore = conditionOf(mysql.status, 'Ready')?.reason;
   const all: Announcement[] = [];
@@ -55,7 +55,7 @@ function ofState(facts: Facts, decision: Decision): Announcement[] {
 }
 
 /** Returns the Events for a new primary, and for a follower's completed or held promotion. */
-function ofRoles(facts: Facts, decision: Decision, status: MysqlStatus): Announcement[] {
+function roleEvents(facts: Facts, decision: Decision, status: MysqlStatus): Announcement[] {
   const { mysql } = facts.observed;
   const all: Announcement[] = [];
   const before = mysql.status?.primary ?? mysql.status?.lastPrimary;
@@ -83,7 +83,7 @@ function ofRoles(facts: Facts, decision: Decision, status: MysqlStatus): Announc
   return all;
 }
 
-function ofWarnings(facts: Facts, status: MysqlStatus): Announcement[] {
+function warningEvents(facts: Facts, status: MysqlStatus): Announcement[] {
   const { mysql } = facts.observed;
   const all: Announcement[] = [];
   const refused = refusedIn(status);
@@ -115,7 +115,10 @@ function ofWarnings(facts: Facts, status: MysqlStatus): Announcement[] {
   return all;
 }
 
-function ofRebuilds({ observed: { mysql } }: Facts, { rebuilds = [], primary }: MysqlStatus): Announcement[] {
+function rebuildEvents(
+  { observed: { mysql } }: Facts,
+  { rebuilds = [], primary }: MysqlStatus,
+): Announcement[] {
   return rebuilds
     .filter(
       ({ name, time }) => !mysql.status?.rebuilds?.some((one) => one.name === name && one.time === time),

@@ -9,7 +9,7 @@ import type { ConditionType, ReasonOf } from '../../api/reasons.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import type { Failure } from '../../errors.ts';
-import { isOfDisk } from '../../mysql/protocol/blocker.ts';
+import { isDiskBlocker } from '../../mysql/protocol/blocker.ts';
 import type { Decision } from '../decide/decision.ts';
 import { blockers } from '../decide/sentences.ts';
 import { unknownAvailability } from '../decide/unreachable.ts';
@@ -47,7 +47,7 @@ export function conditions(
     // A restore that cannot continue without the user counts as degraded.
     ((decision.state === 'Restoring' || decision.state === 'WaitingForVelero') && !decision.transitional) ||
     (isToServe && missesMembers(facts)) ||
-    (decision.state === 'LockedOut' && stood(facts, 'Degraded') === 'True');
+    (decision.state === 'LockedOut' && previousStatus(facts, 'Degraded') === 'True');
   const drafts: readonly Draft[] = [
     ['Ready', health === 'ready' && !refused, decision.state, readyMessage(facts, decision, refused)],
     availability(facts, decision),
@@ -108,20 +108,20 @@ type Draft = {
  */
 function availability(facts: Facts, { state }: Decision): Draft {
   const { primary, members, observed } = facts;
-  if (observed.sleepNote?.phase === 'Asleep') return ['Available', false, 'Asleep', 'No member runs.'];
+  if (observed.sleepRecord?.phase === 'Asleep') return ['Available', false, 'Asleep', 'No member runs.'];
   if (!primary && state === 'Waking') return ['Available', false, state, 'Connections are held.'];
   if (primary?.blocker) return ['Available', false, primary.blocker, blockers([primary])];
-  const isMeant = (primary?.answer?.fenced && !isTakingOver(primary.answer)) || TRAITS[state].stopsMembers;
-  if (primary && (primary.answer ? isMeant && primary.answer.superReadOnly : facts.readOnly))
+  const isIntended = (primary?.report?.fenced && !isTakingOver(primary.report)) || TRAITS[state].stopsMembers;
+  if (primary && (primary.report ? isIntended && primary.report.superReadOnly : facts.readOnly))
     return ['Available', true, 'ReadOnly', `${primary.name} serves reads and refuses writes.`];
-  if (primary && isCatchingUp(primary.answer))
+  if (primary && isCatchingUp(primary.report))
     return ['Available', false, 'PrimaryCatchingUp', `${primary.name} is applying its backlog.`];
   if (primary) return ['Available', true, 'PrimaryWritable', `${primary.name} accepts writes.`];
   if (state !== 'LockedOut') return withoutPrimary(facts);
   // This cannot interrupt an outage, because the status names no primary once an outage has begun.
   const last = members.find(({ name }) => name === observed.mysql.status?.primary);
   if (last?.blocker) return ['Available', false, last.blocker, blockers([last])];
-  const holds = stood(facts, 'Available') === 'False' ? false : undefined;
+  const holds = previousStatus(facts, 'Available') === 'False' ? false : undefined;
   const before = conditionOf(observed.mysql.status, 'Available');
   const hadGroup = hasBlockedPrimary(before?.reason);
   // Keep the reason of a suspected outage, so that its timers continue.
@@ -135,13 +135,13 @@ function availability(facts: Facts, { state }: Decision): Draft {
 }
 
 function withoutPrimary(facts: Facts): Draft {
-  const causes = blockers(facts.members.filter(({ blocker }) => isOfDisk(blocker)));
+  const causes = blockers(facts.members.filter(({ blocker }) => isDiskBlocker(blocker)));
   const unknown = unknownAvailability(facts);
   const message = `${unknown ?? 'No member accepts writes.'} ${causes}`.trim();
   return ['Available', unknown ? undefined : false, 'NoPrimary', message];
 }
 
-const stood = ({ observed }: Facts, type: string): Condition['status'] | undefined =>
+const previousStatus = ({ observed }: Facts, type: string): Condition['status'] | undefined =>
   conditionOf(observed.mysql.status, type)?.status;
 
 /**

@@ -33,7 +33,7 @@ export function crashesStatus({ observed, memberViews }: Facts): Pick<MysqlStatu
   const entries = new Map(observed.mysql.status?.crashes?.map((entry) => [entry.name, entry]));
   for (const view of memberViews) {
     const { name } = view;
-    const seen = [...containerKills(view), ...(readValue(view.answer?.agent, 'crashes') ?? [])];
+    const seen = [...containerKills(view), ...(readValue(view.report?.agent, 'crashes') ?? [])];
     for (const { runningAt, endedBy, reason } of seen.sort((a, b) => a.endedBy - b.endedBy)) {
       const before = entries.get(name);
       const countedUntil = millisOf(before?.lastTime) / 1_000;
@@ -45,7 +45,10 @@ export function crashesStatus({ observed, memberViews }: Facts): Pick<MysqlStatu
   return entries.size > 0 ? { crashes: [...entries.values()] } : {};
 }
 
-export function ofCrashes({ observed: { mysql }, memberViews }: Facts, status: MysqlStatus): Announcement[] {
+export function crashEvents(
+  { observed: { mysql }, memberViews }: Facts,
+  status: MysqlStatus,
+): Announcement[] {
   return (status.crashes ?? []).flatMap(({ name, count, lastTime, lastReason }) => {
     if (mysql.status?.crashes?.some((before) => before.name === name && before.count === count)) return [];
     const pod = memberViews.find((view) => view.name === name)?.pod;

@@ -36,7 +36,7 @@ export async function announceEnded(
  * Returns Events for the sessions that agents have killed, since agents have no permission to post Events.
  * The previous message of Ready lists the kills that already have an Event.
  */
-export function ofAgents(facts: Facts): readonly Announcement[] {
+export function agentKillEvents(facts: Facts): readonly Announcement[] {
   const before = conditionOf(facts.observed.mysql.status, 'Ready')?.message ?? '';
   return endedByAgents(facts).flatMap((note) => (before.includes(note) ? [] : announcement(facts, note)));
 }

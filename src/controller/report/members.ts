@@ -42,7 +42,7 @@ function volumesWithData({ group, online, claims, observed }: Facts): MysqlStatu
 }
 
 function memberStatus(view: MemberView): MemberStatus {
-  const awaited = readValue(view.answer?.agent, 'awaits_restart');
+  const awaited = readValue(view.report?.agent, 'awaits_restart');
   const serving = view.inGroup && view.state === 'ONLINE';
   return {
     name: view.name,
@@ -52,7 +52,7 @@ function memberStatus(view: MemberView): MemberStatus {
     ...(view.version ? { version: view.version } : {}),
     ...(!serving && view.trouble ? { message: view.trouble.slice(0, 1_000) } : {}),
     ...(awaited ? { awaitsRestart: [...awaited] } : {}),
-    ...(view.answer?.lacksAdminInterface ? { lacksAdminInterface: true } : {}),
+    ...(view.report?.lacksAdminInterface ? { lacksAdminInterface: true } : {}),
     ...(view.silentSince ? { silentSince: view.silentSince } : {}),
     ...(!serving && view.crashed ? { crashed: true } : {}),
   };

@@ -10,12 +10,12 @@ import type { Facts } from '../facts/facts.ts';
 
 type Routing = MysqlStatus['routing'];
 
-const byFunction = (message: string): Routing => ({ mode: 'Function', message });
+const byReconciler = (message: string): Routing => ({ mode: 'Function', message });
 
 export function routingOf({ observed: { mysql, children }, staying, size, name }: Facts): Routing {
   if (size < 2 || !children.configMap) return undefined;
   if (!children.configMap.data?.['member-routing'])
-    return byFunction('MEMBER_ROUTING is off in this installation.');
+    return byReconciler('MEMBER_ROUTING is off in this installation.');
   const {
     agentAccount: ServiceAccount,
     agentRole: Role,
@@ -25,7 +25,7 @@ export function routingOf({ observed: { mysql, children }, staying, size, name }
   const [missing] =
     Object.entries({ ServiceAccount, Role, RoleBinding, Secret }).find(([, live]) => !live) ?? [];
   if (missing)
-    return byFunction(
+    return byReconciler(
       `There is no ${missing} ${agentName(name)}. If that lasts, a quota or an admission policy refuses it.`,
     );
   // Legacy (pods of 78f6dde): These pods do not mount the agent's token, so routing depends on the reconciler
@@ -34,18 +34,18 @@ export function routingOf({ observed: { mysql, children }, staying, size, name }
     ({ pod }) => pod && !pod.spec?.volumes?.some(({ secret }) => secret?.secretName === agentName(name)),
   );
   if (old)
-    return byFunction(
+    return byReconciler(
       `${old.name} was started by an earlier operator: run kubectl rollout restart statefulset ${name}.`,
     );
   const failing = staying.find(({ agent }) => agent?.failure);
-  if (failing) return byFunction(`The agent of ${failing.name} fails.`);
+  if (failing) return byReconciler(`The agent of ${failing.name} fails.`);
   const unable = staying.find(
-    ({ answer, declaredLost }) => !declaredLost && (readValue(answer?.agent, 'routing') ?? 'ok') !== 'ok',
+    ({ report, declaredLost }) => !declaredLost && (readValue(report?.agent, 'routing') ?? 'ok') !== 'ok',
   );
-  if (unable) return byFunction(`${unable.name} ${readValue(unable.answer?.agent, 'routing')}.`);
+  if (unable) return byReconciler(`${unable.name} ${readValue(unable.report?.agent, 'routing')}.`);
   // A restarting member has not tested its access yet, which is no reason to leave the mode Member.
   const haveAllTried =
-    staying.length > 1 && staying.every(({ answer }) => readValue(answer?.agent, 'routing'));
+    staying.length > 1 && staying.every(({ report }) => readValue(report?.agent, 'routing'));
   if (haveAllTried || mysql.status?.routing?.mode === 'Member') return { mode: 'Member' };
-  return byFunction('Not every member has confirmed its access to the API server yet.');
+  return byReconciler('Not every member has confirmed its access to the API server yet.');
 }

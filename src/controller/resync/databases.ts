@@ -10,25 +10,25 @@ import { asFailure, type Failure } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import { byConsent, readDatabases } from '../../kubernetes/databases.ts';
 
-export class DatabaseSurvey {
+export class TenantSurvey {
   readonly #cluster: Cluster;
   /** The MysqlDatabases, grouped by the Mysql that they refer to. */
-  readonly #asking: Map<string, readonly MysqlDatabase[]>;
+  readonly #byMysql: Map<string, readonly MysqlDatabase[]>;
   readonly #admitted = new Set<MysqlDatabase>();
   #failure: Failure | undefined;
 
   private constructor(cluster: Cluster, all: readonly MysqlDatabase[]) {
     this.#cluster = cluster;
-    this.#asking = Map.groupBy(all, (one) => refKey(mysqlOf(one)));
+    this.#byMysql = Map.groupBy(all, (one) => refKey(mysqlOf(one)));
   }
 
   /**
    * Lists all MysqlDatabases and returns a survey of them, or undefined if their CRD or RBAC rules are
    * missing.
    */
-  static async begin(cluster: Cluster, signal: AbortSignal): Promise<DatabaseSurvey | undefined> {
+  static async begin(cluster: Cluster, signal: AbortSignal): Promise<TenantSurvey | undefined> {
     const all = await readDatabases(cluster, {}, signal);
-    return all && new DatabaseSurvey(cluster, all);
+    return all && new TenantSurvey(cluster, all);
   }
 
   /** Why the namespaces could not be listed. */
@@ -40,8 +40,8 @@ export class DatabaseSurvey {
     // Do not list the namespaces again after a failure, since each attempt could run into a timeout.
     if (this.#failure && mysql.spec.sharing?.namespaceSelector) return undefined;
     try {
-      const asking = this.#asking.get(refKey(refOf(mysql))) ?? [];
-      return (await byConsent(mysql, asking, this.#cluster, signal)).admitted;
+      const candidates = this.#byMysql.get(refKey(refOf(mysql))) ?? [];
+      return (await byConsent(mysql, candidates, this.#cluster, signal)).admitted;
     } catch (error) {
       this.#failure = asFailure(error);
       return undefined;
@@ -58,7 +58,7 @@ export class DatabaseSurvey {
     const admitted = await this.#admittedBy(mysql, signal);
     if (!admitted) {
       // Forget this Mysql's MysqlDatabases, so that they are not reported as NotShared.
-      this.#asking.delete(refKey(refOf(mysql)));
+      this.#byMysql.delete(refKey(refOf(mysql)));
       return 'unknown';
     }
     for (const one of admitted) this.#admitted.add(one);
@@ -72,15 +72,15 @@ export class DatabaseSurvey {
 
   /** Returns the MysqlDatabases that this Mysql admits. Call `check` for the Mysql first. */
   servedBy(mysql: Mysql): readonly MysqlDatabase[] {
-    return (this.#asking.get(refKey(refOf(mysql))) ?? []).filter((one) => this.#admitted.has(one));
+    return (this.#byMysql.get(refKey(refOf(mysql))) ?? []).filter((one) => this.#admitted.has(one));
   }
 
   /**
    * The MysqlDatabases that no Mysql admits and whose status does not yet say NotShared. The list is valid
    * only after `check` has been called for all Mysqls.
    */
-  get unanswered(): readonly MysqlDatabase[] {
-    return [...this.#asking.values()]
+  get newlyRefused(): readonly MysqlDatabase[] {
+    return [...this.#byMysql.values()]
       .flat()
       .filter((one) => !this.#admitted.has(one) && readyOf(one)?.reason !== 'NotShared');
   }

@@ -6,9 +6,9 @@
 import type { Mysql } from '../../api/mysql.ts';
 import type { ResyncStatus } from '../../api/resync.ts';
 import { millisOf } from '../../api/timestamp.ts';
-import { doubtAbout } from './legacy/converged.ts';
+import { legacyReasonToReconcile } from './legacy/converged.ts';
 import type { Summary } from './summary.ts';
-import { unanswered } from './unanswered.ts';
+import { unreconciledEdit } from './unanswered.ts';
 import { type Workload, workloadOf } from './workload.ts';
 
 /** Returns why the Mysql needs a reconcile, or undefined if it needs none. */
@@ -19,8 +19,8 @@ export function reasonToReconcile(
   agentBuild?: string,
 ): string | undefined {
   const { resync, agent } = mysql.status ?? {};
-  if (!resync) return doubtAbout(mysql, summary, now, agentBuild);
-  const edit = unanswered(mysql);
+  if (!resync) return legacyReasonToReconcile(mysql, summary, now, agentBuild);
+  const edit = unreconciledEdit(mysql);
   if (edit) return edit;
   if (resync.next && now.getTime() >= millisOf(resync.next.time)) return resync.next.reason;
   if (agentBuild && agent?.build !== agentBuild) return 'the operator was upgraded';

@@ -6,13 +6,13 @@
 import { type MysqlRef, refOf } from '../../api/names.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import type { ReconcileResult } from '../../runtime/server/result.ts';
-import { unanswered } from './unanswered.ts';
+import { unreconciledEdit } from './unanswered.ts';
 
 /**
  * The number of Mysqls in each page of a list. It is small because a page shares the memory with running
  * reconciles.
  */
-export const PAGE = 200;
+export const PAGE_SIZE = 200;
 
 /** Queues every Mysql that has an unreconciled edit. Throws Retryable or Permanent if the list fails. */
 export async function findMissed(
@@ -21,8 +21,8 @@ export async function findMissed(
   signal: AbortSignal,
 ): Promise<ReconcileResult> {
   let missed = 0;
-  for await (const page of cluster.pages('Mysql', { limit: PAGE }, signal))
-    for (const mysql of page.filter(unanswered)) {
+  for await (const page of cluster.pages('Mysql', { limit: PAGE_SIZE }, signal))
+    for (const mysql of page.filter(unreconciledEdit)) {
       missed += 1;
       enqueue(refOf(mysql));
     }

@@ -16,7 +16,7 @@ import { asFailure, type Failure } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import type { Post } from '../../runtime/event/post.ts';
 import { TENANT_SCAN_SUBJECT } from '../../runtime/event/queue-job.ts';
-import { DatabaseSurvey } from './databases.ts';
+import { TenantSurvey } from './databases.ts';
 import { reasonToReconcile } from './due.ts';
 import { hasTurn } from './schedule.ts';
 import { Summaries } from './summary.ts';
@@ -59,8 +59,8 @@ export interface ResyncResult {
  * The number of objects in each page of a list, which is the default of Kubernetes' own clients. A page of
  * pods is about a megabyte.
  */
-const PAGE = 500;
-const OURS = { [LABEL.app]: 'mysql', [LABEL.managedBy]: 'mysql-operator' };
+const PAGE_SIZE = 500;
+const OPERATOR_LABELS = { [LABEL.app]: 'mysql', [LABEL.managedBy]: 'mysql-operator' };
 
 /**
  * Runs the resync and returns its counts. Throws Retryable or Permanent if Mysqls, StatefulSets or pods
@@ -73,13 +73,15 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
   const tally = { mysqls: 0, settled: 0, delivered: 0, undelivered: 0 };
   let failure: Failure | undefined;
   const [survey] = await Promise.all([
-    DatabaseSurvey.begin(cluster, signal).catch((error: unknown): undefined => {
+    TenantSurvey.begin(cluster, signal).catch((error: unknown): undefined => {
       failure = asFailure(error);
     }),
-    each(cluster.pages('StatefulSet', { labels: OURS, limit: PAGE }, signal), (set) =>
+    each(cluster.pages('StatefulSet', { labels: OPERATOR_LABELS, limit: PAGE_SIZE }, signal), (set) =>
       summaries.addStatefulSet(set),
     ),
-    each(cluster.pages('Pod', { labels: OURS, limit: PAGE }, signal), (pod) => summaries.addPod(pod)),
+    each(cluster.pages('Pod', { labels: OPERATOR_LABELS, limit: PAGE_SIZE }, signal), (pod) =>
+      summaries.addPod(pod),
+    ),
   ]);
 
   const needsReconcile = (mysql: Mysql): boolean =>
@@ -99,7 +101,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
   };
   const versions = new VersionSurvey();
   const late: MysqlRef[] = [];
-  for await (const page of cluster.pages('Mysql', { limit: PAGE }, signal)) {
+  for await (const page of cluster.pages('Mysql', { limit: PAGE_SIZE }, signal)) {
     for (const mysql of page) {
       // A Mysql that is being deleted is left to garbage collection.
       if (mysql.metadata.deletionTimestamp) continue;
@@ -113,7 +115,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
       await begin(deliver(refOf(mysql)));
     }
   }
-  if (survey?.unanswered.length) await begin(deliver(TENANT_SCAN_SUBJECT));
+  if (survey?.newlyRefused.length) await begin(deliver(TENANT_SCAN_SUBJECT));
   // Comparing versions takes a request for each object, so it comes after the other events have been sent.
   const { changed, uncompared, failure: unread } = await versions.compare(cluster, signal);
   tally.settled -= changed.size;

@@ -4,15 +4,15 @@
  * Mysqls wait another hour.
  */
 
-const HOUR = 60;
+const MINUTES_PER_HOUR = 60;
 
 /**
  * True if the run that begins now is this Mysql's hourly turn. `periodMinutes` is the interval of the
  * CronJob's schedule.
  */
-export function hasTurn(uid: string, now: Date, period: number): boolean {
-  const shares = Math.max(1, Math.floor(HOUR / period));
-  const share = Math.min(shares - 1, Math.floor(now.getUTCMinutes() / period));
+export function hasTurn(uid: string, now: Date, periodMinutes: number): boolean {
+  const shares = Math.max(1, Math.floor(MINUTES_PER_HOUR / periodMinutes));
+  const share = Math.min(shares - 1, Math.floor(now.getUTCMinutes() / periodMinutes));
   return hash(uid) % shares === share;
 }
 

@@ -8,11 +8,11 @@
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { agentImageOn } from '../../api/agent-image.ts';
-import { dueToEnd, endOf } from '../../api/ended.ts';
+import { finishedAtMs, terminationDeadlineMs } from '../../api/ended.ts';
 import { controllerOf, type Live } from '../../api/live.ts';
 import { LABEL, parsePodName, refKey, refOf } from '../../api/names.ts';
 import { isReady } from '../../api/ready.ts';
-import { revisionsAsAsked } from '../../api/revisions.ts';
+import { upToDateRevisions } from '../../api/revisions.ts';
 import { millisOf } from '../../api/timestamp.ts';
 
 export interface Summary {
@@ -24,7 +24,7 @@ export interface Summary {
    * The StatefulSet revisions whose pods match the spec and need no restart. Empty if no StatefulSet has been
    * seen.
    */
-  asAsked: readonly string[];
+  upToDateRevisions: readonly string[];
   /**
    * The distinct revisions of the member pods, with '' for a pod that has none. There are rarely more than
    * two.
@@ -34,7 +34,7 @@ export interface Summary {
   agentImages: readonly string[];
   pods: number;
   /** The number of member pods that are Ready, have a role label and are not being deleted. */
-  good: number;
+  servingPods: number;
   /**
    * The name of the pod that is labelled as primary. It is undefined if there is none, and SEVERAL if there
    * is more than one.
@@ -66,31 +66,31 @@ export class Summaries {
     const summary = this.#summary(refKey(refOf(set)));
     const { spec, status, metadata } = set;
     const replicas = spec?.replicas ?? 1;
-    const seenTo = status?.observedGeneration === metadata.generation && !metadata.deletionTimestamp;
+    const isObserved = status?.observedGeneration === metadata.generation && !metadata.deletionTimestamp;
     const complete = status?.replicas === replicas && (status.readyReplicas ?? 0) === replicas;
     summary.owner = controllerOf(set)?.uid;
-    summary.convergedReplicas = seenTo && complete ? replicas : undefined;
-    summary.asAsked = revisionsAsAsked(set) ?? [];
+    summary.convergedReplicas = isObserved && complete ? replicas : undefined;
+    summary.upToDateRevisions = upToDateRevisions(set) ?? [];
   }
 
   addPod(pod: Live<Pod>): void {
     const { metadata, status } = pod;
-    const worksFor = metadata.labels?.[LABEL.jobOf];
-    if (worksFor) {
+    const jobOf = metadata.labels?.[LABEL.jobOf];
+    if (jobOf) {
       // Skip restore pods, whose outcome is recorded on the volume and not in the status.
       if (metadata.labels?.[LABEL.job] === 'restore') return;
-      const summary = this.#summary(refKey({ namespace: metadata.namespace, name: worksFor }));
-      summary.runEndedAt = Math.max(summary.runEndedAt, endOf(pod));
-      const due = dueToEnd(pod);
+      const summary = this.#summary(refKey({ namespace: metadata.namespace, name: jobOf }));
+      summary.runEndedAt = Math.max(summary.runEndedAt, finishedAtMs(pod));
+      const due = terminationDeadlineMs(pod);
       if (due) summary.runDueToEnd = Math.max(summary.runDueToEnd ?? 0, due);
       return;
     }
-    const ringsFor = metadata.labels?.[LABEL.doorbell] && metadata.labels[LABEL.cluster];
-    if (ringsFor && isReady(pod))
-      this.#summary(refKey({ namespace: metadata.namespace, name: ringsFor })).hasDoorbell = true;
-    const poolsFor = metadata.labels?.[LABEL.poolerOf];
-    if (poolsFor && isReady(pod)) {
-      const summary = this.#summary(refKey({ namespace: metadata.namespace, name: poolsFor }));
+    const doorbellOf = metadata.labels?.[LABEL.doorbell] && metadata.labels[LABEL.cluster];
+    if (doorbellOf && isReady(pod))
+      this.#summary(refKey({ namespace: metadata.namespace, name: doorbellOf })).hasDoorbell = true;
+    const poolerOf = metadata.labels?.[LABEL.poolerOf];
+    if (poolerOf && isReady(pod)) {
+      const summary = this.#summary(refKey({ namespace: metadata.namespace, name: poolerOf }));
       summary.poolers = (summary.poolers ?? 0) + 1;
     }
     const of = parsePodName(metadata.name);
@@ -104,7 +104,7 @@ export class Summaries {
     if (agentImage && !summary.agentImages.includes(agentImage))
       summary.agentImages = [...summary.agentImages, agentImage];
     if (!summary.revisions.includes(revision)) summary.revisions = [...summary.revisions, revision];
-    if (isReady(pod) && role !== undefined) summary.good += 1;
+    if (isReady(pod) && role !== undefined) summary.servingPods += 1;
     if (role === 'primary') summary.primary = summary.primary === undefined ? metadata.name : SEVERAL;
     summary.changedAt = Math.max(summary.changedAt, millisOf(ready?.lastTransitionTime));
   }
@@ -115,11 +115,11 @@ export class Summaries {
     const fresh: Summary = {
       owner: undefined,
       convergedReplicas: undefined,
-      asAsked: [],
+      upToDateRevisions: [],
       revisions: [],
       agentImages: [],
       pods: 0,
-      good: 0,
+      servingPods: 0,
       primary: undefined,
       changedAt: 0,
       runEndedAt: 0,

@@ -4,7 +4,7 @@ import { ANNOTATION } from '../../api/names.ts';
 import { recordedRequest } from '../../api/requests.ts';
 
 /** Returns a reason if the spec or a request annotation is waiting for the reconciler. */
-export function unanswered(mysql: Mysql): string | undefined {
+export function unreconciledEdit(mysql: Mysql): string | undefined {
   const { metadata, status } = mysql;
   const { generation, annotations = {} } = metadata;
   if (status?.observedGeneration !== generation) return 'its spec has not been reconciled';

@@ -7,7 +7,7 @@ import { type MysqlRef, refOf } from '../../api/names.ts';
 import { asFailure, type Failure } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import { compareVersions } from '../../kubernetes/versions.ts';
-import { eachAtOnce } from '../../util/at-once.ts';
+import { forEachConcurrently } from '../../util/at-once.ts';
 
 /**
  * The time limit for comparing versions, which leaves time to post events before the Job's deadline. Mysqls
@@ -49,7 +49,7 @@ export class VersionSurvey {
   async compare(cluster: Cluster, deadline: AbortSignal): Promise<Compared> {
     const result: Compared = { changed: new Set(), uncompared: 0 };
     const signal = AbortSignal.any([deadline, AbortSignal.timeout(BUDGET_MS)]);
-    await eachAtOnce(this.#recorded, async ({ mysql, namespace, json }) => {
+    await forEachConcurrently(this.#recorded, async ({ mysql, namespace, json }) => {
       if (result.changed.has(mysql)) return;
       try {
         signal.throwIfAborted();

@@ -16,12 +16,12 @@ export interface Workload {
 const STUCK_POD_MS = 1_800_000;
 
 export function workloadOf(summary: Summary, now: Date): Workload {
-  const { revisions, asAsked, runDueToEnd } = summary;
+  const { revisions, upToDateRevisions, runDueToEnd } = summary;
   const properties: Record<WorkloadProperty, readonly unknown[]> = {
     readyReplicas: [summary.convergedReplicas],
     memberPods: [summary.pods],
-    servingPods: [summary.good],
-    outdatedRevisions: [revisions.filter((revision) => !asAsked.includes(revision)).length],
+    servingPods: [summary.servingPods],
+    outdatedRevisions: [revisions.filter((revision) => !upToDateRevisions.includes(revision)).length],
     primaryPod: [summary.primary],
     agentImage: summary.agentImages,
     doorbellReady: [summary.hasDoorbell ?? false],

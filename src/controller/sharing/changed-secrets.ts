@@ -4,7 +4,7 @@
 import type { MysqlDatabase } from '../../api/database.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import { compareVersions, mergeVersions, type Versions, versionEntry } from '../../kubernetes/versions.ts';
-import { eachAtOnce } from '../../util/at-once.ts';
+import { forEachConcurrently } from '../../util/at-once.ts';
 
 /** The time limit for checking Secrets, which is half of a reconcile's deadline. */
 const BUDGET_MS = 10_000;
@@ -22,7 +22,7 @@ export async function withChangedSecrets(
   const began = clock().getTime();
   // Start at a different object each time, or the time limit would always cut off the same ones.
   const first = began % objects.length;
-  await eachAtOnce([...objects.slice(first), ...objects.slice(0, first)], async (object) => {
+  await forEachConcurrently([...objects.slice(first), ...objects.slice(0, first)], async (object) => {
     if (clock().getTime() - began > BUDGET_MS) return;
     const { metadata, status } = object;
     const found = compareVersions(metadata.namespace, status?.observedVersions ?? {}, cluster, signal);

@@ -2,32 +2,32 @@
 import type { Mysql } from '../../api/mysql.ts';
 import { asFailure } from '../../errors.ts';
 import type { ReconcileResult } from '../../runtime/server/result.ts';
-import { eachAtOnce } from '../../util/at-once.ts';
+import { forEachConcurrently } from '../../util/at-once.ts';
 import type { Sources } from '../observe/observe.ts';
-import { DatabaseSurvey } from '../resync/databases.ts';
-import { PAGE } from '../resync/missed.ts';
+import { TenantSurvey } from '../resync/databases.ts';
+import { PAGE_SIZE } from '../resync/missed.ts';
 import { notShared, writeStatus } from './status.ts';
 
 /**
  * Queues the Mysqls whose tenants have changed, and sets NotShared on the MysqlDatabases that no Mysql
  * admits. Throws Retryable or Permanent if either kind cannot be listed.
  */
-export async function dispatchDatabases(
+export async function dispatchTenants(
   sources: Pick<Sources, 'cluster' | 'clock'>,
   enqueue: (mysql: Mysql) => void,
   signal: AbortSignal,
 ): Promise<ReconcileResult> {
-  const survey = await DatabaseSurvey.begin(sources.cluster, signal);
+  const survey = await TenantSurvey.begin(sources.cluster, signal);
   let changed = 0;
   let writes = 0;
-  for await (const page of survey ? sources.cluster.pages('Mysql', { limit: PAGE }, signal) : [])
+  for await (const page of survey ? sources.cluster.pages('Mysql', { limit: PAGE_SIZE }, signal) : [])
     for (const mysql of page) {
       if ((await survey?.check(mysql, signal)) !== 'changed') continue;
       changed += 1;
       enqueue(mysql);
     }
   let failure = survey?.failure;
-  await eachAtOnce(survey?.unanswered ?? [], async (object) => {
+  await forEachConcurrently(survey?.newlyRefused ?? [], async (object) => {
     try {
       await writeStatus(object, notShared(object), sources, signal);
       writes += 1;

@@ -4,8 +4,8 @@ import { TRAITS } from '../../api/state-traits.ts';
 import { dialectFor } from '../../mysql/dialect.ts';
 import type { Blocker } from '../../mysql/protocol/blocker.ts';
 import type {
+  ExtraSessionsToEnd,
   MayWrite,
-  Relief,
   TenantOutcome,
   TenantProblem,
   Tenants,
@@ -17,7 +17,7 @@ import { possiblyServing } from '../facts/unanswered.ts';
 import { accountsLockOn, type MemberLock } from '../facts/user-locks.ts';
 import type { Tenant } from './wanted.ts';
 
-export interface OnServer {
+export interface ServerResult {
   /** Returns a tenant's outcome, or undefined if it is unknown or the change is about to be applied. */
   readonly outcomeOf: (tenant: Tenant) => TenantOutcome | undefined;
   /**
@@ -32,7 +32,7 @@ const failed = (reason: TenantProblem['reason'], message: string): TenantOutcome
   users: [],
   trouble: { reason, message },
 });
-const blocked = (outcome: TenantOutcome): OnServer => ({ outcomeOf: () => outcome, progress: 'blocked' });
+const blocked = (outcome: TenantOutcome): ServerResult => ({ outcomeOf: () => outcome, progress: 'blocked' });
 export const NO_CHANGES = failed(
   'Unavailable',
   'The Mysql takes no changes now: it is read-only, full, paused or not initialized.',
@@ -54,7 +54,7 @@ function waitingFor(lock: MemberLock | undefined): TenantOutcome | undefined {
  * Returns the result of an attempt that has thrown. Tenants without a current Ready condition become
  * NotChecked. The others keep their status, because most failures are gone by the next reconcile.
  */
-export const afterFailure = (failure: unknown): OnServer => ({
+export const afterFailure = (failure: unknown): ServerResult => ({
   outcomeOf: ({ object }) =>
     readyOf(object)
       ? undefined
@@ -67,7 +67,7 @@ export const afterFailure = (failure: unknown): OnServer => ({
  * Rebuilds a ready tenant's last outcome from its status. It serves while the Mysql sleeps, when nothing can
  * change on the server.
  */
-function asBefore({ object, request }: Tenant): TenantOutcome | undefined {
+function lastOutcome({ object, request }: Tenant): TenantOutcome | undefined {
   const ready = readyOf(object);
   if (ready?.status !== 'True') return undefined;
   const [, ...notes] = ready.message.split(/(?<=\.) /);
@@ -88,39 +88,42 @@ const takesChanges = ({ spec, readOnly, initSql }: Facts, { state }: Decision): 
  * The write blockers despite which tenants are still changed. It must remain possible to lock, limit or drop
  * the tenant that has used up the connections or the disk.
  */
-const DESPITE: Partial<Record<Blocker, MayWrite>> = { TooManyConnections: true, DiskFull: 'ifRoom' };
+const TOLERATED_BLOCKERS: Partial<Record<Blocker, MayWrite>> = {
+  TooManyConnections: true,
+  DiskFull: 'ifRoom',
+};
 
 /**
  * Applies the wanted tenants on the primary, and ends the sessions that they no longer allow. `isNew` is true
  * if `wanted` differs from what was last applied in full, or if a MysqlDatabase awaits an outcome.
  */
-export async function onServer(
+export async function applyOnServer(
   { facts, decision }: { readonly facts: Facts; readonly decision: Decision },
   wanted: WantedTenants,
   isNew: boolean,
   tenants: Tenants,
   signal: AbortSignal,
-): Promise<OnServer> {
+): Promise<ServerResult> {
   const {
     primary,
     online,
     observed: { access },
   } = facts;
   const blocker = primary?.blocker;
-  const mayWrite = takesChanges(facts, decision) && (!blocker || (DESPITE[blocker] ?? false));
+  const mayWrite = takesChanges(facts, decision) && (!blocker || (TOLERATED_BLOCKERS[blocker] ?? false));
   // Skip the server also while the Mysql falls asleep. A step that has failed would look like pending work
   // then, and wake the Mysql again.
   if (!isNew && (decision.state === 'Asleep' || decision.state === 'FallingAsleep'))
-    return { outcomeOf: asBefore, progress: 'applied' };
+    return { outcomeOf: lastOutcome, progress: 'applied' };
   if (decision.state === 'Asleep') {
     if (mayWrite) return { outcomeOf: () => undefined, progress: 'needsWake' };
     return { outcomeOf: ({ object }) => (readyOf(object) ? undefined : NO_CHANGES), progress: 'blocked' };
   }
   if (!primary && decision.state !== 'LockedOut' && possiblyServing(facts).length === 0)
     return blocked(failed('Unavailable', 'The Mysql has no primary.'));
-  if (!primary?.answer || !primary.member || !access)
+  if (!primary?.report || !primary.member || !access)
     return blocked(failed('NotChecked', 'The operator cannot log in to the Mysql.'));
-  if (!dialectFor(primary.answer.version).users)
+  if (!dialectFor(primary.report.version).users)
     return blocked(failed('Refused', 'The Mysql needs MySQL 8.0.21 or later.'));
 
   const lock = accountsLockOn(online);
@@ -134,15 +137,15 @@ export async function onServer(
   const hasChanged = isNew || hasWritten;
   // Sessions above a limit are ended only on the primary, because those on a secondary take no connections
   // from writers.
-  const reliefOn = (name: string): Relief =>
+  const reliefOn = (name: string): ExtraSessionsToEnd =>
     blocker && !facts.spec.paused
       ? { unwanted, surplus: blocker === 'TooManyConnections' && name === primary.name }
       : {};
   const ended = await Promise.all(
     online.map(
-      ({ member, answer }) =>
+      ({ member, report }) =>
         member &&
-        answer &&
+        report &&
         tenants
           .endSessions(member, access, hasChanged ? executed : '', signal, reliefOn(member.name))
           .catch(() => false),

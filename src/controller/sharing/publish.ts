@@ -5,15 +5,15 @@ import type { GivenPassword } from '../../api/users.ts';
 import { Permanent, Retryable } from '../../errors.ts';
 import { mergeVersions, type Versions, versionEntry } from '../../kubernetes/versions.ts';
 import type { TenantOutcome, TenantProblem } from '../../mysql/tenants/port.ts';
-import { eachAtOnce } from '../../util/at-once.ts';
+import { forEachConcurrently } from '../../util/at-once.ts';
 import { shorten } from '../../util/shorten.ts';
 import { keyedDigest } from '../desired/digest.ts';
 import type { Sources } from '../observe/observe.ts';
 import type { Observed } from '../observe/observed.ts';
 import { liveVersions, recordedVersions } from './changed-secrets.ts';
-import { IN_THE_WAY, secretOf, writeSecrets } from './secrets.ts';
+import { NAME_CONFLICT_MESSAGE, secretOf, writeSecrets } from './secrets.ts';
 import { sizeStatus } from './size.ts';
-import { notShared, type Report, writeStatus } from './status.ts';
+import { notShared, type TenantReport, writeStatus } from './status.ts';
 import { DROPPED, type Tenant } from './wanted.ts';
 
 export interface Publication {
@@ -31,7 +31,7 @@ export interface Publication {
 }
 
 /** The time after which the remaining tenants are left to the next reconcile. */
-const BUDGET = 3_000;
+const BUDGET_MS = 3_000;
 
 const READY: TenantProblem = { reason: 'Ready', message: 'Each user has logged in to the database.' };
 
@@ -48,7 +48,10 @@ export async function publish(
     if (hasWritten) result.writes += 1;
   };
 
-  async function reportOn({ object, request, trouble }: Tenant, outcome: TenantOutcome): Promise<Report> {
+  async function reportOn(
+    { object, request, trouble }: Tenant,
+    outcome: TenantOutcome,
+  ): Promise<TenantReport> {
     const verdict = outcome.trouble ?? trouble ?? (request?.absent ? DROPPED : READY);
     const users = request?.users.filter(({ name }) => outcome.users.includes(name)) ?? [];
     const first = object.spec.users.find(({ ensure }) => ensure !== 'absent')?.name ?? '';
@@ -89,7 +92,7 @@ export async function publish(
       const before = readyOf(object);
       const isRepeated =
         before?.reason === 'SecretFailed' &&
-        ![before, error].some(({ message }) => message.startsWith(IN_THE_WAY));
+        ![before, error].some(({ message }) => message.startsWith(NAME_CONFLICT_MESSAGE));
       return {
         reason: 'SecretFailed',
         message: isRepeated ? before.message : shorten(error.message, 1_000),
@@ -104,8 +107,8 @@ export async function publish(
     ),
     ...refused.map((object) => ({ object, report: async () => notShared(object) })),
   ];
-  const end = sources.clock().getTime() + BUDGET;
-  await eachAtOnce(work, async ({ object, report }) => {
+  const end = sources.clock().getTime() + BUDGET_MS;
+  await forEachConcurrently(work, async ({ object, report }) => {
     try {
       if (result.writes > 0 && sources.clock().getTime() > end) result.isComplete = false;
       else count(await writeStatus(object, await report(), sources, signal));

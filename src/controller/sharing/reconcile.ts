@@ -15,7 +15,7 @@ import { messageOf } from '../../util/message-of.ts';
 import { apply } from '../apply/apply.ts';
 import type { Decision } from '../decide/decision.ts';
 import { keyedDigest } from '../desired/digest.ts';
-import { mendedSecret } from '../desired/secret.ts';
+import { updatedSecret } from '../desired/secret.ts';
 import type { DesiredSettings } from '../desired/settings.ts';
 import { isTakingOver } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
@@ -24,11 +24,11 @@ import { wakeForTenants } from '../features/sleep/decide-waking-for-tenants.ts';
 import type { Sources } from '../observe/observe.ts';
 import { readPasswords } from '../observe/passwords.ts';
 import { withChangedSecrets } from './changed-secrets.ts';
-import { afterFailure, NO_CHANGES, onServer } from './on-server.ts';
+import { afterFailure, applyOnServer, NO_CHANGES } from './on-server.ts';
 import { publish } from './publish.ts';
 import { isPresent, type Tenant, tenantsOf, wantedTenants } from './wanted.ts';
 
-export interface SharingPorts extends Sources {
+export interface TenantPorts extends Sources {
   readonly settings: DesiredSettings;
   /** The port that applies tenants on a server. Without it, MysqlDatabases are not reconciled. */
   readonly tenants?: Tenants | undefined;
@@ -39,7 +39,7 @@ export interface SharingPorts extends Sources {
   readonly comparesSecrets?: boolean;
 }
 
-export interface Shared {
+export interface TenantsResult {
   readonly status: MysqlStatus['sharing'];
   readonly writes: number;
   readonly again: boolean;
@@ -48,7 +48,7 @@ export interface Shared {
   readonly failures: readonly Failure[];
 }
 
-interface Seen {
+interface Decided {
   readonly facts: Facts;
   readonly decision: Decision;
 }
@@ -57,39 +57,43 @@ interface Seen {
  * True while a new primary is being elected or started. Tenants are skipped then, because an election or a
  * wake is over in seconds and is not worth two status writes for each of them.
  */
-const isBetweenPrimaries = ({ facts: { primary, bootstrapRecord, isLongOutage }, decision }: Seen): boolean =>
-  isTakingOver(primary?.answer) ||
-  (!primary?.answer && decision.transitional && bootstrapRecord !== undefined && !isLongOutage);
+const isBetweenPrimaries = ({
+  facts: { primary, bootstrapRecord, isLongOutage },
+  decision,
+}: Decided): boolean =>
+  isTakingOver(primary?.report) ||
+  (!primary?.report && decision.transitional && bootstrapRecord !== undefined && !isLongOutage);
 
 /** Reconciles the Mysql's tenants. It never throws, but returns failures in the result. */
-export async function reconcileSharing(
-  seen: Seen,
-  ports: SharingPorts,
+export async function reconcileTenants(
+  decided: Decided,
+  ports: TenantPorts,
   signal: AbortSignal,
-): Promise<Shared> {
-  const { observed, foreign, primary } = seen.facts;
+): Promise<TenantsResult> {
+  const { observed, foreign, primary } = decided.facts;
   const { mysql } = observed;
   const unchanged = { status: mysql.status?.sharing, writes: 0, again: false, failures: [] };
   const isForeign = foreign.some(({ allowedWork }) => allowedWork === 'none');
-  if (!ports.tenants || observed.isPartlyRemembered || isForeign || isBetweenPrimaries(seen))
-    return unchanged;
+  if (!ports.tenants || observed.usedCache || isForeign || isBetweenPrimaries(decided)) return unchanged;
   // If the tenants cannot be read, the digests are dropped from the status so that they are checked again.
   // During sleep the digests stay, because their absence would wake the Mysql.
   const unknown =
-    unchanged.status && !observed.sleepNote
+    unchanged.status && !observed.sleepRecord
       ? { ...unchanged, status: { databases: unchanged.status.databases ?? 0 } }
       : unchanged;
   try {
     const namespace = (mysql.spec.sharing ?? unchanged.status) ? undefined : mysql.metadata.namespace;
     const only = (one: MysqlDatabase) => refKey(mysqlOf(one)) === refKey(refOf(mysql));
-    const asking = await readDatabases(ports.cluster, { namespace, only }, signal);
-    if (!asking) return unknown;
-    const consent = await byConsent(mysql, asking, ports.cluster, signal);
+    const candidates = await readDatabases(ports.cluster, { namespace, only }, signal);
+    if (!candidates) return unknown;
+    const consent = await byConsent(mysql, candidates, ports.cluster, signal);
     // Continue even without MysqlDatabases if the server has tenants, because restored data may contain
     // accounts that no object requests.
-    if (consent.admitted.length === 0 && !unchanged.status && !primary?.answer?.hasTenants) return unchanged;
-    const key = await sharingKey(seen.facts, ports, signal);
-    return key ? await share(seen, consent, key, { ...ports, tenants: ports.tenants }, signal) : unchanged;
+    if (consent.admitted.length === 0 && !unchanged.status && !primary?.report?.hasTenants) return unchanged;
+    const key = await tenantKey(decided.facts, ports, signal);
+    return key
+      ? await applyTenants(decided, consent, key, { ...ports, tenants: ports.tenants }, signal)
+      : unchanged;
   } catch (cause) {
     return { ...unknown, failures: [toRetry(cause)] };
   }
@@ -103,9 +107,9 @@ const toRetry = (cause: unknown): Retryable =>
  * Returns the key from which the tenants' passwords and digests are derived. It is added to the credentials
  * Secret when first needed, so that an operator upgrade changes no Secret.
  */
-async function sharingKey(
+async function tenantKey(
   { observed: { mysql, children } }: Facts,
-  { cluster, settings }: SharingPorts,
+  { cluster, settings }: TenantPorts,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const live = children.secret;
@@ -113,20 +117,21 @@ async function sharingKey(
   if (known || !live) return known;
   // A paused Mysql creates no accounts, so any secret value will do as the key of the digests.
   if (mysql.spec.paused) return valueIn(live, SECRET_KEY.operator);
-  const mended = mendedSecret(live, mysql, settings.newPassword, { [SHARING_KEY]: settings.newPassword() });
+  const updated = updatedSecret(live, mysql, settings.newPassword, { [SHARING_KEY]: settings.newPassword() });
   return (
-    mended && valueIn(await cluster.apply('Secret', mended, identityOf('Secret', live), signal), SHARING_KEY)
+    updated &&
+    valueIn(await cluster.apply('Secret', updated, identityOf('Secret', live), signal), SHARING_KEY)
   );
 }
 
-async function share(
-  seen: Seen,
+async function applyTenants(
+  decided: Decided,
   { admitted, refused }: Consent,
   key: string,
-  ports: SharingPorts & { readonly tenants: Tenants },
+  ports: TenantPorts & { readonly tenants: Tenants },
   signal: AbortSignal,
-): Promise<Shared> {
-  const { observed } = seen.facts;
+): Promise<TenantsResult> {
+  const { observed } = decided.facts;
   const { mysql, at } = observed;
   const before = mysql.status?.sharing;
   const users = admitted.flatMap((one) =>
@@ -142,28 +147,28 @@ async function share(
   const wanted = wantedTenants(mysql, tenants);
   const digest = keyedDigest(key, wanted);
   const fingerprint = fingerprintOf(admitted);
-  const awaitsAnswer = ({ object, request }: Tenant): boolean => {
+  const awaitsOutcome = ({ object, request }: Tenant): boolean => {
     const { status, reason } = readyOf(object) ?? {};
     return (
       request !== undefined &&
       status !== 'True' &&
       (reason === 'NotShared' ||
         fingerprint !== before?.observed ||
-        (stale.has(object) && !seen.facts.readOnly))
+        (stale.has(object) && !decided.facts.readOnly))
     );
   };
-  const { outcomeOf, progress, hasWritten, failure } = await onServer(
-    seen,
+  const { outcomeOf, progress, hasWritten, failure } = await applyOnServer(
+    decided,
     wanted,
-    digest !== before?.applied || tenants.some(awaitsAnswer),
+    digest !== before?.applied || tenants.some(awaitsOutcome),
     ports.tenants,
     signal,
   ).catch(afterFailure);
-  const actions = progress === 'needsWake' ? wakeForTenants(seen.facts) : [];
-  const woken = await apply({ ...seen.decision, actions }, observed, ports, signal);
+  const actions = progress === 'needsWake' ? wakeForTenants(decided.facts) : [];
+  const woken = await apply({ ...decided.decision, actions }, observed, ports, signal);
   // If the Mysql stays asleep, a tenant with a changed Secret still needs a new status. Otherwise every
   // resync would find the same change again.
-  const staysAsleep = seen.decision.state === 'Asleep' && progress !== 'needsWake';
+  const staysAsleep = decided.decision.state === 'Asleep' && progress !== 'needsWake';
   const otherwise = ({ object }: Tenant) => (staysAsleep && stale.has(object) ? NO_CHANGES : undefined);
   const outcomes = tenants.map(
     (tenant) => [tenant, tenant.request ? (outcomeOf(tenant) ?? otherwise(tenant)) : { users: [] }] as const,

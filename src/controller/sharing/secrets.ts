@@ -7,7 +7,7 @@ import { Permanent } from '../../errors.ts';
 import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
 import type { WantedUser } from '../../mysql/members.ts';
 import { binding, poolerServiceIn } from '../desired/binding.ts';
-import { isHeldBy } from '../desired/digest.ts';
+import { isSubsetOf } from '../desired/digest.ts';
 import type { Observed } from '../observe/observed.ts';
 
 export function secretOf(
@@ -46,7 +46,7 @@ function isOurs(object: MysqlDatabase, live: Secret, wanted: Secret): boolean {
   );
 }
 
-export const IN_THE_WAY = 'Secrets of somebody else are in the way';
+export const NAME_CONFLICT_MESSAGE = 'Secrets of somebody else are in the way';
 
 /**
  * Writes the users' connection Secrets and returns them. If some names are taken by Secrets with another
@@ -66,13 +66,13 @@ export async function writeSecrets(
     const live = await cluster.get('Secret', namespace, bindingName(name, user.name), signal);
     const wanted = secretOf(observed, object, user, live);
     if (live && !isOurs(object, live, wanted)) foreign.push(live.metadata.name);
-    else if (live && isHeldBy(wanted, live)) own.push(live);
+    else if (live && isSubsetOf(wanted, live)) own.push(live);
     else {
       own.push(await cluster.apply('Secret', wanted, live && identityOf('Secret', live), signal));
       onWrite();
     }
   }
   if (foreign.length > 0)
-    throw new Permanent(`${IN_THE_WAY}. Rename their users, or delete ${foreign.join(', ')}.`);
+    throw new Permanent(`${NAME_CONFLICT_MESSAGE}. Rename their users, or delete ${foreign.join(', ')}.`);
   return own;
 }

@@ -10,9 +10,9 @@ import type { MysqlSpec } from '../../api/mysql.ts';
 import { API_VERSION, DATABASE_KIND, KIND } from '../../api/names.ts';
 import { textIn } from '../../api/secrets.ts';
 import { modelledTenants } from '../../dev/fakes/mysql/index.ts';
-import type { ServerState, Step } from '../../mysql/tenants/model.ts';
+import type { ServerState, TenantStep } from '../../mysql/tenants/model.ts';
 import { resync } from '../resync/resync.ts';
-import { dispatchDatabases } from './dispatch.ts';
+import { dispatchTenants } from './dispatch.ts';
 
 const refAt = (path: string) => aDatabase(path).metadata;
 const aSecret = (path: string, password: string) => ({
@@ -26,8 +26,8 @@ async function shared(spec: Partial<MysqlSpec> | 'none' = {}) {
   const stage = await aStage();
   const { cluster } = stage;
   const states = new Map<string, ServerState>();
-  const errors = new Map<Step['do'], number>();
-  const fail = (step: Step) => {
+  const errors = new Map<TenantStep['do'], number>();
+  const fail = (step: TenantStep) => {
     if (errors.has(step.do)) throw Object.assign(new Error('refused'), { errno: errors.get(step.do) });
   };
   Object.assign(stage.ports, { tenants: modelledTenants(states, fail) });
@@ -41,7 +41,7 @@ async function shared(spec: Partial<MysqlSpec> | 'none' = {}) {
     async dispatch() {
       cluster.settle();
       let isQueued = false;
-      await dispatchDatabases(
+      await dispatchTenants(
         stage.ports,
         () => {
           isQueued = true;

@@ -13,14 +13,14 @@ import { timestamp } from '../../api/timestamp.ts';
 import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
 import type { TenantProblem } from '../../mysql/tenants/port.ts';
 
-export type Report = TenantProblem &
+export type TenantReport = TenantProblem &
   Pick<MysqlDatabaseStatus, 'binding' | 'size' | 'secretsDigest' | 'observedVersions'>;
 
 /**
  * Returns the status of a MysqlDatabase that no Mysql admits. It depends only on that object, so it does not
  * reveal whether the Mysql exists.
  */
-export const notShared = (object: MysqlDatabase): Report => ({
+export const notShared = (object: MysqlDatabase): TenantReport => ({
   reason: 'NotShared',
   message: `The Mysql ${refKey(mysqlOf(object))} does not exist, or its spec.sharing does not admit the namespace ${object.metadata.namespace}.`,
 });
@@ -28,7 +28,7 @@ export const notShared = (object: MysqlDatabase): Report => ({
 /** Writes the MysqlDatabase's status if it has changed, and returns true if it did. */
 export async function writeStatus(
   object: MysqlDatabase,
-  { reason, message, ...secrets }: Report,
+  { reason, message, ...secrets }: TenantReport,
   { cluster, clock }: { readonly cluster: Cluster; readonly clock: () => Date },
   signal: AbortSignal,
 ): Promise<boolean> {

@@ -100,7 +100,7 @@ export function tenantsOf(
    * Returns the connection limit that is requested for a user. If several MysqlDatabases list the user, the
    * oldest one decides.
    */
-  function askedLimit(namespace: string, { name, maxConnections }: DatabaseUser): number | undefined {
+  function requestedLimit(namespace: string, { name, maxConnections }: DatabaseUser): number | undefined {
     const key = `${namespace} ${name}`;
     if (!limits.has(key)) limits.set(key, maxConnections);
     return limits.get(key);
@@ -123,7 +123,7 @@ export function tenantsOf(
         leaveOut('SecretFailed', 'another user has a Secret of the same name: rename one');
         continue;
       }
-      const maxConnections = askedLimit(namespace, user);
+      const maxConnections = requestedLimit(namespace, user);
       const { password, fault } = given.get(user) ?? { password: generatedPassword(key, namespace, user) };
       if (fault) leaveOut('PasswordMissing', `${fault}, so its account and access stay as they are`);
       const wanted = {

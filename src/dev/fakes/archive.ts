@@ -3,8 +3,8 @@
  * simulated log is one transaction: its GTID, its commit time in microseconds since 1970, and its row if it
  * has one.
  */
-import type { Log } from '../../backup/archiver/log.ts';
-import type { Ports } from '../../backup/archiver/run.ts';
+import type { BinlogStream } from '../../backup/archiver/log.ts';
+import type { ArchiverPorts } from '../../backup/archiver/run.ts';
 import { Retryable } from '../../errors.ts';
 import { Purged } from '../../mysql/binlog/dump.ts';
 import { contains, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
@@ -16,7 +16,7 @@ export const archiveOn = ({
   members,
   model,
   buckets,
-}: EmbeddedCluster): Pick<Ports, 'members' | 'read' | 'open' | 'env'> => ({
+}: EmbeddedCluster): Pick<ArchiverPorts, 'members' | 'read' | 'open' | 'env'> => ({
   members,
   read: (member, _access, have, limit) =>
     logOf(member, model, { have, limit, committedAt: (gtid) => model.committedAt(gtid) }),
@@ -24,7 +24,7 @@ export const archiveOn = ({
   env: {},
 });
 
-export interface Reading {
+export interface LogReadOptions {
   /** The transactions that the reader already has, which are skipped. */
   readonly have: GtidSet;
   /** Reading stops at the first transaction boundary after this many bytes. */
@@ -44,15 +44,15 @@ export interface Reading {
 export function logOf(
   { name, address }: Member,
   model: GroupModel,
-  { have, limit, committedAt, each }: Reading,
-): Log {
+  { have, limit, committedAt, each }: LogReadOptions,
+): BinlogStream {
   const server = model.serverAt(address);
   const read: { readonly gtid: string; readonly committedAt: number }[] = [];
   let bytes = 0;
   let isEnd = false;
   return {
     async *chunks() {
-      if (!server?.answers) throw new Retryable(`${name} does not answer`);
+      if (!server?.isResponsive) throw new Retryable(`${name} does not answer`);
       const { purged, executed, rows } = server.volume;
       const gone = new Purged(`${name} has purged required binary logs`);
       if (!contains(have, purged)) throw gone;

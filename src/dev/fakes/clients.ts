@@ -3,7 +3,7 @@
  * connections while a sleeping Mysql wakes, as src/doorbell does.
  */
 import { awakeServiceName, LABEL, type MysqlRef, primaryServiceName } from '../../api/names.ts';
-import type { DoorbellAnswer } from '../../api/sleep.ts';
+import type { DoorbellStatus } from '../../api/sleep.ts';
 import {
   type Api,
   endpointsOf,
@@ -28,11 +28,11 @@ interface Doorbell {
 }
 
 /** The interval between the doorbell's attempts to reach the primary. */
-const DIAL_EVERY = 250;
+const DIAL_INTERVAL_MS = 250;
 /** The longest time that the doorbell holds a client. */
-const HOLD = 120_000;
+const MAX_HOLD_MS = 120_000;
 /** The longest pause between the doorbell's notifications to the reconciler. */
-const LONGEST_PAUSE = 15_000;
+const MAX_NOTIFY_PAUSE_MS = 15_000;
 
 export class ModelledClients implements Runtime {
   /**
@@ -70,7 +70,7 @@ export class ModelledClients implements Runtime {
     const [address = ''] = endpointsOf(this.#api(), namespace, service);
     const doorbell = this.#doorbells.get(address);
     if (doorbell) this.#hold(doorbell, serve);
-    else serve(this.#greeting(address));
+    else serve(this.#responsiveServerAt(address));
     return client;
   }
 
@@ -78,7 +78,7 @@ export class ModelledClients implements Runtime {
    * Returns the status that the doorbell at this address reports to the reconciler, or undefined if it cannot
    * be reached.
    */
-  answerAt(address: string): DoorbellAnswer | undefined {
+  doorbellStatusAt(address: string): DoorbellStatus | undefined {
     const doorbell = this.#doorbells.get(address);
     if (!doorbell || this.blocked === 'status') return undefined;
     return {
@@ -106,7 +106,7 @@ export class ModelledClients implements Runtime {
     const dial = (): void => {
       const { now } = this.#model;
       const primary = this.#primaryOf(doorbell);
-      if (primary || now - began >= HOLD) {
+      if (primary || now - began >= MAX_HOLD_MS) {
         doorbell.held -= 1;
         serve(primary);
         return;
@@ -114,9 +114,9 @@ export class ModelledClients implements Runtime {
       if (now >= notifyAt) {
         this.#notify(doorbell.mysql.namespace, doorbell.mysql.name);
         notifyAt = now + pause;
-        pause = Math.min(2 * pause, LONGEST_PAUSE);
+        pause = Math.min(2 * pause, MAX_NOTIFY_PAUSE_MS);
       }
-      this.#model.after(DIAL_EVERY, dial);
+      this.#model.after(DIAL_INTERVAL_MS, dial);
     };
     doorbell.held += 1;
     dial();
@@ -124,11 +124,11 @@ export class ModelledClients implements Runtime {
 
   #primaryOf({ mysql: { namespace, name } }: Doorbell): Server | undefined {
     const [address = ''] = endpointsOf(this.#api(), namespace, awakeServiceName(name));
-    return this.blocked === 'primary' ? undefined : this.#greeting(address);
+    return this.blocked === 'primary' ? undefined : this.#responsiveServerAt(address);
   }
 
-  #greeting(address: string): Server | undefined {
+  #responsiveServerAt(address: string): Server | undefined {
     const server = this.#model.serverAt(address);
-    return server?.answers ? server : undefined;
+    return server?.isResponsive ? server : undefined;
   }
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { ownedLabels } from '../../api/names.ts';
 import { EmbeddedCluster, type EmbeddedOptions } from './cluster.ts';
-import { keepIn, restoreFrom } from './data-file.ts';
+import { persistTo, restoreFrom } from './data-file.ts';
 import {
   at,
   conditionOf,
@@ -193,7 +193,7 @@ describe('a data file', () => {
     const file = join(folder, 'cluster.json');
     const before = aGroup();
     before.model.write(before.server(0), 'aaaaaaaa-0000-4000-8000-000000000000');
-    keepIn(file, before.cluster)();
+    persistTo(file, before.cluster)();
     const after = aCluster(restoreFrom(file));
     after.reconcile(after.model.times.start);
     for (const ordinal of [0, 1, 2]) {

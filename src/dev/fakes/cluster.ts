@@ -51,7 +51,12 @@ export class EmbeddedCluster extends KubernetesCluster {
     super({
       ...options,
       clock,
-      runtime: together(...(processes ? [processes] : []), new ModelledServers(model, agents), clients, jobs),
+      runtime: combineRuntimes(
+        ...(processes ? [processes] : []),
+        new ModelledServers(model, agents),
+        clients,
+        jobs,
+      ),
     });
     this.model = model;
     this.jobs = jobs;
@@ -88,7 +93,7 @@ export class EmbeddedCluster extends KubernetesCluster {
 }
 
 /** Combines several runtimes into one. Each pod is run by the first runtime that accepts it. */
-const together = (...runtimes: readonly Runtime[]): Runtime => ({
+const combineRuntimes = (...runtimes: readonly Runtime[]): Runtime => ({
   start(...pod) {
     for (const runtime of runtimes) {
       const running = runtime.start(...pod);

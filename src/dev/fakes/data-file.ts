@@ -19,7 +19,7 @@ export interface Restored {
 }
 
 /** The delay between a change and the write of the file, so that a burst of changes needs only one write. */
-const DEBOUNCE = 200;
+const DEBOUNCE_MS = 200;
 
 /**
  * Loads the saved objects and volumes, which are empty if the file does not exist. Throws an Error that names
@@ -43,7 +43,7 @@ export function restoreFrom(file: string): Restored {
 }
 
 /** Writes the file after every burst of changes. The returned function writes it a last time and stops. */
-export function keepIn(file: string, { api, model }: EmbeddedCluster): () => void {
+export function persistTo(file: string, { api, model }: EmbeddedCluster): () => void {
   let timer: NodeJS.Timeout | undefined;
   const write = () => {
     timer = undefined;
@@ -56,7 +56,7 @@ export function keepIn(file: string, { api, model }: EmbeddedCluster): () => voi
     renameSync(`${file}.new`, file);
   };
   const stop = api.onChange(() => {
-    timer ??= setTimeout(write, DEBOUNCE);
+    timer ??= setTimeout(write, DEBOUNCE_MS);
   });
   return () => {
     stop();

@@ -47,7 +47,7 @@ export class ModelledServers implements Runtime {
     const agentName = agentContainerOf((pod as Pod).spec)?.name;
     return {
       get ready() {
-        return agent.isRunning && server.answers && server.state === 'ONLINE';
+        return agent.isRunning && server.isResponsive && server.state === 'ONLINE';
       },
       failure: server.failure,
       runSidecar: (container, image) => (container === agentName ? agent.run(image) : undefined),

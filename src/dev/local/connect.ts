@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { MysqlRef } from '../../api/names.ts';
 import type { EmbeddedCluster } from '../fakes/cluster.ts';
-import { HERE } from '../fakes/processes/index.ts';
+import { LOOPBACK_HOST } from '../fakes/processes/index.ts';
 import type { Servers } from './servers.ts';
 
 /** The MySQL protocol version, which is the first byte of a greeting's payload. */
@@ -25,7 +25,7 @@ export async function connectOnce(
         resolve(client.state === 'served');
       });
     });
-  const socket = connect(await servers.primaryPort(ref), HERE);
+  const socket = connect(await servers.primaryPort(ref), LOOPBACK_HOST);
   try {
     await once(socket, 'readable');
     return socket.read()?.[4] === PROTOCOL;

@@ -10,7 +10,7 @@ import { type MysqlDatabase, readyOf } from '../../api/database.ts';
 import { API_VERSION, DATABASE_KIND, KIND, type MysqlRef, poolerName, secretName } from '../../api/names.ts';
 import { SECRET_KEY, valueIn } from '../../api/secrets.ts';
 import { startArchive } from '../../backup/archiver/function.ts';
-import { startFunction } from '../../controller/function.ts';
+import { startReconciler } from '../../controller/function.ts';
 import { KubernetesClient } from '../../kubernetes/client.ts';
 import { kubeconfigCredentials } from '../../kubernetes/credentials.ts';
 import { sender } from '../../kubernetes/request.ts';
@@ -21,7 +21,7 @@ import { messageOf } from '../../util/message-of.ts';
 import { archiveOn } from '../fakes/archive.ts';
 import { Buckets } from '../fakes/backup/index.ts';
 import type { EmbeddedCluster } from '../fakes/cluster.ts';
-import { keepIn, type Restored, restoreFrom } from '../fakes/data-file.ts';
+import { persistTo, type Restored, restoreFrom } from '../fakes/data-file.ts';
 import { EventSources } from '../fakes/event-sources.ts';
 import type { ForwardedEvent } from '../fakes/knative/index.ts';
 import {
@@ -37,12 +37,12 @@ import { resyncEvery } from '../fakes/resync-job.ts';
 import { serveCluster } from '../fakes/served.ts';
 import { connectOnce } from './connect.ts';
 import { lock } from './lock.ts';
-import { losable } from './losable.ts';
+import { suspendable } from './losable.ts';
 import { InvalidOption, type StartOptions } from './options.ts';
 import { servePage } from './page/server.ts';
 import { realServers, type Servers } from './servers.ts';
 import { stepEnds } from './show/runs.ts';
-import type { Show } from './show/show.ts';
+import type { Printer } from './show/show.ts';
 import { writeOf } from './show/writes.ts';
 
 export interface Embedded extends AsyncDisposable {
@@ -58,13 +58,13 @@ export interface Embedded extends AsyncDisposable {
   readonly ready: (mysqls: readonly JsonObject[]) => Promise<string[]>;
 }
 
-const RESYNC_EVERY = 60_000;
+const RESYNC_INTERVAL_MS = 60_000;
 
 /**
  * Starts the embedded cluster and the operator on it. Throws InvalidOption if a port, file or folder in the
  * options cannot be used.
  */
-export async function startEmbedded(options: StartOptions, show: Show): Promise<Embedded> {
+export async function startEmbedded(options: StartOptions, show: Printer): Promise<Embedded> {
   await using cleanup = new AsyncDisposableStack();
   const counts = { events: 0, passes: 0, writes: 0 };
   if (options.data) cleanup.defer(locked(options.data));
@@ -85,16 +85,16 @@ export async function startEmbedded(options: StartOptions, show: Show): Promise<
     throw new InvalidOption(`--api-port ${options.apiPort}: ${cause.message}`, { cause });
   });
   const { cluster, api } = cleanup.use(served);
-  if (options.data) cleanup.defer(keepIn(options.data, cluster));
+  if (options.data) cleanup.defer(persistTo(options.data, cluster));
 
   const clock = () => new Date();
   const send = sender(await kubeconfigCredentials(api.kubeconfig));
   // The embedded cluster pulls no images, so any image name will do for the Jobs.
   const config = readConfig({ PORT: `${options.port}`, OPERATOR_IMAGE: 'mysql-operator' }, undefined);
-  const server = await startFunction({
+  const server = await startReconciler({
     config,
     progress: servers?.progress ?? (async (address) => cluster.jobs.percentAt(address)),
-    doorbell: servers?.doorbell ?? (async (address) => cluster.clients.answerAt(address)),
+    doorbell: servers?.doorbell ?? (async (address) => cluster.clients.doorbellStatusAt(address)),
     // A simulated pooler pod cannot fail once it is ready, so its login check always succeeds.
     pooler: servers?.pooler ?? (async () => ({ is: 'served' })),
     poolerPasswords: servers?.poolerPasswords ?? { lacking: async () => [], send: () => undefined },
@@ -107,13 +107,13 @@ export async function startEmbedded(options: StartOptions, show: Show): Promise<
       clock,
       instance: 'local',
       send: async (request, signal) => {
-        const answer = await send(request, signal);
+        const response = await send(request, signal);
         const write = writeOf(request);
         if (write) {
           counts.writes += 1;
           show.write(write);
         }
-        return answer;
+        return response;
       },
     }),
     onReconcile: (ref, result) => {
@@ -157,7 +157,7 @@ export async function startEmbedded(options: StartOptions, show: Show): Promise<
     },
     onNotified: (ref: MysqlRef, status: number) => show.notification(ref, status),
   };
-  const sources = cleanup.use(losable(() => new EventSources(cluster, sourceOptions).run()));
+  const sources = cleanup.use(suspendable(() => new EventSources(cluster, sourceOptions).run()));
   const page = await servePage({
     cluster,
     members: servers?.members ?? cluster.members,
@@ -165,7 +165,7 @@ export async function startEmbedded(options: StartOptions, show: Show): Promise<
     sink,
     port: options.pagePort,
     connect: (ref) => connectOnce(ref, cluster, servers),
-    loseSource: (milliseconds) => sources.lose(milliseconds),
+    loseSource: (milliseconds) => sources.suspend(milliseconds),
   }).catch((cause: Error) => {
     throw new InvalidOption(`--page-port ${options.pagePort}: ${cause.message}`, { cause });
   });
@@ -173,7 +173,7 @@ export async function startEmbedded(options: StartOptions, show: Show): Promise<
   cleanup.defer(showReadiness(cluster, show, servers));
   cleanup.defer(showDatabases(cluster, show));
   cleanup.defer(showSteps(cluster, show));
-  if (!servers) cleanup.defer(use(cluster));
+  if (!servers) cleanup.defer(simulateWrites(cluster));
   cleanup.defer(cluster.run());
   const { kubeconfig } = api;
   cleanup.defer(
@@ -181,7 +181,7 @@ export async function startEmbedded(options: StartOptions, show: Show): Promise<
       kubeconfig,
       sink,
       archiveSink,
-      every: RESYNC_EVERY,
+      every: RESYNC_INTERVAL_MS,
       onEnd: (line, failed) => show.resync(line, failed),
     }),
   );
@@ -232,7 +232,7 @@ const holds = (mysql: JsonObject | undefined, type: string): boolean =>
 const isReady = (mysql: JsonObject | undefined): boolean => holds(mysql, 'Ready');
 
 /** Shows when a Mysql becomes Ready, and when it is no longer Ready. */
-function showReadiness({ api }: EmbeddedCluster, show: Show, servers: Servers | undefined): () => void {
+function showReadiness({ api }: EmbeddedCluster, show: Printer, servers: Servers | undefined): () => void {
   return api.onChange(({ type, before, stored: { object, namespace, name } }) => {
     if (object.kind !== KIND || type === 'DELETED') return;
     const message = textAt(conditionOf(object, 'Ready'), 'message') ?? '';
@@ -258,7 +258,7 @@ function showReadiness({ api }: EmbeddedCluster, show: Show, servers: Servers | 
 }
 
 /** Prints the Ready condition of a MysqlDatabase whenever its message changes. */
-function showDatabases({ api }: EmbeddedCluster, show: Show): () => void {
+function showDatabases({ api }: EmbeddedCluster, show: Printer): () => void {
   return api.onChange(({ type, before, stored: { object, namespace, name } }) => {
     if (object.kind !== DATABASE_KIND || type === 'DELETED') return;
     const [was, is] = [before, object].map((one) => one && readyOf(one as unknown as MysqlDatabase));
@@ -267,7 +267,7 @@ function showDatabases({ api }: EmbeddedCluster, show: Show): () => void {
 }
 
 /** Prints the outcome of each container of a backup or restore Job when the container terminates. */
-function showSteps({ api, jobs }: EmbeddedCluster, show: Show): () => void {
+function showSteps({ api, jobs }: EmbeddedCluster, show: Printer): () => void {
   return api.onChange(({ before, stored: { object } }) => {
     if (object.kind !== 'Pod') return;
     for (const end of stepEnds(object, before, (...container) => jobs.logOf(...container))) show.step(end);
@@ -278,28 +278,29 @@ function showSteps({ api, jobs }: EmbeddedCluster, show: Show): () => void {
  * Simulates an application that writes one transaction a second to each Mysql, so that there is data to lose
  * and to restore. Returns a function that stops the writes.
  */
-function use({ api, model }: EmbeddedCluster): () => void {
+function simulateWrites({ api, model }: EmbeddedCluster): () => void {
   const kind = api.kindOf(API_VERSION, KIND);
   const timer = setInterval(() => {
     for (const mysql of api.list(kind))
-      for (const server of model.clusterOf(namespaceOf(mysql), nameOf(mysql))) model.write(server, CLIENTS);
+      for (const server of model.clusterOf(namespaceOf(mysql), nameOf(mysql)))
+        model.write(server, CLIENT_UUID);
   }, 1_000);
   return () => clearInterval(timer);
 }
 
 /** The UUID in the GTIDs of the simulated application's transactions. */
-const CLIENTS = 'c11e0000-0000-4000-8000-000000000000';
+const CLIENT_UUID = 'c11e0000-0000-4000-8000-000000000000';
 
 function whenReady({ api }: EmbeddedCluster, mysqls: readonly JsonObject[]): Promise<string[]> {
   const kind = api.kindOf(API_VERSION, KIND);
   return new Promise((resolve) => {
-    const look = () => {
+    const check = () => {
       const live = mysqls.map((mysql) => api.find(kind, namespaceOf(mysql), nameOf(mysql)));
       if (!live.every(isReady)) return;
       stop();
       resolve(live.flatMap((mysql) => textsAt(mysql, 'status', 'nodes')));
     };
-    const stop = api.onChange(look);
-    look();
+    const stop = api.onChange(check);
+    check();
   });
 }

@@ -1,27 +1,27 @@
 /** Simulates the outage of the event source that occurs when Knative replaces its adapter. */
 
 /** A running service that can be stopped for a given time, after which it restarts by itself. */
-export interface Losable extends AsyncDisposable {
-  lose(milliseconds: number): Promise<void>;
+export interface Suspendable extends AsyncDisposable {
+  suspend(milliseconds: number): Promise<void>;
 }
 
 /**
  * Starts a service and returns a handle for suspending it. `start` must start the service and return a
  * function that stops it.
  */
-export function losable(start: () => () => Promise<void>): Losable {
+export function suspendable(start: () => () => Promise<void>): Suspendable {
   let stop: (() => Promise<void>) | undefined = start();
-  let comesBack: NodeJS.Timeout | undefined;
+  let restartTimer: NodeJS.Timeout | undefined;
   const end = async (): Promise<void> => {
-    clearTimeout(comesBack);
+    clearTimeout(restartTimer);
     const running = stop;
     stop = undefined;
     await running?.();
   };
   return {
-    async lose(milliseconds) {
+    async suspend(milliseconds) {
       await end();
-      comesBack = setTimeout(() => {
+      restartTimer = setTimeout(() => {
         stop = start();
       }, milliseconds);
     },

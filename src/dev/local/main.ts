@@ -3,7 +3,7 @@
  * against a real cluster.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { startFunction } from '../../controller/function.ts';
+import { startReconciler } from '../../controller/function.ts';
 import { Permanent } from '../../errors.ts';
 import { KubernetesClient } from '../../kubernetes/client.ts';
 import { kubeconfigCredentials } from '../../kubernetes/credentials.ts';
@@ -14,7 +14,7 @@ import { applyFile, startEmbedded } from './embedded.ts';
 import { whenInterrupted } from './interrupt.ts';
 import { HELP, InvalidOption, parseOptions, type StartOptions } from './options.ts';
 import { introduction } from './show/introduction.ts';
-import { Show } from './show/show.ts';
+import { Printer } from './show/show.ts';
 
 const interrupted = whenInterrupted();
 // Exit quietly when standard output is closed, as in `npm start | head`.
@@ -26,11 +26,11 @@ async function main(): Promise<number> {
     console.log(HELP);
     return 0;
   }
-  const show = new Show(options.format);
+  const show = new Printer(options.format);
   return options.kubeconfig ? onRealCluster(options, options.kubeconfig, show) : onThisMachine(options, show);
 }
 
-async function onThisMachine(options: StartOptions, show: Show): Promise<number> {
+async function onThisMachine(options: StartOptions, show: Printer): Promise<number> {
   await using embedded = await startEmbedded(options, show);
   const { sink, kubeconfig, page } = embedded;
   show.say(introduction(embedded, options.format), { sink, kubeconfig, page });
@@ -52,11 +52,11 @@ async function onThisMachine(options: StartOptions, show: Show): Promise<number>
   return nodes ? 0 : 1;
 }
 
-async function onRealCluster(options: StartOptions, kubeconfig: string, show: Show): Promise<number> {
+async function onRealCluster(options: StartOptions, kubeconfig: string, show: Printer): Promise<number> {
   const clock = () => new Date();
   const config = readConfig({ ...process.env, PORT: `${options.port}` }, undefined);
   const send = sender(await kubeconfigCredentials(kubeconfig));
-  const server = await startFunction({
+  const server = await startReconciler({
     config,
     clock,
     log: show.log,

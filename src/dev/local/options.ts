@@ -69,14 +69,14 @@ export function parseOptions(args: readonly string[]): StartOptions {
   const number = (
     name: 'port' | 'api-port' | 'page-port' | 'speed' | 'timeout',
     fallback: number,
-    least: number,
-    most: number,
+    min: number,
+    max: number,
   ): number => {
     const text = values[name];
     const value = text === undefined ? fallback : Number(text);
-    if (text === '' || !Number.isFinite(value) || value < least || value > most) {
+    if (text === '' || !Number.isFinite(value) || value < min || value > max) {
       throw new InvalidOption(
-        `--${name} must be a number from ${least} to ${most}, not ${JSON.stringify(text)}`,
+        `--${name} must be a number from ${min} to ${max}, not ${JSON.stringify(text)}`,
       );
     }
     return value;
@@ -103,8 +103,8 @@ export function parseOptions(args: readonly string[]): StartOptions {
   }
   // Do not apply the sample again to a cluster that resumes from `--data`, because the user may have changed
   // it.
-  const comesBack = values.data !== undefined && !values.once && existsSync(values.data);
-  const sample = values['no-sample'] || comesBack ? undefined : SAMPLE;
+  const isResuming = values.data !== undefined && !values.once && existsSync(values.data);
+  const sample = values['no-sample'] || isResuming ? undefined : SAMPLE;
   return {
     help: values.help ?? false,
     once: values.once ?? false,

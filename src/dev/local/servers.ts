@@ -3,11 +3,11 @@ import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type MysqlRef, poolerName, primaryServiceName, readServiceName } from '../../api/names.ts';
 import { readFrom } from '../../backup/archiver/function.ts';
-import type { Ports as ArchivePorts } from '../../backup/archiver/run.ts';
-import type { AskPooler, PoolerPasswords } from '../../controller/features/pooler/observe.ts';
+import type { ArchiverPorts as ArchivePorts } from '../../backup/archiver/run.ts';
+import type { PoolerPasswords, TestPoolerLogin } from '../../controller/features/pooler/observe.ts';
 import { poolerPasswords } from '../../controller/features/pooler/observe-passwords.ts';
-import { type AskDoorbell, askDoorbellAt } from '../../controller/features/sleep/observe-doorbells.ts';
-import { askAt, type Progress } from '../../controller/observe/progress.ts';
+import { type QueryDoorbell, queryDoorbellAt } from '../../controller/features/sleep/observe-doorbells.ts';
+import { type QueryRestoreProgress, queryProgressAt } from '../../controller/observe/progress.ts';
 import { logInThrough } from '../../mysql/accounts/pooler-login.ts';
 import type { Members } from '../../mysql/members.ts';
 import { mysqlTenants } from '../../mysql/tenants/client.ts';
@@ -17,9 +17,9 @@ import type { Buckets } from '../fakes/backup/index.ts';
 import type { Api } from '../fakes/kubernetes/index.ts';
 import {
   forward,
-  HERE,
   type Installation,
   installationIn,
+  LOOPBACK_HOST,
   membersHere,
   Processes,
   podsFolder,
@@ -30,7 +30,7 @@ import { serveStore } from '../fakes/store/index.ts';
 import { fetchMysql } from './fetch-mysql.ts';
 import { InvalidOption, type StartOptions } from './options.ts';
 import { isRunning } from './running.ts';
-import type { Show } from './show/show.ts';
+import type { Printer } from './show/show.ts';
 
 export interface Servers extends AsyncDisposable {
   readonly version: string;
@@ -39,9 +39,9 @@ export interface Servers extends AsyncDisposable {
   readonly processes: Processes;
   readonly members: Members;
   readonly tenants: Tenants;
-  readonly progress: Progress;
-  readonly doorbell: AskDoorbell;
-  readonly pooler: AskPooler;
+  readonly progress: QueryRestoreProgress;
+  readonly doorbell: QueryDoorbell;
+  readonly pooler: TestPoolerLogin;
   readonly poolerPasswords: PoolerPasswords;
   readonly read: ArchivePorts['read'];
   /**
@@ -97,7 +97,7 @@ async function startServers(
         // The address of a headless Service resolves to the local addresses of all its pods.
         return text.replace(/^([^.:]+)\.([^.:]+)\.svc:\d+$/, (whole, service, namespace) => {
           const ports = api ? portsOf(api, processes.book, namespace, service) : [];
-          return ports.map((port) => `${HERE}:${port}`).join() || whole;
+          return ports.map((port) => `${LOOPBACK_HOST}:${port}`).join() || whole;
         });
       },
       reach,
@@ -112,16 +112,18 @@ async function startServers(
     client: installation.mysql,
     processes,
     members: membersHere(processes.book),
-    tenants: mysqlTenants(({ address }) => ({ host: HERE, port: processes.book.of(address).sql })),
-    progress: (address, signal) => askAt(HERE, processes.book.of(address).progress, signal),
-    doorbell: (address, ...rest) => askDoorbellAt(HERE, processes.book.of(address).progress, ...rest),
-    pooler: (address, ...rest) => logInThrough(HERE, processes.book.of(address).sql, ...rest),
+    tenants: mysqlTenants(({ address }) => ({ host: LOOPBACK_HOST, port: processes.book.of(address).sql })),
+    progress: (address, signal) =>
+      queryProgressAt(LOOPBACK_HOST, processes.book.of(address).progress, signal),
+    doorbell: (address, ...rest) =>
+      queryDoorbellAt(LOOPBACK_HOST, processes.book.of(address).progress, ...rest),
+    pooler: (address, ...rest) => logInThrough(LOOPBACK_HOST, processes.book.of(address).sql, ...rest),
     poolerPasswords: poolerPasswords((address) => {
       const { sql, progress } = processes.book.of(address);
-      return { host: HERE, sql, status: progress };
+      return { host: LOOPBACK_HOST, sql, status: progress };
     }),
     read: (member, ...rest) =>
-      readFrom(() => processes.book.of(member.address).sql)({ ...member, address: HERE }, ...rest),
+      readFrom(() => processes.book.of(member.address).sql)({ ...member, address: LOOPBACK_HOST }, ...rest),
     connect(served, known) {
       api = served;
       names = known;
@@ -157,7 +159,7 @@ function removeLeftovers(): void {
 export async function realServers(
   options: StartOptions,
   buckets: Buckets,
-  show: Show,
+  show: Printer,
 ): Promise<Servers | undefined> {
   if (options.model) return undefined;
   const modelled = (why: string): undefined => {

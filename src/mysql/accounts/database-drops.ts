@@ -1,12 +1,12 @@
 /** Carries out or refuses the drops that spec.databases requests with `ensure: absent`. */
 import { fieldOf } from '../../api/users.ts';
-import type { Grant, SetUsers, WantedDatabase, WantedUsers } from '../members.ts';
+import type { Grant, SetUsersResult, WantedDatabase, WantedUsers } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { DatabaseLocked, dropDatabase, hasDatabase } from './databases.ts';
 import { dropIdOf, readIncarnations, writeIncarnation } from './incarnations.ts';
-import type { Guard } from './owners-guard.ts';
+import type { TenantNameGuard } from './owners-guard.ts';
 
-const MAY_BE_OLD =
+const POSSIBLY_OLD_REQUEST =
   'it is not dropped, because this entry was tried before or may be meant for an earlier database of that name, as after a rollback. To keep the database, remove ensure: absent';
 
 const databaseIn = (field: string): string | undefined => /^spec\.databases\[(.+)]$/.exec(field)?.[1];
@@ -14,12 +14,12 @@ const databaseIn = (field: string): string | undefined => /^spec\.databases\[(.+
 export class DatabaseDrops {
   readonly #session: MemberSession;
   readonly #wanted: WantedUsers;
-  readonly #guard: Guard;
+  readonly #guard: TenantNameGuard;
   readonly #kept = new Set<string>();
   #incarnations: Map<string, number> | undefined;
 
   /** `guard` must catch permanent server errors and return their message as the reason for a refusal. */
-  constructor(session: MemberSession, wanted: WantedUsers, guard: Guard) {
+  constructor(session: MemberSession, wanted: WantedUsers, guard: TenantNameGuard) {
     this.#session = session;
     this.#wanted = wanted;
     this.#guard = guard;
@@ -32,7 +32,7 @@ export class DatabaseDrops {
    * Legacy (data of 7254da1): That release remembers a database drop only while its entry is in the spec, so
    * its drops are copied to the incarnations table.
    */
-  async adoptEarlier(before: SetUsers | undefined): Promise<undefined> {
+  async recordEarlierDrops(before: SetUsersResult | undefined): Promise<undefined> {
     for (const field of [...Object.keys(before?.drops ?? {}), ...(this.#wanted.oldDrops ?? [])]) {
       const name = databaseIn(field);
       if (!name) continue;
@@ -47,7 +47,7 @@ export class DatabaseDrops {
    * prevents it. `isFresh` is true if an edit added the request and it has not been handled on this server
    * yet.
    */
-  async answer(database: WantedDatabase, isFresh: boolean): Promise<string | undefined> {
+  async handleRequest(database: WantedDatabase, isFresh: boolean): Promise<string | undefined> {
     const { name, confirmDrop } = database;
     const incarnation = await this.#incarnationOf(name);
     const isConfirmed = confirmDrop === (await this.#idOf(name));
@@ -59,14 +59,14 @@ export class DatabaseDrops {
       // The data may have been restored from before this entry's drop. Record the request, so that it does
       // not count as a first drop next time.
       await this.#raise(name, 1);
-      return exists ? MAY_BE_OLD : undefined;
+      return exists ? POSSIBLY_OLD_REQUEST : undefined;
     });
     // A confirmation is used up even if the drop was refused. Otherwise an unrelated edit would carry out the
     // drop later.
     if (isConfirmed) await this.#raise(name, incarnation + 1);
     const field = `${fieldOf('databases', database)}.confirmDrop`;
-    if (why === MAY_BE_OLD) this.#kept.add(name);
-    const lead = why === MAY_BE_OLD ? 'To drop it' : 'Once that is resolved, to drop it';
+    if (why === POSSIBLY_OLD_REQUEST) this.#kept.add(name);
+    const lead = why === POSSIBLY_OLD_REQUEST ? 'To drop it' : 'Once that is resolved, to drop it';
     return (
       why && `${why.replace(/\.$/, '')}. ${lead} with all its data, set ${field} to ${await this.#idOf(name)}`
     );

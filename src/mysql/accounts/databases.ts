@@ -47,7 +47,7 @@ export async function missingDatabases(
 /**
  * Returns the CHARACTER SET and COLLATE clauses for CREATE or ALTER DATABASE, or '' if the spec sets neither.
  */
-export const optionsOf = ({ characterSet, collation }: Partial<WantedDatabase>): string =>
+export const charsetClausesOf = ({ characterSet, collation }: Partial<WantedDatabase>): string =>
   [
     ...(characterSet ? [`CHARACTER SET ${quoteText(characterSet)}`] : []),
     ...(collation ? [`COLLATE ${quoteText(collation)}`] : []),
@@ -81,7 +81,7 @@ export async function alterIfDifferent(
   // ALTER DATABASE locks the tables one by one, so even short transactions would stall or deadlock with it.
   if (isLockedElsewhere || holderIn(wanted.name, await readLastingLocks(session.server)))
     throw new DatabaseLocked();
-  await send(session, `ALTER DATABASE ${quoteName(wanted.name)} ${optionsOf(wanted)}`);
+  await send(session, `ALTER DATABASE ${quoteName(wanted.name)} ${charsetClausesOf(wanted)}`);
 }
 
 /**

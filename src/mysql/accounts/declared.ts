@@ -7,19 +7,19 @@ import type { Grant, WantedUser, WantedUsers } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { jsonIn } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
-import { endangered, inWords, REDEFINE, type StoredObjects } from './definers.ts';
-import { type Account, grantsWith, setGrants, setLimit } from './grants.ts';
+import { describeObjects, endangered, REDEFINE_ADVICE, type StoredObjects } from './definers.ts';
+import { type Grantee, grantsWith, setGrants, setLimit } from './grants.ts';
 import { readMentions } from './mentions.ts';
 import { setPassword } from './password.ts';
 
 /** Tries a login, and returns true if the server accepts the password. */
-export type Admits = (user: string, password: string) => Promise<boolean>;
+export type PasswordCheck = (user: string, password: string) => Promise<boolean>;
 
 /**
  * The operator's record of what it has applied to an account, stored under `given` in the account's
  * attribute.
  */
-interface Given {
+interface AppliedRecord {
   /** The digest of the WantedUser. It is set only once the user has been applied completely. */
   readonly digest?: string | undefined;
   readonly grants: readonly Grant[];
@@ -31,19 +31,19 @@ interface Given {
   readonly keyId?: string;
 }
 
-export const ASK_AGAIN = 'To ask again, remove the entry, wait for the status to change, and add it again';
+export const RETRY_ADVICE = 'To ask again, remove the entry, wait for the status to change, and add it again';
 
 export async function accountsOf(
   { server }: MemberSession,
   users: readonly WantedUser[],
-): Promise<ReadonlyMap<string, Given>> {
+): Promise<ReadonlyMap<string, AppliedRecord>> {
   const found = await server.rows(
     "SELECT USER AS name, ATTRIBUTE->'$.given' AS given FROM information_schema.USER_ATTRIBUTES" +
       ` WHERE HOST = '%' AND USER IN (${['', ...users.map(({ name }) => name)].map(quoteText)})`,
   );
   return new Map(
     found.map(({ name, given }) => {
-      const { grants, ...rest } = jsonIn<Partial<Given>>(given) ?? {};
+      const { grants, ...rest } = jsonIn<Partial<AppliedRecord>>(given) ?? {};
       return [String(name), { ...rest, grants: Array.isArray(grants) ? grants.filter(isGrant) : [] }];
     }),
   );
@@ -58,13 +58,13 @@ const isGrant = (grant: Partial<Grant> | null): boolean =>
   Array.isArray(grant.privileges) &&
   grant.privileges.every((one) => typeof one === 'string' && /^[A-Z_ ]+$/.test(one));
 
-interface DeclaredAccount extends Account {
+interface DeclaredAccount extends Grantee {
   /** What the operator has applied to the account, or undefined if the account does not exist. */
-  readonly given: Given | undefined;
-  readonly admits: Admits;
+  readonly given: AppliedRecord | undefined;
+  readonly admits: PasswordCheck;
 }
 
-async function lock({ session: { server }, name }: Account): Promise<void> {
+async function lock({ session: { server }, name }: Grantee): Promise<void> {
   await server.query(
     `ALTER USER ${name}@'%' ACCOUNT LOCK ATTRIBUTE '{"given": {"digest": null, "locked": true}}'`,
   );
@@ -89,7 +89,7 @@ export async function dropUser(
   if (!account.given || defined.length === 0)
     return void (await account.session.server.query(`DROP USER IF EXISTS ${account.name}@'%'`));
   await lock(account);
-  return `it is locked but not dropped, as it is the definer of ${inWords(defined)}: ${REDEFINE}`;
+  return `it is locked but not dropped, as it is the definer of ${describeObjects(defined)}: ${REDEFINE_ADVICE}`;
 }
 
 /**
@@ -97,7 +97,7 @@ export async function dropUser(
  * any, returns the user with these as `kept`, and the reason. The digest is then cleared, so that the next
  * `setUsers` checks the user again.
  */
-export async function keepingDefiner(
+export async function keepDefinerGrants(
   user: WantedUser,
   { session, given }: DeclaredAccount,
   own: readonly StoredObjects[],
@@ -108,7 +108,7 @@ export async function keepingDefiner(
   if (kept.length === 0) return { allowed: user };
   return {
     allowed: { ...user, digest: '', kept },
-    why: `it keeps its privileges, as it is the definer of ${inWords(endangered(defined, kept, user.grants))}: ${REDEFINE}. ${ASK_AGAIN}`,
+    why: `it keeps its privileges, as it is the definer of ${describeObjects(endangered(defined, kept, user.grants))}: ${REDEFINE_ADVICE}. ${RETRY_ADVICE}`,
   };
 }
 
@@ -133,7 +133,7 @@ export async function setUser(
   const before = given?.grants ?? [];
   // Record the grants before granting them, so that they are still known as the operator's after a crash. The
   // digest stays cleared until the update is complete.
-  await note(session, account.name, {
+  await mergeAttribute(session, account.name, {
     given: { digest: null, grants: grantsWith(before, grants), ...(maxConnections && { limited: true }) },
   });
   if (maxConnections || given?.limited) await setLimit(account, maxConnections);
@@ -142,7 +142,7 @@ export async function setUser(
     grants,
     before.filter((grant) => !kept.includes(grant)),
   );
-  await note(session, account.name, {
+  await mergeAttribute(session, account.name, {
     given: {
       digest,
       keyId,
@@ -154,6 +154,10 @@ export async function setUser(
 }
 
 /** Merges these keys into an account's JSON attribute. `name` is the user name as a quoted SQL string. */
-export async function note({ server }: MemberSession, name: string, attribute: object): Promise<void> {
+export async function mergeAttribute(
+  { server }: MemberSession,
+  name: string,
+  attribute: object,
+): Promise<void> {
   await server.query(`ALTER USER ${name}@'%' ATTRIBUTE ${quoteText(JSON.stringify(attribute))}`);
 }

@@ -12,7 +12,7 @@ export interface StoredObjects {
   readonly database: string;
   /** The definer's account, as `user@host`. */
   readonly definer: string;
-  readonly kind: keyof typeof KINDS;
+  readonly kind: keyof typeof STORED_OBJECT_KINDS;
   /** The alphabetically first name among these objects. */
   readonly name: string;
   readonly count: number;
@@ -36,7 +36,7 @@ export interface StoredObjects {
  * The information_schema table and columns for each kind of stored object. `needs` is the privilege that the
  * definer must have for such an object to run at all.
  */
-export const KINDS = {
+export const STORED_OBJECT_KINDS = {
   trigger: {
     table: 'TRIGGERS',
     prefix: 'TRIGGER',
@@ -76,7 +76,7 @@ const IS_DEFINER =
 
 export async function readStoredObjects({ server }: MemberSession): Promise<StoredObjects[]> {
   const found: StoredObjects[] = [];
-  for (const [kind, { table, prefix, security, needs }] of Object.entries(KINDS)) {
+  for (const [kind, { table, prefix, security, needs }] of Object.entries(STORED_OBJECT_KINDS)) {
     const rows = await server.rows(`SELECT o.*, CASE
         WHEN NOT EXISTS (SELECT 1 FROM mysql.user WHERE ${IS_DEFINER}) THEN 'account'
         WHEN NOT EXISTS (SELECT 1 FROM mysql.user WHERE ${IS_DEFINER} AND ${needs}_priv = 'Y')
@@ -104,11 +104,11 @@ export const definedBy = (user: string, all: readonly StoredObjects[]): StoredOb
 /**
  * True if the objects are in this database. With lower_case_table_names, the server lists it in lower case.
  */
-export const isIn = (database: string, objects: Pick<StoredObjects, 'database'>): boolean =>
+export const isInDatabase = (database: string, objects: Pick<StoredObjects, 'database'>): boolean =>
   objects.database === database || objects.database === database.toLowerCase();
 
 export const mayRun = ({ kind }: StoredObjects, grants: readonly Grant[]): boolean =>
-  grants.some(({ privileges }) => privileges.includes(KINDS[kind].needs));
+  grants.some(({ privileges }) => privileges.includes(STORED_OBJECT_KINDS[kind].needs));
 
 const DML = ['SELECT', 'INSERT', 'UPDATE', 'DELETE', 'EXECUTE'];
 const DDL = ['CREATE', 'ALTER', 'DROP', 'INDEX', 'CREATE VIEW', 'CREATE TEMPORARY TABLES'];
@@ -132,8 +132,8 @@ export const endangered = (
   defined.filter((objects) => {
     const { kind, uses } = objects;
     const database = uses ?? objects.database;
-    const needed = uses ? MAY_USE[kind] : [...MAY_USE[kind], KINDS[kind].needs];
-    const applies = ({ on }: Grant) => on === '*.*' || isIn(on.replace(/\..*/, ''), { database });
+    const needed = uses ? MAY_USE[kind] : [...MAY_USE[kind], STORED_OBJECT_KINDS[kind].needs];
+    const applies = ({ on }: Grant) => on === '*.*' || isInDatabase(on.replace(/\..*/, ''), { database });
     const losesAny = ({ on, privileges }: Grant) => {
       const kept = after.filter((one) => one.on === on || (applies(one) && one.on.endsWith('.*')));
       return needed.some(
@@ -143,7 +143,7 @@ export const endangered = (
     return objects.runsAsDefiner && before.filter(applies).some(losesAny);
   });
 
-const MOST_NAMED = 4;
+const MAX_NAMED = 4;
 
 function nameOf({ kind, database, name, uses, isPresumed }: StoredObjects): string {
   const object = `the ${kind} ${database}.${name}`;
@@ -153,10 +153,10 @@ function nameOf({ kind, database, name, uses, isPresumed }: StoredObjects): stri
     : `${object} (which mentions ${uses})`;
 }
 
-export function inWords(all: readonly StoredObjects[]): string {
-  const named = all.slice(0, MOST_NAMED).map(nameOf);
+export function describeObjects(all: readonly StoredObjects[]): string {
+  const named = all.slice(0, MAX_NAMED).map(nameOf);
   const total = all.reduce((sum, { count }) => sum + count, 0);
   return andMore(named, total);
 }
 
-export const REDEFINE = 'drop these, or create them again as another user';
+export const REDEFINE_ADVICE = 'drop these, or create them again as another user';

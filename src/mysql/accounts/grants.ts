@@ -14,7 +14,7 @@ export async function schemaPattern({ server }: MemberSession): Promise<(name: s
   return Number(row?.literal) === 1 ? (name) => name : (name) => name.replace(/[_%]/g, '\\$&');
 }
 
-export interface Account {
+export interface Grantee {
   readonly session: MemberSession;
   /** The user name as a quoted SQL string. */
   readonly name: string;
@@ -26,7 +26,7 @@ export const grantsWith = (before: readonly Grant[], grants: readonly Grant[]): 
   ...grants.filter((grant) => !before.some((one) => isDeepStrictEqual(one, grant))),
 ];
 
-export async function setLimit({ session: { server }, name }: Account, connections = 0): Promise<void> {
+export async function setLimit({ session: { server }, name }: Grantee, connections = 0): Promise<void> {
   const [now] = await server.rows(
     `SELECT max_user_connections AS most FROM mysql.user WHERE User = ${name} AND Host = '%'`,
   );
@@ -35,15 +35,17 @@ export async function setLimit({ session: { server }, name }: Account, connectio
 }
 
 export async function setGrants(
-  account: Account,
+  account: Grantee,
   grants: readonly Grant[],
   before: readonly Grant[],
 ): Promise<void> {
   const { server } = account.session;
-  for (const grant of before.length > 0 ? await lackedBy(account, grants) : grants)
-    await server.query(`GRANT ${spelled(grant, account)} TO ${account.name}@'%'`);
+  for (const grant of before.length > 0 ? await missingGrants(account, grants) : grants)
+    await server.query(`GRANT ${grantClause(grant, account)} TO ${account.name}@'%'`);
   for (const grant of noLongerIn(grants, before)) {
-    await server.query(`REVOKE ${spelled(grant, account)} FROM ${account.name}@'%'`).catch(unlessGone);
+    await server
+      .query(`REVOKE ${grantClause(grant, account)} FROM ${account.name}@'%'`)
+      .catch(ignoreMissingGrant);
   }
 }
 
@@ -51,7 +53,10 @@ export async function setGrants(
  * Returns the grants that the account does not fully hold yet. A needless GRANT on a table could wait for
  * DDL.
  */
-async function lackedBy({ session, name, grantSchema }: Account, grants: readonly Grant[]): Promise<Grant[]> {
+async function missingGrants(
+  { session, name, grantSchema }: Grantee,
+  grants: readonly Grant[],
+): Promise<Grant[]> {
   const select = (level: string, object: string): string =>
     `SELECT PRIVILEGE_TYPE, ${object} FROM information_schema.${level}_PRIVILEGES WHERE CAST(GRANTEE AS BINARY) = CONCAT('''', ${name}, '''@''%''')`;
   const rows = await session.server.query(
@@ -75,7 +80,7 @@ const noLongerIn = (wanted: readonly Grant[], before: readonly Grant[]): readonl
     return rest.length > 0 ? [{ privileges: rest, on }] : [];
   });
 
-function spelled({ privileges, on }: Grant, { grantSchema }: Account): string {
+function grantClause({ privileges, on }: Grant, { grantSchema }: Grantee): string {
   const [database = '', table = ''] = on.split('.');
   const where =
     table === '*'
@@ -88,7 +93,7 @@ function spelled({ privileges, on }: Grant, { grantSchema }: Account): string {
  * The errors of a REVOKE whose privilege is already gone: ER_NONEXISTING_GRANT, ER_NONEXISTING_TABLE_GRANT
  * and ER_NO_SUCH_TABLE.
  */
-const GONE: ReadonlySet<number> = new Set([1141, 1147, 1146]);
-export const unlessGone = (error: unknown): void => {
-  if (!GONE.has(serverError(error) ?? 0)) throw error;
+const MISSING_GRANT_ERRORS: ReadonlySet<number> = new Set([1141, 1147, 1146]);
+export const ignoreMissingGrant = (error: unknown): void => {
+  if (!MISSING_GRANT_ERRORS.has(serverError(error) ?? 0)) throw error;
 };

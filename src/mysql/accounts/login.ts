@@ -28,7 +28,7 @@ export const logIn = (target: Target, database?: string): Promise<void> =>
   });
 
 /** Tries a login, and returns true if the password is right, even if the account is locked. */
-export const admits = (target: Target): Promise<boolean> =>
+export const acceptsPassword = (target: Target): Promise<boolean> =>
   logIn(target).then(
     () => true,
     (error: unknown) => {

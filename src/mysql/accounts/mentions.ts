@@ -6,7 +6,7 @@ import type { Grant } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
 import type { Sql } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
-import { endangered, KINDS, type StoredObjects } from './definers.ts';
+import { endangered, STORED_OBJECT_KINDS, type StoredObjects } from './definers.ts';
 
 /** A change of one account's grants. */
 export interface GrantChange {
@@ -93,7 +93,7 @@ async function search(
   if (!first || databases.length === 0) return [];
   const leftMs = Math.floor(end - performance.now());
   if (leftMs <= 0) return undefined;
-  const { table, prefix, security, text } = KINDS[first.kind];
+  const { table, prefix, security, text } = STORED_OBJECT_KINDS[first.kind];
   const sought = databases.map(
     (name, index) => `ROW(${index}, ${[name.toLowerCase(), qualifierPattern(name)].map(quoteText)})`,
   );

@@ -21,7 +21,7 @@ import {
  * the reason if they refuse. Work that `drops` is also allowed on a name that its tenant has abandoned, and
  * frees that name.
  */
-export type Guard = (
+export type TenantNameGuard = (
   kind: Owner['kind'],
   name: string,
   drops: boolean,
@@ -35,7 +35,7 @@ export type Guard = (
 export async function guardOfTenants(
   session: MemberSession,
   { users, inUse = [] }: WantedUsers,
-): Promise<Guard> {
+): Promise<TenantNameGuard> {
   const rows = await readOwners(session);
   const owners = ownersByKey(rows);
   const accounts =

@@ -14,11 +14,11 @@ export interface Owner {
   readonly name: string;
   /** The namespace that owns the name, or '' if the database or user was dropped and the name is free. */
   readonly namespace: string;
-  readonly claim?: Claim | undefined;
+  readonly claim?: NameClaim | undefined;
 }
 
 /** The MysqlDatabases that last requested a database or user. Only they may drop it. */
-export interface Claim {
+export interface NameClaim {
   /**
    * The uid of the Mysql. Its name and group name would not do, because a restore may share both with its
    * source.
@@ -76,7 +76,7 @@ export async function readOwners({ server }: MemberSession, user?: string): Prom
     kind: kind === 'user' ? kind : 'database',
     name: String(name),
     namespace: String(namespace),
-    claim: jsonIn<Claim>(claim),
+    claim: jsonIn<NameClaim>(claim),
     record: parseRecord(account),
   }));
 }
@@ -104,7 +104,8 @@ async function write({ server }: MemberSession, statement: string): Promise<void
   });
 }
 
-const quoteClaim = (claim: Claim | undefined): string => (claim ? quoteText(JSON.stringify(claim)) : 'NULL');
+const quoteClaim = (claim: NameClaim | undefined): string =>
+  claim ? quoteText(JSON.stringify(claim)) : 'NULL';
 
 export const writeOwner = (session: MemberSession, { kind, name, namespace, claim }: Owner): Promise<void> =>
   write(
@@ -175,7 +176,7 @@ export async function writeRecord(
  * The CREATE USER clause that marks an account as a tenant's. It identifies accounts without a record in the
  * owners table: those that were just created, and those that a follower's source has dropped.
  */
-export const MARK = `ATTRIBUTE '{"mysqlDatabase": true}'`;
+export const TENANT_ATTRIBUTE = `ATTRIBUTE '{"mysqlDatabase": true}'`;
 
 /**
  * An SQL expression that hashes the state of the account `u`, to detect changes that could lock the user out

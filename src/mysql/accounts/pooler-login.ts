@@ -12,8 +12,8 @@ export type PoolerLogin =
   | { readonly is: 'refused'; readonly why: string }
   | { readonly is: 'unanswered' };
 
-export type Login = Pick<Target, 'user' | 'password'>;
-export type Place = Pick<Target, 'host' | 'port' | 'certificates'>;
+export type UserCredentials = Pick<Target, 'user' | 'password'>;
+export type PoolerAddress = Pick<Target, 'host' | 'port' | 'certificates'>;
 
 const CHECK_TIMEOUT_MS = 2_000;
 /**
@@ -21,7 +21,7 @@ const CHECK_TIMEOUT_MS = 2_000;
  */
 const WAKE_TIMEOUT_MS = 60_000;
 
-const targetOf = (place: Place, login: Login, connectTimeout: number): Target => ({
+const targetOf = (place: PoolerAddress, login: UserCredentials, connectTimeout: number): Target => ({
   name: 'pooler',
   isPooler: true,
   ...place,
@@ -57,19 +57,19 @@ export async function logInThrough(
   }
 }
 
-const underWay = new Set<string>();
+const pendingLogins = new Set<string>();
 
 /**
  * Logs in over TLS, so that the pooler pod learns the password. Does nothing if the same user's login to that
  * pod is already in progress. Never rejects.
  */
-export async function sendPassword(place: Place, login: Login): Promise<void> {
+export async function sendPassword(place: PoolerAddress, login: UserCredentials): Promise<void> {
   const key = `${place.host} ${place.port} ${login.user}`;
-  if (underWay.has(key)) return;
-  underWay.add(key);
+  if (pendingLogins.has(key)) return;
+  pendingLogins.add(key);
   const session = await Session.login(sessionOptionsOf(targetOf(place, login, WAKE_TIMEOUT_MS))).catch(
     () => undefined,
   );
   session?.close();
-  underWay.delete(key);
+  pendingLogins.delete(key);
 }

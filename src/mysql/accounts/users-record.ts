@@ -6,7 +6,7 @@
  */
 
 import { OPERATOR_USER } from '../../api/accounts.ts';
-import type { SetUsers, WantedUsers } from '../members.ts';
+import type { SetUsersResult, WantedUsers } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { jsonIn } from '../sql/queryable.ts';
 
@@ -15,8 +15,8 @@ export function storedDigests(wanted: WantedUsers): { digest: string; dropsDiges
   return { digest, dropsDigest };
 }
 
-export function parseSetUsers(json: string | null | undefined): SetUsers | undefined {
-  const stored = jsonIn<SetUsers & { readonly dropsDigest?: string }>(json);
+export function parseSetUsers(json: string | null | undefined): SetUsersResult | undefined {
+  const stored = jsonIn<SetUsersResult & { readonly dropsDigest?: string }>(json);
   return stored?.dropsDigest ? { ...stored, digest: `${stored.digest} ${stored.dropsDigest}` } : stored;
 }
 

@@ -8,27 +8,27 @@ import { isLockTimeout, serverError } from '../sql/failure.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
 import { DatabaseDrops } from './database-drops.ts';
-import { alterIfDifferent, createIfMissing, DatabaseLocked, optionsOf } from './databases.ts';
+import { alterIfDifferent, charsetClausesOf, createIfMissing, DatabaseLocked } from './databases.ts';
 import {
-  type Admits,
-  ASK_AGAIN,
   accountsOf,
   dropUser,
-  keepingDefiner,
+  keepDefinerGrants,
   lockIfDeclared,
-  note,
+  mergeAttribute,
+  type PasswordCheck,
+  RETRY_ADVICE,
   setUser,
 } from './declared.ts';
 import { definedBy, readStoredObjects } from './definers.ts';
 import { schemaPattern } from './grants.ts';
-import { type Guard, guardOfTenants } from './owners-guard.ts';
+import { guardOfTenants, type TenantNameGuard } from './owners-guard.ts';
 import { parseSetUsers, readAppliedOptions, storedDigests } from './users-record.ts';
 
 /**
  * The reply limit of a session that sets up users. It is high because the server lists all accounts and
  * grants.
  */
-export const ACCOUNTS_LIMIT: number = 8 * 1024 * 1024;
+export const ACCOUNTS_REPLY_LIMIT_BYTES: number = 8 * 1024 * 1024;
 
 const OLD_REQUEST =
   'it is not dropped, because its ensure: absent was already handled once, or was in the spec before this Mysql had its data';
@@ -37,7 +37,11 @@ const DATABASE_IN_USE =
 const TABLE_LOCKED =
   'the change was blocked by a lock, for example by DDL on a table in its grants, and is tried again';
 
-export async function setUsers(session: MemberSession, wanted: WantedUsers, admits: Admits): Promise<void> {
+export async function setUsers(
+  session: MemberSession,
+  wanted: WantedUsers,
+  admits: PasswordCheck,
+): Promise<void> {
   const { server, dialect } = session;
   if (!dialect.users) {
     throw new Permanent(
@@ -49,7 +53,8 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
   const before = parseSetUsers(last?.users);
   const digests = storedDigests(wanted);
   const guard = await guardOfTenants(session, wanted);
-  const record = (users: object, more = {}) => note(session, quoteText(OPERATOR_USER), { users, ...more });
+  const record = (users: object, more = {}) =>
+    mergeAttribute(session, quoteText(OPERATOR_USER), { users, ...more });
   const set = async (kind: Kind, name: string, work: Work) => {
     const why = await guard(kind, name, false, work).catch(asRefusal);
     if (why) refused[fieldOf(`${kind}s`, { name })] = why;
@@ -57,22 +62,23 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
   /**
    * Handles an entry with `ensure: absent`, and records the request's id so that it counts as new only once.
    */
-  const drop = async (field: string, answer: (isFresh: boolean) => ReturnType<Work>) => {
+  const drop = async (field: string, handle: (isFresh: boolean) => ReturnType<Work>) => {
     const id = wanted.drops?.[field];
     const isFresh = Boolean(id && id !== before?.drops?.[field]);
-    const why = await answer(isFresh).catch(asRefusal);
+    const why = await handle(isFresh).catch(asRefusal);
     if (why) refused[field] = why;
     if (isFresh) await record({ drops: { [field]: id } });
   };
-  const guarded: Guard = (...request) => guard(...request).catch(asRefusal);
+  const guarded: TenantNameGuard = (...request) => guard(...request).catch(asRefusal);
   const drops = new DatabaseDrops(session, wanted, guarded);
-  await drops.adoptEarlier(before);
+  await drops.recordEarlierDrops(before);
   const applied = await readAppliedOptions(session);
   const setDatabase = async (database: WantedDatabase): Promise<void> => {
     const { name, absent } = database;
-    if (absent) return drop(fieldOf('databases', database), (isFresh) => drops.answer(database, isFresh));
+    if (absent)
+      return drop(fieldOf('databases', database), (isFresh) => drops.handleRequest(database, isFresh));
     await set('database', name, async () => {
-      const options = optionsOf(database);
+      const options = charsetClausesOf(database);
       await createIfMissing(session, name, options);
       // An application may alter its own database, so only an edit of this entry alters it back.
       if (options === (applied.get(name) ?? '')) return;
@@ -112,10 +118,10 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
         const why = isFresh
           ? await guarded('user', name, true, () => dropUser(account, defined))
           : given && OLD_REQUEST;
-        return why && `${why}. ${ASK_AGAIN}`;
+        return why && `${why}. ${RETRY_ADVICE}`;
       });
     } else if (given?.digest !== digest) {
-      const { allowed, why } = await keepingDefiner(user, account, defined);
+      const { allowed, why } = await keepDefinerGrants(user, account, defined);
       // The refusal goes under `.grants`, because one for the user as a whole would keep a new password out
       // of the user's Secret.
       if (why) refused[`${fieldOf('users', user)}.grants`] = why;
@@ -135,8 +141,8 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
   );
 }
 
-type Kind = Parameters<Guard>[0];
-type Work = Parameters<Guard>[3];
+type Kind = Parameters<TenantNameGuard>[0];
+type Work = Parameters<TenantNameGuard>[3];
 
 /**
  * Returns an attribute patch that deletes the keys of `before` that are not in `kept`. The server merges

@@ -32,21 +32,23 @@ export interface Activity {
   readonly blocks?: readonly number[];
 }
 
-const MOST_NAMED = 3;
+const MAX_NAMED = 3;
 
 /** Describes the oldest activities for a message, and counts the rest. */
 export function describeActivities(all: readonly Activity[]): string {
-  const named = all.toSorted((one, other) => other.seconds - one.seconds).slice(0, MOST_NAMED);
+  const named = all.toSorted((one, other) => other.seconds - one.seconds).slice(0, MAX_NAMED);
   // Order sessions of about the same age by id, so that the text is stable.
   named.sort((one, other) =>
-    roughly(one.seconds) === roughly(other.seconds) ? one.id - other.id : other.seconds - one.seconds,
+    roughDuration(one.seconds) === roughDuration(other.seconds)
+      ? one.id - other.id
+      : other.seconds - one.seconds,
   );
   const more = all.length > named.length ? [`${all.length - named.length} more`] : [];
   return [...new Set(named.map(describe)), ...more].join('; ');
 }
 
 function describe({ id, user, kind, statement, seconds }: Activity): string {
-  const session = `of ${user} (session ${id}, ${roughly(seconds)})`;
+  const session = `of ${user} (session ${id}, ${roughDuration(seconds)})`;
   switch (kind) {
     case 'ddl':
       return `${statement ?? 'DDL'} ${session}`;
@@ -57,12 +59,12 @@ function describe({ id, user, kind, statement, seconds }: Activity): string {
     case 'lock':
       return `table locks ${session}`;
     case 'backlog':
-      return `its applier (${roughly(seconds)} behind)`;
+      return `its applier (${roughDuration(seconds)} behind)`;
   }
 }
 
 /** Formats a duration coarsely, so that a status that shows it does not change every second. */
-function roughly(seconds: number): string {
+function roughDuration(seconds: number): string {
   if (seconds < 10) return 'under 10 s';
   return seconds < 60 ? `${Math.floor(seconds / 10) * 10} s` : `${Math.floor(seconds / 60)} min`;
 }

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Activity, describeActivities } from './activity.ts';
-import { endingLatecomers, endOverdue, type ServerSessions } from './ending.ts';
-import type { Change, Wait } from './grace-period.ts';
+import { endOverdue, killBlockersDuring, type ServerSessions } from './ending.ts';
+import type { GraceWait, PlannedChange } from './grace-period.ts';
 
 const activity = (id: number, kind: Activity['kind'], seconds: number, more: Partial<Activity> = {}) => ({
   id,
@@ -18,7 +18,7 @@ const OWN = { isOwn: true };
 const WRITES = { blocksReadOnly: true };
 
 function aServer(
-  change: Change,
+  change: PlannedChange,
   all: readonly Activity[],
   { isPrimary = change !== 'promotion', rollsBack = false } = {},
 ) {
@@ -39,7 +39,7 @@ function aServer(
  * Runs `endOverdue`, and returns whether the change `goes` ahead or `waits`, with the sessions that were
  * killed.
  */
-async function outcome(servers: readonly ReturnType<typeof aServer>[], wait: Partial<Wait> = {}) {
+async function outcome(servers: readonly ReturnType<typeof aServer>[], wait: Partial<GraceWait> = {}) {
   const { isClear, ended } = await endOverdue(
     servers,
     { gracePeriod: 30, waited: 0, ...wait },
@@ -50,7 +50,7 @@ async function outcome(servers: readonly ReturnType<typeof aServer>[], wait: Par
     ...ended.flatMap(({ activities }) => activities.map(({ id }) => id)),
   ].join(' ');
 }
-const demotion = (all: readonly Activity[], wait?: Partial<Wait>) =>
+const demotion = (all: readonly Activity[], wait?: Partial<GraceWait>) =>
   outcome([aServer('demotion', all)], wait);
 
 describe('a planned change', () => {
@@ -165,9 +165,9 @@ test('latecomers are ended only while the change is stuck, never ours, and DDL n
     activity(2, 'ddl', 1, WRITES),
     activity(3, 'lock', 1, { ...OWN, ...WRITES }),
   ];
-  const killedAfter = async (change: Change, statement: Promise<void>) => {
+  const killedAfter = async (change: PlannedChange, statement: Promise<void>) => {
     const { sessions, killed } = aServer(change, all);
-    void endingLatecomers(statement, change, sessions);
+    void killBlockersDuring(statement, change, sessions);
     await nextTurn();
     t.mock.timers.tick(1_000);
     await nextTurn();

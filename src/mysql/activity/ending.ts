@@ -3,7 +3,14 @@
  * read again first, because the reports behind the decision may be stale.
  */
 import { type Activity, describeActivities } from './activity.ts';
-import { type Change, inTheWayOf, overdueBlockers, SHORT, verdictOn, type Wait } from './grace-period.ts';
+import {
+  classifySessions,
+  type GraceWait,
+  inTheWayOf,
+  overdueBlockers,
+  type PlannedChange,
+  SHORT_WORK_SECONDS,
+} from './grace-period.ts';
 
 export interface ServerSessions {
   activities(): Promise<readonly Activity[]>;
@@ -17,7 +24,7 @@ export interface ServerSessions {
 
 export interface ChangingServer {
   readonly name: string;
-  readonly change: Change;
+  readonly change: PlannedChange;
   readonly sessions: ServerSessions;
 }
 
@@ -27,7 +34,7 @@ export interface EndedSessions {
   readonly activities: readonly Activity[];
 }
 
-export interface Ending {
+export interface EndSessionsResult {
   readonly ended: readonly EndedSessions[];
   /** True if no session is left to wait for, so the planned change can proceed. */
   readonly isClear: boolean;
@@ -39,8 +46,8 @@ type Sleep = (milliseconds: number) => Promise<unknown>;
  * How many times to check that killed sessions are gone. A killed session keeps its locks until it has rolled
  * back.
  */
-const POLLS = 20;
-const POLL_EVERY = 50;
+const MAX_POLLS = 20;
+const POLL_INTERVAL_MS = 50;
 
 /**
  * Kills the sessions whose grace period is over. While the change still waits for work on any server, only
@@ -49,13 +56,13 @@ const POLL_EVERY = 50;
  */
 export async function endOverdue(
   servers: readonly ChangingServer[],
-  wait: Wait,
+  wait: GraceWait,
   sleep: Sleep,
-): Promise<Ending> {
+): Promise<EndSessionsResult> {
   const judged = await Promise.all(
     servers.map(async (server) => ({
       ...server,
-      ...verdictOn(await server.sessions.activities(), server.change, wait),
+      ...classifySessions(await server.sessions.activities(), server.change, wait),
     })),
   );
   const ended: EndedSessions[] = [];
@@ -81,14 +88,14 @@ export async function endOverdue(
 async function becomesClear(
   { change, sessions }: ChangingServer,
   killed: readonly Activity[],
-  wait: Wait,
+  wait: GraceWait,
   sleep: Sleep,
 ): Promise<boolean> {
-  for (let polls = 0; polls < POLLS; polls += 1) {
-    await sleep(POLL_EVERY);
+  for (let polls = 0; polls < MAX_POLLS; polls += 1) {
+    await sleep(POLL_INTERVAL_MS);
     const now = await sessions.activities();
     if (now.some(({ id }) => killed.some((one) => one.id === id))) continue;
-    return !verdictOn(now, change, wait).awaited.some(({ isOwn, kind }) => isOwn || kind === 'ddl');
+    return !classifySessions(now, change, wait).awaited.some(({ isOwn, kind }) => isOwn || kind === 'ddl');
   }
   return false;
 }
@@ -98,9 +105,9 @@ async function becomesClear(
  * until it returns, kills the client sessions that have got in its way since the last check. DDL is not
  * killed for a fence, because a fence times out and is retried.
  */
-export async function endingLatecomers<Value>(
+export async function killBlockersDuring<Value>(
   statement: Promise<Value>,
-  change: Change,
+  change: PlannedChange,
   sessions: ServerSessions,
 ): Promise<Value> {
   const end = async (): Promise<void> => {
@@ -109,7 +116,7 @@ export async function endingLatecomers<Value>(
       late.filter(({ isOwn, kind }) => !isOwn && !(kind === 'ddl' && change === 'readOnly')),
     );
   };
-  const timer = setInterval(() => end().catch(() => undefined), SHORT * 1_000);
+  const timer = setInterval(() => end().catch(() => undefined), SHORT_WORK_SECONDS * 1_000);
   return statement.finally(() => clearInterval(timer));
 }
 

@@ -9,19 +9,19 @@
 import type { Activity } from './activity.ts';
 
 /** The default of spec.transactionGracePeriodSeconds. */
-export const DEFAULT_GRACE_PERIOD = 30;
+export const DEFAULT_GRACE_PERIOD_SECONDS = 30;
 /** The ConfigMap key that passes a grace period other than the default to the agent. */
 export const GRACE_PERIOD_KEY = 'transaction-grace-period';
 /**
  * The longest time that a terminating primary waits for sessions. Its switchover must end within the timeout
  * of stop.sh.
  */
-export const LONGEST_BEFORE_STOP = 30;
+export const MAX_WAIT_BEFORE_STOP_SECONDS = 30;
 /**
  * The age below which a statement or transaction does not delay a planned change. Once the change has begun,
  * such work gets this long to finish, and all writers wait meanwhile.
  */
-export const SHORT = 1;
+export const SHORT_WORK_SECONDS = 1;
 /**
  * DDL that has run this long is waited for even if it began after the grace period, because killing it would
  * waste too much work.
@@ -29,9 +29,9 @@ export const SHORT = 1;
 const LONG_DDL_SECONDS = 30;
 
 /** The planned change of a server: it stops being the primary, becomes the primary, or becomes read-only. */
-export type Change = 'demotion' | 'promotion' | 'readOnly';
+export type PlannedChange = 'demotion' | 'promotion' | 'readOnly';
 
-export interface Wait {
+export interface GraceWait {
   /** The number of seconds that sessions get to finish their work. */
   readonly gracePeriod: number;
   /**
@@ -54,7 +54,11 @@ export interface GraceVerdict {
   readonly blocking: readonly Activity[];
 }
 
-export function verdictOn(all: readonly Activity[], change: Change, wait: Wait): GraceVerdict {
+export function classifySessions(
+  all: readonly Activity[],
+  change: PlannedChange,
+  wait: GraceWait,
+): GraceVerdict {
   const blockersOf = (waiters: readonly Activity[]) =>
     all.filter(({ blocks }) => waiters.some(({ id }) => blocks?.includes(id)));
   const inTheWay = inTheWayOf(change, all);
@@ -71,10 +75,10 @@ export function verdictOn(all: readonly Activity[], change: Change, wait: Wait):
 export const overdueBlockers = ({ overdue, blocking }: GraceVerdict): readonly Activity[] =>
   overdue.filter((one) => blocking.includes(one));
 
-export const isLongDdl = ({ kind, seconds }: Activity, { gracePeriod }: Wait): boolean =>
+export const isLongDdl = ({ kind, seconds }: Activity, { gracePeriod }: GraceWait): boolean =>
   kind === 'ddl' && seconds >= Math.max(gracePeriod, LONG_DDL_SECONDS);
 
-export function inTheWayOf(change: Change, all: readonly Activity[]): readonly Activity[] {
+export function inTheWayOf(change: PlannedChange, all: readonly Activity[]): readonly Activity[] {
   switch (change) {
     case 'demotion':
       return all.filter(({ kind }) => kind !== 'backlog');
@@ -88,13 +92,13 @@ export function inTheWayOf(change: Change, all: readonly Activity[]): readonly A
   }
 }
 
-function isAwaited({ kind, isOwn, seconds }: Activity, { gracePeriod, waited, isFinal }: Wait): boolean {
+function isAwaited({ kind, isOwn, seconds }: Activity, { gracePeriod, waited, isFinal }: GraceWait): boolean {
   if (isFinal) return false;
   if (kind === 'ddl') {
     // Short DDL is awaited only if it began within the grace period, or a stream of DDL would delay the
     // change for ever. An applier gets more slack, because it begins a statement only when the primary has
     // finished it.
-    const slackSeconds = isOwn ? Math.max(gracePeriod, LONG_DDL_SECONDS) : SHORT;
+    const slackSeconds = isOwn ? Math.max(gracePeriod, LONG_DDL_SECONDS) : SHORT_WORK_SECONDS;
     return seconds >= LONG_DDL_SECONDS || waited - seconds < gracePeriod + slackSeconds;
   }
   // Work of the operator or of replication is never killed, so wait for it unless it began after the grace

@@ -14,12 +14,12 @@ import { CERTIFICATES } from '../../../test/support/pair.ts';
 import { scriptedServer } from '../../../test/support/scripted-server.ts';
 import { Retryable } from '../../errors.ts';
 import { EMPTY, formatGtidSet } from '../gtid.ts';
-import { Dump, Purged, type Read } from './dump.ts';
-import { BEGINS, MAGIC } from './events.ts';
+import { Dump, type DumpResult, Purged } from './dump.ts';
+import { BOUNDARY_EVENTS, MAGIC } from './events.ts';
 
 const END = Buffer.of(0xfe, 0, 0, 2, 0);
-const rotateTo = (file: string) => eventOf(BEGINS.rotate, Buffer.from(`\x04\0\0\0\0\0\0\0${file}`));
-const HEARTBEAT = eventOf(BEGINS.heartbeat, Buffer.from('some transactions were skipped'));
+const rotateTo = (file: string) => eventOf(BOUNDARY_EVENTS.rotate, Buffer.from(`\x04\0\0\0\0\0\0\0${file}`));
+const HEARTBEAT = eventOf(BOUNDARY_EVENTS.heartbeat, Buffer.from('some transactions were skipped'));
 const refusal = (text: string) => Buffer.from(`\xff\xd4\x04#HY000${text}`, 'latin1');
 
 /** Runs a dump against a fake server that sends each event in its own packet, and then `last`. */
@@ -27,7 +27,7 @@ async function dumped(
   events: readonly Buffer[],
   limit = 1_000_000,
   last: readonly Buffer[] = [END],
-): Promise<{ readonly file: Buffer; readonly read: Read }> {
+): Promise<{ readonly file: Buffer; readonly read: DumpResult }> {
   const answers = events.map((event) => Buffer.concat([Buffer.of(0), event]));
   await using server = await scriptedServer('9.7.4', undefined, [...answers, ...last]);
   const target = {

@@ -3,15 +3,15 @@
 import type { GtidSet } from '../gtid.ts';
 import type { Target } from '../sql/connect.ts';
 import { toFailure } from '../sql/failure.ts';
-import { BEGINS, isTransaction, MAGIC, typeOf, versionIn } from './events.ts';
-import { GrowingSet } from './growing-set.ts';
+import { BOUNDARY_EVENTS, isTransaction, MAGIC, typeOf, versionIn } from './events.ts';
+import { GtidSetBuilder } from './growing-set.ts';
 import { eventsOf } from './log.ts';
 import { Scanner } from './scanner.ts';
 import { lengthIn, type Transaction, transactionIn } from './transaction.ts';
-import { type Unsafe, unsafeIn } from './unsafe.ts';
+import { type UnsafeTransaction, unsafeIn } from './unsafe.ts';
 
 /** A summary of the binlog file that a dump has produced. */
-export interface Read {
+export interface DumpResult {
   readonly added: GtidSet;
   /**
    * `first` and `last` are the earliest and the latest commit time in the file, in microseconds since the
@@ -22,7 +22,7 @@ export interface Read {
   /** The last transaction in the file. Undefined when there is none. */
   readonly end: { readonly gtid: string; readonly committedAt: number } | undefined;
   /** The last transaction in the file that is unsafe to replay. */
-  readonly unsafe?: Unsafe;
+  readonly unsafe?: UnsafeTransaction;
   /** The size of the binlog file in bytes. */
   readonly bytes: number;
   /**
@@ -47,7 +47,7 @@ const DUMP_FAILED = 1236;
  * The maximum number of intervals in the GTID set of one file, which is held in memory. A group's binary log
  * normally has only a few.
  */
-const MOST_INTERVALS = 10_000;
+const MAX_INTERVALS = 10_000;
 
 /**
  * Streams the transactions that are not in the GTID set `have` from one member, as a binlog file. The file
@@ -60,16 +60,16 @@ export class Dump {
   readonly #limit: number;
   readonly #signal: AbortSignal;
   readonly #scanner = new Scanner(
-    (event) => this.#wants(event),
-    (event) => this.#sees(event),
+    (event) => this.#shouldKeep(event),
+    (event) => this.#onStatement(event),
   );
-  readonly #added = new GrowingSet();
+  readonly #added = new GtidSetBuilder();
   /** The scanner's byte count at which the current transaction will be complete. */
-  #least = 0;
+  #transactionEnd = 0;
   #first: number | undefined;
   #last: number | undefined;
   #end: Transaction | undefined;
-  #unsafe: Unsafe | undefined;
+  #unsafe: UnsafeTransaction | undefined;
   /**
    * The rotate, format description and previous-GTIDs events with which the member began the log file that is
    * being read.
@@ -104,7 +104,7 @@ export class Dump {
       this.#scanner.end();
       // After KILL QUERY, the server ends the dump between any two events and sends a normal EOF. So check
       // that the last transaction is complete.
-      if (this.#scanner.bytes < this.#least) throw new Error('it has stopped within a transaction');
+      if (this.#scanner.bytes < this.#transactionEnd) throw new Error('it has stopped within a transaction');
       this.#isEnd = true;
     } catch (error) {
       const failure = toFailure(this.#target.name, error);
@@ -114,7 +114,7 @@ export class Dump {
   }
 
   /** Returns a summary of the binlog file. Call it after the last chunk has been read. */
-  result(): Read {
+  result(): DumpResult {
     return {
       added: this.#added.set,
       first: this.#first,
@@ -134,26 +134,26 @@ export class Dump {
     return this.#head.length + this.#scanner.bytes;
   }
 
-  #wants(event: Buffer): boolean {
+  #shouldKeep(event: Buffer): boolean {
     const isBegun = this.#head !== NOTHING;
     this.#isFull ||= isBegun && isTransaction(event) && this.#bytes >= this.#limit;
     if (this.#isFull) return false;
     switch (typeOf(event)) {
-      case BEGINS.transaction:
-      case BEGINS.taggedTransaction:
+      case BOUNDARY_EVENTS.transaction:
+      case BOUNDARY_EVENTS.taggedTransaction:
         if (!isBegun) this.#head = Buffer.concat([MAGIC, this.#format, this.#previousGtids, this.#rotate]);
-        this.#note(event);
+        this.#recordTransaction(event);
         return true;
       // Keep rotate events. Sequence numbers restart in each log file, and a replay uses them to decide which
       // transactions may run in parallel. Without the rotate event, a replay would compare numbers from
       // different files, and could update rows before they are inserted.
-      case BEGINS.rotate:
+      case BOUNDARY_EVENTS.rotate:
         this.#rotate = event;
         return isBegun;
-      case BEGINS.format:
+      case BOUNDARY_EVENTS.format:
         this.#format = event;
         return isBegun;
-      case BEGINS.previousGtids:
+      case BOUNDARY_EVENTS.previousGtids:
         this.#previousGtids = event;
         return false;
       default:
@@ -161,18 +161,17 @@ export class Dump {
     }
   }
 
-  #note(event: Buffer): void {
+  #recordTransaction(event: Buffer): void {
     this.#end = transactionIn(event);
     const { source, number, committedAt } = this.#end;
     this.#added.add(source, number);
-    if (this.#added.intervals > MOST_INTERVALS)
-      throw new Error(`its GTIDs exceed ${MOST_INTERVALS} intervals`);
-    this.#least = this.#scanner.bytes + lengthIn(event);
+    if (this.#added.intervals > MAX_INTERVALS) throw new Error(`its GTIDs exceed ${MAX_INTERVALS} intervals`);
+    this.#transactionEnd = this.#scanner.bytes + lengthIn(event);
     this.#first = Math.min(this.#first ?? committedAt, committedAt);
     this.#last = Math.max(this.#last ?? committedAt, committedAt);
   }
 
-  #sees(event: Buffer): void {
+  #onStatement(event: Buffer): void {
     this.#unsafe = (this.#end && unsafeIn(event, this.#end)) ?? this.#unsafe;
   }
 }

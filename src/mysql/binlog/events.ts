@@ -17,7 +17,7 @@ export const LENGTH_AT = 9;
  * The type codes of boundary events, which either start a transaction or lie outside any transaction. Every
  * other event belongs to the transaction that was started last.
  */
-export const BEGINS = {
+export const BOUNDARY_EVENTS = {
   stop: 3,
   rotate: 4,
   format: 15,
@@ -30,12 +30,12 @@ export const BEGINS = {
 } as const;
 
 /** The type codes of events that record a change as a statement or an incident, instead of as rows. */
-export const TELLS = { query: 2, loadData: 18, incident: 26 } as const;
+export const STATEMENT_EVENTS = { query: 2, loadData: 18, incident: 26 } as const;
 
 export const typeOf = (event: Buffer): number | undefined => event[TYPE_AT];
 
 export const isTransaction = (event: Buffer): boolean =>
-  typeOf(event) === BEGINS.transaction || typeOf(event) === BEGINS.taggedTransaction;
+  typeOf(event) === BOUNDARY_EVENTS.transaction || typeOf(event) === BOUNDARY_EVENTS.taggedTransaction;
 
 /** Returns the MySQL version (`@@version`) of the server that wrote a format description event. */
 export const versionIn = (event: Buffer): string =>

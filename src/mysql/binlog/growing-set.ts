@@ -4,7 +4,7 @@
  */
 import type { GtidSet } from '../gtid.ts';
 
-export class GrowingSet {
+export class GtidSetBuilder {
   readonly #sources = new Map<string, [first: number, last: number][]>();
   #intervals = 0;
 

@@ -6,7 +6,7 @@ import { sessionOptionsOf, type Target } from '../sql/connect.ts';
 import { Session } from '../sql/session.ts';
 import { eventsIn } from './answers.ts';
 import { dumpRequest } from './request.ts';
-import { spokenOn } from './timeout.ts';
+import { readWithIdleTimeout } from './timeout.ts';
 
 /**
  * The range from which each dump draws a random server_id, because the server disconnects an earlier reader
@@ -17,14 +17,14 @@ const SERVER_IDS = [2 ** 31, 2 ** 32] as const;
  * How long to wait for data from the server, in milliseconds. A server sends nothing while it searches for
  * the first event, but it scans a gigabyte of its log in a few seconds.
  */
-const SILENCE = 30_000;
+const IDLE_TIMEOUT_MS = 30_000;
 
 /**
  * Yields the member's binlog events up to the current end of its log, skipping the transactions in `have`.
  * The connection closes after the last event, or when the caller stops iterating.
  */
 export async function* eventsOf(target: Target, have: GtidSet, signal: AbortSignal): AsyncGenerator<Buffer> {
-  using server = await Session.open({ ...sessionOptionsOf(target, signal), timeout: SILENCE });
+  using server = await Session.open({ ...sessionOptionsOf(target, signal), timeout: IDLE_TIMEOUT_MS });
   const { socket } = server.driver;
   try {
     addAbortSignal(signal, socket);
@@ -34,7 +34,7 @@ export async function* eventsOf(target: Target, have: GtidSet, signal: AbortSign
     // Detach the driver from the socket, so that the dump can be read directly.
     socket.removeAllListeners('data');
     socket.write(dumpRequest(have, randomInt(...SERVER_IDS)));
-    yield* eventsIn(spokenOn(socket, SILENCE));
+    yield* eventsIn(readWithIdleTimeout(socket, IDLE_TIMEOUT_MS));
   } finally {
     // Destroy the socket, because a server that is busy sending would not read a COM_QUIT.
     socket.destroy();

@@ -9,7 +9,7 @@ export interface Query {
   readonly database: string;
   readonly text: string;
   /** True if `text` is only the beginning of the statement. */
-  readonly isCut: boolean;
+  readonly isTruncated: boolean;
   /**
    * True for atomic DDL, which commits together with its binlog event. Only InnoDB supports atomic DDL, so
    * the statement involved no table of another engine.
@@ -26,7 +26,7 @@ const CHECKSUM = 4;
 
 const CODE = { sqlMode: 1, timeZone: 5, catalog: 6, invoker: 11, databases: 12, ddlXid: 17 } as const;
 /** The sizes in bytes of the fixed-length status variables that can precede `ddlXid`, by their type code. */
-const FIXED: Readonly<Record<number, number>> = {
+const FIXED_LENGTHS: Readonly<Record<number, number>> = {
   0: 4,
   1: 8,
   3: 4,
@@ -39,7 +39,7 @@ const FIXED: Readonly<Record<number, number>> = {
   16: 1,
 };
 /** The database count that a query event carries when it affects too many databases to list their names. */
-const UNNAMED = 254;
+const TOO_MANY_DATABASES = 254;
 const NO_BACKSLASH_ESCAPES = 1 << 20;
 
 /**
@@ -58,7 +58,7 @@ export function queryIn(event: Buffer): Query {
   return {
     database: event.toString('utf8', databaseAt, databaseEnd),
     text: event.toString('utf8', databaseEnd + 1, end),
-    isCut: event.length < end,
+    isTruncated: event.length < end,
     isAtomic,
     backslashEscapes,
   };
@@ -80,11 +80,11 @@ function nextVariable(event: Buffer, at: number): number {
     case CODE.databases: {
       const count = event.readUInt8(at + 1);
       let next = at + 2;
-      for (let left = count === UNNAMED ? 0 : count; left > 0; left -= 1)
+      for (let left = count === TOO_MANY_DATABASES ? 0 : count; left > 0; left -= 1)
         next = event.indexOf(0, next) + 1 || Number.POSITIVE_INFINITY;
       return next;
     }
     default:
-      return at + 1 + (FIXED[code] ?? Number.POSITIVE_INFINITY);
+      return at + 1 + (FIXED_LENGTHS[code] ?? Number.POSITIVE_INFINITY);
   }
 }

@@ -3,14 +3,14 @@ import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { binlogOf, SOURCE, WRITTEN_AT } from '../../../test/support/binlog.ts';
 import fc from '../../../test/support/property.ts';
-import { sieve } from './sieve.ts';
+import { filterTransactions } from './sieve.ts';
 import type { Transaction } from './transaction.ts';
 
 function sieved(file: Buffer, size: number, keep: (transaction: Transaction) => boolean): Promise<Buffer> {
   const chunks = async function* () {
     for (let at = 0; at < file.length; at += size) yield file.subarray(at, at + size);
   };
-  return buffer(sieve(chunks(), keep));
+  return buffer(filterTransactions(chunks(), keep));
 }
 
 test('a file loses exactly the transactions that are not kept, however it is cut into chunks', async () => {

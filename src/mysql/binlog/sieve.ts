@@ -2,17 +2,17 @@
 import { isTransaction, MAGIC } from './events.ts';
 import { Scanner } from './scanner.ts';
 import { type Transaction, transactionIn } from './transaction.ts';
-import { type Unsafe, unsafeIn } from './unsafe.ts';
+import { type UnsafeTransaction, unsafeIn } from './unsafe.ts';
 
 /**
  * Yields the binlog file without the transactions for which `keep` returns false. `keep` is called once for
  * each transaction, in order. `onUnsafe` is called for each event of a kept transaction that is unsafe to
  * replay. Throws if the input is not a binlog file, or if it ends within an event.
  */
-export async function* sieve(
+export async function* filterTransactions(
   file: AsyncIterable<Uint8Array>,
   keep: (transaction: Transaction, first: Buffer) => boolean,
-  onUnsafe?: (unsafe: Unsafe) => void,
+  onUnsafe?: (unsafe: UnsafeTransaction) => void,
 ): AsyncGenerator<Uint8Array> {
   let current: Transaction | undefined;
   const scanner = new Scanner(

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import { mock, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { spokenOn } from './timeout.ts';
+import { readWithIdleTimeout } from './timeout.ts';
 
 test('a member that falls silent is given up, but not because its reader takes time', async () => {
   mock.timers.enable({ apis: ['setTimeout'] });
   try {
     const socket = new PassThrough();
-    const spoken = spokenOn(socket, 30_000);
+    const spoken = readWithIdleTimeout(socket, 30_000);
     const next = async () => String((await spoken.next()).value);
     socket.write('one');
     assert.equal(await next(), 'one');

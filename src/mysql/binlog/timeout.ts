@@ -8,11 +8,11 @@ import type { Duplex } from 'node:stream';
  * Yields the chunks that arrive on the socket, and destroys the socket if a read waits longer than
  * `timeoutMs`. The time that the caller spends on a chunk does not count.
  */
-export async function* spokenOn(socket: Duplex, silence: number): AsyncGenerator<Buffer> {
+export async function* readWithIdleTimeout(socket: Duplex, timeoutMs: number): AsyncGenerator<Buffer> {
   const chunks: AsyncIterator<Buffer> = socket[Symbol.asyncIterator]();
-  const giveUp = () => void socket.destroy(new Error(`nothing was heard for ${silence / 1_000} s`));
+  const giveUp = () => void socket.destroy(new Error(`nothing was heard for ${timeoutMs / 1_000} s`));
   for (;;) {
-    const timer = setTimeout(giveUp, silence);
+    const timer = setTimeout(giveUp, timeoutMs);
     const { done, value } = await chunks.next().finally(() => clearTimeout(timer));
     if (done) return;
     yield value;

@@ -1,5 +1,5 @@
 /** Parses the GTID event that starts a transaction, for its GTID, commit time, origin server and length. */
-import { BEGINS, HEADER, SERVER_ID_AT, typeOf } from './events.ts';
+import { BOUNDARY_EVENTS, HEADER, SERVER_ID_AT, typeOf } from './events.ts';
 
 export interface Transaction {
   /** The part of the GTID before the transaction number: `uuid` or `uuid:tag`. */
@@ -34,7 +34,7 @@ export const lengthIn = (event: Buffer): number => fieldsOf(event).length;
 type Fields = Omit<Transaction, 'origin'> & { readonly length: number; readonly flags: number };
 
 const fieldsOf = (event: Buffer): Fields =>
-  typeOf(event) === BEGINS.taggedTransaction ? tagged(event) : plain(event);
+  typeOf(event) === BOUNDARY_EVENTS.taggedTransaction ? tagged(event) : plain(event);
 
 /**
  * The offsets of the fields in an untagged GTID event. A server that replicated the transaction writes two

@@ -3,22 +3,22 @@ import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { binlogOf, eventOf, queryOf, SOURCE } from '../../../test/support/binlog.ts';
 import { ALTERS } from '../../../test/support/unsafe-statements.ts';
-import { TELLS } from './events.ts';
-import { sieve } from './sieve.ts';
-import { lacksRows, type Unsafe } from './unsafe.ts';
+import { STATEMENT_EVENTS } from './events.ts';
+import { filterTransactions } from './sieve.ts';
+import { lacksRows, type UnsafeTransaction } from './unsafe.ts';
 
 /**
  * Returns the unsafe transactions in a file that has `event` in transaction 2, read in chunks of `size`
  * bytes.
  */
-async function foundIn(event: Buffer, size = 1_000, isKept = true): Promise<readonly Unsafe[]> {
+async function foundIn(event: Buffer, size = 1_000, isKept = true): Promise<readonly UnsafeTransaction[]> {
   const file = binlogOf({ number: 1 }, { number: 2, event }, { number: 3 });
   const chunks = async function* () {
     for (let at = 0; at < file.length; at += size) yield file.subarray(at, at + size);
   };
-  const found: Unsafe[] = [];
+  const found: UnsafeTransaction[] = [];
   const left = await buffer(
-    sieve(
+    filterTransactions(
       chunks(),
       ({ number }) => isKept || number !== 2,
       (one) => found.push(one),
@@ -48,10 +48,10 @@ test('an imported tablespace and an incident lack rows, and a write in statement
   for (const [event, lacks] of [
     [queryOf('ALTER TABLE t IMPORT TABLESPACE', true), true],
     [queryOf('ALTER TABLE t ALGORITHM = DEFAULT, IMPORT PARTITION p0, `p1` TABLESPACE'), true],
-    [eventOf(TELLS.incident, Buffer.alloc(3)), true],
+    [eventOf(STATEMENT_EVENTS.incident, Buffer.alloc(3)), true],
     [queryOf('insert into t select * from sessions'), false],
     [queryOf('CREATE TABLE t (SELECT * FROM sessions)'), false],
-    [eventOf(TELLS.loadData, Buffer.alloc(40)), false],
+    [eventOf(STATEMENT_EVENTS.loadData, Buffer.alloc(40)), false],
   ] as const)
     assert.deepEqual((await foundIn(event)).map(lacksRows), [lacks], event.toString('latin1'));
 });

@@ -6,7 +6,7 @@
  */
 import { microTimestamp } from '../../api/timestamp.ts';
 import { tokensOf, unquoted } from '../sql/lexer.ts';
-import { TELLS, typeOf } from './events.ts';
+import { STATEMENT_EVENTS, typeOf } from './events.ts';
 import { type Query, queryIn } from './query.ts';
 import type { Transaction } from './transaction.ts';
 
@@ -23,7 +23,7 @@ const KINDS = {
   statement: { lacksRows: false, did: () => 'was logged in statement format' },
 } as const;
 
-export interface Unsafe {
+export interface UnsafeTransaction {
   /**
    * Why the transaction is unsafe, as a key of KINDS. A later release may store kinds that this one lacks.
    */
@@ -37,12 +37,12 @@ export interface Unsafe {
 
 type Finding = { readonly kind: keyof typeof KINDS; readonly table?: string };
 
-const kindOf = ({ kind }: Unsafe) => Object.entries(KINDS).find(([name]) => name === kind)?.[1];
+const kindOf = ({ kind }: UnsafeTransaction) => Object.entries(KINDS).find(([name]) => name === kind)?.[1];
 
-export const lacksRows = (unsafe: Unsafe): boolean => kindOf(unsafe)?.lacksRows ?? true;
+export const lacksRows = (unsafe: UnsafeTransaction): boolean => kindOf(unsafe)?.lacksRows ?? true;
 
 /** Describes an unsafe transaction for a message. The caller puts the word "transaction" before the text. */
-export const whatItDid = (unsafe: Unsafe): string =>
+export const describeUnsafeTransaction = (unsafe: UnsafeTransaction): string =>
   `${unsafe.gtid}, of ${unsafe.committedAt}, ${kindOf(unsafe)?.did(unsafe.table ?? 'a table') ?? 'is unsafe to replay'}`;
 
 /**
@@ -55,14 +55,17 @@ const WRITES = ['INSERT', 'REPLACE', 'UPDATE', 'DELETE', 'WITH', 'SELECT'];
  * Returns why an event is unsafe to replay, or undefined if it is safe. `event` has a type in
  * STATEMENT_EVENTS, and may be truncated.
  */
-export function unsafeIn(event: Buffer, { source, number, committedAt }: Transaction): Unsafe | undefined {
+export function unsafeIn(
+  event: Buffer,
+  { source, number, committedAt }: Transaction,
+): UnsafeTransaction | undefined {
   const finding = findingIn(event);
   return finding && { ...finding, gtid: `${source}:${number}`, committedAt: microTimestamp(committedAt) };
 }
 
 function findingIn(event: Buffer): Finding | undefined {
-  if (typeOf(event) === TELLS.incident) return { kind: 'incident' };
-  if (typeOf(event) === TELLS.loadData) return { kind: 'statement' };
+  if (typeOf(event) === STATEMENT_EVENTS.incident) return { kind: 'incident' };
+  if (typeOf(event) === STATEMENT_EVENTS.loadData) return { kind: 'statement' };
   const query = queryIn(event);
   // Nearly all query events are a BEGIN, so skip tokenizing for those.
   if (query.text === 'BEGIN') return undefined;
@@ -88,7 +91,7 @@ function unsafeAlter(tokens: readonly string[], query: Query): Finding | undefin
   if (IMPORTS.test(words)) return { kind: 'tablespace', table };
   // A conversion to InnoDB has the same text as an ordinary rebuild with ENGINE = InnoDB. Only the rebuild is
   // atomic DDL.
-  if (!query.isAtomic && (query.isCut || NEW_ENGINE.test(words))) return { kind: 'engine', table };
+  if (!query.isAtomic && (query.isTruncated || NEW_ENGINE.test(words))) return { kind: 'engine', table };
   return numbersRows(words) ? { kind: 'numbering', table } : undefined;
 }
 
@@ -101,10 +104,12 @@ const toWord = (token: string): string =>
 
 const IMPORTS = /(^|, )IMPORT (PARTITION .* )?TABLESPACE\b/;
 /** A lookbehind that excludes the positions where ENGINE or SERIAL would be an identifier, not a keyword. */
-const NO_NAME = String.raw`(?<!(?:\b(?:ADD|COLUMN|MODIFY|CHANGE|DROP|AFTER|TO|INDEX|KEY|UNIQUE)|\() )`;
-const NEW_ENGINE = new RegExp(String.raw`${NO_NAME}\bENGINE (?:= )?(?!MEMORY\b|HEAP\b)[\w?]`);
+const NOT_AN_IDENTIFIER = String.raw`(?<!(?:\b(?:ADD|COLUMN|MODIFY|CHANGE|DROP|AFTER|TO|INDEX|KEY|UNIQUE)|\() )`;
+const NEW_ENGINE = new RegExp(String.raw`${NOT_AN_IDENTIFIER}\bENGINE (?:= )?(?!MEMORY\b|HEAP\b)[\w?]`);
 /** Matches an AUTO_INCREMENT or SERIAL column definition, but not the table option `AUTO_INCREMENT = n`. */
-const COUNTS = new RegExp(String.raw`\bAUTO_INCREMENT\b(?! (= )?\d)|${NO_NAME}(?<!, )\bSERIAL\b`);
+const AUTO_INCREMENT_COLUMN = new RegExp(
+  String.raw`\bAUTO_INCREMENT\b(?! (= )?\d)|${NOT_AN_IDENTIFIER}(?<!, )\bSERIAL\b`,
+);
 
 /**
  * True if an ALTER TABLE may assign AUTO_INCREMENT values to existing rows in an order that a replay cannot
@@ -113,6 +118,8 @@ const COUNTS = new RegExp(String.raw`\bAUTO_INCREMENT\b(?! (= )?\d)|${NO_NAME}(?
  */
 function numbersRows(words: string): boolean {
   if (/\bDROP PRIMARY KEY\b/.test(words)) return false;
-  const clauses = words.split(/(?:^|, )(?=(?:ADD|MODIFY|CHANGE) )/).filter((clause) => COUNTS.test(clause));
+  const clauses = words
+    .split(/(?:^|, )(?=(?:ADD|MODIFY|CHANGE) )/)
+    .filter((clause) => AUTO_INCREMENT_COLUMN.test(clause));
   return clauses.some((clause) => clause.startsWith('ADD ') || /\bPRIMARY KEY\b/.test(words));
 }

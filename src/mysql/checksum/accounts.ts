@@ -7,9 +7,9 @@
 import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
 import { readTenants } from '../source/tenants.ts';
 import { LOCAL_HOSTS } from '../sql/local-account.ts';
-import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
+import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
-import { all, catchUp, type Servers, WAIT } from './compare-range.ts';
+import { all, CATCH_UP_SECONDS, catchUp, type Servers } from './compare-range.ts';
 
 export interface AccountOutcome {
   /** The account name, as `user@host`. */
@@ -63,13 +63,13 @@ const COLUMNS = `SELECT CONCAT(TABLE_NAME, '.', COLUMN_NAME) FROM information_sc
 const ATTRIBUTES = "CONCAT(JSON_REMOVE(User_attributes, '$.Restrictions'), LENGTH(User_attributes))";
 
 async function digestQuery(sessions: readonly Queryable[]): Promise<string> {
-  const ask = (sql: string) =>
-    all(sessions.map(async (db) => (await db.query(sql, QUERY_TIMEOUT)).map(String)));
-  const [own = [], ...theirs] = await ask(COLUMNS);
+  const queryAll = (sql: string) =>
+    all(sessions.map(async (db) => (await db.query(sql, QUERY_TIMEOUT_MS)).map(String)));
+  const [own = [], ...theirs] = await queryAll(COLUMNS);
   const common = own.filter((column) => theirs.every((their) => their.includes(column)));
   // Dynamic privileges are not compared between different MySQL versions, because an upgrade grants new ones
   // without writing to the binary log.
-  const isMixed = new Set((await ask('SELECT @@version')).flat()).size > 1;
+  const isMixed = new Set((await queryAll('SELECT @@version')).flat()).size > 1;
   const selects = Object.entries(TABLES).flatMap(([table, condition]) => {
     const values = common
       .filter((column) => column.startsWith(`${table}.`))
@@ -90,8 +90,8 @@ async function digestQuery(sessions: readonly Queryable[]): Promise<string> {
 const IS_COPIED_TENANT =
   "@@global.read_only AND NOT account->>'$.group' <=> @@global.group_replication_group_name";
 
-const ROUNDS = 3;
-const ROUND_PAUSE_MS = 500;
+const ATTEMPTS = 3;
+const RETRY_PAUSE_MS = 500;
 
 /**
  * Returns the accounts on which a copy does not match the original server. An account is `different` only if
@@ -108,8 +108,8 @@ export async function compareAccounts(
   );
   let suspects = [...(await mismatches(servers, query))].filter(([, { account }]) => !copied.has(account));
   const changing = new Set<string>();
-  for (let round = 1; round < ROUNDS && suspects.length > 0; round++) {
-    await sleep(ROUND_PAUSE_MS);
+  for (let attempt = 1; attempt < ATTEMPTS && suspects.length > 0; attempt++) {
+    await sleep(RETRY_PAUSE_MS);
     const found = await mismatches(servers, query);
     suspects = suspects.filter(([key]) => found.has(key));
     for (const [key, { digests }] of suspects) if (found.get(key)?.digests !== digests) changing.add(key);
@@ -123,9 +123,9 @@ export async function compareAccounts(
 
 async function mismatches(servers: Servers, query: string) {
   const read = async (db: Queryable) =>
-    new Map((await db.query(query, QUERY_TIMEOUT)).map(([account, digest]) => [account ?? '', digest]));
+    new Map((await db.query(query, QUERY_TIMEOUT_MS)).map(([account, digest]) => [account ?? '', digest]));
   const own = await read(servers.original.db);
-  await catchUp(servers, WAIT.unlocked);
+  await catchUp(servers, CATCH_UP_SECONDS.unlocked);
   const found = new Map<string, { account: string; server: string; digests: string }>();
   for (const { name: server, db } of servers.copies) {
     const theirs = await read(db);

@@ -7,7 +7,7 @@
  */
 import { parseGtidSet, subtract, union } from '../gtid.ts';
 import type { Table } from '../sql/catalog.ts';
-import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
+import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
 import { executedOf } from './query.ts';
 import { type Range, ranges } from './ranges.ts';
@@ -30,13 +30,13 @@ export class Undecided extends Error {
 }
 
 /** How many seconds to wait for the copies to catch up. `locked` applies while a lock blocks writers. */
-export const WAIT = { unlocked: 60, locked: 1 };
+export const CATCH_UP_SECONDS = { unlocked: 60, locked: 1 };
 /** The maximum number of rows to lock at once. */
-const MOST_LOCKED = 100;
+const MAX_LOCKED_ROWS = 100;
 /** The number of parts into which a range is split if it has too many rows to lock. */
 const PARTS = 16;
 /** The maximum number of rows to lock at once in a range that cannot be split by its key. */
-const MOST_UNCUT = 100_000;
+const MAX_UNSPLITTABLE_ROWS = 100_000;
 
 const agree = (sums: readonly Sum[]): boolean => sums.every((sum) => sameSum(sum, sums[0] ?? sum));
 export const addEach = (a: readonly Sum[], b: readonly Sum[]): Sum[] =>
@@ -58,7 +58,7 @@ export async function catchUp({ original, copies }: Servers, seconds: number): P
     copies.map(async ({ name, db }) => {
       const [[late] = []] = await db.query(
         `SELECT WAIT_FOR_EXECUTED_GTID_SET(${quoteText(executed)}, ${seconds})`,
-        QUERY_TIMEOUT,
+        QUERY_TIMEOUT_MS,
       );
       if (late !== '0') throw new Undecided(`${name} is more than ${seconds} s behind ${original.name}`);
     }),
@@ -85,10 +85,11 @@ export async function compareRange(
   const open = { original, copies: copies.filter((copy) => !differing.has(copy)) };
   const everyone = [original, ...copies];
   if (agree(sums.filter((_, at) => !differing.has(everyone[at] ?? original)))) return sums;
-  await catchUp(open, WAIT.unlocked);
+  await catchUp(open, CATCH_UP_SECONDS.unlocked);
   const rows = sums[0]?.rows ?? 0;
   const prove = async (): Promise<Sum[]> => {
-    const exactly = table.engine === 'InnoDB' && rows <= MOST_UNCUT ? compareLocked : compareStill;
+    const exactly =
+      table.engine === 'InnoDB' && rows <= MAX_UNSPLITTABLE_ROWS ? compareLocked : compareWhileIdle;
     const [own = NO_ROWS, ...theirs] = await exactly(open, table, range);
     for (const [at, copy] of open.copies.entries()) {
       const sum = theirs[at] ?? NO_ROWS;
@@ -97,10 +98,10 @@ export async function compareRange(
     }
     return sums.with(0, own);
   };
-  if (rows <= MOST_LOCKED || !table.key) return prove();
+  if (rows <= MAX_LOCKED_ROWS || !table.key) return prove();
 
   let total: Sum[] = [];
-  const size = Math.max(MOST_LOCKED, Math.ceil(rows / PARTS));
+  const size = Math.max(MAX_LOCKED_ROWS, Math.ceil(rows / PARTS));
   for await (const part of ranges(original.db, table, size, range)) {
     // The range cannot be split if all its rows have the same value in the usable key columns.
     if (part.condition === range.condition) return prove();
@@ -117,7 +118,7 @@ export const sumsOf = ({ original, copies }: Servers, table: Table, range: Range
  * nothing. That happens after a failover, or when a secondary commits slightly before its primary. GTIDs with
  * a UUID that the original does not know, such as a follower's timeline marks, are ignored.
  */
-async function demandLead({ original, copies }: Servers): Promise<void> {
+async function assertNoCopyAhead({ original, copies }: Servers): Promise<void> {
   const theirs = union(...(await all(copies.map(({ db }) => executedOf(db)))).map(parseGtidSet));
   const own = parseGtidSet(await executedOf(original.db));
   if ([...subtract(theirs, own).keys()].some((source) => own.has(source)))
@@ -129,17 +130,17 @@ async function demandLead({ original, copies }: Servers): Promise<void> {
  * visible and releases its locks shortly before that.
  */
 async function awaitCommits({ db }: Server): Promise<void> {
-  const [[owned] = []] = await db.query('SELECT @@GLOBAL.gtid_owned', QUERY_TIMEOUT);
+  const [[owned] = []] = await db.query('SELECT @@GLOBAL.gtid_owned', QUERY_TIMEOUT_MS);
   const gtids = owned?.replace(/#\d+/g, '');
   // Ignore a timeout, because an applier that waits for the comparison's lock also owns a GTID.
-  if (gtids) await db.query(`SELECT WAIT_FOR_EXECUTED_GTID_SET(${quoteText(gtids)}, 1)`, QUERY_TIMEOUT);
+  if (gtids) await db.query(`SELECT WAIT_FOR_EXECUTED_GTID_SET(${quoteText(gtids)}, 1)`, QUERY_TIMEOUT_MS);
 }
 
-async function compareStill(servers: Servers, table: Table, range: Range): Promise<Sum[]> {
-  const before = await catchUp(servers, WAIT.unlocked);
+async function compareWhileIdle(servers: Servers, table: Table, range: Range): Promise<Sum[]> {
+  const before = await catchUp(servers, CATCH_UP_SECONDS.unlocked);
   const sums = await sumsOf(servers, table, range);
   if (agree(sums)) return sums;
-  await demandLead(servers);
+  await assertNoCopyAhead(servers);
   await awaitCommits(servers.original);
   if ((await executedOf(servers.original.db)) === before) return sums;
   throw new Undecided('it may be taking writes, and no small part of it can be locked');
@@ -147,21 +148,21 @@ async function compareStill(servers: Servers, table: Table, range: Range): Promi
 
 async function compareLocked(servers: Servers, table: Table, range: Range): Promise<Sum[]> {
   const { db } = servers.original;
-  const run = (sql: string) => db.query(sql, QUERY_TIMEOUT);
+  const run = (sql: string) => db.query(sql, QUERY_TIMEOUT_MS);
   // A short wait_timeout releases the locks if this program is suspended or loses its connection.
   await run('SET wait_timeout = 10');
   await run('START TRANSACTION');
   try {
     const own = await sumOf(db, table, range, true);
     const read = async (): Promise<Sum[]> => {
-      await catchUp(servers, WAIT.locked);
+      await catchUp(servers, CATCH_UP_SECONDS.locked);
       return [own, ...(await all(servers.copies.map((copy) => sumOf(copy.db, table, range))))];
     };
     const sums = await read();
     if (agree(sums)) return sums;
     await awaitCommits(servers.original);
     const again = await read();
-    if (!agree(again)) await demandLead(servers);
+    if (!agree(again)) await assertNoCopyAhead(servers);
     return again;
   } finally {
     // ROLLBACK fails if the session has ended and so lost its locks early, which discards the result.

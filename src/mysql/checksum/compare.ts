@@ -8,7 +8,7 @@ import {
   layoutOf,
   listTables,
   quoteTable,
-  type Selection,
+  type SchemaFilter,
   type Table,
   type TableName,
 } from '../sql/catalog.ts';
@@ -16,18 +16,18 @@ import { serverError } from '../sql/failure.ts';
 import {
   addEach,
   all,
+  CATCH_UP_SECONDS,
   catchUp,
   compareRange,
   type Server,
   type Servers,
   sumsOf,
   Undecided,
-  WAIT,
 } from './compare-range.ts';
 import { isDiscarded, TABLESPACE_DISCARDED } from './discarded.ts';
 import { prepareSession } from './query.ts';
 import { type Range, ranges } from './ranges.ts';
-import { readingAhead } from './read-ahead.ts';
+import { prefetchDefinitions } from './read-ahead.ts';
 import { type Sum, sumOfTable, Unreadable } from './sum.ts';
 
 export type { Server, Servers } from './compare-range.ts';
@@ -61,7 +61,7 @@ export interface Progress {
   readonly rows: number;
 }
 
-export interface CompareRequest extends Servers, Selection {
+export interface CompareRequest extends Servers, SchemaFilter {
   /** The tables to compare. By default, all selected tables that exist on any of the servers are compared. */
   readonly only?: readonly TableName[] | undefined;
   /**
@@ -78,7 +78,7 @@ export interface CompareRequest extends Servers, Selection {
   readonly onProgress?: (progress: Progress) => void;
 }
 
-export interface Comparison {
+export interface TablesComparison {
   readonly equal: number;
   /**
    * The outcomes of the tables that are different or unknown. A table has both outcomes if some copies differ
@@ -88,19 +88,19 @@ export interface Comparison {
 }
 
 const ATTEMPTS = 3;
-const RETRY_PAUSE = 1_000;
+const RETRY_PAUSE_MS = 1_000;
 /** The MySQL error numbers for a lock wait timeout and a deadlock. */
-const LOCKED: readonly (number | undefined)[] = [1205, 1213];
+const LOCK_ERRORS: readonly (number | undefined)[] = [1205, 1213];
 
 /**
  * Compares the tables of the original with those of the copies. It changes session variables, so the sessions
  * must not be shared. Rejects if a session ends, and rejects with Undecided if a copy does not catch up at
  * the start.
  */
-export async function compareServers(request: CompareRequest): Promise<Comparison> {
+export async function compareServers(request: CompareRequest): Promise<TablesComparison> {
   const sessions = [request.original, ...request.copies].map(({ db }) => db);
   await all(sessions.map(prepareSession));
-  await catchUp(request, WAIT.unlocked);
+  await catchUp(request, CATCH_UP_SECONDS.unlocked);
   const listed = request.only ?? (await all(sessions.map((db) => listTables(db, request)))).flat();
   const tables = [...new Map(listed.map((table) => [quoteTable(table), table])).values()];
 
@@ -114,7 +114,7 @@ export async function compareServers(request: CompareRequest): Promise<Compariso
     request.onProgress?.({ done, tables: tables.length, rows });
     await pace();
   };
-  const definitionsAt = readingAhead(sessions, tables, () => request.clock.now());
+  const definitionsAt = prefetchDefinitions(sessions, tables, () => request.clock.now());
   for (const table of tables) {
     await advance(0);
     const outcomes = await compareTable(request, table, advance, await definitionsAt(done));
@@ -130,14 +130,14 @@ export async function compareServers(request: CompareRequest): Promise<Compariso
  * The bounds of a pause between reads, in milliseconds. Shorter pauses accumulate until they reach the
  * minimum. The maximum keeps a long wait for a copy, which causes no load, from leading to a long pause.
  */
-const PAUSE = { least: 50, most: 10_000 };
+const PAUSE_MS = { least: 50, most: 10_000 };
 
 function pacer({ clock, load = 0.5 }: CompareRequest): () => Promise<void> {
   let busySince = clock.now();
   return async () => {
     const pause = (clock.now() - busySince) * (1 / load - 1);
-    if (pause < PAUSE.least) return;
-    await clock.sleep(Math.min(pause, PAUSE.most));
+    if (pause < PAUSE_MS.least) return;
+    await clock.sleep(Math.min(pause, PAUSE_MS.most));
     busySince = clock.now();
   };
 }
@@ -155,18 +155,18 @@ async function compareTable(
     // Concurrent DDL can make a query fail. The comparison of the table then starts again.
     return await retried(
       request,
-      (error) => !isPassing(error),
+      (error) => !isTransient(error),
       (attempt) => compareOnce(request, name, advance, attempt === 1 ? known : undefined),
     );
   } catch (error) {
-    if (!isOfTable(error)) throw error;
+    if (!isTableError(error)) throw error;
     return [{ result: 'unknown', reason: reasonOf(error) }];
   }
 }
 
-const isPassing = (error: unknown): boolean =>
-  error instanceof Undecided || LOCKED.includes(serverError(error));
-const isOfTable = (error: unknown): error is Error =>
+const isTransient = (error: unknown): boolean =>
+  error instanceof Undecided || LOCK_ERRORS.includes(serverError(error));
+const isTableError = (error: unknown): error is Error =>
   error instanceof Undecided || error instanceof Unreadable || serverError(error) !== undefined;
 
 /**
@@ -175,21 +175,21 @@ const isOfTable = (error: unknown): error is Error =>
  */
 function reasonOf(error: Error): string {
   const number = serverError(error);
-  if (LOCKED.includes(number)) return 'a long transaction holds a lock on it';
+  if (LOCK_ERRORS.includes(number)) return 'a long transaction holds a lock on it';
   return number === undefined ? error.message : `reading it fails with error ${number}`;
 }
 
 async function retried<Value>(
   { clock }: CompareRequest,
-  isWorthIt: (error: unknown) => boolean,
+  shouldRetry: (error: unknown) => boolean,
   work: (attempt: number) => Promise<Value>,
 ): Promise<Value> {
   for (let attempt = 1; ; attempt++) {
     try {
       return await work(attempt);
     } catch (error) {
-      if (attempt === ATTEMPTS || !isOfTable(error) || !isWorthIt(error)) throw error;
-      await clock.sleep(RETRY_PAUSE);
+      if (attempt === ATTEMPTS || !isTableError(error) || !shouldRetry(error)) throw error;
+      await clock.sleep(RETRY_PAUSE_MS);
     }
   }
 }
@@ -201,7 +201,7 @@ async function compareOnce(
   known: Definitions | undefined,
 ): Promise<Outcome[]> {
   const { original, copies, completesSums } = request;
-  const tables = known ?? (await retried(request, isPassing, () => definitionsOf(request, name)));
+  const tables = known ?? (await retried(request, isTransient, () => definitionsOf(request, name)));
   const [table] = tables;
   const unlike = copies.filter((_, at) => !areAlike([table, tables[at + 1]]));
   const alike = { original, copies: copies.filter((copy) => !unlike.includes(copy)) };
@@ -215,7 +215,7 @@ async function compareOnce(
   if (differing.size > unlike.length) {
     // Check that the definition has not changed meanwhile. DDL changes rows without taking row locks, and
     // runs at a different time on each server.
-    const afterwards = await retried(request, isPassing, () => definitionsOf(alike, name));
+    const afterwards = await retried(request, isTransient, () => definitionsOf(alike, name));
     if (!areAlike([table, ...afterwards])) throw new Undecided('it is being altered');
   }
   const sums = [original, ...copies].map(async (server, at) => {
@@ -274,9 +274,9 @@ async function compareRows(
   const read = async (range: Range): Promise<Sum[]> => {
     try {
       if (isOpen())
-        return await retried(request, isPassing, () => compareRange(alike, table, range, differing));
+        return await retried(request, isTransient, () => compareRange(alike, table, range, differing));
     } catch (error) {
-      if (differing.size === 0 || !isOfTable(error)) throw error;
+      if (differing.size === 0 || !isTableError(error)) throw error;
       doubt = reasonOf(error);
     }
     return completesSums ? sumsOf(alike, table, range) : [];
@@ -304,9 +304,9 @@ const areAlike = (tables: Definitions): boolean => new Set(layouts(tables)).size
 async function definitionsOf(servers: Servers, name: TableName): Promise<Definitions> {
   const read = () => all([servers.original, ...servers.copies].map(({ db }) => describeTable(db, name)));
   let tables = await read();
-  for (let round = 0; round < 2 && !areAlike(tables); round++) {
+  for (let attempt = 0; attempt < 2 && !areAlike(tables); attempt++) {
     const before = tables;
-    await catchUp(servers, WAIT.unlocked);
+    await catchUp(servers, CATCH_UP_SECONDS.unlocked);
     tables = await read();
     if (!areAlike(tables) && `${layouts(tables)}` !== `${layouts(before)}`)
       throw new Undecided('it is being altered');

@@ -1,7 +1,7 @@
 /** Detects tables whose tablespace was discarded. Such a table has no rows, and reading it fails. */
 import { quoteTable, type TableName } from '../sql/catalog.ts';
 import { serverError } from '../sql/failure.ts';
-import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
+import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
 
 export const TABLESPACE_DISCARDED = 1814;
@@ -14,12 +14,12 @@ export async function isDiscarded(db: Queryable, table: TableName): Promise<bool
   const parts = await db.query(
     `SELECT COALESCE(SUBPARTITION_NAME, PARTITION_NAME, '') FROM information_schema.PARTITIONS
       WHERE TABLE_SCHEMA = ${quoteText(table.schema)} AND TABLE_NAME = ${quoteText(table.name)}`,
-    QUERY_TIMEOUT,
+    QUERY_TIMEOUT_MS,
   );
   for (const [part] of parts) {
     try {
       const partition = part ? `PARTITION (${quoteName(part)})` : '';
-      await db.query(`SELECT 1 FROM ${quoteTable(table)} ${partition} LIMIT 1`, QUERY_TIMEOUT);
+      await db.query(`SELECT 1 FROM ${quoteTable(table)} ${partition} LIMIT 1`, QUERY_TIMEOUT_MS);
       return false;
     } catch (error) {
       if (serverError(error) !== TABLESPACE_DISCARDED) throw error;

@@ -1,7 +1,7 @@
 /** Sets up a session for computing table checksums, on top of the common settings in ../sql/preamble.ts. */
 import { serverError } from '../sql/failure.ts';
 import { lockTimeoutFor } from '../sql/lock-timeouts.ts';
-import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
+import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
 
 /**
  * Sets the session variables on which a checksum depends. They include the collation, because the mysql
@@ -12,7 +12,7 @@ export async function prepareSession(db: Queryable): Promise<void> {
     `SET collation_connection = utf8mb4_general_ci, sql_mode = 'ALLOW_INVALID_DATES',
       wait_timeout = 86400, ${lockTimeoutFor('readTables')}
       /*!80030 , show_gipk_in_create_table_and_information_schema = ON */`,
-    QUERY_TIMEOUT,
+    QUERY_TIMEOUT_MS,
   );
 }
 
@@ -25,12 +25,12 @@ export const OUT_OF_DIGESTS =
   "UPDATE performance_schema.threads SET INSTRUMENTED = 'NO' WHERE PROCESSLIST_ID = CONNECTION_ID()";
 
 export async function keepOutOfDigests(db: Queryable): Promise<void> {
-  await db.query(OUT_OF_DIGESTS, QUERY_TIMEOUT).catch((error: unknown) => {
+  await db.query(OUT_OF_DIGESTS, QUERY_TIMEOUT_MS).catch((error: unknown) => {
     if (serverError(error) === undefined) throw error;
   });
 }
 
 export async function executedOf(db: Queryable): Promise<string> {
-  const [[executed] = []] = await db.query('SELECT @@GLOBAL.gtid_executed', QUERY_TIMEOUT);
+  const [[executed] = []] = await db.query('SELECT @@GLOBAL.gtid_executed', QUERY_TIMEOUT_MS);
   return (executed ?? '').replace(/\s/g, '');
 }

@@ -3,7 +3,7 @@
  */
 
 import { type Column, exactFloat, isFloat, quoteTable, type Table } from '../sql/catalog.ts';
-import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
+import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
 import { quoteName } from '../sql/quote.ts';
 
 /** One end of a key range, as an SQL literal for each key column. */
@@ -21,14 +21,14 @@ export interface Range {
 
 export const WHOLE: Range = { condition: 'TRUE' };
 
-const MOST_ROWS = 20_000;
-const MOST_BYTES = 8 * 2 ** 20;
+const MAX_ROWS = 20_000;
+const MAX_BYTES = 8 * 2 ** 20;
 /** The number of rows per range for a table without size statistics, such as one that was just loaded. */
 const CAUTIOUS_ROWS = 1_000;
 
 const rowsPerRange = ({ rows, bytes }: Table): number =>
   rows > 0 && bytes > 0
-    ? Math.max(10, Math.min(MOST_ROWS, Math.floor((MOST_BYTES * rows) / bytes)))
+    ? Math.max(10, Math.min(MAX_ROWS, Math.floor((MAX_BYTES * rows) / bytes)))
     : CAUTIOUS_ROWS;
 
 /** Splits the range `within` into ranges of about `rows` rows. Always yields at least one range. */
@@ -47,7 +47,7 @@ export async function* ranges(
     const [bound, next] = await db.query(
       `SELECT ${columns.map(asBound)} FROM ${quoteTable(table)} FORCE INDEX (${quoteName(index)}) WHERE ${rest.condition}
         ORDER BY ${names} LIMIT ${size - 1}, 2`,
-      QUERY_TIMEOUT,
+      QUERY_TIMEOUT_MS,
     );
     if (!bound || !next) return yield rest;
     if (columns.some((column, at) => holdsSurrogate(column, bound[at] ?? ''))) {

@@ -14,7 +14,7 @@ const VALID_MS = 5_000;
  * Returns a function that gives each server's definition of `tables[index]`, or undefined unless all servers
  * have the same one. Call that function with ascending indexes.
  */
-export function readingAhead(
+export function prefetchDefinitions(
   sessions: readonly Queryable[],
   tables: readonly TableName[],
   now: () => number,

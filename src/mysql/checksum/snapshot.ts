@@ -7,13 +7,13 @@
 import { describeHolder, LONG_HELD_SECONDS } from '../activity/lock-holders.ts';
 import { lockWithDeadline } from '../locks/deadline.ts';
 import { readLastingLocks } from '../locks/lasting.ts';
-import { listTables, quoteTable, type Selection, type TableName } from '../sql/catalog.ts';
+import { listTables, quoteTable, type SchemaFilter, type TableName } from '../sql/catalog.ts';
 import { serverError } from '../sql/failure.ts';
 import { lockTimeoutFor } from '../sql/lock-timeouts.ts';
-import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
+import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
 import { executedOf } from './query.ts';
 
-export interface SnapshotRequest extends Selection {
+export interface SnapshotRequest extends SchemaFilter {
   /**
    * The session that locks the tables. It and all `readers` must be connected to the same server, and set up
    * by `prepareSession`.
@@ -40,7 +40,7 @@ export class NoSnapshot extends Error {
  */
 const LOCKS = ['READ', 'WRITE', 'READ', 'WRITE', 'READ', 'WRITE'] as const;
 /** The wait_timeout of the locking session, in seconds. It releases the locks if this program vanishes. */
-const LOCK_IDLE = 20;
+const LOCK_IDLE_SECONDS = 20;
 /** The pause between two attempts to lock the tables, during which blocking transactions can end. */
 const PAUSE_MS = 3_000;
 const ER_QUERY_INTERRUPTED = 1317;
@@ -76,7 +76,7 @@ const reasonOf = (error: unknown): string =>
 /** Makes one attempt with the given lock type. Returns the snapshot, or the reason why the attempt failed. */
 async function snapshotUnder(lock: string, request: SnapshotRequest): Promise<Snapshot | string> {
   const { locker, readers } = request;
-  const run = (sql: string) => locker.query(sql, QUERY_TIMEOUT);
+  const run = (sql: string) => locker.query(sql, QUERY_TIMEOUT_MS);
   const tables = await listTables(locker, request);
   // Skip the attempt if another session has held a conflicting lock for long. LOCK TABLES would keep the
   // other tables locked while it waits for that one.
@@ -88,7 +88,7 @@ async function snapshotUnder(lock: string, request: SnapshotRequest): Promise<Sn
   );
   if (held) return `${describeHolder(held.holder)} holds a lock in ${held.database}`;
   let executed: string;
-  await run(`SET ${lockTimeoutFor('lockTables')}, wait_timeout = ${LOCK_IDLE}`);
+  await run(`SET ${lockTimeoutFor('lockTables')}, wait_timeout = ${LOCK_IDLE_SECONDS}`);
   try {
     if (tables.length > 0)
       await lockWithDeadline(
@@ -99,7 +99,7 @@ async function snapshotUnder(lock: string, request: SnapshotRequest): Promise<Sn
     executed = await executedOf(locker);
     await Promise.all(
       readers.map((reader) =>
-        reader.query('START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY', QUERY_TIMEOUT),
+        reader.query('START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY', QUERY_TIMEOUT_MS),
       ),
     );
   } finally {

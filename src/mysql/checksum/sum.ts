@@ -26,7 +26,7 @@ export const addSums = (a: Sum, b: Sum): Sum =>
 export const sameSum = (a: Sum, b: Sum): boolean => a.rows === b.rows && a.checksum === b.checksum;
 
 /** The timeouts of a checksum query in milliseconds: for one range, and for a table that cannot be split. */
-const TIMEOUT = { range: 600_000, table: 86_400_000 };
+const TIMEOUT_MS = { range: 600_000, table: 86_400_000 };
 
 const LARGE = /text$|blob$|^geom|point$|linestring$|polygon$|^vector$/;
 
@@ -91,7 +91,8 @@ const tooLong = ({ columns }: Table): string =>
  * CHAR to its declared length, counting each byte of a surrogate as a character. A table with such a column
  * is therefore hashed in a derived table first, which takes 8% longer.
  */
-const mayBeCut = ({ type, charset = '' }: Column): boolean => type === 'char' && charset.startsWith('utf8');
+const mayBeTruncated = ({ type, charset = '' }: Column): boolean =>
+  type === 'char' && charset.startsWith('utf8');
 /** A LIMIT clause that only keeps the optimizer from merging a derived table into the outer query. */
 const UNMERGED = 'LIMIT 18446744073709551615';
 
@@ -112,10 +113,10 @@ export async function sumOf(db: Queryable, table: Table, range: Range = WHOLE, l
   const totals = (hash: string, long: string): string =>
     `SELECT COUNT(*), IFNULL(SUM(${hash}), 0), IFNULL(SUM(${long}), 0)`;
   const [[rows, sum, unread] = []] = await db.query(
-    table.columns.some(mayBeCut)
+    table.columns.some(mayBeTruncated)
       ? `${totals('hash', 'too_long')} FROM (SELECT ${rowHash(table)} AS hash, ${tooLong(table)} AS too_long ${from} ${UNMERGED}${locking}) AS hashes`
       : `${totals(rowHash(table), tooLong(table))} ${from}${locking}`,
-    table.key ? TIMEOUT.range : TIMEOUT.table,
+    table.key ? TIMEOUT_MS.range : TIMEOUT_MS.table,
   );
   if (Number(unread) > 0) throw new Unreadable('a JSON value in it is longer than max_allowed_packet');
   return toSum(Number(rows), BigInt(sum ?? 0));

@@ -4,25 +4,29 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { adminPortOf, GROUP_PORT_57, SQL_PORT } from '../../api/names.ts';
 import { Permanent, Retryable } from '../../errors.ts';
 import { withTimeout } from '../../util/with-timeout.ts';
-import { admits } from '../accounts/login.ts';
-import { ACCOUNTS_LIMIT, setUsers } from '../accounts/users.ts';
-import { type Ending, endingLatecomers, endOverdue, type ServerSessions } from '../activity/ending.ts';
-import { adminEndpointOf, chooseGroupPort, endpoint, interfaceOf } from '../group/admin-port.ts';
+import { acceptsPassword } from '../accounts/login.ts';
+import { ACCOUNTS_REPLY_LIMIT_BYTES, setUsers } from '../accounts/users.ts';
+import {
+  type EndSessionsResult,
+  endOverdue,
+  killBlockersDuring,
+  type ServerSessions,
+} from '../activity/ending.ts';
+import { adminEndpointOf, adminInterfaceOf, chooseGroupPort, endpoint } from '../group/admin-port.ts';
 import { hasPreemptiveGc, setPreemptiveGc } from '../group/certification.ts';
 import { holdChannel } from '../group/channel.ts';
 import { cloneThreshold, lastClone } from '../group/clone.ts';
-import { notingFailure } from '../group/failed-start.ts';
+import { recordingFailure } from '../group/failed-start.ts';
 import { fenceBeforeStart, fencePrimary } from '../group/fence.ts';
 import { isFollowerGroup } from '../group/follower.ts';
-import { currentStack, newestStack, type Stack } from '../group/stack.ts';
+import { type CommunicationStack, currentStack, newestStack } from '../group/stack.ts';
 import { isStandalone, startStandalone, stopStandalone } from '../group/standalone.ts';
 import { JOIN_OR_LEAVE, START, STOP } from '../group/start-stop.ts';
 import { readLastingLocks } from '../locks/lasting.ts';
 import type {
   Access,
-  BeginningData,
+  BootstrapOptions,
   Member,
-  MemberAnswer,
   MemberReport,
   Members,
   PoolerRequest,
@@ -30,26 +34,27 @@ import type {
   ReportOptions,
   SessionsToEnd,
   StartKind,
+  SuccessfulReport,
   WantedUsers,
 } from '../members.ts';
 import { type Announcement, announceChange } from '../pooler/announce.ts';
 import { grantProbeIfProven } from '../pooler/grant.ts';
 import { setUpPooler } from '../pooler/install.ts';
-import { compact, isStarting, ownState, readAnswer } from '../report/answer.ts';
+import { compactGtids, isStarting, ownState, readReport } from '../report/answer.ts';
 import { withPrimaryDetails } from '../report/primary-details.ts';
 import { reserveRows } from '../report/reserved-digests.ts';
-import { OWN_LOG_OFF, readSigns } from '../report/unlogged.ts';
+import { OWN_LOG_OFF, readEvidence } from '../report/unlogged.ts';
 import { endMatching } from '../sessions/kill.ts';
 import { readActivities, serverSessions } from '../sessions/server-sessions.ts';
-import { placeOf, sessionOptionsOf, type Target } from '../sql/connect.ts';
+import { connectionDetailsOf, sessionOptionsOf, type Target } from '../sql/connect.ts';
 import { loadDriver } from '../sql/driver.ts';
-import { serverError, silenceOf, toFailure } from '../sql/failure.ts';
+import { failedReportOf, serverError, toFailure } from '../sql/failure.ts';
 import { lockTimeoutFor } from '../sql/lock-timeouts.ts';
 import { type MemberSession, onMember } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
 import { Session } from '../sql/session.ts';
 import { agentReaches } from './probe.ts';
-import { MOST_STRETCH, waitLimit } from './wait-limit.ts';
+import { loadAwareTimeout, MAX_TIMEOUT_FACTOR } from './wait-limit.ts';
 
 export interface MysqlMembersOptions {
   /** Returns a member's SQL port. Tests with several servers on one host give each its own. */
@@ -85,7 +90,7 @@ export class MysqlMembers implements Members {
    * The running command of each member, by address. A command may outlast its reconcile, and a member runs
    * only one at a time.
    */
-  readonly #underWay = new Map<string, Command>();
+  readonly #running = new Map<string, Command>();
 
   constructor({
     portOf = () => SQL_PORT,
@@ -105,7 +110,7 @@ export class MysqlMembers implements Members {
     signal: AbortSignal,
     options: ReportOptions = {},
   ): Promise<MemberReport[]> {
-    return Promise.all(members.map((member) => this.#report(member, access, signal, options)));
+    return Promise.all(members.map((member) => this.#result(member, access, signal, options)));
   }
 
   /**
@@ -113,36 +118,36 @@ export class MysqlMembers implements Members {
    * come last and are left out on a timeout. They must not make a member look unresponsive, or delay a
    * failover.
    */
-  async #report(
+  async #result(
     member: Member,
     access: Access,
     signal: AbortSignal,
-    { withoutSigns, mayBeBrief, duringBootstrap, ...details }: ReportOptions,
+    { withoutEvidence, allowPartial, duringBootstrap, ...details }: ReportOptions,
   ): Promise<MemberReport> {
-    let answer: MemberAnswer | undefined;
+    let report: SuccessfulReport | undefined;
     let login: { slow: true } | undefined;
     try {
-      return await this.#ask(member, access, signal, async (session) => {
+      return await this.#inShortSession(member, access, signal, async (session) => {
         login = { slow: true };
-        const report = await readAnswer(member.name, session, duringBootstrap);
-        if (!report.answered) return report;
-        answer = report;
-        if (withoutSigns || (answer.state !== 'ONLINE' && !answer.applierError)) return answer;
+        const result = await readReport(member.name, session, duringBootstrap);
+        if (!result.answered) return result;
+        report = result;
+        if (withoutEvidence || (report.state !== 'ONLINE' && !report.applierError)) return report;
         // The session may still be blocked in the query for the binary log's status.
-        const isBusy = answer.settings !== undefined && answer.settings.binlog === undefined;
-        if (isBusy || answer.peers.some(({ state }) => state === 'UNREACHABLE'))
-          return { ...answer, unlogged: 'late' };
-        answer = await withPrimaryDetails(answer, session, details);
-        answer = { ...answer, lastingLocks: await readLastingLocks(session.server) };
-        if (mayBeBrief && answer.agent?.unlogged) return { ...answer, isBrief: true };
-        const ask = (query: string) => session.server.rows(query);
-        answer = { ...answer, unlogged: (await readSigns(ask)).signs };
-        if (answer.applierError) return answer;
-        return { ...answer, activities: await readActivities(ask) };
+        const isBusy = report.settings !== undefined && report.settings.binlog === undefined;
+        if (isBusy || report.peers.some(({ state }) => state === 'UNREACHABLE'))
+          return { ...report, unlogged: 'late' };
+        report = await withPrimaryDetails(report, session, details);
+        report = { ...report, lastingLocks: await readLastingLocks(session.server) };
+        if (allowPartial && report.agent?.unlogged) return { ...report, isPartial: true };
+        const queryRows = (query: string) => session.server.rows(query);
+        report = { ...report, unlogged: (await readEvidence(queryRows)).evidence };
+        if (report.applierError) return report;
+        return { ...report, activities: await readActivities(queryRows) };
       });
     } catch (error) {
-      if (!answer) return { ...silenceOf(member.name, error), ...(error instanceof Retryable && login) };
-      return serverError(error) === undefined ? { unlogged: 'late', ...answer } : answer;
+      if (!report) return { ...failedReportOf(member.name, error), ...(error instanceof Retryable && login) };
+      return serverError(error) === undefined ? { unlogged: 'late', ...report } : report;
     }
   }
 
@@ -159,7 +164,9 @@ export class MysqlMembers implements Members {
         agentReaches(session, admin),
       );
     try {
-      const own = await this.#ask(member, access, signal, (session) => interfaceOf(session, target));
+      const own = await this.#inShortSession(member, access, signal, (session) =>
+        adminInterfaceOf(session, target),
+      );
       if (!own) return false;
       if (peers.length > 0) return (await Promise.all(peers.map(reaches))).every(Boolean);
       return await onMember(admin, this.#deadline, signal, async () => true);
@@ -171,7 +178,14 @@ export class MysqlMembers implements Members {
   bootstrap(
     member: Member,
     access: Access,
-    { expected, history: timeline, standalone, readOnly = false, logins = [], preemptiveGc }: BeginningData,
+    {
+      expected,
+      history: timeline,
+      standalone,
+      readOnly = false,
+      logins = [],
+      preemptiveGc,
+    }: BootstrapOptions,
     signal: AbortSignal,
   ): Promise<void> {
     const kind = standalone ? 'standalone' : 'group';
@@ -189,15 +203,15 @@ export class MysqlMembers implements Members {
       await Promise.allSettled(
         logins.map(
           ({ name: user, password }) =>
-            password && admits({ ...this.#target(member, access), user, password }),
+            password && acceptsPassword({ ...this.#target(member, access), user, password }),
         ),
       );
-      if (timeline) await mark(session, timeline);
+      if (timeline) await commitTimelineMarker(session, timeline);
       await fenceBeforeStart(session, readOnly);
       if (standalone) return startStandalone(session, readOnly && session.dialect.hasMemberActions);
       const stack = newestStack(session.dialect);
       await prepare(session, access, this.#addresses([member], stack));
-      await this.#speak(stack, member, access, session);
+      await this.#useStack(stack, member, access, session);
       if (preemptiveGc !== undefined) await setPreemptiveGc(session, preemptiveGc);
       await server.query('SET GLOBAL group_replication_bootstrap_group = ON');
       try {
@@ -212,14 +226,14 @@ export class MysqlMembers implements Members {
   join(member: Member, access: Access, seeds: readonly Member[], signal: AbortSignal): Promise<void> {
     return this.#start('join', 'group', member, access, signal, async (session) => {
       const { server, dialect } = session;
-      const group = dialect.clone ? await this.#askGroup(seeds, access) : undefined;
+      const group = dialect.clone ? await this.#readGroup(seeds, access) : undefined;
       const stack = group && newestStack(dialect) !== 'XCOM' ? group.stack : 'XCOM';
       await clearError(session);
       // Prefer the seeds' administrative ports. Through an SQL port, the group would admit a joiner that
       // cannot reach the administrative ports, and could lose its majority.
       const adminSeeds = group?.adminEndpoints.join(',');
       await prepare(session, access, adminSeeds || this.#addresses(seeds, stack));
-      await this.#speak(stack, member, access, session);
+      await this.#useStack(stack, member, access, session);
       if (group) {
         await setPreemptiveGc(session, group.hasPreemptiveGc);
         const threshold = cloneThreshold(await executedOn(session), group.executed, access.groupName);
@@ -238,7 +252,9 @@ export class MysqlMembers implements Members {
         );
       }
       const { user, password } = access.replication;
-      const hasAdminPort = await this.#ask(donor, access, undefined, adminEndpointOf).catch(() => undefined);
+      const hasAdminPort = await this.#inShortSession(donor, access, undefined, adminEndpointOf).catch(
+        () => undefined,
+      );
       const port = hasAdminPort ? adminPortOf(this.#portOf(donor)) : this.#portOf(donor);
       await server.query(`SET ${lockTimeoutFor('stopMember')}`);
       await server.query(STOP);
@@ -246,7 +262,7 @@ export class MysqlMembers implements Members {
       await server.query('SET GLOBAL super_read_only = OFF');
       // Reset the GTIDs if an earlier clone has dropped the data. The server remembers only the last clone,
       // so if this one failed early, the member would seem to have the data of those GTIDs.
-      if ((await lastClone(session)).half) await server.query(dialect.forgetTransactions);
+      if ((await lastClone(session)).hasDroppedData) await server.query(dialect.forgetTransactions);
       try {
         await server.query(
           `CLONE INSTANCE FROM ${quoteText(user)}@${quoteText(donor.host)}:${port} IDENTIFIED BY ${quoteText(password)} REQUIRE SSL`,
@@ -270,7 +286,7 @@ export class MysqlMembers implements Members {
   }
 
   cancel(member: Member, access: Access, signal: AbortSignal): Promise<void> {
-    return this.#ask(member, access, signal, async ({ server }) => {
+    return this.#inShortSession(member, access, signal, async ({ server }) => {
       await endMatching(server, JOIN_OR_LEAVE);
     }).catch((error: unknown) => {
       // Ignore connection errors, because the member's agent may already have restarted the server.
@@ -278,7 +294,7 @@ export class MysqlMembers implements Members {
     });
   }
 
-  endSessions({ on, wait }: SessionsToEnd, access: Access, signal: AbortSignal): Promise<Ending> {
+  endSessions({ on, wait }: SessionsToEnd, access: Access, signal: AbortSignal): Promise<EndSessionsResult> {
     const servers = on.map(({ member, change }) => ({
       name: member.name,
       change,
@@ -302,14 +318,16 @@ export class MysqlMembers implements Members {
       // Kill sessions only if `via` is the old primary. The readers on its successor must stay.
       const isOnPrimary = await serverSessions((work) => work((query) => server.rows(query))).isPrimary();
       const election = server.query(dialect.setPrimary(quoteText(target)));
-      await (isOnPrimary ? endingLatecomers(election, 'demotion', this.#sessionsOf(via, access)) : election);
+      await (isOnPrimary
+        ? killBlockersDuring(election, 'demotion', this.#sessionsOf(via, access))
+        : election);
     });
   }
 
   setReadOnly(primary: Member, access: Access, readOnly: ReadOnly, signal: AbortSignal): Promise<void> {
     return this.#command('setReadOnly', primary, access, signal, (session) =>
       readOnly
-        ? endingLatecomers(fencePrimary(session, readOnly), 'readOnly', this.#sessionsOf(primary, access))
+        ? killBlockersDuring(fencePrimary(session, readOnly), 'readOnly', this.#sessionsOf(primary, access))
         : fencePrimary(session, readOnly),
     );
   }
@@ -317,7 +335,7 @@ export class MysqlMembers implements Members {
   setUsers(primary: Member, access: Access, wanted: WantedUsers, signal: AbortSignal): Promise<void> {
     return this.#command('setUsers', primary, access, signal, async (session) => {
       await setUsers(session, wanted, (user, password) =>
-        admits({ ...this.#target(primary, access), user, password }),
+        acceptsPassword({ ...this.#target(primary, access), user, password }),
       );
       await grantProbeIfProven(
         session.server,
@@ -348,7 +366,7 @@ export class MysqlMembers implements Members {
    * Returns the value of group_replication_group_seeds. It uses IP addresses, because DNS may learn of a new
    * pod some seconds after the reconciler does.
    */
-  #addresses(seeds: readonly Member[], stack: Stack): string {
+  #addresses(seeds: readonly Member[], stack: CommunicationStack): string {
     return seeds
       .map((seed) => endpoint(seed.address, stack === 'MYSQL' ? this.#portOf(seed) : this.#xcomPortOf(seed)))
       .join(',');
@@ -358,31 +376,36 @@ export class MysqlMembers implements Members {
    * Reads the settings, GTID set and addresses that a joiner needs from the group. At least one seed must
    * respond.
    */
-  async #askGroup(
+  async #readGroup(
     seeds: readonly Member[],
     access: Access,
   ): Promise<{
-    stack: Stack;
+    stack: CommunicationStack;
     executed: string;
     hasPreemptiveGc: boolean;
     adminEndpoints: readonly string[];
   }> {
-    const answers = seeds.map((seed) =>
-      this.#ask(seed, access, undefined, async (session) => ({
+    const responses = seeds.map((seed) =>
+      this.#inShortSession(seed, access, undefined, async (session) => ({
         stack: await currentStack(session),
         hasPreemptiveGc: await hasPreemptiveGc(session),
         executed: await executedOn(session),
         adminEndpoint: await adminEndpointOf(session),
       })),
     );
-    const first = await Promise.any(answers).catch((cause: unknown) => {
+    const first = await Promise.any(responses).catch((cause: unknown) => {
       throw new Retryable('cannot join the group, because none of its members could be queried', { cause });
     });
-    const all = await Promise.all(answers.map((answer) => answer.catch(() => undefined)));
-    return { ...first, adminEndpoints: all.flatMap((answer) => answer?.adminEndpoint ?? []) };
+    const all = await Promise.all(responses.map((report) => report.catch(() => undefined)));
+    return { ...first, adminEndpoints: all.flatMap((report) => report?.adminEndpoint ?? []) };
   }
 
-  async #speak(stack: Stack, member: Member, access: Access, session: MemberSession): Promise<void> {
+  async #useStack(
+    stack: CommunicationStack,
+    member: Member,
+    access: Access,
+    session: MemberSession,
+  ): Promise<void> {
     if ((await currentStack(session)) !== stack) {
       const { server } = session;
       await server.query(`SET GLOBAL group_replication_communication_stack = ${quoteText(stack)}`);
@@ -396,7 +419,7 @@ export class MysqlMembers implements Members {
    * Runs `work` in a short session on the member. It times out after `deadline`, or later if this process is
    * busy.
    */
-  async #ask<T>(
+  async #inShortSession<T>(
     member: Member,
     access: Access,
     signal: AbortSignal | undefined,
@@ -404,8 +427,8 @@ export class MysqlMembers implements Members {
   ): Promise<T> {
     // Load the driver first, so that loading does not count towards the timeout.
     await loadDriver();
-    using limit = waitLimit(this.#deadline);
-    const longest = MOST_STRETCH * this.#deadline;
+    using limit = loadAwareTimeout(this.#deadline);
+    const longest = MAX_TIMEOUT_FACTOR * this.#deadline;
     const target = { ...this.#target(member, access), connectTimeout: longest };
     return await onMember(
       target,
@@ -417,7 +440,12 @@ export class MysqlMembers implements Members {
 
   #target(member: Member, access: Access): Target {
     const port = this.#portOf(member);
-    return { ...placeOf(member, access), port, ...access.operator, connectTimeout: this.#deadline };
+    return {
+      ...connectionDetailsOf(member, access),
+      port,
+      ...access.operator,
+      connectTimeout: this.#deadline,
+    };
   }
 
   /**
@@ -426,11 +454,11 @@ export class MysqlMembers implements Members {
    */
   async #reserveDigests(member: Member, access: Access): Promise<void> {
     const reserve = async ({ server }: MemberSession) => {
-      const ask = (query: string) => server.rows(query);
-      await reserveRows(ask, await readSigns(ask));
+      const queryRows = (query: string) => server.rows(query);
+      await reserveRows(queryRows, await readEvidence(queryRows));
     };
     // A failure must not delay the start. Missing digest rows only cause a comparison of the members.
-    await this.#ask(member, access, undefined, reserve).catch(() => undefined);
+    await this.#inShortSession(member, access, undefined, reserve).catch(() => undefined);
   }
 
   /**
@@ -449,7 +477,7 @@ export class MysqlMembers implements Members {
       await this.#reserveDigests(member, access);
       if (await hasStarted(session)) return;
       await session.server.query(`SET ${lockTimeoutFor('startMember')}`);
-      await notingFailure(session, kind, hasStarted, () => work(session));
+      await recordingFailure(session, kind, hasStarted, () => work(session));
     });
   }
 
@@ -468,16 +496,16 @@ export class MysqlMembers implements Members {
     signal.throwIfAborted();
     const target = {
       ...this.#target(member, access),
-      ...(command === 'setUsers' && { replyLimit: ACCOUNTS_LIMIT }),
+      ...(command === 'setUsers' && { replyLimit: ACCOUNTS_REPLY_LIMIT_BYTES }),
     };
     // The pooler's setup gets its own key, because it conflicts with no other command and must not block one.
     const key = `${target.host} ${target.port} ${command === 'setUpPooler'}`;
-    const earlier = this.#underWay.get(key);
+    const earlier = this.#running.get(key);
     if (earlier === command) return;
     if (earlier) throw new Retryable(`${member.name} is still running an earlier command (${earlier})`);
-    this.#underWay.set(key, command);
+    this.#running.set(key, command);
     const done = onMember(target, COMMAND_TIMEOUT_MS, undefined, work).finally(() =>
-      this.#underWay.delete(key),
+      this.#running.delete(key),
     );
     // An error that arrives after the wait can be ignored: a failed start shows in the next report, and any
     // other command is retried.
@@ -513,14 +541,14 @@ async function clearError(session: MemberSession): Promise<void> {
 }
 
 const executedOn = async ({ server }: MemberSession): Promise<string> =>
-  compact((await server.rows('SELECT @@global.gtid_executed AS executed'))[0]?.executed);
+  compactGtids((await server.rows('SELECT @@global.gtid_executed AS executed'))[0]?.executed);
 
 /**
  * Begins a timeline by committing its marker, an empty transaction. This is idempotent. The server stays
  * read_only meanwhile, so clients cannot write, and the marker is the only transaction before those of the
  * group.
  */
-async function mark({ server }: MemberSession, timeline: string): Promise<void> {
+async function commitTimelineMarker({ server }: MemberSession, timeline: string): Promise<void> {
   await server.query('SET GLOBAL super_read_only = OFF');
   try {
     await server.query(`SET SESSION gtid_next = ${quoteText(`${timeline}:1`)}`);

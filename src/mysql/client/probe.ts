@@ -3,7 +3,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Address, ANNOUNCE_PROBE, probeResult, requestProbe } from '../group/probe.ts';
+import { ANNOUNCE_PROBE, type HostAndPort, probeResult, requestProbe } from '../group/probe.ts';
 import { readValue } from '../protocol/values.ts';
 import { readPublished } from '../report/agent.ts';
 import type { MemberSession } from '../sql/member.ts';
@@ -13,7 +13,7 @@ const POLL_MS = 100;
 /**
  * True if this member's agent can log in at the address. Polls until the agent responds or the session ends.
  */
-export async function agentReaches(session: MemberSession, address: Address): Promise<boolean> {
+export async function agentReaches(session: MemberSession, address: HostAndPort): Promise<boolean> {
   const { server } = session;
   const id = String(await server.value('SELECT CONNECTION_ID()'));
   await server.query(requestProbe(address));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { waitLimit } from './wait-limit.ts';
+import { loadAwareTimeout } from './wait-limit.ts';
 
 /**
  * Returns the milliseconds until a one-second timeout fires, in a process that is idle for this share of the
@@ -9,7 +9,7 @@ import { waitLimit } from './wait-limit.ts';
 function lasts({ mock }: TestContext, idleShare: number): number {
   mock.timers.enable({ apis: ['setTimeout'] });
   let now = 0;
-  using limit = waitLimit(1_000, () => 5_000 + now * idleShare);
+  using limit = loadAwareTimeout(1_000, () => 5_000 + now * idleShare);
   while (!limit.signal.aborted && now < 10_000) {
     now += 100;
     mock.timers.tick(100);

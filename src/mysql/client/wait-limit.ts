@@ -4,11 +4,11 @@
  */
 
 /** The maximum factor by which a timeout is extended while this process is busy. */
-export const MOST_STRETCH = 4;
+export const MAX_TIMEOUT_FACTOR = 4;
 /** How many times the idle time is checked during each further period of an extended timeout. */
 const CHECKS = 10;
 
-export interface WaitLimit extends Disposable {
+export interface LoadAwareTimeout extends Disposable {
   readonly signal: AbortSignal;
 }
 
@@ -16,10 +16,10 @@ export interface WaitLimit extends Disposable {
 const idleTime = (): number => performance.eventLoopUtilization().idle;
 
 /** Aborts after `limit` milliseconds, or later if this process has not yet been idle for half as long. */
-export function waitLimit(limit: number, idle: () => number = idleTime): WaitLimit {
+export function loadAwareTimeout(limit: number, idle: () => number = idleTime): LoadAwareTimeout {
   const controller = new AbortController();
   const idleBefore = idle();
-  let checksLeft = (MOST_STRETCH - 1) * CHECKS;
+  let checksLeft = (MAX_TIMEOUT_FACTOR - 1) * CHECKS;
   const check = (): void => {
     if (checksLeft === 0 || idle() - idleBefore >= limit / 2) controller.abort();
     else timer = setTimeout(check, limit / CHECKS);

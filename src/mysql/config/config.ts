@@ -90,11 +90,11 @@ const DEFAULT_BINLOG_PERCENT = 25;
  */
 export function storageSettings(bytes: number, percent: number | undefined, config: Config): string {
   const sets = (names: readonly string[]): boolean => optionLines(config, names).length > 0;
-  const unasked = sets(RETENTION) ? 'never' : 'default';
+  const defaultPolicy = sets(RETENTION) ? 'never' : 'default';
   return storageSettingsLine.write({
     claimBytes: Math.ceil(bytes),
     binlogPercent: percent ?? DEFAULT_BINLOG_PERCENT,
-    purge: percent === undefined ? unasked : 'always',
+    purge: percent === undefined ? defaultPolicy : 'always',
     sizesBinlogs: !sets(['max_binlog_size']),
     sizesUndo: !sets(['innodb_max_undo_log_size']),
   });

@@ -11,10 +11,10 @@ export type Config = Readonly<Record<string, unknown>> | undefined;
 
 /** Matches a valid variable name. The variables of a component have a dot, as in validate_password.policy. */
 const NAME = /^[a-z][a-z0-9_]*(\.[a-z][a-z0-9_]*)?$/;
-const LONGEST_VALUE = 4_096;
+const MAX_VALUE_CHARS = 4_096;
 
 const normal = (name: string): string => name.toLowerCase().replaceAll('-', '_');
-const unloosed = (name: string): string => normal(name).replace(/^(loose_)+/, '');
+const withoutLoosePrefix = (name: string): string => normal(name).replace(/^(loose_)+/, '');
 
 /**
  * Returns an option's variable name, without prefixes such as `loose_` or `skip_` (MySQL manual, Program
@@ -41,11 +41,11 @@ const reservedAs = (name: string): Reserved | undefined =>
 
 function isSetAnyway(name: string, value: unknown, { values }: Reserved): boolean {
   const isOn = asSwitch(value);
-  if (RESERVED.has(unloosed(name))) {
+  if (RESERVED.has(withoutLoosePrefix(name))) {
     const text = isOn === undefined ? String(value) : onOff(isOn);
     return values.includes(text) || values.includes(text.toUpperCase());
   }
-  const [, modifier, rest = ''] = /^(skip|disable|enable)_(.*)/.exec(unloosed(name)) ?? [];
+  const [, modifier, rest = ''] = /^(skip|disable|enable)_(.*)/.exec(withoutLoosePrefix(name)) ?? [];
   return isOn !== undefined && RESERVED.has(rest) && values.includes(onOff(isOn === (modifier === 'enable')));
 }
 
@@ -54,12 +54,12 @@ function faultOf(name: string, value: unknown): string | undefined {
     return 'must be a string, a number or a boolean: write a list as "a,b", and leave out sections such as mysqld';
   if (typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER)
     return 'would lose digits as a number: put it in quotes';
-  if ([...String(value)].length > LONGEST_VALUE) return `may have at most ${LONGEST_VALUE} characters`;
+  if ([...String(value)].length > MAX_VALUE_CHARS) return `may have at most ${MAX_VALUE_CHARS} characters`;
   // biome-ignore lint/suspicious/noControlCharactersInRegex: a line break would begin another setting
   if (/[\x00-\x1f]/.test(String(value))) return 'may not hold line breaks or control characters';
   const reserved = reservedAs(name);
   if (!reserved || isSetAnyway(name, value, reserved)) return undefined;
-  const [own] = RESERVED.has(unloosed(name)) ? reserved.values : [];
+  const [own] = RESERVED.has(withoutLoosePrefix(name)) ? reserved.values : [];
   return `is set by the operator itself${own ? `, to ${own}` : ''}, as ${reserved.purpose} depends on it: remove it`;
 }
 
@@ -120,7 +120,7 @@ function effectiveValue(key: string, value: unknown): string {
 
 /** Returns the groups of keys in spec.config that are spellings of one variable but have different values. */
 export const contradictions = (config: Config): readonly (readonly string[])[] =>
-  [...Map.groupBy(Object.keys(config ?? {}), unloosed).values()].filter(
+  [...Map.groupBy(Object.keys(config ?? {}), withoutLoosePrefix).values()].filter(
     (names) => new Set(names.map((name) => asSwitch(config?.[name]) ?? String(config?.[name]))).size > 1,
   );
 
@@ -131,7 +131,7 @@ export function switchIn(config: Config, wanted: string): boolean | undefined {
   const [name, value] = Object.entries(config ?? {}).find(([key]) => variable(key) === wanted) ?? [];
   return name === undefined
     ? undefined
-    : (asSwitch(value) ?? false) !== /^(skip|disable)_/.test(unloosed(name));
+    : (asSwitch(value) ?? false) !== /^(skip|disable)_/.test(withoutLoosePrefix(name));
 }
 
 /**
@@ -154,9 +154,9 @@ const SWITCHES: readonly string[] = ['innodb_ft_enable_stopword', 'mysql_native_
 function lineOf(name: string, value: unknown): string {
   const isOn = asSwitch(value);
   // After skip_, disable_ or enable_, mysqld treats every value except 0 as true, even OFF.
-  if (isOn !== undefined && /^(skip|disable|enable)_/.test(unloosed(name)))
+  if (isOn !== undefined && /^(skip|disable|enable)_/.test(withoutLoosePrefix(name)))
     return isOn ? name : `${name} = 0`;
-  if (isOn !== undefined && (typeof value === 'boolean' || SWITCHES.includes(unloosed(name))))
+  if (isOn !== undefined && (typeof value === 'boolean' || SWITCHES.includes(withoutLoosePrefix(name))))
     return `${name} = ${onOff(isOn)}`;
   return value === null ? name : `${name} = ${quoted(String(value))}`;
 }

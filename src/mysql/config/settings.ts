@@ -5,7 +5,7 @@
 
 import { withTimeout } from '../../util/with-timeout.ts';
 import { compareVersions, logStatusOf } from '../dialect.ts';
-import type { BinlogSettings, ServerSettings, Values } from '../server-settings.ts';
+import type { BinlogSettings, ServerSettings, SettingValues } from '../server-settings.ts';
 import { serverError } from '../sql/failure.ts';
 import type { MemberSession } from '../sql/member.ts';
 import type { Row } from '../sql/queryable.ts';
@@ -40,9 +40,8 @@ export const VARIABLES: readonly string[] = [
 ];
 
 /** The maximum number of characters to read of one setting's value. */
-const MOST_VALUE_CHARS = 16_000;
-const text = (expression: string): string =>
-  `LEFT(CONVERT(${expression} USING utf8mb4), ${MOST_VALUE_CHARS})`;
+const MAX_VALUE_CHARS = 16_000;
+const text = (expression: string): string => `LEFT(CONVERT(${expression} USING utf8mb4), ${MAX_VALUE_CHARS})`;
 
 const PERSISTED =
   `SELECT VARIABLE_NAME AS name, ${text('VARIABLE_VALUE')} AS value FROM performance_schema.persisted_variables` +
@@ -77,7 +76,7 @@ export function settingsDigestQuery(version: string): string {
 }
 
 /** How long to wait for the binary log status, in milliseconds. */
-const LOG_STATUS_TIMEOUT = 250;
+const LOG_STATUS_TIMEOUT_MS = 250;
 
 /**
  * Reads the server's settings. Returns undefined if the server rejects a query, so that the member is not
@@ -109,7 +108,7 @@ export async function readSettings(session: MemberSession): Promise<ServerSettin
       binlog:
         Number(waiting) > 0
           ? undefined
-          : await withTimeout(readBinlogSettings(session, logStatus), LOG_STATUS_TIMEOUT, undefined),
+          : await withTimeout(readBinlogSettings(session, logStatus), LOG_STATUS_TIMEOUT_MS, undefined),
     };
   } catch (error) {
     if (serverError(error) === undefined) throw error;
@@ -132,5 +131,5 @@ async function readBinlogSettings({ server }: MemberSession, logStatus: string):
 }
 
 const pairOf = ({ name, value }: Row): [string, unknown] => [String(name), value];
-const valuesOf = (pairs: readonly [string, unknown][]): Values =>
+const valuesOf = (pairs: readonly [string, unknown][]): SettingValues =>
   Object.fromEntries(pairs.map(([name, value]) => [name, String(value ?? '')]));

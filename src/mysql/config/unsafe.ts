@@ -12,7 +12,7 @@
  */
 export type Harm = 'unlogged' | 'unreplayable' | 'skipped' | 'volatile';
 
-export interface Unsafe {
+export interface UnsafeVariable {
   readonly harm: Harm;
   /** The setting's effect, worded to follow its name in a message. */
   readonly effect: string;
@@ -38,7 +38,7 @@ const OFF_VOLUME = {
   unless: ON_VOLUME,
 } as const;
 
-const UNSAFE: Readonly<Record<string, Unsafe>> = {
+const UNSAFE: Readonly<Record<string, UnsafeVariable>> = {
   binlog_do_db: UNLOGGED,
   binlog_ignore_db: UNLOGGED,
   init_connect: { ...UNLOGGED, isDynamic: true, unless: NO_LOG_SWITCH },
@@ -101,7 +101,7 @@ const UNSAFE: Readonly<Record<string, Unsafe>> = {
       group_replication_force_members: /^$/,
       group_replication_single_primary_mode: /^on$/i,
       super_read_only: /^on$/i,
-    }).map(([name, unless]): [string, Unsafe] => [
+    }).map(([name, unless]): [string, UnsafeVariable] => [
       name,
       { harm: 'volatile', effect: 'can make a second member writable after a restart', unless },
     ]),
@@ -118,7 +118,7 @@ export const currentName = (name: string): string => name.replace('slave', 'repl
 export const UNSAFE_NAMES: readonly string[] = Object.keys(UNSAFE);
 
 /** Returns the entry for a variable that has unsafe values, whatever its current value is. */
-export const unsafeByName = (name: string): Unsafe | undefined =>
+export const unsafeByName = (name: string): UnsafeVariable | undefined =>
   Object.hasOwn(UNSAFE, currentName(name)) ? UNSAFE[currentName(name)] : undefined;
 
 export function isUnsafe(name: string, value: string): boolean {

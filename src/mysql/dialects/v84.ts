@@ -1,7 +1,7 @@
 /** Defines the SQL dialect of MySQL 8.1 to 8.4, from which those of 8.0 and 9.x are derived. */
 
 import { OPERATOR_USER, OWNERS_SCHEMA, OWNERS_TABLE } from '../../api/accounts.ts';
-import { SHORT } from '../activity/grace-period.ts';
+import { SHORT_WORK_SECONDS } from '../activity/grace-period.ts';
 import type { Dialect } from './dialect.ts';
 
 const LOG = 'performance_schema.error_log';
@@ -9,17 +9,17 @@ const LOG = 'performance_schema.error_log';
  * The error log code of "Group Replication requires replica-preserve-commit-order". A start that fails for
  * this reason logs only this warning, so the entry counts both as a start and as its error.
  */
-const UNFIT = "'MY-011682'";
-const ERROR = `(PRIO = 'Error' AND SUBSYSTEM = 'Repl' OR ERROR_CODE = ${UNFIT})`;
+const COMMIT_ORDER_WARNING = "'MY-011682'";
+const ERROR = `(PRIO = 'Error' AND SUBSYSTEM = 'Repl' OR ERROR_CODE = ${COMMIT_ORDER_WARNING})`;
 /** Matches the error log entries that mark a start, chiefly "Plugin 'group_replication' is starting". */
-const START = `ERROR_CODE IN ('MY-013587', ${UNFIT})`;
+const START = `ERROR_CODE IN ('MY-013587', ${COMMIT_ORDER_WARNING})`;
 /** Matches the error log entry "This server was declared online within the replication group". */
 const ONLINE = "ERROR_CODE = 'MY-011490'";
 /**
  * The query for failed starts of Group Replication. It counts only the starts up to the last error, because a
  * later one may still be in progress.
  */
-const REFUSAL =
+const FAILED_STARTS =
   'SELECT e.DATA AS message, starts.times, UNIX_TIMESTAMP() - UNIX_TIMESTAMP(starts.latest) AS ago' +
   ` FROM ${LOG} e JOIN (SELECT MAX(LOGGED) AS latest, MAX(IF(LOGGED <= failed, LOGGED, NULL)) AS refused,` +
   ` SUM(LOGGED <= failed AND (online IS NULL OR LOGGED > online)) AS times FROM ${LOG}` +
@@ -48,7 +48,7 @@ export const v84: Dialect = {
     ' UNIX_TIMESTAMP(s.END_TIME) AS ended, UNIX_TIMESTAMP() AS now, s.ERROR_MESSAGE AS message FROM performance_schema.clone_status s' +
     " LEFT JOIN performance_schema.clone_progress p ON p.STAGE = 'DROP DATA'",
   forgetTransactions: 'RESET BINARY LOGS AND GTIDS',
-  refusal: REFUSAL,
+  refusal: FAILED_STARTS,
   startError: (since) =>
     `SELECT DATA AS message FROM ${LOG} WHERE ${ERROR} AND UNIX_TIMESTAMP(LOGGED) >= ${since} ORDER BY LOGGED LIMIT 1`,
   persisted: 'SELECT VARIABLE_NAME AS name FROM performance_schema.persisted_variables ORDER BY 1',
@@ -62,7 +62,7 @@ export const v84: Dialect = {
   hasDataDictionary: true,
   showGeneratedKeys: 'SET show_gipk_in_create_table_and_information_schema = ON',
   countsRefusedLogins: false,
-  setPrimary: (uuid) => `SELECT group_replication_set_as_primary(${uuid}, ${SHORT})`,
+  setPrimary: (uuid) => `SELECT group_replication_set_as_primary(${uuid}, ${SHORT_WORK_SECONDS})`,
   // Search the last 11 minutes, because the server repeats its disk-full message every ten minutes.
   waitsForRoom:
     "EXISTS (SELECT 1 FROM performance_schema.error_log WHERE ERROR_CODE = 'MY-000035' AND LOGGED > NOW() - INTERVAL 11 MINUTE)",

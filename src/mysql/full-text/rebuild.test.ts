@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { storesBySettings } from '../sql/create-table.ts';
+import { hasSettingDependentColumn } from '../sql/create-table.ts';
 import { needsRebuild, rebuildingIndexes } from './rebuild.ts';
 
 const table = (engine: string, ...columns: string[]) =>
   `CREATE TABLE \`t\` (\n${['`at` timestamp NULL', ...columns].map((item) => `  ${item}`).join(',\n')}\n) ENGINE=${engine} COMMENT=' ENGINE=InnoDB'`;
-const isHeld = (...columns: string[]) => storesBySettings(table('InnoDB', ...columns));
+const isHeld = (...columns: string[]) => hasSettingDependentColumn(table('InnoDB', ...columns));
 
 test('a stored column that other settings could give other values is told from one that they cannot', () => {
   assert.ok(isHeld('`h` int GENERATED ALWAYS AS (hour(`at`)) STORED'));

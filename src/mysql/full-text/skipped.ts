@@ -10,7 +10,7 @@ import { redacted } from '../sql/redact.ts';
  */
 export const SKIPPED_FILE = 'full-text-skipped';
 
-const LONGEST_REASON = 160;
+const MAX_REASON_CHARS = 160;
 
 export const tableKey = ({ schema, name }: TableName): string => `${toHex(schema)}.${toHex(name)}`;
 
@@ -19,6 +19,6 @@ export const skipReasonsIn = (text: string): ReadonlyMap<string, string> =>
   new Map(
     Array.from(text.matchAll(/(\w+\.\w+):(\w+)/g), ([, key = '', error = '']) => [
       key,
-      shorten(redacted(fromHex(error)).replace(/\s+/g, ' ').replace(/\.$/, ''), LONGEST_REASON),
+      shorten(redacted(fromHex(error)).replace(/\s+/g, ' ').replace(/\.$/, ''), MAX_REASON_CHARS),
     ]),
   );

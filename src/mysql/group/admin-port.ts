@@ -6,7 +6,7 @@ import { isIPv6 } from 'node:net';
 import { adminPortOf } from '../../api/names.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
-import type { Address } from './probe.ts';
+import type { HostAndPort } from './probe.ts';
 import { newestStack } from './stack.ts';
 import { IS_STANDALONE } from './standalone.ts';
 
@@ -41,9 +41,9 @@ export const adminEndpointOf = async ({ server, dialect }: MemberSession): Promi
  * Legacy (pods of ab5f151): Members of that release have no administrative interface, so their replication
  * stays on its usual port.
  */
-export async function interfaceOf(
+export async function adminInterfaceOf(
   { server, dialect }: MemberSession,
-  { host, port }: Address,
+  { host, port }: HostAndPort,
 ): Promise<{ readonly groupAddress: string } | undefined> {
   if (newestStack(dialect) !== 'MYSQL') return undefined;
   const [own] = await server.rows(
@@ -59,10 +59,10 @@ export async function interfaceOf(
  */
 export async function chooseGroupPort(
   session: MemberSession,
-  { host, port }: Address,
+  { host, port }: HostAndPort,
   isOpen: boolean,
 ): Promise<void> {
-  const own = await interfaceOf(session, { host, port });
+  const own = await adminInterfaceOf(session, { host, port });
   if (!own) return;
   const { server } = session;
   const usual = endpoint(host, port);

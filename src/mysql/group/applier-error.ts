@@ -5,7 +5,7 @@
  */
 
 import { contains, parseGtidSet } from '../gtid.ts';
-import type { ApplierError, MemberAnswer, MemberState } from '../members.ts';
+import type { ApplierError, MemberState, SuccessfulReport } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
 import type { LastClone } from './clone.ts';
 
@@ -20,7 +20,7 @@ const errorsQuery = (gtidColumn: string): string =>
   ' FROM performance_schema.replication_applier_status_by_coordinator WHERE LAST_ERROR_NUMBER <> 0';
 
 /** ER_REPLICA_WORKER_STOPPED_PREVIOUS_THD_ERROR: the cause is in another worker. */
-const FOLLOWS_ANOTHER = 3030;
+const STOPPED_BY_OTHER_WORKER = 3030;
 
 /**
  * Returns the fields of a member report that describe an applier error. The error is ignored if the member is
@@ -30,10 +30,11 @@ export async function applierReport(
   session: MemberSession,
   state: MemberState | undefined,
   executed: string,
-  { half }: LastClone,
-): Promise<Partial<Pick<MemberAnswer, 'applierError' | 'trouble'>>> {
-  const applierError = half || state === 'ONLINE' ? undefined : await readApplierError(session, executed);
-  return applierError ? { applierError, trouble: applierTrouble(applierError) } : {};
+  { hasDroppedData }: LastClone,
+): Promise<Partial<Pick<SuccessfulReport, 'applierError' | 'trouble'>>> {
+  const applierError =
+    hasDroppedData || state === 'ONLINE' ? undefined : await readApplierError(session, executed);
+  return applierError ? { applierError, trouble: describeApplierError(applierError) } : {};
 }
 
 async function readApplierError(
@@ -46,7 +47,7 @@ async function readApplierError(
   const errors = rows
     .filter(({ channel }) => channel?.startsWith('group_replication_'))
     .map(({ errno, gtid }) => ({ errno: Number(errno), gtid: gtid?.includes(':') ? gtid : '' }))
-    .filter(({ errno }) => errno !== FOLLOWS_ANOTHER);
+    .filter(({ errno }) => errno !== STOPPED_BY_OTHER_WORKER);
   const named = errors.filter(({ gtid }) => gtid);
   if (named.length === 0) return errors[0];
   // Skip transactions that have been applied since. The recovery and applier channels each keep their error
@@ -57,10 +58,10 @@ async function readApplierError(
 }
 
 /** Describes an applier error in a phrase that follows the member's name in a message. */
-export const applierTrouble = ({ errno, gtid }: ApplierError): string =>
+export const describeApplierError = ({ errno, gtid }: ApplierError): string =>
   `cannot apply ${gtid || 'a transaction'} (error ${errno})`;
 
-const OF_RESOURCES: ReadonlySet<number> = new Set([
+const RESOURCE_ERRORS: ReadonlySet<number> = new Set([
   ...[3, 1021, 1026, 1598, 1878], // A write has failed, or the disk is full.
   ...[5, 1037, 1038, 1041, 1135], // The server is out of memory or threads.
   ...[1205, 1213], // A lock wait has timed out or deadlocked.
@@ -71,13 +72,15 @@ const OF_RESOURCES: ReadonlySet<number> = new Set([
  * True if the applier lacked a resource or was interrupted. The data is not at fault, so a clone would not
  * help.
  */
-export const isOfResources = ({ errno }: ApplierError): boolean => OF_RESOURCES.has(errno);
+export const isResourceError = ({ errno }: ApplierError): boolean => RESOURCE_ERRORS.has(errno);
 
 /**
  * The errors that reveal extra data on a member: a database, table, column, key, routine, trigger or event
  * already exists, or a row still has child rows.
  */
-const OF_SURPLUS: ReadonlySet<number> = new Set([1007, 1022, 1050, 1060, 1062, 1304, 1359, 1451, 1537, 1586]);
+const EXTRA_DATA_ERRORS: ReadonlySet<number> = new Set([
+  1007, 1022, 1050, 1060, 1062, 1304, 1359, 1451, 1537, 1586,
+]);
 
 /** True if the error shows that the member has data that the primary lacked when it ran the transaction. */
-export const showsSurplus = ({ errno }: ApplierError): boolean => OF_SURPLUS.has(errno);
+export const showsExtraData = ({ errno }: ApplierError): boolean => EXTRA_DATA_ERRORS.has(errno);

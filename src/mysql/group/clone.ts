@@ -4,7 +4,7 @@
  */
 
 import { contains, count, parseGtidSet, subtract } from '../gtid.ts';
-import type { MemberAnswer } from '../members.ts';
+import type { SuccessfulReport } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { isFollowerGroup } from './follower.ts';
 import { withoutMarkers } from './timeline.ts';
@@ -14,23 +14,23 @@ export interface LastClone {
   /** The progress of a running clone, once the total size of the files is known. */
   readonly progress?: { readonly clonedPercent: number };
   /** True if the clone began to drop the member's data and did not complete, which leaves no usable data. */
-  readonly half: boolean;
+  readonly hasDroppedData: boolean;
   /** When the clone completed, in milliseconds since the epoch by the member's clock. */
   readonly completedAt: number | undefined;
   /**
    * The seconds since the clone failed. It is also undefined if the server was killed during the clone,
    * because a retry then need not wait.
    */
-  readonly failedAgo: number | undefined;
+  readonly failedSecondsAgo: number | undefined;
   /** The server's error message for a failed or interrupted clone, or '' if there is none. */
   readonly failure: string;
 }
 
 const NONE: LastClone = {
   running: false,
-  half: false,
+  hasDroppedData: false,
   completedAt: undefined,
-  failedAgo: undefined,
+  failedSecondsAgo: undefined,
   failure: '',
 };
 
@@ -50,17 +50,19 @@ export async function lastClone({ server, dialect }: MemberSession): Promise<Las
   }
   // mysqld resets the GTIDs only after it has dropped the last table, so they can describe tables that are
   // gone.
-  const half = clone.dropping === 'Failed' || Number(clone.bare) === 1;
-  const failedAgo = clone.state === 'Failed' ? Number(clone.now) - Number(clone.ended) : undefined;
-  return { ...NONE, half, failedAgo, failure: String(clone.message ?? '') };
+  const hasDroppedData = clone.dropping === 'Failed' || Number(clone.bare) === 1;
+  const failedSecondsAgo = clone.state === 'Failed' ? Number(clone.now) - Number(clone.ended) : undefined;
+  return { ...NONE, hasDroppedData, failedSecondsAgo, failure: String(clone.message ?? '') };
 }
 
 export const harmlessFailure = ({
-  half,
-  failedAgo,
+  hasDroppedData,
+  failedSecondsAgo,
   failure,
-}: LastClone): Pick<MemberAnswer, 'failedClone'> =>
-  half || failedAgo === undefined ? {} : { failedClone: { secondsAgo: failedAgo, why: failure } };
+}: LastClone): Pick<SuccessfulReport, 'failedClone'> =>
+  hasDroppedData || failedSecondsAgo === undefined
+    ? {}
+    : { failedClone: { secondsAgo: failedSecondsAgo, why: failure } };
 
 /**
  * Returns the number of missing transactions from which a joiner clones instead of replaying the binary log.

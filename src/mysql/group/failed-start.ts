@@ -26,14 +26,14 @@ export interface FailedStart {
  * Parses the record of a failed start into its kind, the number of failures, the server's time in seconds
  * since the epoch, and the message.
  */
-const NOTE = /^failed (group|standalone) (\d+) (\d+) (.*)$/s;
+const FAILURE_RECORD = /^failed (group|standalone) (\d+) (\d+) (.*)$/s;
 /**
  * The maximum length of the recorded error message. The status allows 1,000 characters for each member,
  * including advice.
  */
-const MOST_NOTE_CHARS = 600;
+const MAX_MESSAGE_CHARS = 600;
 /** The errors of START GROUP_REPLICATION whose cause is only in the error log. */
-const SEE_THE_LOG: ReadonlySet<number> = new Set([3092, 3094, 3095, 3096, 3097]);
+const ERRORS_EXPLAINED_IN_LOG: ReadonlySet<number> = new Set([3092, 3094, 3095, 3096, 3097]);
 
 const SYNTAX_ERROR = 1064;
 
@@ -42,7 +42,7 @@ async function read({ server }: MemberSession): Promise<{ now: number; last: Fai
     'SELECT @@global.group_replication_group_seeds AS note, UNIX_TIMESTAMP(NOW(6)) AS now',
   );
   const now = Number(row?.now ?? 0);
-  const [, kind, times, at, message = ''] = NOTE.exec(String(row?.note)) ?? [];
+  const [, kind, times, at, message = ''] = FAILURE_RECORD.exec(String(row?.note)) ?? [];
   const secondsAgo = Math.floor(now) - Number(at);
   return {
     now,
@@ -61,7 +61,7 @@ export const lastFailedStart = async (session: MemberSession): Promise<FailedSta
  * if `isOvertaken` finds that another start is running or has succeeded, because the record would overwrite
  * its seeds.
  */
-export async function notingFailure(
+export async function recordingFailure(
   session: MemberSession,
   kind: StartKind,
   isOvertaken: (session: MemberSession) => Promise<boolean>,
@@ -73,16 +73,16 @@ export async function notingFailure(
   } catch (error) {
     const code = serverError(error);
     if (code !== undefined && error instanceof Error) {
-      const note = async () => {
+      const record = async () => {
         if (await isOvertaken(session)) return;
-        const logged = SEE_THE_LOG.has(code) ? await loggedSince(session, began) : undefined;
+        const logged = ERRORS_EXPLAINED_IN_LOG.has(code) ? await loggedSince(session, began) : undefined;
         // Remove the quoted statement from a syntax error. It may hold a password, and every user can read
         // the record.
         const message =
           logged ?? (code === SYNTAX_ERROR ? error.message.replace(/ near '.*/s, '') : error.message);
         await write(session, kind, last?.kind === kind ? last.times + 1 : 1, message);
       };
-      await note().catch(() => undefined);
+      await record().catch(() => undefined);
     }
     throw error;
   }
@@ -99,8 +99,8 @@ async function write(
   times: number,
   message: string,
 ): Promise<void> {
-  const note = `CONCAT('failed ${kind} ${times} ', UNIX_TIMESTAMP(), ' ', ${quoteText(shorten(message, MOST_NOTE_CHARS))})`;
+  const record = `CONCAT('failed ${kind} ${times} ', UNIX_TIMESTAMP(), ' ', ${quoteText(shorten(message, MAX_MESSAGE_CHARS))})`;
   await server.query(
-    `SET GLOBAL group_replication_group_seeds = IF(${IS_STANDALONE}, 'standalone', ${note})`,
+    `SET GLOBAL group_replication_group_seeds = IF(${IS_STANDALONE}, 'standalone', ${record})`,
   );
 }

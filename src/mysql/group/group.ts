@@ -4,7 +4,7 @@
  * a lost majority reports ONLINE while writes hang.
  */
 import { parseGtidSet } from '../gtid.ts';
-import type { MemberAnswer, MemberReport, Peer } from '../members.ts';
+import type { MemberReport, Peer, SuccessfulReport } from '../members.ts';
 import { timelineOf, UNMARKED } from './timeline.ts';
 
 /** A group view that more than half of its members have confirmed in their reports. */
@@ -13,7 +13,7 @@ export interface Group {
   /** All members of the view, as the majority sees them. */
   readonly peers: readonly Peer[];
   /** The reports of the members that are in this view. */
-  readonly reporters: readonly MemberAnswer[];
+  readonly reporters: readonly SuccessfulReport[];
   /** The server_uuid of the primary, or undefined while none is elected. */
   readonly primary: string | undefined;
 }
@@ -26,12 +26,12 @@ export function isLaterView(one: string, other: string): boolean {
 }
 
 /** True if the member reports that it is in a group, whether or not that group has a quorum. */
-export const inSomeGroup = (answer: MemberAnswer): boolean =>
-  answer.viewId !== undefined && answer.state !== 'OFFLINE' && answer.state !== 'ERROR';
+export const inSomeGroup = (report: SuccessfulReport): boolean =>
+  report.viewId !== undefined && report.state !== 'OFFLINE' && report.state !== 'ERROR';
 
 /** The newest timeline that one of these members is on. */
-export const newestTimeline = (answers: readonly MemberAnswer[]): string =>
-  answers
+export const newestTimeline = (reports: readonly SuccessfulReport[]): string =>
+  reports
     .map(({ executed }) => timelineOf(parseGtidSet(executed)))
     .sort()
     .at(-1) ?? UNMARKED;
@@ -51,8 +51,8 @@ export function quorateGroup(
   const views = Map.groupBy(
     reports
       .filter((report) => report.answered)
-      .filter((answer) => inSomeGroup(answer) && seesMajority(answer)),
-    (answer) => answer.viewId ?? '',
+      .filter((report) => inSomeGroup(report) && seesMajority(report)),
+    (report) => report.viewId ?? '',
   );
   const groups = [...views].map(([viewId, reporters]) => toGroup(viewId, reporters));
   const quorate = groups.filter((group) => group.reporters.length * 2 > group.peers.length);
@@ -73,7 +73,7 @@ export function quorateGroup(
  * ERROR at once, but votes until it has left the view.
  */
 function isBeingLeft({ peers, reporters }: Group, reports: readonly MemberReport[]): boolean {
-  const others = reports.filter((report) => report.answered).filter((answer) => !reporters.includes(answer));
+  const others = reports.filter((report) => report.answered).filter((report) => !reporters.includes(report));
   const voters = [...reporters, ...others.filter(({ applierError }) => applierError)];
   return !others.some(inSomeGroup) && peers.every((peer) => voters.some(({ uuid }) => uuid === peer.uuid));
 }
@@ -82,12 +82,12 @@ function isBeingLeft({ peers, reporters }: Group, reports: readonly MemberReport
  * True if the member reaches more than half of its view. It may then be part of a working group, whatever the
  * other members reported a moment ago.
  */
-export function seesMajority(answer: MemberAnswer): boolean {
-  const unreachable = answer.peers.filter((peer) => peer.state === 'UNREACHABLE').length;
-  return unreachable * 2 < answer.peers.length;
+export function seesMajority(report: SuccessfulReport): boolean {
+  const unreachable = report.peers.filter((peer) => peer.state === 'UNREACHABLE').length;
+  return unreachable * 2 < report.peers.length;
 }
 
-function toGroup(viewId: string, reporters: readonly MemberAnswer[]): Group {
+function toGroup(viewId: string, reporters: readonly SuccessfulReport[]): Group {
   const uuids = [...new Set(reporters.flatMap((reporter) => reporter.peers.map((peer) => peer.uuid)))];
   const peers = uuids.map((uuid) => agreed(uuid, reporters)).filter((peer) => peer !== undefined);
   const primary = peers.find((peer) => peer.role === 'PRIMARY' && peer.state === 'ONLINE')?.uuid;
@@ -95,7 +95,7 @@ function toGroup(viewId: string, reporters: readonly MemberAnswer[]): Group {
 }
 
 /** Returns a peer with the state and role that most members report for it. The first report wins a tie. */
-function agreed(uuid: string, reporters: readonly MemberAnswer[]): Peer | undefined {
+function agreed(uuid: string, reporters: readonly SuccessfulReport[]): Peer | undefined {
   const opinions = reporters.flatMap((reporter) => reporter.peers.filter((peer) => peer.uuid === uuid));
   const count = (one: Peer) =>
     opinions.filter((other) => other.state === one.state && other.role === one.role).length;

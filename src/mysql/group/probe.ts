@@ -7,14 +7,14 @@
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { quoteText } from '../sql/quote.ts';
 
-export interface Address {
+export interface HostAndPort {
   readonly host: string;
   readonly port: number;
 }
 
 const LOCK = "'mysql_operator.probe'";
 
-export const requestProbe = ({ host, port }: Address): string =>
+export const requestProbe = ({ host, port }: HostAndPort): string =>
   `SET @probe = ${quoteText(`${host} ${port}`)}`;
 export const ANNOUNCE_PROBE = `DO GET_LOCK(${LOCK}, 0)`;
 export const IS_PROBE_ANNOUNCED = `IS_USED_LOCK(${LOCK}) IS NOT NULL`;

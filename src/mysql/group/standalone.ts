@@ -3,7 +3,7 @@
  * value 'standalone' in group_replication_group_seeds. A restart resets that variable, and each start of
  * replication overwrites it, so the marker cannot go stale.
  */
-import type { MemberAnswer } from '../members.ts';
+import type { SuccessfulReport } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
 
 /** An SQL condition that is true on a standalone member. scripts/lib/env.sh has a copy. */
@@ -33,7 +33,7 @@ export async function stopStandalone({ server }: MemberSession): Promise<void> {
   await server.query("SET GLOBAL super_read_only = ON, GLOBAL group_replication_group_seeds = ''");
 }
 
-type Membership = Pick<MemberAnswer, 'state' | 'role' | 'viewId' | 'peers' | 'standalone'>;
+type Membership = Pick<SuccessfulReport, 'state' | 'role' | 'viewId' | 'peers' | 'standalone'>;
 
 /**
  * Returns the report fields that present a standalone member as the primary of a group of one. The rules for

@@ -4,7 +4,7 @@
  */
 
 import { ADMIN_PORT, SQL_PORT } from '../../api/names.ts';
-import type { MemberAnswer, Refusals } from '../members.ts';
+import type { StartFailures, SuccessfulReport } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { redactedEntry } from '../sql/redact.ts';
 import { PREEMPTIVE_GC } from './certification.ts';
@@ -32,41 +32,41 @@ const PORTS_ADVICE =
   `members must reach each other on ports ${SQL_PORT} and ${ADMIN_PORT}. If a firewall or mesh closes ${ADMIN_PORT},` +
   ' open it, or set spec.config.admin_address to 127.0.0.1 and delete the pods of all members';
 
-const MOST_NAMED = 5;
+const MAX_NAMED = 5;
 
 const HAS_DONOR =
   "SELECT 1 FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = 'group_replication_recovery'" +
   " AND SERVICE_STATE = 'ON' AND RECEIVED_TRANSACTION_SET <> ''";
 
 /** Returns how often and why starts of Group Replication have failed, or undefined if no failure is known. */
-export async function startTrouble(
+export async function diagnoseStart(
   session: MemberSession,
   isRecovering: boolean,
-): Promise<Pick<MemberAnswer, 'refused' | 'trouble'> | undefined> {
-  const [[logged], noted] = await Promise.all([
+): Promise<Pick<SuccessfulReport, 'refused' | 'trouble'> | undefined> {
+  const [[logged], recorded] = await Promise.all([
     session.server.rows(session.dialect.refusal),
     lastFailedStart(session),
   ]);
-  if (!logged && !noted) return undefined;
+  if (!logged && !recorded) return undefined;
   const times = Number(logged?.times ?? 0);
-  const byLog: Refusals | undefined = times > 0 ? { times, secondsAgo: Number(logged?.ago) } : undefined;
-  const refused = noted
+  const byLog: StartFailures | undefined = times > 0 ? { times, secondsAgo: Number(logged?.ago) } : undefined;
+  const refused = recorded
     ? {
         // The error log counts only failed starts of a group, not those of a standalone member.
-        times: Math.max(noted.times, noted.kind === 'group' ? times : 0),
-        secondsAgo: noted.secondsAgo,
-        failed: noted.kind,
+        times: Math.max(recorded.times, recorded.kind === 'group' ? times : 0),
+        secondsAgo: recorded.secondsAgo,
+        failed: recorded.kind,
       }
     : byLog;
   // Report no error once recovery has found a donor. Even a successful join logs errors, about a seed that
   // did not respond or a donor without the binary logs.
   if (isRecovering && (await session.server.rows(HAS_DONOR)).length > 0) return { refused, trouble: '' };
-  const words = redactedEntry(unwrapped(noted?.message ?? String(logged?.message ?? '')));
+  const message = redactedEntry(unwrapped(recorded?.message ?? String(logged?.message ?? '')));
   return {
     refused,
     trouble: refused
-      ? await withPersisted(words.replace(NO_CONNECTION, `$1: ${PORTS_ADVICE}`), session)
-      : words,
+      ? await withPersistedAdvice(message.replace(NO_CONNECTION, `$1: ${PORTS_ADVICE}`), session)
+      : message,
   };
 }
 
@@ -77,13 +77,13 @@ const unwrapped = (message: string): string => message.replace(/^Plugin \w+ repo
  * Appends advice about the member's persisted variables, if it has any, to an error message. They outlast the
  * pod and override spec.config, so neither a new pod nor a corrected spec would help.
  */
-async function withPersisted(words: string, { server, dialect }: MemberSession): Promise<string> {
+async function withPersistedAdvice(message: string, { server, dialect }: MemberSession): Promise<string> {
   const names = (dialect.persisted ? await server.rows(dialect.persisted) : [])
     .map(({ name }) => String(name))
     .filter((name) => name !== PREEMPTIVE_GC);
-  if (names.length === 0) return words;
-  const spoken = words.toLowerCase().replace(/[ -]/g, '_');
-  const sorted = names.toSorted((a, b) => Number(spoken.includes(b)) - Number(spoken.includes(a)));
-  const named = `${sorted.slice(0, MOST_NAMED).join(', ')}${names.length > MOST_NAMED ? ', …' : ''}`;
-  return `${words.replace(/[.\s]+$/, '')}. If a persisted variable is the cause (${named}), run RESET PERSIST with its name on this member, then restart its pod`;
+  if (names.length === 0) return message;
+  const normalized = message.toLowerCase().replace(/[ -]/g, '_');
+  const sorted = names.toSorted((a, b) => Number(normalized.includes(b)) - Number(normalized.includes(a)));
+  const named = `${sorted.slice(0, MAX_NAMED).join(', ')}${names.length > MAX_NAMED ? ', …' : ''}`;
+  return `${message.replace(/[.\s]+$/, '')}. If a persisted variable is the cause (${named}), run RESET PERSIST with its name on this member, then restart its pod`;
 }

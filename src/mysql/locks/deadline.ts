@@ -3,7 +3,7 @@
  * statement keeps the tables that it has, so their writers would wait for the sum.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
+import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
 
 const DEADLINE_MS = 1_800;
 const POLL_MS = 50;
@@ -18,20 +18,20 @@ export async function lockWithDeadline(
   watcher: Queryable,
   statement: string,
 ): Promise<void> {
-  const [[id] = []] = await locker.query('SELECT CONNECTION_ID()', QUERY_TIMEOUT);
+  const [[id] = []] = await locker.query('SELECT CONNECTION_ID()', QUERY_TIMEOUT_MS);
   const waits = `SELECT 1 FROM information_schema.PROCESSLIST WHERE ID = ${Number(id)} AND STATE LIKE 'Waiting for %lock'`;
   const ended = new AbortController();
   async function watch(): Promise<void> {
     const { signal } = ended;
     await sleep(DEADLINE_MS, undefined, { signal });
-    while ((await watcher.query(waits, QUERY_TIMEOUT)).length === 0)
+    while ((await watcher.query(waits, QUERY_TIMEOUT_MS)).length === 0)
       await sleep(POLL_MS, undefined, { signal });
-    if (!signal.aborted) await watcher.query(`KILL QUERY ${Number(id)}`, QUERY_TIMEOUT);
+    if (!signal.aborted) await watcher.query(`KILL QUERY ${Number(id)}`, QUERY_TIMEOUT_MS);
   }
   // If the watcher fails, the timeout for each table still holds.
   const watching = watch().catch(() => undefined);
   try {
-    await locker.query(statement, QUERY_TIMEOUT);
+    await locker.query(statement, QUERY_TIMEOUT_MS);
   } finally {
     ended.abort();
     await watching;

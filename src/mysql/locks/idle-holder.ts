@@ -6,9 +6,9 @@ import type { Sql } from '../sql/queryable.ts';
 import { IS_XA_LOCK } from './lasting.ts';
 
 /** Statements count as queued, and a holder as idle, after this many seconds. */
-const LASTING_SECONDS = 5;
+const MIN_WAIT_SECONDS = 5;
 /** How many waiting statements are examined. DDL and the oldest come first, because they head the queues. */
-const MOST_WAITERS = 3;
+const MAX_WAITERS = 3;
 const WANTS_EXCLUSIVE = `THREAD_ID IN (SELECT OWNER_THREAD_ID FROM performance_schema.metadata_locks
   WHERE LOCK_STATUS = 'PENDING' AND LOCK_TYPE IN ('EXCLUSIVE', 'SHARED_NO_WRITE', 'SHARED_NO_READ_WRITE'))`;
 
@@ -23,9 +23,9 @@ const MAY_WAIT_FOR_ROW =
  * no row meets it, `readIdleHolder` will find nothing.
  */
 export const MAY_BE_QUEUED = `NAME = 'thread/sql/one_connection' AND PROCESSLIST_USER <> '${OPERATOR_USER}'
-  AND PROCESSLIST_TIME >= ${LASTING_SECONDS} AND (${WAITS_FOR_METADATA} OR ${MAY_WAIT_FOR_ROW})`;
+  AND PROCESSLIST_TIME >= ${MIN_WAIT_SECONDS} AND (${WAITS_FOR_METADATA} OR ${MAY_WAIT_FOR_ROW})`;
 
-const IS_IDLE = `h.PROCESSLIST_COMMAND = 'Sleep' AND h.PROCESSLIST_TIME >= ${LASTING_SECONDS}`;
+const IS_IDLE = `h.PROCESSLIST_COMMAND = 'Sleep' AND h.PROCESSLIST_TIME >= ${MIN_WAIT_SECONDS}`;
 
 const metadataHolder = (waiters: string): string => `SELECT STRAIGHT_JOIN
     IF(${IS_XA_LOCK}, 0, h.PROCESSLIST_ID) AS id, h.PROCESSLIST_USER AS user, ${LOCKED_OBJECT} AS object
@@ -56,7 +56,7 @@ export async function readIdleHolder(sql: Sql): Promise<IdleHolder | undefined> 
     [MAY_WAIT_FOR_ROW, rowHolder],
   ] as const) {
     const waiters = await sql.rows(`SELECT THREAD_ID AS thread FROM performance_schema.threads
-      WHERE ${MAY_BE_QUEUED} AND ${state} ORDER BY ${WANTS_EXCLUSIVE} DESC, PROCESSLIST_TIME DESC LIMIT ${MOST_WAITERS}`);
+      WHERE ${MAY_BE_QUEUED} AND ${state} ORDER BY ${WANTS_EXCLUSIVE} DESC, PROCESSLIST_TIME DESC LIMIT ${MAX_WAITERS}`);
     if (waiters.length === 0) continue;
     const [row] = await sql.rows(holderOf(waiters.map(({ thread }) => thread).join()));
     if (!row) continue;

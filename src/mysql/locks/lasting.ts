@@ -7,7 +7,7 @@ import { ALL_ACCOUNTS, type HeldLock, LONG_HELD_SECONDS } from '../activity/lock
 import { isClient } from '../sessions/filters.ts';
 import { noneIfRefused } from '../sql/failure.ts';
 import { LOCK_TIMEOUT_SECONDS } from '../sql/lock-timeouts.ts';
-import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
+import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
 
 /**
  * True if the metadata lock `held`, left-joined with its thread `h`, is that of a prepared XA transaction.
@@ -40,7 +40,7 @@ const SECONDS = `IF(${HAS_NO_AGE}, ${LONG_HELD_SECONDS}, LEAST(${LONG_HELD_SECON
  * The maximum number of locked databases to list, which keeps a member report small. A statement on a locked
  * database beyond this limit runs into its lock timeout.
  */
-const MOST_DATABASES = 200;
+const MAX_DATABASES = 200;
 
 /**
  * Returns a query for the oldest lock in each database. The second column joins the lock's age, the holder's
@@ -58,7 +58,7 @@ const lastingLocks = (condition: string): string => `SELECT
     AND (${IS_XA_LOCK} AND held.LOCK_TYPE = 'SHARED_WRITE'
       OR ${isClient('h')} AND h.PROCESSLIST_USER <> '${OPERATOR_USER}'
         AND (trx.AUTOCOMMIT = 'NO' OR ${SECONDS} >= ${LOCK_TIMEOUT_SECONDS}))
-  GROUP BY 1 ORDER BY 1 LIMIT ${MOST_DATABASES}`;
+  GROUP BY 1 ORDER BY 1 LIMIT ${MAX_DATABASES}`;
 
 /**
  * Returns the oldest lock in each database, among those that may be held for long: explicit locks, and the
@@ -67,7 +67,7 @@ const lastingLocks = (condition: string): string => `SELECT
  * the query.
  */
 export async function readLastingLocks(server: Queryable, condition = 'TRUE'): Promise<HeldLock[]> {
-  const rows = await server.query(lastingLocks(condition), QUERY_TIMEOUT).catch(noneIfRefused);
+  const rows = await server.query(lastingLocks(condition), QUERY_TIMEOUT_MS).catch(noneIfRefused);
   return rows.map(([database, holder]) => {
     const [seconds, session, ...user] = String(holder).split(' ');
     return {

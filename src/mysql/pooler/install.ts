@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { OPERATOR_USER, OWNERS_SCHEMA, POOLER_USER } from '../../api/accounts.ts';
 import { shorten } from '../../util/shorten.ts';
 import { createIfMissing } from '../accounts/databases.ts';
-import { note } from '../accounts/declared.ts';
+import { mergeAttribute } from '../accounts/declared.ts';
 import { asRefusal } from '../accounts/users.ts';
 import type { AccountName, PoolerRequest } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
@@ -22,7 +22,7 @@ import { ACCOUNT_FINGERPRINT, type PoolerRecord, readSetup } from './setup.ts';
  * MySQL's ER_SP_ALREADY_EXISTS. Here it means that a concurrent reconcile has created the procedure first.
  */
 const ALREADY_EXISTS = 1304;
-const MOST_REFUSAL_CHARS = 300;
+const MAX_REFUSAL_CHARS = 300;
 
 /** The result of an installation step: the reason why it failed, or undefined on success. */
 type Step = Promise<string | undefined>;
@@ -38,12 +38,12 @@ export async function setUpPooler(session: MemberSession, { id, account, grantTo
   const noGrant = noProbe ?? (await grantToEach(session, grantTo));
 
   const why = noGrant ?? noGate ?? noAccount;
-  if (why) await record(session, { refusal: { requestId: id, why: shorten(why, MOST_REFUSAL_CHARS) } });
+  if (why) await record(session, { refusal: { requestId: id, why: shorten(why, MAX_REFUSAL_CHARS) } });
   else if (refusal) await record(session, { refusal: null });
 }
 
 const record = (session: MemberSession, pooler: PoolerRecord): Promise<void> =>
-  note(session, quoteText(OPERATOR_USER), { pooler });
+  mergeAttribute(session, quoteText(OPERATOR_USER), { pooler });
 
 async function create(session: MemberSession, routine: string): Step {
   await createIfMissing(session, OWNERS_SCHEMA);

@@ -23,7 +23,7 @@ export interface PoolerRecord {
  * The maximum number of accounts to list that lack the grant on the probe. More would not fit into a member
  * report. The rest are listed once these have the grant.
  */
-const MOST_UNGRANTED = 200;
+const MAX_UNGRANTED = 200;
 
 const isRoutine = (routine: string, schemaColumn: string): string =>
   `(${schemaColumn}, ROUTINE_NAME, ROUTINE_TYPE) = ('${routine.replace('.', "', '")}', 'PROCEDURE')`;
@@ -52,7 +52,7 @@ export const ACCOUNT_FINGERPRINT = `(SELECT LEFT(SHA2(CONCAT_WS(' ', HEX(authent
  * fail on a secondary.
  */
 const UNGRANTED = `SELECT User, Host FROM mysql.user u WHERE account_locked = 'N' AND NOT ${mayCall(PROBE)} AND ${USER_ACCOUNTS}
-  ORDER BY Host, User LIMIT ${MOST_UNGRANTED}`;
+  ORDER BY Host, User LIMIT ${MAX_UNGRANTED}`;
 const SETUP = `SELECT ${exists(PROBE)} AS probe, ${exists(GATE)} AS gate, EXISTS (${grantsOn(PROBE)}) AS grants,
   @@version AS version, ${RECORD} AS record, ${ACCOUNT_FINGERPRINT} AS fingerprint,
   (SELECT JSON_ARRAYAGG(JSON_OBJECT('user', CONVERT(User USING utf8mb4), 'host', CONVERT(Host USING utf8mb4))) FROM (${UNGRANTED}) u) AS ungranted`;

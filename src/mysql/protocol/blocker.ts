@@ -21,5 +21,5 @@ export const parseBlocker = (word: unknown): Blocker | undefined => BLOCKERS.fin
 /**
  * True for a disk problem. Disk problems matter on every member, and the other blockers only on the primary.
  */
-export const isOfDisk = (blocker: Blocker | 'none' | undefined): boolean =>
+export const isDiskBlocker = (blocker: Blocker | 'none' | undefined): boolean =>
   blocker === 'DiskFull' || blocker === 'DiskError';

@@ -16,9 +16,9 @@ const KINDS: readonly Difference['kind'][] = ['table', 'account', 'setting', 'ev
  * The maximum number of differences in each published list. Together with the length limits below, it keeps
  * the value within the 16,000 characters that the reconciler reads (src/mysql/report/agent.ts).
  */
-export const MOST_LISTED = 10;
-const LONGEST_NAME = 140;
-const LONGEST_DETAIL = 400;
+export const MAX_LISTED = 10;
+const MAX_NAME_CHARS = 140;
+const MAX_DETAIL_CHARS = 400;
 
 export interface Listed {
   readonly count: number;
@@ -50,14 +50,14 @@ export interface Comparison {
  * Truncates a text and replaces its control characters, because it comes from the source server and ends up
  * in messages.
  */
-const shown = (text: string, length: number): string => text.slice(0, length).replace(/\p{C}/gu, '?');
+const sanitize = (text: string, length: number): string => text.slice(0, length).replace(/\p{C}/gu, '?');
 
 export const listed = (all: readonly Difference[], count = all.length): Listed => ({
   count,
-  first: all.slice(0, MOST_LISTED).map(({ kind, name, detail }) => ({
+  first: all.slice(0, MAX_LISTED).map(({ kind, name, detail }) => ({
     kind,
-    name: shown(name, LONGEST_NAME),
-    detail: shown(detail, LONGEST_DETAIL),
+    name: sanitize(name, MAX_NAME_CHARS),
+    detail: sanitize(detail, MAX_DETAIL_CHARS),
   })),
 });
 

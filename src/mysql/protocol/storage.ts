@@ -55,6 +55,6 @@ export const volumeUsage: Codec<VolumeUsage> = {
 };
 
 /** The reason why the agent keeps binary logs that are due to be purged. */
-export type Held = 'retention' | 'archive' | 'recovery' | 'version' | 'refused';
+export type BinlogHoldReason = 'retention' | 'archive' | 'recovery' | 'version' | 'refused';
 
-export const held: Codec<Held> = oneOf('retention', 'archive', 'recovery', 'version', 'refused');
+export const held: Codec<BinlogHoldReason> = oneOf('retention', 'archive', 'recovery', 'version', 'refused');

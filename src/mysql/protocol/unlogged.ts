@@ -16,13 +16,20 @@ import { type Codec, json } from './codec.ts';
  * Legacy (pods of 3b61ee4): Scripts of that release turn off sql_log_bin with a statement that users also
  * send, so that statement is the separate indicator `setSession`.
  */
-export const SERVER_SIGNS = ['set', 'setSession', 'import', 'session', 'uncounted', 'converted'] as const;
-export type ServerSign = (typeof SERVER_SIGNS)[number];
+export const SERVER_INDICATORS = [
+  'set',
+  'setSession',
+  'import',
+  'session',
+  'uncounted',
+  'converted',
+] as const;
+export type ServerIndicator = (typeof SERVER_INDICATORS)[number];
 
 /** An opaque token for each observed indicator. The token changes whenever the indicator occurs again. */
-export type Marks = { readonly [Sign in ServerSign]?: string };
+export type Marks = { readonly [Sign in ServerIndicator]?: string };
 
-export interface Signs {
+export interface ServerEvidence {
   readonly marks: Marks;
   /**
    * Set while a session has sql_log_bin off. `local` means that all such sessions use the pod's local
@@ -33,7 +40,7 @@ export interface Signs {
   readonly isIncomplete?: true;
 }
 
-export interface AgentSigns extends Signs {
+export interface AgentEvidence extends ServerEvidence {
   /**
    * True if the pod's scripts never send the statement behind the indicator `setSession`, so that it must
    * come from a user.
@@ -86,7 +93,7 @@ const isText = (value: unknown): value is string => typeof value === 'string';
 const isListOf = (value: unknown, is: (item: unknown) => boolean): boolean =>
   Array.isArray(value) && value.every(is);
 
-export const agentSigns = json<AgentSigns>(
+export const agentEvidence = json<AgentEvidence>(
   ({ marks }) => isObject(marks) && Object.values(marks).every(isText),
 );
 

@@ -18,7 +18,7 @@ import { initSqlProgress } from './init-sql.ts';
 import { rootLogin } from './root.ts';
 import { held, volumeUsage } from './storage.ts';
 import { datedDefinitions, ddlCount, incompatible, rejected } from './tables.ts';
-import { agentSigns, comparisonReport } from './unlogged.ts';
+import { agentEvidence, comparisonReport } from './unlogged.ts';
 
 const CODECS = {
   config: configReport,
@@ -67,7 +67,7 @@ const CODECS = {
   probes: wordList,
   root: rootLogin,
   /** The evidence of unlogged writes. An agent that publishes this value can also compare the members. */
-  unlogged: agentSigns,
+  unlogged: agentEvidence,
   member_comparison: comparisonReport,
   /**
    * A human-readable list of the sessions that the agent has ended in order to hand over the primary role.

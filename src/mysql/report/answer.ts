@@ -9,8 +9,8 @@ import { IS_TAKING_OVER } from '../group/election.ts';
 import { isFenced } from '../group/fence.ts';
 import { asGroupOfOne, IS_STANDALONE } from '../group/standalone.ts';
 import { JOIN_OR_LEAVE, START } from '../group/start-stop.ts';
-import { startTrouble } from '../group/start-trouble.ts';
-import type { MemberReport, MemberRole, MemberState, Peer, Refusals } from '../members.ts';
+import { diagnoseStart } from '../group/start-trouble.ts';
+import type { MemberReport, MemberRole, MemberState, Peer, StartFailures } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { NEVER_WAIT_FOR_GROUP } from '../sql/preamble.ts';
 import type { Row } from '../sql/queryable.ts';
@@ -18,7 +18,7 @@ import { readPublished } from './agent.ts';
 import { readBlocker } from './blocker.ts';
 import { CONNECTION_COLUMNS, readConnections } from './connections.ts';
 
-export async function readAnswer(
+export async function readReport(
   name: string,
   session: MemberSession,
   duringBootstrap = false,
@@ -54,8 +54,8 @@ export async function readAnswer(
   const standalone = !up && Number(self?.marked) === 1 ? asGroupOfOne(uuid, String(self?.host)) : undefined;
   const own = standalone ?? listed;
   const start =
-    own?.state === 'ONLINE' ? undefined : await startTrouble(session, own?.state === 'RECOVERING');
-  const stopped = await applierReport(session, own?.state, compact(self?.executed), clone);
+    own?.state === 'ONLINE' ? undefined : await diagnoseStart(session, own?.state === 'RECOVERING');
+  const stopped = await applierReport(session, own?.state, compactGtids(self?.executed), clone);
   const starting = own?.state !== 'ONLINE' && (await isStarting(session));
   const isUnwatched = own?.state === 'ONLINE' && own.role === 'PRIMARY' && agent.blocker === undefined;
   const blocker = isUnwatched ? await readBlocker(session) : undefined;
@@ -74,9 +74,9 @@ export async function readAnswer(
     viewId,
     peers: up ? peers : [],
     ...standalone,
-    executed: compact(self?.executed),
-    ...(self?.purged ? { purged: compact(self.purged) } : {}),
-    received: compact(channel?.received),
+    executed: compactGtids(self?.executed),
+    ...(self?.purged ? { purged: compactGtids(self.purged) } : {}),
+    received: compactGtids(channel?.received),
     superReadOnly: Number(self?.readonly) === 1,
     ...(Number(self?.readonly) === 1 && Number(self?.writable) === 1 && { becomingReadOnly: true }),
     fenced,
@@ -85,10 +85,10 @@ export async function readAnswer(
     ...(!up && running?.doing === 'join' && { joining: true }),
     cloning: clone.running,
     ...clone.progress,
-    halfCloned: clone.half,
+    halfCloned: clone.hasDroppedData,
     clonedAt: clone.completedAt,
     ...harmlessFailure(clone),
-    refused: clone.half ? failedClone(clone) : start?.refused,
+    refused: clone.hasDroppedData ? failedClone(clone) : start?.refused,
     agent,
     settings,
     ...connections,
@@ -96,7 +96,8 @@ export async function readAnswer(
     ...(replaySettings && { replaySettings }),
     users: parseSetUsers(attribute?.users),
     ...(Number(attribute?.tenants) === 1 && { hasTenants: true }),
-    trouble: start && !clone.half ? start.trouble : clone.failure && `clone failed: ${clone.failure}`,
+    trouble:
+      start && !clone.hasDroppedData ? start.trouble : clone.failure && `clone failed: ${clone.failure}`,
     ...stopped,
   };
 }
@@ -149,8 +150,8 @@ const toPeer = (row: Row): Peer => ({
  * Counts a failed clone as five failed starts. The server remembers only the last clone, and a clone makes
  * many attempts before it fails.
  */
-const failedClone = ({ failedAgo }: LastClone): Refusals | undefined =>
-  failedAgo === undefined ? undefined : { times: 5, secondsAgo: failedAgo };
+const failedClone = ({ failedSecondsAgo }: LastClone): StartFailures | undefined =>
+  failedSecondsAgo === undefined ? undefined : { times: 5, secondsAgo: failedSecondsAgo };
 
 /** Removes the line breaks that MySQL puts into a long GTID set. */
-export const compact = (set: unknown): string => String(set ?? '').replace(/\s+/g, '');
+export const compactGtids = (set: unknown): string => String(set ?? '').replace(/\s+/g, '');

@@ -1,7 +1,7 @@
 /** Reads the fields of a member report that concern client connections and their limit. */
 import { OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
 import { LACKS_ADMIN_INTERFACE } from '../group/admin-port.ts';
-import type { MemberAnswer, MemberState } from '../members.ts';
+import type { MemberState, SuccessfulReport } from '../members.ts';
 import type { Blocker } from '../protocol/blocker.ts';
 import { readValue, type Texts } from '../protocol/values.ts';
 import type { Row, Sql } from '../sql/queryable.ts';
@@ -23,7 +23,7 @@ interface Known {
 export async function readConnections(
   server: Sql,
   { self = {}, state, agent, blocker }: Known,
-): Promise<Pick<MemberAnswer, 'clientSettings' | 'lacksAdminInterface' | 'busiestUser'>> {
+): Promise<Pick<SuccessfulReport, 'clientSettings' | 'lacksAdminInterface' | 'busiestUser'>> {
   const maxConnections = readValue(agent, 'max_connections') ?? Number(self.connections);
   const isFull = (readValue(agent, 'blocker') ?? blocker) === 'TooManyConnections';
   // Ignore errors, because the GROUP BY may need free space on the volume.

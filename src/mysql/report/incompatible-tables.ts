@@ -4,7 +4,7 @@
  */
 
 import { andMore } from '../../util/and-more.ts';
-import type { MemberAnswer } from '../members.ts';
+import type { SuccessfulReport } from '../members.ts';
 import type { FaultyTable } from '../protocol/tables.ts';
 import { readValue } from '../protocol/values.ts';
 import { shownName } from '../sql/quote.ts';
@@ -25,15 +25,15 @@ export interface IncompatibleTables {
  * Legacy (pods of 78f6dde): Members of that release publish no list of incompatible tables, so these count as
  * unknown.
  */
-export function incompatibleTables(answer: MemberAnswer | undefined): IncompatibleTables | undefined {
-  const published = readValue(answer?.agent, 'incompatible_tables');
+export function incompatibleTables(report: SuccessfulReport | undefined): IncompatibleTables | undefined {
+  const published = readValue(report?.agent, 'incompatible_tables');
   if (!published) return undefined;
   const { count } = published;
-  const named = published.tables.map(tableInWords);
+  const named = published.tables.map(describeFaultyTable);
   return { count, text: andMore(named, count) };
 }
 
-export function tableInWords({ fault, database, name }: FaultyTable): string {
+export function describeFaultyTable({ fault, database, name }: FaultyTable): string {
   const qualifier = database === undefined ? '' : `${shownName(database)}.`;
   return `${qualifier}${shownName(name)} (${fault === 'key' ? 'no primary key' : 'not InnoDB'})`;
 }

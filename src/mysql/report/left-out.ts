@@ -10,13 +10,13 @@ export interface TableWithEngine extends TableName {
  * True if backups lack the table's rows. MEMORY, BLACKHOLE and MERGE tables do not count, because they have
  * no durable rows of their own.
  */
-export const isLeftOut = ({ engine }: TableWithEngine): boolean =>
+export const isMissingFromBackups = ({ engine }: TableWithEngine): boolean =>
   !/^(InnoDB|MEMORY|BLACKHOLE|MRG_MYISAM)$/i.test(engine);
 
-const MOST_NAMED = 3;
+const MAX_NAMED = 3;
 
 /** Returns the warning that backups lack the rows of these tables, without a final full stop. */
-export function leftOutInWords(tables: readonly TableWithEngine[]): string {
-  const named = tables.slice(0, MOST_NAMED).map((table) => `${shownTable(table)} (${table.engine})`);
+export function describeMissingFromBackups(tables: readonly TableWithEngine[]): string {
+  const named = tables.slice(0, MAX_NAMED).map((table) => `${shownTable(table)} (${table.engine})`);
   return `Backups lack the rows of ${andMore(named, tables.length)}: use ALTER TABLE … ENGINE = InnoDB`;
 }

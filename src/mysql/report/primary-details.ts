@@ -1,19 +1,19 @@
 /** Reads the optional fields of a primary's report: the pooler's setup and the missing databases. */
 import { missingDatabases } from '../accounts/databases.ts';
-import type { MemberAnswer, ReportOptions } from '../members.ts';
+import type { ReportOptions, SuccessfulReport } from '../members.ts';
 import { readSetup } from '../pooler/setup.ts';
 import { serverError } from '../sql/failure.ts';
 import type { MemberSession } from '../sql/member.ts';
 
 export async function withPrimaryDetails(
-  answer: MemberAnswer,
+  report: SuccessfulReport,
   session: MemberSession,
   { withPoolerSetup, expectedDatabases = [] }: ReportOptions,
-): Promise<MemberAnswer> {
-  if (answer.role !== 'PRIMARY' || !session.dialect.users) return answer;
+): Promise<SuccessfulReport> {
+  if (report.role !== 'PRIMARY' || !session.dialect.users) return report;
   try {
     return {
-      ...answer,
+      ...report,
       ...(withPoolerSetup && { poolerSetup: await readSetup(session.server) }),
       ...(expectedDatabases.length > 0 && {
         missingDatabases: await missingDatabases(session, expectedDatabases),
@@ -22,6 +22,6 @@ export async function withPrimaryDetails(
   } catch (error) {
     // The server refuses these queries during an election, and the rest of the report is still needed.
     if (serverError(error) === undefined) throw error;
-    return answer;
+    return report;
   }
 }

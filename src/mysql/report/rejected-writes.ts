@@ -1,9 +1,9 @@
 /** Reads why Group Replication has rejected writes, from the values that the primary's agent publishes. */
 
-import type { MemberAnswer } from '../members.ts';
+import type { SuccessfulReport } from '../members.ts';
 import type { Rejected } from '../protocol/tables.ts';
 import { readValue } from '../protocol/values.ts';
-import { tableInWords } from './incompatible-tables.ts';
+import { describeFaultyTable } from './incompatible-tables.ts';
 
 export interface RejectedWrites extends Pick<Rejected, 'size'> {
   /** The tables on which writes failed with error 3098, each like `shelf (no primary key)`. */
@@ -13,8 +13,10 @@ export interface RejectedWrites extends Pick<Rejected, 'size'> {
 }
 
 /** Returns the causes of rejected writes, or undefined if the agent does not publish them. */
-export function rejectedWrites(answer: MemberAnswer | undefined): RejectedWrites | undefined {
-  const published = readValue(answer?.agent, 'rejected');
-  const writeSetLimit = readValue(answer?.agent, 'rejected_write_set');
-  return published && { ...published, writeSetLimit, tables: published.tables.map(tableInWords).sort() };
+export function rejectedWrites(report: SuccessfulReport | undefined): RejectedWrites | undefined {
+  const published = readValue(report?.agent, 'rejected');
+  const writeSetLimit = readValue(report?.agent, 'rejected_write_set');
+  return (
+    published && { ...published, writeSetLimit, tables: published.tables.map(describeFaultyTable).sort() }
+  );
 }

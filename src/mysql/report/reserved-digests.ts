@@ -6,7 +6,7 @@
 import { SYSTEM_SCHEMAS } from '../sql/catalog.ts';
 import { serverError } from '../sql/failure.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
-import type { Digest, readSigns, SignsReading } from './unlogged.ts';
+import type { EvidenceReading, readEvidence, StatementDigest } from './unlogged.ts';
 
 /** The spelling of sql_log_bin in the statement digests of myloader. */
 const MYLOADER = '`SQL_LOG_BIN`';
@@ -22,36 +22,40 @@ const SPELLINGS = [MYSQLDUMP, 'SESSION `SQL_LOG_BIN`', '`sql_log_bin`', 'SESSION
  * The maximum number of databases for which a digest row is reserved. A statement gets a separate row for
  * each default database, and a dump is often loaded with a default database.
  */
-const MOST_DATABASES = 20;
+const MAX_DATABASES = 20;
 const DATABASES = `SELECT SCHEMA_NAME AS name FROM information_schema.SCHEMATA
-  WHERE SCHEMA_NAME NOT IN (${SYSTEM_SCHEMAS.map(quoteText)}) ORDER BY 1 LIMIT ${MOST_DATABASES}`;
+  WHERE SCHEMA_NAME NOT IN (${SYSTEM_SCHEMAS.map(quoteText)}) ORDER BY 1 LIMIT ${MAX_DATABASES}`;
 
-type Ask = Parameters<typeof readSigns>[0];
+type QueryRows = Parameters<typeof readEvidence>[0];
 
-const rowFor = ({ digests }: SignsReading, spelling: string, database?: string): Digest | undefined =>
+const rowFor = (
+  { digests }: EvidenceReading,
+  spelling: string,
+  database?: string,
+): StatementDigest | undefined =>
   digests.find((digest) => digest.text === `SET ${spelling} = ?` && digest.database === database);
 
 /**
  * Returns when the reserved digest rows were created, or undefined if the digest table had no room for them.
  */
-export const reservedAt = (reading: SignsReading): string | undefined => rowFor(reading, MYLOADER)?.since;
+export const reservedAt = (reading: EvidenceReading): string | undefined => rowFor(reading, MYLOADER)?.since;
 
 /**
  * Creates the reserved digest rows that `reading` lacks, and returns true if a spelling was missing. This
  * changes the session's default database.
  */
-export async function reserveRows(ask: Ask, reading: SignsReading): Promise<boolean> {
-  if (reading.signs.isIncomplete) return false;
-  const refused = (statement: string) =>
-    ask(statement).catch((error: unknown) => {
+export async function reserveRows(queryRows: QueryRows, reading: EvidenceReading): Promise<boolean> {
+  if (reading.evidence.isIncomplete) return false;
+  const ignoringError = (statement: string) =>
+    queryRows(statement).catch((error: unknown) => {
       if (serverError(error) === undefined) throw error;
     });
-  const set = (spelling: string) => refused(`SET ${spelling.replace(' . ', '.')} = 2`);
+  const set = (spelling: string) => ignoringError(`SET ${spelling.replace(' . ', '.')} = 2`);
   const missing = SPELLINGS.filter((spelling) => !rowFor(reading, spelling));
   for (const spelling of missing) await set(spelling);
-  for (const { name } of await ask(DATABASES)) {
+  for (const { name } of await queryRows(DATABASES)) {
     if (rowFor(reading, MYSQLDUMP, String(name))) continue;
-    await refused(`USE ${quoteName(String(name))}`);
+    await ignoringError(`USE ${quoteName(String(name))}`);
     await set(MYSQLDUMP);
   }
   return missing.length > 0;

@@ -1,6 +1,6 @@
 /** Parses the digest of a member's table definitions, and compares the digests of two members. */
 import { contains, type GtidSet, isGtidSet, parseGtidSet } from '../gtid.ts';
-import type { MemberAnswer } from '../members.ts';
+import type { SuccessfulReport } from '../members.ts';
 import type { Tables } from '../protocol/tables.ts';
 import { readValue } from '../protocol/values.ts';
 import { shownName } from '../sql/quote.ts';
@@ -16,8 +16,8 @@ export interface TableDigest extends Tables {
   readonly databases: ReadonlyMap<string, Tables> | undefined;
 }
 
-export function tableDigest(answer: MemberAnswer | undefined): TableDigest | undefined {
-  const published = answer?.state === 'ONLINE' ? readValue(answer.agent, 'table_digest') : undefined;
+export function tableDigest(report: SuccessfulReport | undefined): TableDigest | undefined {
+  const published = report?.state === 'ONLINE' ? readValue(report.agent, 'table_digest') : undefined;
   if (!published || !isGtidSet(published.covers) || !isGtidSet(published.within)) return undefined;
   const { covers, within, databases } = published;
   return {

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readSigns } from './unlogged.ts';
+import { readEvidence } from './unlogged.ts';
 
 /** Returns the indicators that one statement digest yields. The tests use the digest texts of MySQL 8.4. */
-async function signsOf(text: string, db: string | null = null, done = 1): Promise<string[]> {
-  const { signs } = await readSigns(async (query) =>
+async function indicatorsOf(text: string, db: string | null = null, done = 1): Promise<string[]> {
+  const { evidence } = await readEvidence(async (query) =>
     query.includes('variables_by_thread')
       ? [{ counts: 1, only_local: null }]
       : [{ db, text, done, since: '1' }],
   );
-  return Object.keys(signs.marks);
+  return Object.keys(evidence.marks);
 }
 
 test('a digest is a sign if its statement may have turned the log off, or has imported a tablespace', async () => {
@@ -22,11 +22,11 @@ test('a digest is a sign if its statement may have turned the log off, or has im
     'SET LOCAL `sql_log_bin` := FALSE',
     'SET @? = @@`sql_log_bin` , `sql_LOG_bin` = ?',
   ])
-    assert.deepEqual(await signsOf(text), ['set'], text);
-  assert.deepEqual(await signsOf('SET SESSION `sql_log_bin` = ? '), ['setSession']);
-  assert.deepEqual(await signsOf('SET SESSION `sql_log_bin` = ?', 'shop'), ['set']);
+    assert.deepEqual(await indicatorsOf(text), ['set'], text);
+  assert.deepEqual(await indicatorsOf('SET SESSION `sql_log_bin` = ? '), ['setSession']);
+  assert.deepEqual(await indicatorsOf('SET SESSION `sql_log_bin` = ?', 'shop'), ['set']);
   for (const what of ['TABLESPACE', 'PARTITION ALL TABLESPACE'])
-    assert.deepEqual(await signsOf(`ALTER TABLE \`t\` IMPORT ${what}`), ['import']);
+    assert.deepEqual(await indicatorsOf(`ALTER TABLE \`t\` IMPORT ${what}`), ['import']);
 });
 
 test('it is none if it reads the variable, turns the log on, has failed or is the operator’s', async () => {
@@ -42,6 +42,6 @@ test('it is none if it reads the variable, turns the log on, has failed or is th
     // This is the digest in versions where OFF is not a keyword, such as 5.7.
     'SET SESSION `sql_log_bin` = ? , `sql_mode` = ? , `sql_safe_updates` = `OFF` , `completion_type` = `NO_CHAIN`',
   ])
-    assert.deepEqual(await signsOf(text), [], text);
-  assert.deepEqual(await signsOf('SET `SQL_LOG_BIN` = ?', null, 0), []);
+    assert.deepEqual(await indicatorsOf(text), [], text);
+  assert.deepEqual(await indicatorsOf('SET `SQL_LOG_BIN` = ?', null, 0), []);
 });

@@ -4,7 +4,7 @@
  * prepared statements and routines, whose change of sql_log_bin is visible only while the session lasts.
  */
 import { OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
-import type { Marks, ServerSign, Signs } from '../protocol/unlogged.ts';
+import type { Marks, ServerEvidence, ServerIndicator } from '../protocol/unlogged.ts';
 
 /**
  * The statement with which the operator turns off binary logging. Statement digests preserve the odd letter
@@ -34,7 +34,7 @@ const EARLIER_DIGEST = 'SET SESSION `sql_log_bin` = ?';
 const SETS_LOG = /^SET (.*,)?[^,=]*\bsql_log_bin`? :?= (?!(ON|TRUE) ?(,|;|$))/is;
 const IMPORTS = /^ALTER TABLE .* IMPORT (PARTITION .* )?TABLESPACE\b/s;
 
-const MOST_DIGESTS = 500;
+const MAX_DIGESTS = 500;
 /**
  * Selects the digests of statements that set sql_log_bin or import a tablespace. A scan of 10,000 digests
  * takes up to a tenth of a second. The row with a NULL digest counts the statements for which the table had
@@ -44,7 +44,7 @@ const DIGESTS = `SELECT SCHEMA_NAME AS db, IF(DIGEST IS NULL, '', DIGEST_TEXT) A
     CAST(COUNT_STAR AS SIGNED) - CAST(SUM_ERRORS AS SIGNED) AS done, CAST(UNIX_TIMESTAMP(FIRST_SEEN) AS CHAR) AS since
   FROM performance_schema.events_statements_summary_by_digest
   WHERE DIGEST IS NULL OR DIGEST_TEXT LIKE 'SET %' AND LOWER(DIGEST_TEXT) LIKE '%sql_log_bin%' OR DIGEST_TEXT LIKE 'ALTER TABLE % IMPORT %'
-  ORDER BY LAST_SEEN DESC LIMIT ${MOST_DIGESTS}`;
+  ORDER BY LAST_SEEN DESC LIMIT ${MAX_DIGESTS}`;
 
 /** An SQL condition that is true if performance_schema records the digests of SET statements. */
 export const COUNTS_DIGESTS =
@@ -63,7 +63,7 @@ const SESSIONS = `SELECT ${COUNTS_DIGESTS} AS counts, MIN(t.PROCESSLIST_USER = '
 
 type Row = Readonly<Record<string, unknown>>;
 
-export interface Digest {
+export interface StatementDigest {
   readonly database: string | undefined;
   readonly text: string;
   /** The number of times that the statement has succeeded. */
@@ -72,9 +72,9 @@ export interface Digest {
   readonly since: string;
 }
 
-export interface SignsReading {
-  readonly signs: Signs;
-  readonly digests: readonly Digest[];
+export interface EvidenceReading {
+  readonly evidence: ServerEvidence;
+  readonly digests: readonly StatementDigest[];
   /** False if statement digests are disabled in performance_schema. */
   readonly isCounting: boolean;
 }
@@ -83,19 +83,21 @@ export interface SignsReading {
  * Reads the evidence of unlogged writes. Digests are read before sessions, so a session that turns logging
  * off between the two queries is either seen as open, or shows in the digests of the next reading.
  */
-export async function readSigns(rows: (query: string) => Promise<readonly Row[]>): Promise<SignsReading> {
+export async function readEvidence(
+  rows: (query: string) => Promise<readonly Row[]>,
+): Promise<EvidenceReading> {
   const digests = (await rows(DIGESTS)).map(digestOf);
   const [{ counts, only_local: onlyLocal = null } = {}] = await rows(SESSIONS);
   const isCounting = Number(counts) === 1;
-  const signs: Signs = {
+  const evidence: ServerEvidence = {
     marks: marksOf(digests),
     ...(onlyLocal !== null && { open: Number(onlyLocal) === 1 ? 'local' : 'client' }),
     ...((!isCounting || digests.some(({ text }) => text === '')) && { isIncomplete: true }),
   };
-  return { signs, digests, isCounting };
+  return { evidence, digests, isCounting };
 }
 
-const digestOf = ({ db, text, done, since }: Row): Digest => ({
+const digestOf = ({ db, text, done, since }: Row): StatementDigest => ({
   database: db === null ? undefined : String(db),
   text: String(text ?? '').trim(),
   done: Number(done),
@@ -115,7 +117,7 @@ function outline(text: string): string {
   });
 }
 
-function signOf({ database, text, done }: Digest): ServerSign | undefined {
+function indicatorOf({ database, text, done }: StatementDigest): ServerIndicator | undefined {
   if (done <= 0 || OWN_DIGESTS.some((own) => text.startsWith(own))) return undefined;
   if (text === EARLIER_DIGEST && database === undefined) return 'setSession';
   if (SETS_LOG.test(outline(text))) return 'set';
@@ -126,10 +128,12 @@ function signOf({ database, text, done }: Digest): ServerSign | undefined {
  * Returns a mark for each indicator: a string that changes whenever such a statement succeeds again. It has
  * the time of the first statement as well as the count, because a restart resets the count.
  */
-function marksOf(digests: readonly Digest[]): Marks {
-  const markOf = (all: readonly Digest[]): string =>
+function marksOf(digests: readonly StatementDigest[]): Marks {
+  const markOf = (all: readonly StatementDigest[]): string =>
     `${all.map(({ since }) => since).sort()[0]}/${all.reduce((sum, { done }) => sum + done, 0)}`;
   return Object.fromEntries(
-    [...Map.groupBy(digests, signOf)].flatMap(([sign, all]) => (sign ? [[sign, markOf(all)]] : [])),
+    [...Map.groupBy(digests, indicatorOf)].flatMap(([indicator, all]) =>
+      indicator ? [[indicator, markOf(all)]] : [],
+    ),
   );
 }

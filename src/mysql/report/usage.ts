@@ -1,17 +1,17 @@
 /** Reads how full a member's volume is, from the values that its agent publishes. */
 
 import type { MemberReport } from '../members.ts';
-import type { Held, VolumeUsage } from '../protocol/storage.ts';
+import type { BinlogHoldReason, VolumeUsage } from '../protocol/storage.ts';
 import { readValue } from '../protocol/values.ts';
 
 /**
  * The usage in percent from which a volume counts as nearly full. It is below the 85 at which the agent frees
  * space from the binary logs, so that a warning and a volume expansion come first.
  */
-export const NEARLY_FULL = 80;
+export const NEARLY_FULL_PERCENT = 80;
 
 export interface Usage extends VolumeUsage {
-  readonly held: Held | undefined;
+  readonly held: BinlogHoldReason | undefined;
 }
 
 /**

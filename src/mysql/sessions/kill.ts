@@ -10,9 +10,9 @@ import { START, STOP } from '../group/start-stop.ts';
 import { noneIfRefused, serverError } from '../sql/failure.ts';
 import { IS_BINLOG_READER } from './filters.ts';
 
-export type Row = Readonly<Record<string, unknown>>;
+export type UntypedRow = Readonly<Record<string, unknown>>;
 /** Runs a query on the server and returns its rows. */
-export type Rows = (query: string) => Promise<readonly Row[]>;
+export type QueryRows = (query: string) => Promise<readonly UntypedRow[]>;
 
 /** ER_NO_SUCH_THREAD */
 const NO_SUCH_THREAD = 1094;
@@ -29,7 +29,7 @@ const MAY_WRITE_LOG = `PROCESSLIST_COMMAND <> 'Sleep' AND IFNULL(PROCESSLIST_INF
  */
 const STUCK_COMMIT_SECONDS = 2;
 
-async function mayWaitForRoom(rows: Rows, id: number): Promise<boolean> {
+async function mayWaitForDiskSpace(rows: QueryRows, id: number): Promise<boolean> {
   const [commit] = await rows(
     `SELECT PROCESSLIST_TIME AS seconds FROM performance_schema.threads WHERE PROCESSLIST_ID = ${id} AND ${MAY_WRITE_LOG}`,
   );
@@ -42,8 +42,8 @@ async function mayWaitForRoom(rows: Rows, id: number): Promise<boolean> {
  * Kills a session and returns true. Returns false if the session has already ended, or if its commit waits on
  * a full volume: a KILL would fail that write to the binary log, and mysqld would abort.
  */
-export async function killSession(rows: Rows, id: number): Promise<boolean> {
-  if (await mayWaitForRoom(rows, id)) return false;
+export async function killSession(rows: QueryRows, id: number): Promise<boolean> {
+  if (await mayWaitForDiskSpace(rows, id)) return false;
   try {
     await rows(`KILL ${id}`);
     return true;
@@ -57,7 +57,7 @@ export async function killSession(rows: Rows, id: number): Promise<boolean> {
  * Kills each session whose `id` the query selects, with the guard of `killSession`. Returns the number of
  * selected sessions, including those that were skipped or had already ended.
  */
-export async function endMatching(sql: { readonly rows: Rows }, query: string): Promise<number> {
+export async function endMatching(sql: { readonly rows: QueryRows }, query: string): Promise<number> {
   const sessions = await sql.rows(query);
   for (const { id } of sessions) await killSession((statement) => sql.rows(statement), Number(id));
   return sessions.length;

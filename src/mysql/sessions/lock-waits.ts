@@ -4,7 +4,7 @@
  */
 import { isClient } from './filters.ts';
 
-type Rows = (query: string) => Promise<readonly Readonly<Record<string, unknown>>[]>;
+type QueryRows = (query: string) => Promise<readonly Readonly<Record<string, unknown>>[]>;
 
 export interface LockWait {
   /** The processlist id of the waiting session. `holder` is that of the session that blocks it. */
@@ -19,7 +19,7 @@ export interface LockWait {
 }
 
 /** The maximum number of lock waits to read at once. Further ones appear once these have ended. */
-const MOST = 500;
+const MAX_WAITS = 500;
 
 /** An SQL condition that is true if the waiting thread `w` is a replication applier of any channel. */
 const IS_APPLIER =
@@ -115,12 +115,12 @@ export type LockKind = keyof typeof QUERIES;
  * thread `w` in performance_schema.threads. A pair of sessions may appear more than once.
  */
 export async function readLockWaits(
-  rows: Rows,
+  rows: QueryRows,
   waiters: string,
   kind: LockKind = 'metadata',
 ): Promise<LockWait[]> {
   const found = await rows(
-    `${QUERIES[kind]} AND (${waiters}) AND ${isClient('h')} AND h.THREAD_ID <> w.THREAD_ID LIMIT ${MOST}`,
+    `${QUERIES[kind]} AND (${waiters}) AND ${isClient('h')} AND h.THREAD_ID <> w.THREAD_ID LIMIT ${MAX_WAITS}`,
   );
   return found.map(({ waiter, holder, user, command, object }) => ({
     waiter: Number(waiter),
@@ -135,7 +135,7 @@ export async function readLockWaits(
  * Returns the client locks for which replication appliers wait. The lock tables are expensive to read on a
  * busy server, so only those that the threads' states point to are read.
  */
-export async function readApplierBlockers(rows: Rows, showsRowLocks: boolean): Promise<LockWait[]> {
+export async function readApplierBlockers(rows: QueryRows, showsRowLocks: boolean): Promise<LockWait[]> {
   const threads = await rows(
     `SELECT IF(PROCESSLIST_COMMAND = 'clone', 'clone', PROCESSLIST_STATE) AS state FROM performance_schema.threads w
       WHERE ${IS_APPLIER} OR PROCESSLIST_COMMAND = 'clone'`,

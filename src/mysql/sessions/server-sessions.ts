@@ -5,42 +5,42 @@
 
 import type { Activity } from '../activity/activity.ts';
 import type { ServerSessions } from '../activity/ending.ts';
-import { SHORT } from '../activity/grace-period.ts';
+import { SHORT_WORK_SECONDS } from '../activity/grace-period.ts';
 import { IS_PRIMARY } from '../group/fence.ts';
 import { noneIfRefused } from '../sql/failure.ts';
 import { IS_OWN, isClient, KILLED } from './filters.ts';
-import { killSession, type Row, type Rows } from './kill.ts';
+import { killSession, type QueryRows, type UntypedRow } from './kill.ts';
 import { hasLockedTables, type LockWait, readApplierBlockers, readLockWaits } from './lock-waits.ts';
 
-type InSession = <Value>(work: (rows: Rows) => Promise<Value>) => Promise<Value>;
+type InSession = <Value>(work: (rows: QueryRows) => Promise<Value>) => Promise<Value>;
 
 /**
  * The maximum number of sessions to list, so that they fit into a member report. Further ones appear once
  * these have ended.
  */
-const MOST = 100;
+const MAX_SESSIONS = 100;
 /** The lag from which an applier counts as having a backlog. Under load it always lags a little. */
-const LAG = 2;
+const BACKLOG_LAG_SECONDS = 2;
 
 /**
  * A performance_schema table, its column with the thread id, and a condition that selects some of its rows.
  */
-interface Source {
+interface ThreadRows {
   readonly table: string;
   readonly thread: string;
   readonly where: string;
 }
-const threadsIn = ({ table, thread, where }: Source, more = 'TRUE'): string =>
+const threadsIn = ({ table, thread, where }: ThreadRows, more = 'TRUE'): string =>
   `t.THREAD_ID IN (SELECT ${thread} FROM performance_schema.${table} WHERE (${where}) AND ${more})`;
-const ofThread = (value: string, { table, thread, where }: Source): string =>
+const ofThread = (value: string, { table, thread, where }: ThreadRows): string =>
   `(SELECT ${value} FROM performance_schema.${table} e WHERE e.${thread} = t.THREAD_ID AND (${where}))`;
-const locks = (where: string): Source => ({ table: 'metadata_locks', thread: 'OWNER_THREAD_ID', where });
+const locks = (where: string): ThreadRows => ({ table: 'metadata_locks', thread: 'OWNER_THREAD_ID', where });
 
 /**
  * Selects running SQL statements. Clone and binlog dump commands are left out, because they run for long and
  * a planned change does not wait for them.
  */
-const STATEMENTS: Source = {
+const STATEMENTS: ThreadRows = {
   table: 'events_statements_current',
   thread: 'THREAD_ID',
   where: "END_EVENT_ID IS NULL AND (EVENT_NAME LIKE 'statement/s%' OR EVENT_NAME = 'statement/com/Execute')",
@@ -49,7 +49,7 @@ const STATEMENTS: Source = {
  * Selects open transactions without autocommit. A prepared XA transaction counts only while its thread has
  * locks, because one that was detached at its PREPARE still shows as active after its commit.
  */
-const TRANSACTIONS: Source = {
+const TRANSACTIONS: ThreadRows = {
   table: 'events_transactions_current',
   thread: 'THREAD_ID',
   where: `STATE = 'ACTIVE' AND AUTOCOMMIT = 'NO'
@@ -79,7 +79,7 @@ const holds = (object: string, types: string): string =>
  */
 const HAS_LOCKS = `(${holds('TABLE', "'SHARED_READ_ONLY', 'SHARED_NO_WRITE', 'SHARED_NO_READ_WRITE'")} OR ${holds('GLOBAL', "'SHARED'")}
   OR ${holds('TABLE', "'SHARED_READ'")} AND ${hasLockedTables('t')})`;
-const IS_OLD = `TIMER_WAIT >= ${SHORT}e12`;
+const IS_OLD = `TIMER_WAIT >= ${SHORT_WORK_SECONDS}e12`;
 const AGE = 'MAX(TIMER_WAIT) / 1e12';
 /**
  * An SQL expression for the lag of the applier worker `w` in seconds, for the group's own transactions only.
@@ -110,27 +110,27 @@ const sessionsQuery = (
     ${ofThread("MAX(IF(EVENT_NAME LIKE 'statement/sql/%', SUBSTRING(EVENT_NAME, 15), NULL))", STATEMENTS)} AS type
   FROM performance_schema.threads t LEFT JOIN performance_schema.replication_applier_status_by_worker w ON ${IS_WORKER}
   WHERE (${isClient('t')} OR w.THREAD_ID IS NOT NULL)
-    AND (${isBlocker} OR ${IS_DDL} OR ${HAS_LOCKS} OR ${threadsIn(TRANSACTIONS, IS_OLD)} OR ${threadsIn(STATEMENTS, IS_OLD)} OR ${BEHIND} >= ${LAG})
-  ORDER BY ddl DESC, applies DESC, blocker DESC, locks DESC, unchanged DESC LIMIT ${MOST}`;
+    AND (${isBlocker} OR ${IS_DDL} OR ${HAS_LOCKS} OR ${threadsIn(TRANSACTIONS, IS_OLD)} OR ${threadsIn(STATEMENTS, IS_OLD)} OR ${BEHIND} >= ${BACKLOG_LAG_SECONDS})
+  ORDER BY ddl DESC, applies DESC, blocker DESC, locks DESC, unchanged DESC LIMIT ${MAX_SESSIONS}`;
 
 const isSet = (value: unknown): boolean => Number(value) === 1;
 
-function kindOf(row: Row): Activity['kind'] | undefined {
+function kindOf(row: UntypedRow): Activity['kind'] | undefined {
   if (isSet(row.ddl)) return 'ddl';
-  if (isSet(row.applies)) return Number(row.behind) >= LAG ? 'backlog' : undefined;
+  if (isSet(row.applies)) return Number(row.behind) >= BACKLOG_LAG_SECONDS ? 'backlog' : undefined;
   if (isSet(row.locks)) return 'lock';
-  if (Number(row.transaction_age) >= SHORT) return 'transaction';
+  if (Number(row.transaction_age) >= SHORT_WORK_SECONDS) return 'transaction';
   // A blocker without a transaction or statement holds an explicit lock, as after HANDLER OPEN or LOCK
   // INSTANCE.
   if (isSet(row.blocker) && row.transaction_age === null && row.statement_age === null) return 'lock';
   // The operator's own statements count only if they block others. They end by themselves, or are the planned
   // change itself.
-  return Number(row.statement_age) >= SHORT && (!isSet(row.own) || isSet(row.blocker))
+  return Number(row.statement_age) >= SHORT_WORK_SECONDS && (!isSet(row.own) || isSet(row.blocker))
     ? 'statement'
     : undefined;
 }
 
-function activityOf(row: Row, waits: readonly LockWait[]): Activity | [] {
+function activityOf(row: UntypedRow, waits: readonly LockWait[]): Activity | [] {
   const kind = kindOf(row);
   if (!kind) return [];
   const statement = row.type ? String(row.type).replaceAll('_', ' ').toUpperCase() : 'a statement';
@@ -151,7 +151,7 @@ function activityOf(row: Row, waits: readonly LockWait[]): Activity | [] {
  * Returns the lock waits of the DDL sessions and lagging appliers among these sessions. For a client's DDL
  * only metadata locks count, because its wait for a row lock times out by itself.
  */
-async function waitsAmong(rows: Rows, sessions: readonly Row[]): Promise<LockWait[]> {
+async function waitsAmong(rows: QueryRows, sessions: readonly UntypedRow[]): Promise<LockWait[]> {
   const ids = sessions
     .filter(({ waits, ddl, applies }) => isSet(waits) && isSet(ddl) && !isSet(applies))
     .map(({ id }) => Number(id));
@@ -166,7 +166,7 @@ async function waitsAmong(rows: Rows, sessions: readonly Row[]): Promise<LockWai
  * Returns the work that a planned change would wait for. The list is empty if the server refuses the query,
  * as 5.7 does, so that the primary can still be moved.
  */
-export async function readActivities(rows: Rows): Promise<Activity[]> {
+export async function readActivities(rows: QueryRows): Promise<Activity[]> {
   const read = (isBlocker?: string) => rows(sessionsQuery(isBlocker)).catch(noneIfRefused);
   const first = await read();
   const waits = await waitsAmong(rows, first);
@@ -177,7 +177,7 @@ export async function readActivities(rows: Rows): Promise<Activity[]> {
   return all.flatMap((row) => activityOf(row, waits));
 }
 
-async function kill(rows: Rows, all: readonly Activity[]): Promise<Activity[]> {
+async function kill(rows: QueryRows, all: readonly Activity[]): Promise<Activity[]> {
   const dying = await rows(KILLED).catch(noneIfRefused);
   const killed: Activity[] = [];
   for (const one of all.filter(({ id }) => !dying.some((row) => Number(row.id) === id)))

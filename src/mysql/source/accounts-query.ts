@@ -10,7 +10,7 @@ const SCHEMA_PRIVILEGES =
 const SERVER_PRIVILEGES =
   'Reload Shutdown Process File Show_db Super Repl_slave Repl_client Create_user Create_tablespace Create_role Drop_role';
 /** Returns the grant table columns for a space-separated list of privileges. Each column holds Y or N. */
-const lettersOf = (privileges: string): string =>
+const privilegeColumns = (privileges: string): string =>
   privileges
     .split(' ')
     .map((name) => `${name}_priv`)
@@ -64,8 +64,8 @@ const rowsOf = (rights: Rights, values: readonly string[], from: string, account
 const isCopied = (role: string): string => `(${role}) IN (SELECT user, host FROM accounts)`;
 
 const RIGHTS_ROWS = [
-  rowsOf('grants', [lettersOf(`${SCHEMA_PRIVILEGES} ${SERVER_PRIVILEGES}`)], 'mysql.user'),
-  rowsOf('grants', ['Db', lettersOf(SCHEMA_PRIVILEGES)], 'mysql.db'),
+  rowsOf('grants', [privilegeColumns(`${SCHEMA_PRIVILEGES} ${SERVER_PRIVILEGES}`)], 'mysql.user'),
+  rowsOf('grants', ['Db', privilegeColumns(SCHEMA_PRIVILEGES)], 'mysql.db'),
   rowsOf('grants', ['Db', 'Table_name', 'Table_priv'], "mysql.tables_priv WHERE Table_priv <> ''"),
   rowsOf(
     'grants',

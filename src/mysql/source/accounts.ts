@@ -12,7 +12,7 @@ import { type Account, type Accounts, ASPECTS, type Aspect, LOGIN_ASPECTS } from
  */
 export const isHostName = (host: string): boolean => !/^[\d.%_/]*$/.test(host) && !host.includes(':');
 
-const WORDS: Readonly<Record<Aspect | 'lock', string>> = {
+const ASPECT_LABELS: Readonly<Record<Aspect | 'lock', string>> = {
   lock: 'lock',
   password: 'password',
   secondPassword: 'second password',
@@ -60,7 +60,7 @@ const PACKAGE_ACCOUNT = 'debian-sys-maint';
 
 const canLogIn = ({ isLocked, hasPlugin }: Account): boolean => !isLocked && hasPlugin;
 
-class Comparison {
+class AccountComparison {
   readonly #theirs: Accounts;
   readonly #ours: Accounts;
   readonly #resolvesNames: boolean;
@@ -93,7 +93,7 @@ class Comparison {
     const aspects = this.#differingAspects(there, here, isReachable && (canLogIn(there) || canLogIn(here)));
     if (aspects.length === 0) return undefined;
     return {
-      detail: `it differs in ${aspects.map((aspect) => WORDS[aspect]).join(', ')}: repeat the change here after the promotion`,
+      detail: `it differs in ${aspects.map((aspect) => ASPECT_LABELS[aspect]).join(', ')}: repeat the change here after the promotion`,
       isDeclarable: aspects.every((aspect) => PASSWORDS.has(aspect)),
     };
   }
@@ -146,7 +146,7 @@ class Comparison {
  * are in use.
  */
 export function differingAccounts(theirs: Accounts, ours: Accounts, resolvesNames: boolean): Difference[] {
-  const comparison = new Comparison(theirs, ours, resolvesNames);
+  const comparison = new AccountComparison(theirs, ours, resolvesNames);
   return [...new Set(theirs.all.keys()).union(ours.all)].sort().flatMap((name): Difference[] => {
     // Skip the accounts of tenants. The reconciler sets such an account after the promotion, or leaves it
     // locked if the source no longer has it.

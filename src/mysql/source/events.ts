@@ -24,7 +24,7 @@ export interface EventPlan {
   readonly differences: readonly Difference[];
 }
 
-const WAY_OUT = 'enable it after the promotion if it is to run';
+const REMEDY = 'enable it after the promotion if it is to run';
 
 const stayOff = (events: readonly EventId[], why: string): EventPlan => ({
   toEnable: [],
@@ -39,7 +39,7 @@ const stayOff = (events: readonly EventId[], why: string): EventPlan => ({
  * True if event_scheduler is ON. That also holds on a fenced source, because super_read_only stops the
  * scheduler's thread without changing the variable.
  */
-export const schedules = (settings: GlobalVariables): boolean => settings.get('event_scheduler') === 'ON';
+export const isSchedulerOn = (settings: GlobalVariables): boolean => settings.get('event_scheduler') === 'ON';
 
 /**
  * Returns the events to enable at the promotion, and reports those that stay disabled. If only the source's
@@ -54,9 +54,9 @@ export function planEvents(
     isReplica,
   }: { readonly theirs: GlobalVariables; readonly ours: GlobalVariables; readonly isReplica: boolean },
 ): EventPlan {
-  if (isReplica) return stayOff([...enabled, ...replicated], `the source is a replica: ${WAY_OUT}`);
-  if (!schedules(theirs) && schedules(ours))
-    return stayOff(enabled, `the source's event_scheduler is off: turn that on, or ${WAY_OUT}`);
+  if (isReplica) return stayOff([...enabled, ...replicated], `the source is a replica: ${REMEDY}`);
+  if (!isSchedulerOn(theirs) && isSchedulerOn(ours))
+    return stayOff(enabled, `the source's event_scheduler is off: turn that on, or ${REMEDY}`);
   // This also covers the case that both schedulers are off: the events are then enabled but idle, as on the
   // source.
   return { toEnable: enabled, differences: [] };

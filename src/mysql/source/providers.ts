@@ -20,7 +20,7 @@ export interface Provider {
    * An SQL condition that is true on this provider's servers. It must be false on a copy of such a server,
    * which lacks the provider's accounts.
    */
-  readonly sign: string;
+  readonly detection: string;
   /**
    * A regular expression for the user names of the provider's internal accounts. It does not match the
    * customer's administrator or that account's roles.
@@ -38,7 +38,7 @@ export const PROVIDERS: readonly Provider[] = [
   {
     id: 'rds',
     name: 'Amazon RDS',
-    sign: hasAccount('rdsadmin', 'localhost'),
+    detection: hasAccount('rdsadmin', 'localhost'),
     users: '^rds.*admin',
     schemas: [],
     hasReadOnly: true,
@@ -46,7 +46,7 @@ export const PROVIDERS: readonly Provider[] = [
   {
     id: 'cloudsql',
     name: 'Cloud SQL',
-    sign: `(@@version LIKE '%-google%' OR ${hasAccount('cloudsqlimport')} AND ${hasAccount('cloudsqlreplica')})`,
+    detection: `(@@version LIKE '%-google%' OR ${hasAccount('cloudsqlimport')} AND ${hasAccount('cloudsqlreplica')})`,
     users: '^cloudsql(?!superuser)',
     schemas: [],
     hasReadOnly: true,
@@ -54,7 +54,7 @@ export const PROVIDERS: readonly Provider[] = [
   {
     id: 'azure',
     name: 'Azure Database for MySQL',
-    sign: hasAccount('azure_superuser', 'localhost'),
+    detection: hasAccount('azure_superuser', 'localhost'),
     users: '^azure_superuser$',
     schemas: [],
     hasReadOnly: true,
@@ -63,7 +63,7 @@ export const PROVIDERS: readonly Provider[] = [
     // The services of DigitalOcean and Akamai are run by Aiven.
     id: 'aiven',
     name: 'DigitalOcean, Aiven or Akamai',
-    sign: `(${hasAccount('metrics_user_telegraf')} AND ${hasAccount('repluser')})`,
+    detection: `(${hasAccount('metrics_user_telegraf')} AND ${hasAccount('repluser')})`,
     users: '^(repluser$|metrics_user_)',
     schemas: ['metrics_user_telegraf'],
     hasReadOnly: false,
@@ -71,7 +71,7 @@ export const PROVIDERS: readonly Provider[] = [
 ];
 
 /** An SQL expression for the id of the server's provider, or NULL. It needs SELECT on mysql.user. */
-export const PROVIDER_ID = `CASE ${PROVIDERS.map(({ id, sign }) => `WHEN ${sign} THEN '${id}'`).join(' ')} END`;
+export const PROVIDER_ID = `CASE ${PROVIDERS.map(({ id, detection }) => `WHEN ${detection} THEN '${id}'`).join(' ')} END`;
 
 /**
  * Returns the provider for a result of PROVIDER_ID, or undefined if the server is not a known managed
@@ -90,7 +90,7 @@ const userMatches = (pattern: string): string =>
   `REGEXP_LIKE(CONVERT(user USING utf8mb4), '${pattern}', 'c')`;
 
 /** An SQL condition on a column `user` that matches the internal accounts of this server's provider. */
-export const PROVIDER_ACCOUNTS = `(${PROVIDERS.map(({ users, sign }) => `${userMatches(users)} AND ${sign}`).join(' OR ')})`;
+export const PROVIDER_ACCOUNTS = `(${PROVIDERS.map(({ users, detection }) => `${userMatches(users)} AND ${detection}`).join(' OR ')})`;
 
 /**
  * An SQL condition on a column `user` that matches the accounts to copy and compare. It excludes the accounts

@@ -24,7 +24,7 @@ const roleList = (value: string): string =>
   );
 
 /** The variables to compare, each with a function that normalizes its value. */
-const MEANINGS: Readonly<Record<string, (value: string) => string>> = {
+const NORMALIZERS: Readonly<Record<string, (value: string) => string>> = {
   sql_mode: (value) => sorted(value.split(',')),
   event_scheduler: (value) => String(value === 'ON'),
   activate_all_roles_on_login: asItIs,
@@ -76,7 +76,7 @@ const CLOCK =
  */
 export const SETTINGS =
   `JSON_SET((SELECT JSON_OBJECTAGG(VARIABLE_NAME, IFNULL(VARIABLE_VALUE, '')) FROM performance_schema.global_variables` +
-  ` WHERE VARIABLE_NAME IN ('${[...Object.keys(MEANINGS), ...OTHERS].join("', '")}')), '$.clock', (${CLOCK}))`;
+  ` WHERE VARIABLE_NAME IN ('${[...Object.keys(NORMALIZERS), ...OTHERS].join("', '")}')), '$.clock', (${CLOCK}))`;
 
 /**
  * Parses the result of SETTINGS. Throws SyntaxError if it is incomplete, because missing variables would make
@@ -94,16 +94,16 @@ export function parseSettings(json: string): GlobalVariables {
 /**
  * The maximum length of a value that a message quotes. A longer value would crowd out the other differences.
  */
-const LONGEST_SHOWN = 250;
+const MAX_SHOWN_CHARS = 250;
 
 const setting = (name: string, detail: string): Difference[] => [{ kind: 'setting', name, detail }];
 const entry = (name: string, value: string): string => `${name}: ${JSON.stringify(value)}`;
 
-function cureOf(name: string, value: string, theirs: GlobalVariables): string {
+function remedyFor(name: string, value: string, theirs: GlobalVariables): string {
   if (RESERVED.has(name))
     return `it is ${value} on the source, and cannot be changed here: have clients set it in their sessions`;
   // Do not quote the value of init_connect, because it is SQL and may contain anything.
-  if (name === 'init_connect' || value.length > LONGEST_SHOWN)
+  if (name === 'init_connect' || value.length > MAX_SHOWN_CHARS)
     return `set ${name} in spec.config as it is on the source`;
   const charset = name === 'collation_server' && theirs.get('character_set_server');
   return `set ${charset ? `${entry('character_set_server', charset)} and ` : ''}${entry(name, value)} in spec.config`;
@@ -146,7 +146,7 @@ function differingMandatoryRoles(theirs: GlobalVariables, ours: GlobalVariables)
   const there = theirs.get(name) ?? 'OFF';
   const here = ours.get(name) ?? 'OFF';
   const matters = theirs.get('mandatory_roles') && theirs.get('activate_all_roles_on_login') === 'OFF';
-  return matters && there !== here ? setting(name, cureOf(name, there, theirs)) : [];
+  return matters && there !== here ? setting(name, remedyFor(name, there, theirs)) : [];
 }
 
 /**
@@ -155,11 +155,11 @@ function differingMandatoryRoles(theirs: GlobalVariables, ours: GlobalVariables)
  */
 export const differingSettings = (theirs: GlobalVariables, ours: GlobalVariables): Difference[] => [
   ...differingZone(theirs, ours),
-  ...Object.entries(MEANINGS).flatMap(([name, meaningOf]) => {
+  ...Object.entries(NORMALIZERS).flatMap(([name, normalize]) => {
     const there = theirs.get(name);
     const here = ours.get(name);
-    if (there === undefined || here === undefined || meaningOf(there) === meaningOf(here)) return [];
-    return setting(name, cureOf(name, there, theirs));
+    if (there === undefined || here === undefined || normalize(there) === normalize(here)) return [];
+    return setting(name, remedyFor(name, there, theirs));
   }),
   ...differingMandatoryRoles(theirs, ours),
 ];

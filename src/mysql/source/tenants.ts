@@ -4,7 +4,7 @@
  * reconciler then sets them from the tenants' records.
  */
 import { OWNERS_SCHEMA, OWNERS_TABLE } from '../../api/accounts.ts';
-import { MARK } from '../accounts/owners.ts';
+import { TENANT_ATTRIBUTE } from '../accounts/owners.ts';
 import type { Queryable } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
 
@@ -35,4 +35,4 @@ export async function readTenants(db: Queryable, condition = 'TRUE'): Promise<st
  * drops the account.
  */
 export const lockTenants = (users: readonly string[]): string =>
-  `ALTER USER IF EXISTS ${users.map((user) => `${quoteText(user)}@'%'`)} ACCOUNT LOCK ${MARK}`;
+  `ALTER USER IF EXISTS ${users.map((user) => `${quoteText(user)}@'%'`)} ACCOUNT LOCK ${TENANT_ATTRIBUTE}`;

@@ -1,6 +1,6 @@
 /** Reads a server's tables, columns and keys from information_schema, for checksums, copies and exports. */
 import { groupBy } from '../../util/group-by.ts';
-import { QUERY_TIMEOUT, type Queryable } from './queryable.ts';
+import { QUERY_TIMEOUT_MS, type Queryable } from './queryable.ts';
 import { quoteBytes, quoteName, quoteText, shownName } from './quote.ts';
 
 export interface TableName {
@@ -44,7 +44,7 @@ export const SERVER_SCHEMAS: readonly string[] = ['mysql', 'sys', 'information_s
 /** The schemas of MySQL and of the operator. They may differ between servers that have the same user data. */
 export const SYSTEM_SCHEMAS: readonly string[] = [...SERVER_SCHEMAS, 'mysql_operator'];
 
-export interface Selection {
+export interface SchemaFilter {
   /** If set, only the tables of this schema are listed. */
   readonly schema?: string | undefined;
   /** The schemas to leave out in addition to the system schemas. */
@@ -58,13 +58,13 @@ export const shownTable = ({ schema, name }: TableName): string => `${shownName(
 
 export async function listTables(
   db: Queryable,
-  { schema, excludedSchemas = [], systemSchemas = SYSTEM_SCHEMAS }: Selection = {},
+  { schema, excludedSchemas = [], systemSchemas = SYSTEM_SCHEMAS }: SchemaFilter = {},
 ): Promise<TableName[]> {
   const excluded = [...systemSchemas, ...excludedSchemas];
   const chosen = schema === undefined ? `NOT IN (${excluded.map(quoteText)})` : `= ${quoteText(schema)}`;
   const rows = await db.query(
     `SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA ${chosen} ORDER BY 1, 2`,
-    QUERY_TIMEOUT,
+    QUERY_TIMEOUT_MS,
   );
   return rows.map(([schema, name]) => ({ schema: schema ?? '', name: name ?? '' }));
 }
@@ -90,7 +90,7 @@ export async function listColumns(
     `SELECT TABLE_SCHEMA, TABLE_NAME, ${withoutNulls(COLUMN_FIELDS)}
       FROM information_schema.COLUMNS JOIN information_schema.TABLES USING (TABLE_SCHEMA, TABLE_NAME)
       WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA ${chosen} ${named} ORDER BY 1, 2, ORDINAL_POSITION`,
-    QUERY_TIMEOUT,
+    QUERY_TIMEOUT_MS,
   );
   return [...groupBy(rows, (row) => JSON.stringify(row.slice(0, 2))).values()].map((own) => ({
     schema: own[0]?.[0] ?? '',
@@ -112,17 +112,21 @@ export async function describeTables(
   schema: string,
   names: readonly string[],
 ): Promise<Table[]> {
-  const ask = async (fields: string, view: string, rest: string) => {
+  const readByTable = async (fields: string, view: string, rest: string) => {
     const rows = await db.query(
       `SELECT ${withoutNulls(fields)}, TABLE_NAME FROM information_schema.${view} WHERE TABLE_SCHEMA = ${quoteText(schema)} AND TABLE_NAME IN (${names.map(quoteText)}) ${rest}`,
-      QUERY_TIMEOUT,
+      QUERY_TIMEOUT_MS,
     );
     return groupBy(rows, (row) => (names.length === 1 ? names[0] : row.at(-1)) ?? '');
   };
-  const found = await ask('ENGINE, TABLE_ROWS, DATA_LENGTH', 'TABLES', "AND TABLE_TYPE = 'BASE TABLE'");
+  const found = await readByTable(
+    'ENGINE, TABLE_ROWS, DATA_LENGTH',
+    'TABLES',
+    "AND TABLE_TYPE = 'BASE TABLE'",
+  );
   if (found.size === 0) return [];
-  const fields = await ask(COLUMN_FIELDS, 'COLUMNS', 'ORDER BY ORDINAL_POSITION');
-  const parts = await ask(
+  const fields = await readByTable(COLUMN_FIELDS, 'COLUMNS', 'ORDER BY ORDINAL_POSITION');
+  const parts = await readByTable(
     'INDEX_NAME, COLUMN_NAME, SUB_PART, COLLATION, NULLABLE',
     'STATISTICS',
     "AND NON_UNIQUE = 0 AND INDEX_TYPE = 'BTREE' /*!80000 AND IS_VISIBLE = 'YES' */ ORDER BY INDEX_NAME <> 'PRIMARY', INDEX_NAME, SEQ_IN_INDEX",

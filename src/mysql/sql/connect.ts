@@ -26,7 +26,7 @@ export interface Target {
 }
 
 /** Returns a member's name and address, and the certificates to accept from it. */
-export const placeOf = (
+export const connectionDetailsOf = (
   { name, address: host, skipCertificateCheck }: Member,
   { certificates }: Access,
 ): Pick<Target, 'name' | 'host' | 'certificates'> => ({

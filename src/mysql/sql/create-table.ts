@@ -34,9 +34,10 @@ const optionsOf = (statement: Bytes): Bytes => linesOf(statement).find(isOptions
 const itemsOf = (statement: Bytes): Bytes[] =>
   linesOf(statement).flatMap((line) => (line.startsWith('  ') ? [line.slice(2).replace(/,$/, '')] : []));
 
-export const counterOf = (statement: Bytes): string | undefined => COUNTER.exec(optionsOf(statement))?.[2];
+export const autoIncrementOf = (statement: Bytes): string | undefined =>
+  COUNTER.exec(optionsOf(statement))?.[2];
 
-export const withoutCounter = (statement: Bytes): Bytes =>
+export const withoutAutoIncrement = (statement: Bytes): Bytes =>
   linesOf(statement)
     .map((line) => line.replace(COUNTER, '$1'))
     .join('\n');
@@ -51,7 +52,7 @@ export const engineOf = (statement: Bytes): string | undefined => ENGINE.exec(op
  * True if a stored generated column may depend on the writing session's settings, directly or through a
  * virtual column.
  */
-export function storesBySettings(statement: Bytes): boolean {
+export function hasSettingDependentColumn(statement: Bytes): boolean {
   const items = itemsOf(statement);
   const generated = items.filter((item) => item.includes(' GENERATED ALWAYS AS ('));
   const timestamps = items.flatMap((item) => TIMESTAMP_COLUMN.exec(item)?.[1] ?? []);
@@ -73,7 +74,7 @@ export const floatsWithDefault = (statement: Bytes): Bytes[] =>
 export const withUnnamedDefault = (statement: Bytes): Bytes[] =>
   itemsOf(statement).flatMap((item) => UNNAMED_DEFAULT.exec(item)?.[1] ?? []);
 
-export interface Item {
+export interface KeyDefinition {
   /** The name of the key or constraint, in backquotes. */
   readonly name: Bytes;
   readonly definition: Bytes;
@@ -83,18 +84,18 @@ export interface Item {
  * Returns the table's secondary indexes. Full-text indexes are left out, because adding the first one
  * rebuilds the table.
  */
-export const keysOf = (statement: Bytes): (Item & { readonly isUnique: boolean })[] =>
+export const keysOf = (statement: Bytes): (KeyDefinition & { readonly isUnique: boolean })[] =>
   itemsOf(statement).flatMap((definition) => {
     const [, kind, name] = KEY.exec(definition) ?? [];
     return name ? [{ name, definition, isUnique: kind === 'UNIQUE ' }] : [];
   });
 
-const itemsLike = (pattern: RegExp, statement: Bytes): Item[] =>
+const itemsLike = (pattern: RegExp, statement: Bytes): KeyDefinition[] =>
   itemsOf(statement).flatMap((definition) => {
     const [, name] = pattern.exec(definition) ?? [];
     return name ? [{ name, definition }] : [];
   });
 
-export const fullTextKeysOf = (statement: Bytes): Item[] => itemsLike(FULL_TEXT_KEY, statement);
+export const fullTextKeysOf = (statement: Bytes): KeyDefinition[] => itemsLike(FULL_TEXT_KEY, statement);
 
-export const foreignKeysOf = (statement: Bytes): Item[] => itemsLike(FOREIGN_KEY, statement);
+export const foreignKeysOf = (statement: Bytes): KeyDefinition[] => itemsLike(FOREIGN_KEY, statement);

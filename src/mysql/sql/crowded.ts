@@ -2,7 +2,7 @@
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DriverOptions } from './driver.ts';
-import { isCrowded } from './failure.ts';
+import { isTooManyConnections } from './failure.ts';
 
 /** The connection options that are overridden for a login at the administrative interface. */
 export interface AdminLogin extends Pick<DriverOptions, 'password' | 'ssl' | 'localAddress'> {
@@ -19,8 +19,8 @@ const CONNECT_TIMEOUT_MS = 250;
  * The number of attempts to get the one connection that MySQL reserves for administrators. Any client
  * occupies that connection until its login is refused.
  */
-const SPARE_TRIES = 5;
-const SPARE_PAUSE_MS = 20;
+const RESERVED_CONNECTION_ATTEMPTS = 5;
+const RETRY_DELAY_MS = 20;
 
 function dial({ host, port, localAddress }: AdminLogin): Socket {
   const socket = connect({
@@ -41,7 +41,7 @@ function dial({ host, port, localAddress }: AdminLogin): Socket {
  * Logs in after error 1040 (too many connections). It tries the administrative interface, and then the
  * connection that MySQL reserves for administrators. If both fail, it throws the error of the latter.
  */
-export async function logInCrowded<Session>(
+export async function logInAtConnectionLimit<Session>(
   admin: AdminLogin | undefined,
   logIn: (changes: DriverOptions) => Promise<Session>,
 ): Promise<Session> {
@@ -51,8 +51,8 @@ export async function logInCrowded<Session>(
     try {
       return await logIn({});
     } catch (error) {
-      if (!isCrowded(error) || tries === SPARE_TRIES) throw error;
+      if (!isTooManyConnections(error) || tries === RESERVED_CONNECTION_ATTEMPTS) throw error;
     }
-    await sleep(SPARE_PAUSE_MS);
+    await sleep(RETRY_DELAY_MS);
   }
 }

@@ -29,7 +29,7 @@ export interface PacketSink {
   execute(data: Buffer): void;
 }
 
-export interface Statement extends Pick<QueryOptions, 'sql' | 'rowsAsArray' | 'infileStreamFactory'> {
+export interface DriverStatement extends Pick<QueryOptions, 'sql' | 'rowsAsArray' | 'infileStreamFactory'> {
   /** True to send each character of `sql` as one byte. No other statement may be in progress. */
   readonly sendsBytes?: boolean;
   /** True to return each byte of a value as one character, instead of decoding UTF-8. */
@@ -38,7 +38,7 @@ export interface Statement extends Pick<QueryOptions, 'sql' | 'rowsAsArray' | 'i
   readonly intercept?: (parser: PacketSink) => PacketSink;
 }
 
-export interface Reply<Row> {
+export interface DriverReply<Row> {
   /** The rows of each statement that returned a result set. */
   readonly tables: Row[][];
   readonly hasWarnings: boolean;
@@ -105,9 +105,9 @@ export class Driver {
       this.#fields.serverEncoding = 'utf8';
     });
     if (replyLimit) this.#countItem = limitReplies(this.#fields, replyLimit, isLimitPerStatement);
-    neverResume(this.#fields);
-    offerOwnGroups(this.#fields);
-    if (certificates) demandProof(this.#fields, certificates);
+    disableTlsResumption(this.#fields);
+    offerTlsGroups(this.#fields);
+    if (certificates) pinCertificates(this.#fields, certificates);
   }
 
   /** The connection's socket, which is the TLS socket once TLS has started. */
@@ -124,7 +124,10 @@ export class Driver {
   }
 
   /** Sends a statement. Values are returned as the server's text, without conversion to other types. */
-  send<Row>({ sendsBytes, returnsBytes, intercept, ...query }: Statement, done: Done<Reply<Row>>): void {
+  send<Row>(
+    { sendsBytes, returnsBytes, intercept, ...query }: DriverStatement,
+    done: Done<DriverReply<Row>>,
+  ): void {
     const { config, packetParser } = this.#fields;
     const { charsetNumber } = config;
     const typeCast = (field: TypeCastField): string | null => {
@@ -147,7 +150,7 @@ export class Driver {
   }
 
   /** Sends COM_QUIT. Without it, the server counts and logs an aborted connection. */
-  sayGoodbye(): void {
+  quit(): void {
     if (this.socket.writable) this.#connection.end(() => undefined);
   }
 
@@ -169,12 +172,12 @@ export class Driver {
  */
 function limitReplies(fields: PrivateFields, limit: number, isPerStatement: boolean): () => void {
   const { packetParser, handlePacket, addCommand } = fields;
-  const mostItems = limit / ITEM_BYTES;
+  const maxItems = limit / ITEM_BYTES;
   let bytes = 0;
   let items = 0;
   const countItem = (): void => {
     items += 1;
-    if (items > mostItems) throw new Error(`its replies exceed ${mostItems} packets and values`);
+    if (items > maxItems) throw new Error(`its replies exceed ${maxItems} packets and values`);
   };
   if (isPerStatement)
     fields.addCommand = (command) => {
@@ -204,7 +207,7 @@ function limitReplies(fields: PrivateFields, limit: number, isPerStatement: bool
  * Disables TLS session resumption, which mysql2 would use with a shared context. In a resumed session the
  * server presents no certificate to check.
  */
-function neverResume(fields: PrivateFields): void {
+function disableTlsResumption(fields: PrivateFields): void {
   const start = fields.startTLS;
   if (typeof start !== 'function') throw new Error('this version of mysql2 starts TLS elsewhere');
   fields.startTLS = (done) => {
@@ -217,7 +220,7 @@ function neverResume(fields: PrivateFields): void {
  * Makes the connection offer the key exchange groups of `TLS_GROUPS`, for which mysql2 has no option. Node's
  * default is changed only while the TLS context is created, so that HTTPS is not affected.
  */
-function offerOwnGroups(fields: PrivateFields): void {
+function offerTlsGroups(fields: PrivateFields): void {
   const start = fields.startTLS;
   fields.startTLS = (done) => {
     const before = tls.DEFAULT_ECDH_CURVE;
@@ -234,7 +237,7 @@ function offerOwnGroups(fields: PrivateFields): void {
  * Fails the start of TLS unless the server presents one of these certificates. mysql2 then never sends the
  * password.
  */
-function demandProof(fields: PrivateFields, certificates: readonly string[]): void {
+function pinCertificates(fields: PrivateFields, certificates: readonly string[]): void {
   const start = fields.startTLS;
   fields.startTLS = (done) =>
     start.call(fields, (error) => {

@@ -3,7 +3,7 @@
 import { Disconnected, type Failure, Permanent, Retryable } from '../../errors.ts';
 import { messageOf } from '../../util/message-of.ts';
 import { shorten } from '../../util/shorten.ts';
-import type { MemberSilence } from '../members.ts';
+import type { FailedReport } from '../members.ts';
 
 /**
  * Thrown when a server presents an unknown certificate. It may be a member that does not have the current
@@ -40,18 +40,18 @@ export const noneIfRefused = (error: unknown): [] => {
 };
 
 /** The length to which error messages are truncated. MySQL's own have at most 512 characters. */
-const MOST_ERROR_CHARS = 1_000;
+const MAX_ERROR_CHARS = 1_000;
 
 export function toFailure(member: string, error: unknown): Failure {
   if (error instanceof Retryable || error instanceof Permanent) return error;
-  const text = `${member}: ${shorten(messageOf(error), MOST_ERROR_CHARS)}`;
+  const text = `${member}: ${shorten(messageOf(error), MAX_ERROR_CHARS)}`;
   const code = serverError(error);
   if (code === undefined) return new Retryable(text, { cause: error });
   return new (PERMANENT.has(code) ? Permanent : Retryable)(text, { cause: error, code });
 }
 
 /** True for "Too many connections" (ER_CON_COUNT_ERROR). */
-export const isCrowded = (error: unknown): boolean => serverError(error) === 1040;
+export const isTooManyConnections = (error: unknown): boolean => serverError(error) === 1040;
 
 /** True for ER_LOCK_WAIT_TIMEOUT. */
 export const isLockTimeout = (error: unknown): boolean => serverError(error) === 1205;
@@ -63,22 +63,22 @@ export function codeOf(error: unknown): string | undefined {
 }
 
 /** Builds the report for a member that could not be queried because of this error. */
-export function silenceOf(name: string, error: unknown): MemberSilence {
+export function failedReportOf(name: string, error: unknown): FailedReport {
   // A lock timeout means that the login succeeded, so the server is only slow.
   if (isLockTimeout(error))
-    return { answered: false, name, why: whySilent(error), lockedOut: false, slow: true };
+    return { answered: false, name, why: describeFailure(error), lockedOut: false, slow: true };
   // A server that returns an error, such as a wrong password or too many connections, is running. One with an
   // unknown certificate may be running too.
   const lockedOut = serverError(error) !== undefined || error instanceof Unproven;
-  const crowded = isCrowded(error);
+  const crowded = isTooManyConnections(error);
   if (codeOf(error) === 'ECONNREFUSED')
     return { answered: false, name, why: 'does not listen yet', lockedOut, busy: 'restarting' };
-  return { answered: false, name, why: whySilent(error), lockedOut, ...(crowded ? { crowded } : {}) };
+  return { answered: false, name, why: describeFailure(error), lockedOut, ...(crowded ? { crowded } : {}) };
 }
 
-function whySilent(error: unknown): string {
+function describeFailure(error: unknown): string {
   if (!(error instanceof Error)) return 'does not answer';
   if (error instanceof Unproven) return error.message;
   if (codeOf(error) === 'ER_ACCESS_DENIED_ERROR') return 'refuses the operator’s password';
-  return `does not answer (${shorten(error.message, MOST_ERROR_CHARS)})`;
+  return `does not answer (${shorten(error.message, MAX_ERROR_CHARS)})`;
 }

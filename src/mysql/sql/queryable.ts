@@ -29,7 +29,7 @@ export interface Sql {
 }
 
 /** The usual timeout of a query. It is long because information_schema is slow with many tables. */
-export const QUERY_TIMEOUT = 120_000;
+export const QUERY_TIMEOUT_MS = 120_000;
 
 /** Parses a column of type JSON. Undefined when it is NULL. */
 export const jsonIn = <T>(value: string | null | undefined): T | undefined =>

@@ -66,12 +66,12 @@ const QUOTES = new RegExp(`${HARMLESS.join('|')}|(['"]|\\b0x(?=[\\da-f]{17}))`, 
  * Matches an applier's error message. Such a message gives the position and then the cause, which may contain
  * unquoted values.
  */
-const OF_APPLIER = /MY-010584|Error_code|[\da-f-]{36}(?::\w+)?:\d+'/;
+const APPLIER_MESSAGE = /MY-010584|Error_code|[\da-f-]{36}(?::\w+)?:\d+'/;
 const UNKNOWN_CAUSE = /; (?!(?:Error ')?\.\.\.|Could not execute \w+ event on table [^;]*; \.\.\.)/;
 
 function harmlessLength(text: string): number {
   const quote = [...text.matchAll(QUOTES)].find(([, unknown]) => unknown);
-  const cause = OF_APPLIER.test(text) ? UNKNOWN_CAUSE.exec(text) : undefined;
+  const cause = APPLIER_MESSAGE.test(text) ? UNKNOWN_CAUSE.exec(text) : undefined;
   return Math.min(text.length, ...[quote, cause].flatMap((one) => (one ? one.index + one[0].length : [])));
 }
 

@@ -3,17 +3,17 @@
 import { randomUUID } from 'node:crypto';
 import { Disconnected } from '../../errors.ts';
 import { killTagged, mustFinish, TAG_ATTRIBUTE } from './abandon.ts';
-import { type AdminLogin, logInCrowded } from './crowded.ts';
+import { type AdminLogin, logInAtConnectionLimit } from './crowded.ts';
 import {
   type Done,
   Driver,
   type DriverOptions,
+  type DriverReply,
+  type DriverStatement,
   loadDriver,
   type Mysql2,
-  type Reply,
-  type Statement,
 } from './driver.ts';
-import { isCrowded, serverError, Unproven } from './failure.ts';
+import { isTooManyConnections, serverError, Unproven } from './failure.ts';
 import { preambleFor, UNPRIVILEGED_PREAMBLE } from './preamble.ts';
 import type { Queryable, Row, Rows, Sql } from './queryable.ts';
 import { redacted } from './redact.ts';
@@ -87,8 +87,8 @@ export class Session implements Sql, Queryable, Disposable {
 
   static async open(options: SessionOptions): Promise<Session> {
     const session = await Session.login(options).catch((error: unknown) => {
-      if (!options.admin || !isCrowded(error)) throw error;
-      return logInCrowded(options.admin(), (changes) => Session.login({ ...options, ...changes }));
+      if (!options.admin || !isTooManyConnections(error)) throw error;
+      return logInAtConnectionLimit(options.admin(), (changes) => Session.login({ ...options, ...changes }));
     });
     try {
       await session.results(preambleFor(options.user)).catch((error: unknown) => {
@@ -108,7 +108,7 @@ export class Session implements Sql, Queryable, Disposable {
     return this.#ended === undefined;
   }
 
-  send<Shape>(statement: Statement, timeout = this.#options.timeout): Promise<Reply<Shape>> {
+  send<Shape>(statement: DriverStatement, timeout = this.#options.timeout): Promise<DriverReply<Shape>> {
     return this.#within(timeout, statement.sql, (done) => this.driver.send(statement, done));
   }
 
@@ -134,7 +134,7 @@ export class Session implements Sql, Queryable, Disposable {
    * `mustFinish`.
    */
   close(): void {
-    if (this.isOpen && this.#waiting.size === 0) this.driver.sayGoodbye();
+    if (this.isOpen && this.#waiting.size === 0) this.driver.quit();
     this.#giveUp('the session was closed');
   }
 

@@ -1,29 +1,29 @@
 /** Implements the `Tenants` interface for real MySQL servers. */
 
 import { SQL_PORT } from '../../api/names.ts';
-import { ACCOUNTS_LIMIT } from '../accounts/users.ts';
+import { ACCOUNTS_REPLY_LIMIT_BYTES } from '../accounts/users.ts';
 import type { Access, Member } from '../members.ts';
-import { placeOf, type Target } from '../sql/connect.ts';
+import { connectionDetailsOf, type Target } from '../sql/connect.ts';
 import { toFailure } from '../sql/failure.ts';
 import { type MemberSession, onMember } from '../sql/member.ts';
 import { getLock } from '../sql/named-lock.ts';
 import { quoteText } from '../sql/quote.ts';
-import { withContents } from './contents.ts';
-import { awaitRoom, hasStuckCommit } from './obstacles.ts';
+import { withTableStats } from './contents.ts';
+import { awaitDiskSpace, hasStuckCommit } from './obstacles.ts';
 import { planTenants } from './plan.ts';
 import type { Tenants } from './port.ts';
 import { runPlan, withoutClaims } from './run.ts';
 import { endStaleSessions } from './sessions.ts';
 import { readState } from './state.ts';
-import { carryOut } from './steps.ts';
+import { executeStep } from './steps.ts';
 
 /**
  * The time after which no further tenant's request is begun. It is short, like the timeout below, because a
  * failover may be waiting for the reconcile.
  */
-const BUDGET = 3_000;
+const BUDGET_MS = 3_000;
 /** The timeout of the whole session that applies the tenants' changes. */
-const TIMEOUT = 8_000;
+const TIMEOUT_MS = 8_000;
 /**
  * A query that returns 1 if the server is writable and this session gets the tenants' lock. The lock keeps
  * two reconciler processes from assigning the same name.
@@ -44,42 +44,49 @@ export function mysqlTenants(reach?: (member: Member) => Pick<Target, 'host' | '
     signal: AbortSignal,
     work: (session: MemberSession, target: Target) => Promise<T>,
   ): Promise<T> {
-    const place = { ...placeOf(member, access), port: SQL_PORT, ...reach?.(member) };
-    const target = { ...place, ...access.operator, connectTimeout: BUDGET, replyLimit: ACCOUNTS_LIMIT };
-    return onMember(target, TIMEOUT, signal, (session) => work(session, target)).catch((error: unknown) => {
-      throw toFailure(member.name, error);
-    });
+    const place = { ...connectionDetailsOf(member, access), port: SQL_PORT, ...reach?.(member) };
+    const target = {
+      ...place,
+      ...access.operator,
+      connectTimeout: BUDGET_MS,
+      replyLimit: ACCOUNTS_REPLY_LIMIT_BYTES,
+    };
+    return onMember(target, TIMEOUT_MS, signal, (session) => work(session, target)).catch(
+      (error: unknown) => {
+        throw toFailure(member.name, error);
+      },
+    );
   }
   return {
     apply: (primary, access, wanted, mayWrite, signal) =>
       on(primary, access, signal, async (session, target) => {
-        const isShort = mayWrite === 'ifRoom';
+        const isLowOnSpace = mayWrite === 'ifRoom';
         const writes =
           mayWrite &&
-          !(isShort && (await hasStuckCommit(session))) &&
+          !(isLowOnSpace && (await hasStuckCommit(session))) &&
           Number(await value(session, MAY_WRITE)) === 1;
         const state = await readState(session, access.groupName, wanted);
         const plan = planTenants(wanted, state);
         // The check for free space writes to the owners table, which exists only after the first tenant.
-        const lacksTable = isShort && state.owners.length === 0;
-        const end = performance.now() + BUDGET;
+        const lacksTable = isLowOnSpace && state.owners.length === 0;
+        const end = performance.now() + BUDGET_MS;
         const result = await runPlan(
           mayWrite === true ? plan : withoutClaims(plan),
           async (step) => {
-            if (isShort) await awaitRoom(session);
-            await carryOut(step, { session, target, group: access.groupName });
+            if (isLowOnSpace) await awaitDiskSpace(session);
+            await executeStep(step, { session, target, group: access.groupName });
           },
           () => writes && !lacksTable && performance.now() < end,
         );
         const executed = await value(session, 'SELECT @@global.gtid_executed AS value, RELEASE_ALL_LOCKS()');
-        const outcomes = await withContents(session.server, wanted.requests, result.outcomes);
+        const outcomes = await withTableStats(session.server, wanted.requests, result.outcomes);
         return { ...result, outcomes, executed: String(executed) };
       }),
-    endSessions: (member, access, after, signal, relief) =>
+    endSessions: (member, access, after, signal, extraSessions) =>
       on(member, access, signal, async (session) => {
         const wait = `SELECT WAIT_FOR_EXECUTED_GTID_SET(${quoteText(after)}, 1) AS value`;
         const hasCaughtUp = after === '' || Number(await value(session, wait)) === 0;
-        await endStaleSessions(session, relief);
+        await endStaleSessions(session, extraSessions);
         return hasCaughtUp;
       }),
   };

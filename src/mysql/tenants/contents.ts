@@ -2,7 +2,7 @@
  * Reads the size and the non-InnoDB tables of each tenant's database for its status. No query opens a
  * tenant's table, so none waits for a tenant's locks.
  */
-import { isLeftOut, leftOutInWords } from '../report/left-out.ts';
+import { describeMissingFromBackups, isMissingFromBackups } from '../report/left-out.ts';
 import { serverError } from '../sql/failure.ts';
 import type { Sql } from '../sql/queryable.ts';
 import type { TenantOutcome, TenantRequest } from './port.ts';
@@ -24,7 +24,7 @@ type Outcomes = ReadonlyMap<string, TenantOutcome>;
  * Adds each database's size, and a warning about tables that backups lack, to the outcomes. After a server
  * error, such as a timeout, it returns them unchanged.
  */
-export async function withContents(
+export async function withTableStats(
   server: Pick<Sql, 'rows'>,
   requests: readonly TenantRequest[],
   outcomes: Outcomes,
@@ -42,10 +42,10 @@ export async function withContents(
       const schema = settings?.folds === '1' ? database.toLowerCase() : database;
       const leftOut = (others.get(schema) ?? [])
         .map(({ name, engine }) => ({ schema, name: String(name), engine: String(engine) }))
-        .filter(isLeftOut);
+        .filter(isMissingFromBackups);
       const notes = [
         ...(outcome.notes ?? []),
-        ...(leftOut.length > 0 ? [`${leftOutInWords(leftOut)}.`] : []),
+        ...(leftOut.length > 0 ? [`${describeMissingFromBackups(leftOut)}.`] : []),
       ];
       described.set(id, { ...outcome, notes, bytes: sizes.get(schema) ?? 0 });
     }

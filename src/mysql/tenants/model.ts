@@ -29,7 +29,7 @@ export interface ServerState {
 
 type OnName = 'createDatabase' | 'dropDatabase' | 'lock' | 'recreate' | 'dropUser';
 
-export type Step =
+export type TenantStep =
   | { readonly do: 'own' | 'claim'; readonly owner: Owner }
   | { readonly do: OnName; readonly name: string }
   | { readonly do: 'setIncarnation'; readonly name: string; readonly incarnation: number }
@@ -44,17 +44,17 @@ export type Step =
       readonly isRetry: boolean;
     };
 
-export const each = (act: OnName, all: readonly { readonly name: string }[]): Step[] =>
+export const stepsFor = (act: OnName, all: readonly { readonly name: string }[]): TenantStep[] =>
   all.map(({ name }) => ({ do: act, name }));
 
 /** The steps for one MysqlDatabase, with the outcome that it has if they all succeed. */
 export interface RequestPlan extends TenantOutcome {
   readonly id: string;
-  readonly steps: readonly Step[];
+  readonly steps: readonly TenantStep[];
 }
 
-export interface Plan {
+export interface TenantPlan {
   /** The steps that run before those of any request, so that access is revoked before any is granted. */
-  readonly first: readonly Step[];
+  readonly first: readonly TenantStep[];
   readonly requests: readonly RequestPlan[];
 }

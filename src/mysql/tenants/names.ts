@@ -4,11 +4,11 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { OWNERS_SCHEMA } from '../../api/accounts.ts';
-import { type Claim, type Owner, ownerKey, ownersByKey } from '../accounts/owners.ts';
-import type { PlannedAccount, Step } from './model.ts';
+import { type NameClaim, type Owner, ownerKey, ownersByKey } from '../accounts/owners.ts';
+import type { PlannedAccount, TenantStep } from './model.ts';
 import type { TenantProblem, TenantRequest, WantedTenants } from './port.ts';
 
-export const SYSTEM: Readonly<Record<Owner['kind'], RegExp>> = {
+export const SYSTEM_NAMES: Readonly<Record<Owner['kind'], RegExp>> = {
   database: new RegExp(
     `^(mysql|sys|(information|performance)_schema|${OWNERS_SCHEMA}|mysql_innodb_cluster_.*)$`,
     'i',
@@ -17,12 +17,12 @@ export const SYSTEM: Readonly<Record<Owner['kind'], RegExp>> = {
 };
 
 /** Returns the problem for a name that is not available. The message does not reveal who owns the name. */
-export const taken = (field: string, name: string): TenantProblem => ({
+export const nameTaken = (field: string, name: string): TenantProblem => ({
   reason: 'NameTaken',
   message: `${field}: the name ${name} is not available on this Mysql: choose another one.`,
 });
 
-export class Names {
+export class NameOwnership {
   readonly #mysql: string;
   readonly #owners: Map<string, Owner>;
   readonly #reserved: ReadonlySet<string>;
@@ -47,7 +47,7 @@ export class Names {
     return [...this.#owners.values()].filter(({ kind }) => kind === 'database');
   }
 
-  claimOf(requests: readonly TenantRequest[]): Claim {
+  claimOf(requests: readonly TenantRequest[]): NameClaim {
     return {
       mysql: this.#mysql,
       objects: Object.fromEntries(requests.map((one) => [one.id, one.generation])),
@@ -76,20 +76,20 @@ export class Names {
     return claim?.mysql === this.#mysql && (claim.objects[id] ?? generation) < generation;
   }
 
-  own(owner: Owner): Step[] {
+  own(owner: Owner): TenantStep[] {
     const before = this.ownerOf(owner.kind, owner.name);
     if (before?.namespace === owner.namespace && before.name === owner.name) return [];
     this.#owners.set(ownerKey(owner.kind, owner.name), owner);
     return [{ do: 'own', owner }];
   }
 
-  claim(owner: Owner): Step[] {
+  claim(owner: Owner): TenantStep[] {
     return isDeepStrictEqual(this.ownerOf(owner.kind, owner.name)?.claim, owner.claim)
       ? []
       : [{ do: 'claim', owner }];
   }
 
-  release(kind: Owner['kind'], name: string): Step[] {
+  release(kind: Owner['kind'], name: string): TenantStep[] {
     return this.ownerOf(kind, name) ? [{ do: 'own', owner: { kind, name, namespace: '' } }] : [];
   }
 }

@@ -45,7 +45,7 @@ export async function hasStuckCommit({ server }: MemberSession): Promise<boolean
  * disk block in the binary log. An account statement would wait too, but while it holds the lock that every
  * login needs.
  */
-export async function awaitRoom({ server }: MemberSession): Promise<void> {
+export async function awaitDiskSpace({ server }: MemberSession): Promise<void> {
   const filler = `JSON_QUOTE(HEX(CONCAT(${Array(3).fill('RANDOM_BYTES(1024)')})))`;
   await server.query('BEGIN');
   await server.query(

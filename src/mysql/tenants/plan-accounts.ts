@@ -3,11 +3,24 @@
  * user.
  */
 import { fieldOf } from '../../api/users.ts';
-import { endangered, inWords, isIn, mayRun, REDEFINE, type StoredObjects } from '../accounts/definers.ts';
+import {
+  describeObjects,
+  endangered,
+  isInDatabase,
+  mayRun,
+  REDEFINE_ADVICE,
+  type StoredObjects,
+} from '../accounts/definers.ts';
 import { FORMER_OWNER, type Owner, ownerKey } from '../accounts/owners.ts';
 import type { Grant, WantedUser } from '../members.ts';
-import { each, type PlannedAccount, type RequestPlan, type ServerState, type Step } from './model.ts';
-import { type Names, SYSTEM, taken } from './names.ts';
+import {
+  type PlannedAccount,
+  type RequestPlan,
+  type ServerState,
+  stepsFor,
+  type TenantStep,
+} from './model.ts';
+import { type NameOwnership, nameTaken, SYSTEM_NAMES } from './names.ts';
 import type { TenantProblem, TenantRequest } from './port.ts';
 import { ConnectionQuota } from './quota.ts';
 
@@ -22,7 +35,7 @@ const accessTo = (database: string, account: PlannedAccount | undefined) =>
   account?.databases?.find((one) => one.database === database);
 
 export class AccountPlanner {
-  readonly #names: Names;
+  readonly #names: NameOwnership;
   readonly #quota: ConnectionQuota;
   readonly #tenants: readonly PlannedAccount[];
   readonly #accounts: ReadonlyMap<string, readonly PlannedAccount[]>;
@@ -34,18 +47,18 @@ export class AccountPlanner {
   readonly #listing = new Map<string, readonly TenantRequest[]>();
   /** The access that no MysqlDatabase lists any more, but that is kept because stored objects need it. */
   readonly #kept: { name: string; database: string; objects: readonly StoredObjects[] }[] = [];
-  readonly #revoked: Step[] = [];
+  readonly #revoked: TenantStep[] = [];
   /**
    * The steps that record each user's owner. All requests that list the user share them, because any request
    * may fail, and an account without a row in the owners table would belong to no tenant.
    */
-  readonly #owning = new Map<string, readonly Step[]>();
+  readonly #owning = new Map<string, readonly TenantStep[]>();
 
   /** `served` lists the requests that were given their database, oldest first. */
   constructor(
     served: readonly TenantRequest[],
     { accounts, stored = [], mentions = [] }: ServerState,
-    names: Names,
+    names: NameOwnership,
     maxConnections: number | undefined,
   ) {
     this.#names = names;
@@ -67,7 +80,7 @@ export class AccountPlanner {
    * Returns the steps that take access away: they lock, drop or recreate accounts, and revoke grants. A
    * locked account keeps its privileges, so the stored objects that it has defined keep working.
    */
-  restrictions(): Step[] {
+  restrictions(): TenantStep[] {
     const unwanted = this.#tenants.filter(
       (one) => !one.isLocked && (!this.#mayLogIn(one) || one.copy === 'outdated'),
     );
@@ -76,9 +89,9 @@ export class AccountPlanner {
     );
     const outdated = this.#tenants.filter(({ copy }) => copy === 'outdated');
     return [
-      ...each('lock', unwanted),
-      ...each('dropUser', leftOver),
-      ...each('recreate', outdated),
+      ...stepsFor('lock', unwanted),
+      ...stepsFor('dropUser', leftOver),
+      ...stepsFor('recreate', outdated),
       ...this.#revoked,
     ];
   }
@@ -136,7 +149,7 @@ export class AccountPlanner {
     const isOthers = this.#accounts
       .get(ownerKey('user', name))
       ?.some((one) => (one.namespace !== namespace && one.namespace !== FORMER_OWNER) || one.name !== name);
-    return isAvailable && !isOthers && !SYSTEM.user.test(name);
+    return isAvailable && !isOthers && !SYSTEM_NAMES.user.test(name);
   }
 
   #endangered(name: string, database: string, after: readonly Grant[]): StoredObjects[] {
@@ -144,7 +157,7 @@ export class AccountPlanner {
     // Ignore the user's objects in a database that was handed over to another namespace. They already fail,
     // and the user's namespace cannot drop them.
     const elsewhere = (this.#mentions.get(`${name}@%`) ?? []).filter(
-      (one) => this.#isOfTeam(name, one) || !one.lacks,
+      (one) => this.#isInOwnNamespace(name, one) || !one.lacks,
     );
     return endangered([...this.#definedBy(name), ...elsewhere], before, after);
   }
@@ -153,18 +166,20 @@ export class AccountPlanner {
    * True if the objects are in a database of this user's namespace. Messages to a tenant name only such
    * objects.
    */
-  #isOfTeam(name: string, objects: StoredObjects): boolean {
+  #isInOwnNamespace(name: string, objects: StoredObjects): boolean {
     const owner = this.#names.ownerOf('database', objects.database);
     return (
-      owner !== undefined && owner.namespace === this.#accountOf(name)?.namespace && isIn(owner.name, objects)
+      owner !== undefined &&
+      owner.namespace === this.#accountOf(name)?.namespace &&
+      isInDatabase(owner.name, objects)
     );
   }
 
   #keptFor(objects: readonly StoredObjects[], name: string): TenantProblem {
-    const own = objects.filter((one) => this.#isOfTeam(name, one));
+    const own = objects.filter((one) => this.#isInOwnNamespace(name, one));
     const why =
       own.length > 0
-        ? `it is the definer of ${inWords(own)}: ${REDEFINE}`
+        ? `it is the definer of ${describeObjects(own)}: ${REDEFINE_ADVICE}`
         : "objects that it has defined in somebody else's database may need them: ask the Mysql's owner to drop these";
     return { reason: 'Refused', message: `The user ${name} keeps its privileges, as ${why}.` };
   }
@@ -190,29 +205,31 @@ export class AccountPlanner {
     });
   }
 
-  #set(asked: WantedUser, request: TenantRequest): Part {
-    const { name } = asked;
+  #set(requested: WantedUser, request: TenantRequest): Part {
+    const { name } = requested;
     const requests = this.#requestsFor(name);
-    if (!requests.includes(request)) return { trouble: taken(fieldOf('users', asked), name) };
+    if (!requests.includes(request)) return { trouble: nameTaken(fieldOf('users', requested), name) };
     const account = this.#accountOf(name);
     const leader = requests.find((one) => accessTo(one.database, account)) ?? requests[0] ?? request;
-    if (leader.users.find((one) => one.name === name)?.password !== asked.password) {
-      const message = `${fieldOf('users', asked)}: the object of the database ${leader.database} has this user with another password: give both the same passwordSecret and passwordVersion, or choose another name.`;
+    if (leader.users.find((one) => one.name === name)?.password !== requested.password) {
+      const message = `${fieldOf('users', requested)}: the object of the database ${leader.database} has this user with another password: give both the same passwordSecret and passwordVersion, or choose another name.`;
       return { trouble: { reason: 'NameTaken', message } };
     }
-    const { user, ...verdict } = this.#quota.limit(asked, request);
+    const { user, ...verdict } = this.#quota.limit(requested, request);
     if (!user) return verdict;
     const part = this.#setAccount(user, request);
     return { ...verdict, ...part, trouble: part.trouble ?? verdict.trouble };
   }
 
-  #setAccount(asked: WantedUser, { namespace, database }: TenantRequest): Part {
-    const { name } = asked;
+  #setAccount(requested: WantedUser, { namespace, database }: TenantRequest): Part {
+    const { name } = requested;
     const account = this.#accountOf(name);
     const access = accessTo(database, account);
-    const objects = this.#endangered(name, database, asked.grants);
+    const objects = this.#endangered(name, database, requested.grants);
     const isKept = objects.length > 0;
-    const user = isKept ? { ...asked, grants: access?.grants ?? [], digest: `${asked.digest} kept` } : asked;
+    const user = isKept
+      ? { ...requested, grants: access?.grants ?? [], digest: `${requested.digest} kept` }
+      : requested;
     const claim = this.#names.claimOf(this.#requestsFor(name));
     const owner: Owner = { kind: 'user', name, namespace, claim };
     // Retain the old password only if this Mysql set it. A restored account's password may have been rotated
@@ -240,22 +257,24 @@ export class AccountPlanner {
     if (this.#listing.has(name) || this.#names.ownerOf('user', name)?.namespace !== namespace) return {};
     const account = this.#accountOf(name);
     const stays = `The user ${name} is locked but not dropped, as`;
-    const defined = this.#definedBy(name).filter((one) => !(absent && isIn(database, one)));
+    const defined = this.#definedBy(name).filter((one) => !(absent && isInDatabase(database, one)));
     if (defined.length === 0 && !this.#names.mayDrop('user', name, request)) {
-      const note = `${stays} this object did not have it on this Mysql: the Mysql's owner can drop it with ensure: absent in the Mysql's spec.users.`;
-      return account ? { notes: [note] } : {};
+      const warning = `${stays} this object did not have it on this Mysql: the Mysql's owner can drop it with ensure: absent in the Mysql's spec.users.`;
+      return account ? { notes: [warning] } : {};
     }
     if (defined.length === 0)
-      return { steps: [...each('dropUser', account ? [account] : []), ...this.#names.release('user', name)] };
+      return {
+        steps: [...stepsFor('dropUser', account ? [account] : []), ...this.#names.release('user', name)],
+      };
     const own = defined.filter((one) => this.#owns(namespace, one));
     if (own.length === 0) return { notes: [`${stays} it is a definer in somebody else's database.`] };
-    const message = `${stays} it is the definer of ${inWords(own)}: ${REDEFINE}.`;
+    const message = `${stays} it is the definer of ${describeObjects(own)}: ${REDEFINE_ADVICE}.`;
     return absent ? { notes: [message] } : { trouble: { reason: 'Refused', message } };
   }
 
   #runAsDefiner({ database }: TenantRequest): readonly StoredObjects[] {
     const all = this.#byDatabase.get(ownerKey('database', database)) ?? [];
-    return all.filter((one) => isIn(database, one) && one.runsAsDefiner);
+    return all.filter((one) => isInDatabase(database, one) && one.runsAsDefiner);
   }
 
   /**
@@ -270,7 +289,7 @@ export class AccountPlanner {
     return objects.length > 0
       ? {
           notes: [
-            `The definer of ${inWords(objects)} has all privileges: unless that is intended, have the Mysql's owner drop these.`,
+            `The definer of ${describeObjects(objects)} has all privileges: unless that is intended, have the Mysql's owner drop these.`,
           ],
         }
       : {};
@@ -285,11 +304,11 @@ export class AccountPlanner {
       const name = objects.definer.replace(/@%$/, '');
       const account = this.#accountOf(name);
       const isListed = this.#requestsFor(name).includes(request);
-      const asked = isListed && request.users.find((one) => one.name === name);
-      if (!asked && !account) return objects.lacks === 'account';
+      const requested = isListed && request.users.find((one) => one.name === name);
+      if (!requested && !account) return objects.lacks === 'account';
       const recorded = accessTo(request.database, account);
       if (recorded && account?.namespace !== request.namespace) return true;
-      const coming = asked ? asked.grants : account?.copy === 'outdated' ? recorded?.grants : [];
+      const coming = requested ? requested.grants : account?.copy === 'outdated' ? recorded?.grants : [];
       return objects.lacks !== undefined && !mayRun(objects, coming ?? []);
     };
     const broken = this.#runAsDefiner(request).filter(isBroken);
@@ -297,7 +316,7 @@ export class AccountPlanner {
     return (
       first && {
         reason: 'DefinerMissing',
-        message: `The definer of ${inWords(broken)} does not exist, or lacks the privileges (${first.definer}): ${REDEFINE}.`,
+        message: `The definer of ${describeObjects(broken)} does not exist, or lacks the privileges (${first.definer}): ${REDEFINE_ADVICE}.`,
       }
     );
   }

@@ -3,15 +3,15 @@
 import { dropIdOf } from '../accounts/incarnations.ts';
 import { type Owner, ownerKey, ownersByKey } from '../accounts/owners.ts';
 import { dropRefusal } from './drop-refusal.ts';
-import { each, type Plan, type RequestPlan, type ServerState, type Step } from './model.ts';
-import { Names, SYSTEM, taken } from './names.ts';
+import { type RequestPlan, type ServerState, stepsFor, type TenantPlan, type TenantStep } from './model.ts';
+import { NameOwnership, nameTaken, SYSTEM_NAMES } from './names.ts';
 import { AccountPlanner } from './plan-accounts.ts';
 import type { TenantProblem, TenantRequest, WantedTenants } from './port.ts';
 
 class Planner {
   readonly #wanted: WantedTenants;
   readonly #state: ServerState;
-  readonly #names: Names;
+  readonly #names: NameOwnership;
   readonly #databases: ReadonlySet<string>;
   /** The rows of the owners' table before this plan, including those of dropped names. */
   readonly #rows: ReadonlyMap<string, Owner>;
@@ -22,16 +22,16 @@ class Planner {
   constructor(wanted: WantedTenants, state: ServerState) {
     this.#wanted = wanted;
     this.#state = state;
-    this.#names = new Names(wanted, state.owners);
+    this.#names = new NameOwnership(wanted, state.owners);
     this.#rows = ownersByKey(state.owners);
     this.#incarnations = new Map(state.incarnations);
     this.#databases = new Set(state.databases.map((name) => ownerKey('database', name)));
   }
 
-  plan(): Plan {
+  plan(): TenantPlan {
     const { handOver, requests } = this.#wanted;
     const handedOver = handOver
-      .filter(({ database }) => !SYSTEM.database.test(database))
+      .filter(({ database }) => !SYSTEM_NAMES.database.test(database))
       .map(({ database: name, namespace }): Owner => ({ kind: 'database', name, namespace }));
     const transfers = [...ownersByKey(handedOver).values()].flatMap((owner) => {
       const steps = this.#names.own(owner);
@@ -88,7 +88,7 @@ class Planner {
    * Claims that came with copied data stay: they allow no drop here, and show which objects are still to
    * come.
    */
-  #lapsedClaims(): Step[] {
+  #lapsedClaims(): TenantStep[] {
     const ids = new Set(this.#wanted.requests.filter(({ isRefused }) => !isRefused).map(({ id }) => id));
     return this.#names.databases
       .filter(({ claim }) => claim?.mysql === this.#wanted.mysql)
@@ -110,8 +110,8 @@ class Planner {
     const isAvailable = owner
       ? owner.namespace === namespace && owner.name === database
       : !this.#databases.has(key) && !this.#names.isReserved('database', database);
-    if (!isAvailable || this.#used.has(key) || SYSTEM.database.test(database))
-      return absent ? dropRefusal() : taken('spec.name', database);
+    if (!isAvailable || this.#used.has(key) || SYSTEM_NAMES.database.test(database))
+      return absent ? dropRefusal() : nameTaken('spec.name', database);
     if (!absent) return owner ? undefined : this.#overQuota(namespace);
     if (request.isRefused) return dropRefusal(this.#dropId(request));
     return this.#databases.has(key) && !this.#hasConsent(request)
@@ -145,7 +145,7 @@ class Planner {
    * Legacy (data of 7254da1): That release recorded no incarnation when it dropped a tenant's database, so
    * the drop is counted when the name is taken again.
    */
-  #markIfSuccessor(name: string): Step[] {
+  #markIfSuccessor(name: string): TenantStep[] {
     const key = ownerKey('database', name);
     const row = this.#rows.get(key);
     if (!row || (row.namespace && this.#databases.has(key))) return [];
@@ -171,7 +171,7 @@ class Planner {
    * Returns the steps that create a database. The owner is recorded first, or a crash could leave a database
    * that no tenant can ever claim.
    */
-  #createDatabase(request: TenantRequest): Step[] {
+  #createDatabase(request: TenantRequest): TenantStep[] {
     const { namespace, database: name } = request;
     const key = ownerKey('database', name);
     const owner: Owner = { kind: 'database', name, namespace, claim: this.#names.claimOf([request]) };
@@ -184,7 +184,7 @@ class Planner {
       ...(row?.namespace ? [] : this.#markIfSuccessor(name)),
       ...this.#names.own(owner),
       ...this.#names.claim(owner),
-      ...each('createDatabase', this.#databases.has(key) ? [] : [{ name }]),
+      ...stepsFor('createDatabase', this.#databases.has(key) ? [] : [{ name }]),
       ...(row?.namespace && !isNewlyHandedOver ? this.#markIfSuccessor(name) : []),
     ];
   }
@@ -194,24 +194,24 @@ class Planner {
    * the next database of this name. They are revoked after the drop, because definers still need them if it
    * fails.
    */
-  #dropDatabase(request: TenantRequest): Step[] {
+  #dropDatabase(request: TenantRequest): TenantStep[] {
     const { database: name } = request;
     if (!this.#hasConsent(request) && !this.#names.mayDrop('database', name, request)) return [];
     return [
-      ...each('dropDatabase', this.#databases.has(ownerKey('database', name)) ? [{ name }] : []),
+      ...stepsFor('dropDatabase', this.#databases.has(ownerKey('database', name)) ? [{ name }] : []),
       ...this.#revoke((database) => database === name),
       ...this.#names.release('database', name),
     ];
   }
 
-  #revoke(only: (database: string, namespace: string | undefined) => boolean): Step[] {
+  #revoke(only: (database: string, namespace: string | undefined) => boolean): TenantStep[] {
     return this.#state.accounts.flatMap(({ name, namespace, databases = [] }) =>
       databases
         .filter(({ database }) => only(database, namespace))
-        .map(({ database }): Step => ({ do: 'revoke', name, database })),
+        .map(({ database }): TenantStep => ({ do: 'revoke', name, database })),
     );
   }
 }
 
-export const planTenants = (wanted: WantedTenants, state: ServerState): Plan =>
+export const planTenants = (wanted: WantedTenants, state: ServerState): TenantPlan =>
   new Planner(wanted, state).plan();

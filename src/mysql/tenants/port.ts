@@ -86,7 +86,7 @@ export interface TenantsResult {
 export type MayWrite = boolean | 'ifRoom';
 
 /** Selects additional tenant sessions to kill while the primary cannot take writes or connections. */
-export interface Relief {
+export interface ExtraSessionsToEnd {
   readonly unwanted?: readonly string[];
   /**
    * True to kill the sessions beyond their account's connection limit, which the server checks only at login.
@@ -116,6 +116,6 @@ export interface Tenants {
     access: Access,
     after: string,
     signal: AbortSignal,
-    relief?: Relief,
+    extraSessions?: ExtraSessionsToEnd,
   ): Promise<boolean>;
 }

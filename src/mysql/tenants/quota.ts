@@ -6,7 +6,7 @@ import { fieldOf } from '../../api/users.ts';
 import { andMore } from '../../util/and-more.ts';
 import type { WantedUser } from '../members.ts';
 import type { PlannedAccount } from './model.ts';
-import type { Names } from './names.ts';
+import type { NameOwnership } from './names.ts';
 import type { TenantProblem, TenantRequest } from './port.ts';
 import { DEFAULT_CONNECTIONS, type Demand, divideQuota } from './shares.ts';
 
@@ -23,12 +23,12 @@ interface Limited {
   readonly notes?: readonly string[];
 }
 
-const MOST_NAMED = 10;
+const MAX_NAMED = 10;
 
 export class ConnectionQuota {
   readonly #quota: number | undefined;
   readonly #listing: Listing;
-  readonly #names: Names;
+  readonly #names: NameOwnership;
   /** The users' limits, by namespace and user name. */
   readonly #shares = new Map<string, ReadonlyMap<string, number>>();
 
@@ -36,7 +36,7 @@ export class ConnectionQuota {
     quota: number | undefined,
     listing: Listing,
     accounts: readonly PlannedAccount[],
-    names: Names,
+    names: NameOwnership,
   ) {
     this.#quota = quota;
     this.#listing = listing;
@@ -57,23 +57,23 @@ export class ConnectionQuota {
     }
   }
 
-  limit(asked: WantedUser, request: TenantRequest): Limited {
-    const { name, maxConnections } = asked;
+  limit(requested: WantedUser, request: TenantRequest): Limited {
+    const { name, maxConnections } = requested;
     const share = this.#shares.get(request.namespace)?.get(name);
-    if (share === undefined) return { user: asked };
-    if (share === 0) return { trouble: this.#exceeded(asked, request, 'it cannot log in') };
+    if (share === undefined) return { user: requested };
+    if (share === 0) return { trouble: this.#exceeded(requested, request, 'it cannot log in') };
     // The request's digest covers only the limit that was asked for, or the default one.
-    const isAsAsked = share === (maxConnections ?? DEFAULT_CONNECTIONS);
-    const digest = isAsAsked ? asked.digest : `${asked.digest} ${share}`;
-    const user = { ...asked, maxConnections: share, digest };
+    const isAsRequested = share === (maxConnections ?? DEFAULT_CONNECTIONS);
+    const digest = isAsRequested ? requested.digest : `${requested.digest} ${share}`;
+    const user = { ...requested, maxConnections: share, digest };
     // A user of several objects has the maxConnections of the oldest, so only that object can change it.
     if (this.#listing.get(name)?.[0] !== request || share === maxConnections) return { user };
     if (maxConnections) {
       const effect = `it can log in, but its limit is ${share} instead of ${maxConnections}`;
-      return { user, trouble: this.#exceeded(asked, request, effect) };
+      return { user, trouble: this.#exceeded(requested, request, effect) };
     }
-    const note = `The user ${name} is limited to ${share} of this namespace's ${this.#quota} connections: set its maxConnections to change that.`;
-    return { user, notes: [note] };
+    const warning = `The user ${name} is limited to ${share} of this namespace's ${this.#quota} connections: set its maxConnections to change that.`;
+    return { user, notes: [warning] };
   }
 
   #demandOf(name: string, found: PlannedAccount | undefined): Demand | undefined {
@@ -103,7 +103,7 @@ export class ConnectionQuota {
     return {
       reason: 'QuotaExceeded',
       message:
-        `${fieldOf('users', user)}: ${effect}, because this namespace's ${this.#quota} connections are taken (${andMore(holders.slice(0, MOST_NAMED), holders.length)}).` +
+        `${fieldOf('users', user)}: ${effect}, because this namespace's ${this.#quota} connections are taken (${andMore(holders.slice(0, MAX_NAMED), holders.length)}).` +
         " Lower a user's maxConnections, or ask the Mysql's owner to raise spec.sharing.perNamespace.maxConnections.",
     };
   }

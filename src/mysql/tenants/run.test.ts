@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ServerState, Step } from './model.ts';
+import type { ServerState, TenantStep } from './model.ts';
 import { planTenants } from './plan.ts';
 import type { TenantRequest } from './port.ts';
 import { runPlan } from './run.ts';
@@ -29,7 +29,7 @@ const aServer = (names: string[], access: object = {}): ServerState => ({
   })),
 });
 
-function inWords(step: Step): string {
+function inWords(step: TenantStep): string {
   if ('owner' in step) return `${step.do} ${step.owner.kind} ${step.owner.name}`;
   return `${step.do} ${'user' in step ? step.user.name : step.name}`;
 }
@@ -42,7 +42,7 @@ async function run(requests: TenantRequest[], state: ServerState, failing?: RegE
     state,
   );
   const tried: string[] = [];
-  const carryOut = async (step: Step) => {
+  const carryOut = async (step: TenantStep) => {
     tried.push(inWords(step));
     if (failing?.test(inWords(step))) throw Object.assign(new Error('timeout'), { errno: 1205 });
   };

@@ -2,7 +2,7 @@
 import { shorten } from '../../util/shorten.ts';
 import { TRANSIENT_ERRORS } from '../accounts/users.ts';
 import { serverError } from '../sql/failure.ts';
-import type { Plan, RequestPlan, Step } from './model.ts';
+import type { RequestPlan, TenantPlan, TenantStep } from './model.ts';
 import { InUse } from './obstacles.ts';
 import type { TenantOutcome, TenantProblem, TenantsResult } from './port.ts';
 
@@ -10,8 +10,8 @@ import type { TenantOutcome, TenantProblem, TenantsResult } from './port.ts';
  * Returns the plan without the steps that record claims. Claims matter only to a later drop, so a
  * MysqlDatabase can be Ready without them while the server takes no writes.
  */
-export function withoutClaims({ first, requests }: Plan): Plan {
-  const without = (steps: readonly Step[]) => steps.filter((step) => step.do !== 'claim');
+export function withoutClaims({ first, requests }: TenantPlan): TenantPlan {
+  const without = (steps: readonly TenantStep[]) => steps.filter((step) => step.do !== 'claim');
   return { first: without(first), requests: requests.map((one) => ({ ...one, steps: without(one.steps) })) };
 }
 
@@ -27,13 +27,13 @@ const canWait = ({ steps }: RequestPlan): boolean =>
  * which is skipped if it returns false.
  */
 export async function runPlan(
-  { first, requests }: Plan,
-  carryOut: (step: Step) => Promise<void>,
+  { first, requests }: TenantPlan,
+  execute: (step: TenantStep) => Promise<void>,
   mayGoOn: () => boolean,
 ): Promise<Omit<TenantsResult, 'executed'>> {
-  const done = new Set<Step>();
-  const run = async (step: Step): Promise<void> => {
-    if (!done.has(step)) await carryOut(step);
+  const done = new Set<TenantStep>();
+  const run = async (step: TenantStep): Promise<void> => {
+    if (!done.has(step)) await execute(step);
     done.add(step);
   };
   for (const step of first) if (mayGoOn()) await run(step);
@@ -60,7 +60,7 @@ export async function runPlan(
  */
 type Outcome = TenantOutcome & { readonly mayLast?: boolean; readonly lacksClaim?: boolean };
 
-async function runRequest(plan: RequestPlan, run: (step: Step) => Promise<void>): Promise<Outcome> {
+async function runRequest(plan: RequestPlan, run: (step: TenantStep) => Promise<void>): Promise<Outcome> {
   let { users, trouble } = plan;
   let lacksClaim = false;
   for (const step of plan.steps) {
@@ -70,7 +70,7 @@ async function runRequest(plan: RequestPlan, run: (step: Step) => Promise<void>)
     try {
       await run(step);
     } catch (error) {
-      const verdict = verdictOn(step, error);
+      const verdict = problemOf(step, error);
       if (step.do === 'setUser') {
         users = users.filter((name) => name !== step.user.name);
         trouble = verdict;
@@ -81,7 +81,7 @@ async function runRequest(plan: RequestPlan, run: (step: Step) => Promise<void>)
   return { users, trouble, lacksClaim, notes: plan.notes ?? [] };
 }
 
-function verdictOn(step: Step, error: unknown): TenantProblem {
+function problemOf(step: TenantStep, error: unknown): TenantProblem {
   if (error instanceof InUse) return { reason: 'Pending', message: error.message };
   const code = serverError(error);
   if (code === undefined) throw error;

@@ -8,7 +8,7 @@ import { USER_SESSIONS } from '../sessions/filters.ts';
 import { endMatching, killSession } from '../sessions/kill.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
-import type { Relief } from './port.ts';
+import type { ExtraSessionsToEnd } from './port.ts';
 
 /**
  * Selects the databases on which each user has grants, including any that the Mysql's owner has added by SQL.
@@ -29,15 +29,17 @@ export async function endSessionsOf(session: MemberSession, user: string): Promi
 
 export async function endStaleSessions(
   session: MemberSession,
-  { unwanted = [], surplus }: Relief = {},
+  { unwanted = [], surplus }: ExtraSessionsToEnd = {},
 ): Promise<void> {
-  const ask = (query: string) => session.server.rows(query);
+  const queryRows = (query: string) => session.server.rows(query);
   // Read the sessions first, so that none is newer than the accounts and grants by which it is judged.
-  const sessions = await ask(`${USER_SESSIONS} ${IDLE_LAST}`);
+  const sessions = await queryRows(`${USER_SESSIONS} ${IDLE_LAST}`);
   const rows = await readOwners(session);
   const owners = ownersByKey(rows);
   const accounts = Map.groupBy(await readAccounts(session, rows), ({ name }) => name);
-  const granted = new Set((await ask(GRANTS)).map(({ user, db }) => `${user} ${db}`.replaceAll('\\', '')));
+  const granted = new Set(
+    (await queryRows(GRANTS)).map(({ user, db }) => `${user} ${db}`.replaceAll('\\', '')),
+  );
   const isStale = (user: string, database: string, position: number): boolean => {
     const account = accounts.get(user)?.find(({ namespace }) => namespace);
     if (!account) return !accounts.has(user) && owners.has(ownerKey('user', user));
@@ -47,5 +49,5 @@ export async function endStaleSessions(
   };
   for (const [user, own] of Map.groupBy(sessions, (one) => String(one.user)))
     for (const [position, { id, db }] of own.entries())
-      if (isStale(user, db ?? '', position)) await killSession(ask, Number(id));
+      if (isStale(user, db ?? '', position)) await killSession(queryRows, Number(id));
 }

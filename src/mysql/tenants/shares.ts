@@ -7,7 +7,7 @@
 export const DEFAULT_CONNECTIONS = 10;
 
 /** The highest `maxConnections` that the CRD admits. */
-const MOST_CONNECTIONS = 100_000;
+const MAX_CONNECTIONS = 100_000;
 
 export interface Demand {
   readonly name: string;
@@ -62,6 +62,6 @@ export function divideQuota(quota: number, demands: readonly Demand[], reserved 
   // wake. Such accounts get half of the rest, and the other half stays free for new users.
   const unlimited = working.filter(({ account, asked, limit }) => account === 'live' && !asked && !limit);
   left = Math.floor(left / 2);
-  raise(unlimited, () => MOST_CONNECTIONS);
+  raise(unlimited, () => MAX_CONNECTIONS);
   return shares;
 }

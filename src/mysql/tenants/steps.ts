@@ -1,16 +1,16 @@
 /** Executes the steps of a tenant plan as SQL. Each step can safely be interrupted and repeated. */
 
 import { createIfMissing } from '../accounts/databases.ts';
-import { grantsWith, schemaPattern, setGrants, setLimit, unlessGone } from '../accounts/grants.ts';
+import { grantsWith, ignoreMissingGrant, schemaPattern, setGrants, setLimit } from '../accounts/grants.ts';
 import { writeIncarnation } from '../accounts/incarnations.ts';
-import { admits, logIn } from '../accounts/login.ts';
+import { acceptsPassword, logIn } from '../accounts/login.ts';
 import {
   type AccountRecord,
   type LiveAccount,
-  MARK,
   type RecordedAccess,
   readAccount,
   readOwners,
+  TENANT_ATTRIBUTE,
   writeClaim,
   writeOwner,
   writeRecord,
@@ -20,18 +20,18 @@ import { grantProbeIfProven } from '../pooler/grant.ts';
 import type { Target } from '../sql/connect.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
-import type { Step } from './model.ts';
+import type { TenantStep } from './model.ts';
 import { dropUnlessInUse } from './obstacles.ts';
 import { endSessionsOf } from './sessions.ts';
 
-export interface Primary {
+export interface StepContext {
   readonly session: MemberSession;
   /** The primary's connection details, for test logins as tenant users. */
   readonly target: Target;
   readonly group: string;
 }
 
-export async function carryOut(step: Step, primary: Primary): Promise<void> {
+export async function executeStep(step: TenantStep, primary: StepContext): Promise<void> {
   const { session } = primary;
   switch (step.do) {
     case 'own':
@@ -70,7 +70,7 @@ async function dropUser(session: MemberSession, name: string): Promise<void> {
  * accounts date from its seed, when the name may have belonged to another tenant. Stored objects need their
  * definer's account even if it never logs in.
  */
-async function recreate(name: string, { session, group }: Primary): Promise<void> {
+async function recreate(name: string, { session, group }: StepContext): Promise<void> {
   const [owner] = await readOwners(session, name);
   const account = { session, name: quoteText(name), grantSchema: await schemaPattern(session) };
   const databases = (owner?.record?.databases ?? []).map(({ database, grants }) => ({
@@ -80,7 +80,7 @@ async function recreate(name: string, { session, group }: Primary): Promise<void
   }));
   await dropUser(session, name);
   await session.server.query(
-    `CREATE USER ${account.name}@'%' IDENTIFIED BY RANDOM PASSWORD ACCOUNT LOCK ${MARK}`,
+    `CREATE USER ${account.name}@'%' IDENTIFIED BY RANDOM PASSWORD ACCOUNT LOCK ${TENANT_ATTRIBUTE}`,
   );
   for (const { grants } of databases) await setGrants(account, grants, []);
   await writeRecord(session, name, { group, databases });
@@ -90,9 +90,9 @@ const accessTo = (database: string, record: AccountRecord | undefined): Recorded
   record?.databases.find((one) => one.database === database);
 
 const revokeAll = ({ server }: MemberSession, name: string, { pattern }: RecordedAccess) =>
-  server.query(`REVOKE ALL ON ${quoteName(pattern)}.* FROM ${quoteText(name)}@'%'`).catch(unlessGone);
+  server.query(`REVOKE ALL ON ${quoteName(pattern)}.* FROM ${quoteText(name)}@'%'`).catch(ignoreMissingGrant);
 
-async function revoke(name: string, database: string, { session, group }: Primary): Promise<void> {
+async function revoke(name: string, database: string, { session, group }: StepContext): Promise<void> {
   const record = (await readOwners(session, name))[0]?.record;
   const access = accessTo(database, record);
   if (!record || !access) return;
@@ -100,12 +100,12 @@ async function revoke(name: string, database: string, { session, group }: Primar
   await writeRecord(session, name, { group, databases: record.databases.filter((one) => one !== access) });
 }
 
-type SetUser = Extract<Step, { do: 'setUser' }>;
+type SetUser = Extract<TenantStep, { do: 'setUser' }>;
 
 const isAsRecorded = (live: LiveAccount | undefined): boolean =>
   live?.record?.fingerprint === live?.fingerprint;
 
-async function setAndLogIn(step: SetUser, primary: Primary): Promise<void> {
+async function setAndLogIn(step: SetUser, primary: StepContext): Promise<void> {
   const { session, target } = primary;
   const { name, password = '', digest } = step.user;
   const login = { ...target, user: name, password };
@@ -128,17 +128,17 @@ async function setAccount(
   { user, database, retainsOld }: SetUser,
   live: LiveAccount | undefined,
   login: Target,
-  { session, group }: Primary,
+  { session, group }: StepContext,
 ): Promise<AccountRecord> {
   const account = { session, name: quoteText(user.name), grantSchema: await schemaPattern(session) };
   // This fails if an account of this name was created since the plan, so that it is not taken over.
   if (!live?.namespace)
     await session.server.query(
-      `CREATE USER ${account.name}@'%' IDENTIFIED BY ${quoteText(login.password)} ${MARK}`,
+      `CREATE USER ${account.name}@'%' IDENTIFIED BY ${quoteText(login.password)} ${TENANT_ATTRIBUTE}`,
     );
   if (live || user.maxConnections) await setLimit(account, user.maxConnections);
   const isRotated =
-    live && (await setPassword(session, { ...login, retainsOld, admits: () => admits(login) }));
+    live && (await setPassword(session, { ...login, retainsOld, admits: () => acceptsPassword(login) }));
   const access = { database, pattern: account.grantSchema(database), grants: user.grants };
   const before = accessTo(database, live?.record);
   if (before && before.pattern !== access.pattern) await revokeAll(session, user.name, before);

@@ -25,24 +25,24 @@ export class Missing extends CommandError {
  * True if a list request failed because the resource type is not installed. kubectl reports that as NotFound
  * while its discovery cache still has the type.
  */
-export const lacksKind = (trouble: CommandError): boolean =>
-  trouble instanceof Missing || trouble.message.includes("doesn't have a resource type");
+export const lacksKind = (error: CommandError): boolean =>
+  error instanceof Missing || error.message.includes("doesn't have a resource type");
 
 /** The default timeout of a kubectl call, so that one hung request does not hold back all other results. */
-const ANSWER_TIMEOUT_MS = 8_000;
+const REQUEST_TIMEOUT_MS = 8_000;
 
 /**
  * The namespace, context and kubeconfig from the command line. For an undefined one, kubectl uses its
  * default.
  */
-export interface Target {
+export interface KubectlTarget {
   readonly namespace?: string | undefined;
   readonly context?: string | undefined;
   readonly kubeconfig?: string | undefined;
 }
 
 /** A process that runs in a member's mysqld container through `kubectl exec`. */
-export interface Running {
+export interface PodProcess {
   readonly stdin: Writable;
   readonly stdout: Readable;
   /**
@@ -54,11 +54,11 @@ export interface Running {
 }
 
 export class Kubectl {
-  readonly #target: Target;
+  readonly #target: KubectlTarget;
   /** The options passed to every kubectl call. They come first, so that a call can override the namespace. */
   readonly #options: readonly string[];
 
-  constructor(target: Target) {
+  constructor(target: KubectlTarget) {
     this.#target = target;
     this.#options = optionsFor(target);
   }
@@ -79,7 +79,7 @@ export class Kubectl {
   /**
    * Runs kubectl and returns its standard output. Throws CommandError if it fails or exceeds `deadline` ms.
    */
-  async text(args: readonly string[], { input = '', deadline = ANSWER_TIMEOUT_MS } = {}): Promise<string> {
+  async text(args: readonly string[], { input = '', deadline = REQUEST_TIMEOUT_MS } = {}): Promise<string> {
     try {
       return await this.#run(args, input, deadline);
     } catch (cause) {
@@ -95,7 +95,7 @@ export class Kubectl {
     return this.#run(
       ['config', 'view', '--minify', '-o', 'jsonpath={..namespace}'],
       '',
-      ANSWER_TIMEOUT_MS,
+      REQUEST_TIMEOUT_MS,
     ).then(
       (namespace) => namespace.trim() || 'default',
       () => 'of the current context',
@@ -125,7 +125,7 @@ export class Kubectl {
       child.once('close', (code) => {
         clearTimeout(limit);
         if (code === 0) resolve(Buffer.concat(output).toString());
-        else reject(troubleOf(Buffer.concat(errors).toString().replace(KLOG, '').trim()));
+        else reject(parseKubectlError(Buffer.concat(errors).toString().replace(KLOG, '').trim()));
       });
     });
   }
@@ -151,22 +151,22 @@ export class Kubectl {
   /**
    * Starts a command in the pod's mysqld container. There is no timeout, because a statement may take hours.
    */
-  exec(pod: string, command: readonly string[]): Running {
+  exec(pod: string, command: readonly string[]): PodProcess {
     const child = spawn('kubectl', [...this.#options, 'exec', '-i', pod, '-c', 'mysqld', '--', ...command]);
     const { stdin, stdout, stderr } = child;
-    let said = '';
+    let errorOutput = '';
     stderr.setEncoding('utf8').on('data', (text: string) => {
-      said = (said + text).slice(-8_192);
+      errorOutput = (errorOutput + text).slice(-8_192);
     });
     stdin.on('error', () => undefined);
     const ended = new Promise<CommandError | undefined>((resolve) => {
       child.once('error', () => resolve(new CommandError('kubectl is not on the PATH')));
       child.once('close', (code) => {
-        const why = said
+        const why = errorOutput
           .replace(KLOG, '')
           .replace(/\ncommand terminated with exit code.*/, '')
           .trim();
-        resolve(code === 0 && !/^ERROR/m.test(why) ? undefined : troubleOf(why));
+        resolve(code === 0 && !/^ERROR/m.test(why) ? undefined : parseKubectlError(why));
       });
     });
     const stop = async (): Promise<void> => {
@@ -196,7 +196,7 @@ export class Kubectl {
   }
 }
 
-const optionsFor = (target: Target): readonly string[] =>
+const optionsFor = (target: KubectlTarget): readonly string[] =>
   Object.entries(target).flatMap(([option, value]) => (value === undefined ? [] : [`--${option}=${value}`]));
 
 const quoted = (word: string): string =>
@@ -213,12 +213,14 @@ const KLOG = /^[EWI]\d{4} .*\n/gm;
  * from a message such as `Error from server (Forbidden): pods is forbidden: User "eve" cannot list resource
  * "pods" in API group "" in the namespace "web"`.
  */
-function troubleOf(said: string): CommandError {
+function parseKubectlError(errorOutput: string): CommandError {
   const [, right] =
-    /cannot (.*?)( in API group "[^"]*")?( in the namespace "[^"]*"| at the cluster scope)?$/m.exec(said) ??
-    [];
-  if (/\(Forbidden\)/.test(said)) return new Forbidden(`you may not ${(right ?? said).replaceAll('"', '')}`);
+    /cannot (.*?)( in API group "[^"]*")?( in the namespace "[^"]*"| at the cluster scope)?$/m.exec(
+      errorOutput,
+    ) ?? [];
+  if (/\(Forbidden\)/.test(errorOutput))
+    return new Forbidden(`you may not ${(right ?? errorOutput).replaceAll('"', '')}`);
   const why =
-    said.replace(/^(error|Error from server \(\w+\)): /, '') || 'kubectl failed and did not say why';
-  return /\(NotFound\)/.test(said) ? new Missing(why) : new CommandError(why);
+    errorOutput.replace(/^(error|Error from server \(\w+\)): /, '') || 'kubectl failed and did not say why';
+  return /\(NotFound\)/.test(errorOutput) ? new Missing(why) : new CommandError(why);
 }

@@ -9,13 +9,13 @@ import { conditionOf, type Mysql } from '../../api/mysql.ts';
 import { OUT_OF_DIGESTS } from '../../mysql/checksum/query.ts';
 import { unescapedField } from '../../mysql/sql/client-text.ts';
 import { CLIENT_PREAMBLE } from '../../mysql/sql/preamble.ts';
-import { CommandError, type Kubectl, type Running } from './kubectl.ts';
+import { CommandError, type Kubectl, type PodProcess } from './kubectl.ts';
 
 /**
  * The connection options for mysql and mysqldump. The account uses socket authentication, so no password is
  * sent.
  */
-export const LOGIN: readonly string[] = [
+export const LOGIN_OPTIONS: readonly string[] = [
   '--no-defaults',
   '--user=mysql',
   '--socket=/var/run/mysqld/mysqld.sock',
@@ -30,7 +30,7 @@ export const LOGIN: readonly string[] = [
  * Legacy (pods of ab5f151): Pods of that release lack client.sh, so `kubectl mysql connect` runs the mysql
  * client directly.
  */
-export const EVEN_IF_CROWDED: readonly string[] = [
+export const CLIENT_WRAPPER: readonly string[] = [
   'bash',
   '-c',
   '[ -e "$0" ] || exec "$@"; exec bash "$0" "$@"',
@@ -38,12 +38,12 @@ export const EVEN_IF_CROWDED: readonly string[] = [
 ];
 
 const IDLE_TIMEOUT_SECONDS = 604_800;
-const FOR_OUR_SQL = `--init-command=${CLIENT_PREAMBLE}, wait_timeout = ${IDLE_TIMEOUT_SECONDS}`;
+const PLUGIN_SQL_OPTION = `--init-command=${CLIENT_PREAMBLE}, wait_timeout = ${IDLE_TIMEOUT_SECONDS}`;
 /**
  * The client option for a session that runs the user's own statements. It lifts the limits on time and rows,
  * but otherwise keeps the server's settings, which the plugin's other sessions override.
  */
-export const FOR_USERS_SQL = `--init-command=SET wait_timeout = ${IDLE_TIMEOUT_SECONDS}, max_execution_time = 0, sql_select_limit = 18446744073709551615`;
+export const USER_SQL_OPTION = `--init-command=SET wait_timeout = ${IDLE_TIMEOUT_SECONDS}, max_execution_time = 0, sql_select_limit = 18446744073709551615`;
 
 export const toBinary = (text: string): string => Buffer.from(text).toString('latin1');
 export const toText = (binary: string): string => Buffer.from(binary, 'latin1').toString();
@@ -65,7 +65,7 @@ interface Pending {
 
 export class SqlSession {
   readonly pod: string;
-  readonly #client: Running;
+  readonly #client: PodProcess;
   readonly #token = randomBytes(6).toString('hex');
   readonly #delimiter = `~${this.#token}~`;
   readonly #pending: Pending[] = [];
@@ -75,12 +75,12 @@ export class SqlSession {
     this.pod = pod;
     this.#client = kubectl.exec(pod, [
       'mysql',
-      ...LOGIN,
+      ...LOGIN_OPTIONS,
       ...['--batch', '--skip-column-names', '--unbuffered', '--quick', '--skip-reconnect', '--comments'],
       // Binary mode preserves NUL and CR LF, and disables client commands such as `system`.
       '--binary-mode',
       '--local-infile=0',
-      ...(options.includes(FOR_USERS_SQL) ? [] : [FOR_OUR_SQL]),
+      ...(options.includes(USER_SQL_OPTION) ? [] : [PLUGIN_SQL_OPTION]),
       `--delimiter=${this.#delimiter}`,
       ...options,
     ]);
@@ -88,11 +88,11 @@ export class SqlSession {
       if (line === this.#token) this.#pending.shift()?.resolve();
       else this.#pending[0]?.onLine(line);
     });
-    void this.#client.ended.then((trouble) => {
+    void this.#client.ended.then((exitError) => {
       // Drop the client's line number, which refers to the text that was sent and not to the user's file.
-      const [, code, why] = /^(ERROR.*?) at line \d+(: .*)/ms.exec(trouble?.message ?? '') ?? [];
+      const [, code, why] = /^(ERROR.*?) at line \d+(: .*)/ms.exec(exitError?.message ?? '') ?? [];
       this.#failure = new CommandError(
-        code ? `${code}${why}` : `no connection to ${pod}${trouble ? `: ${trouble.message}` : ''}`,
+        code ? `${code}${why}` : `no connection to ${pod}${exitError ? `: ${exitError.message}` : ''}`,
       );
       for (const { reject } of this.#pending.splice(0)) reject(this.#failure);
     });

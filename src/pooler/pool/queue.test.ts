@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from '../../../test/support/property.ts';
 import { Queue, type Slot, type Waiter, type Work } from './queue.ts';
-import { type Holding, mustYield, type Need, toRelease } from './release.ts';
+import { type Holding, mustYield, type PoolDemand, toRelease } from './release.ts';
 
 const waiter = (account: string, since: number, work: Work = 'any'): Waiter => ({ account, since, work });
 
@@ -84,7 +84,7 @@ const holder = (idleSince: number | undefined, more: Partial<Holding> = {}): Hol
   pin: () => undefined,
   ...more,
 });
-const need = (demand: number, isPaused = false): Need => ({
+const need = (demand: number, isPaused = false): PoolDemand => ({
   isPaused,
   demandFor: () => demand,
   idleLimitMs: () => 10_000,
@@ -99,7 +99,7 @@ test('only as many idle clients lose their connection as wait, the longest idle 
     holder(0, { pin: () => 'lock' }),
     holder(200, { expectsFoundRows: true }),
   ];
-  const idleSince = (one: Need, now = 1_000, more: Holding[] = []) =>
+  const idleSince = (one: PoolDemand, now = 1_000, more: Holding[] = []) =>
     toRelease([...all, ...more], one, now).map((one) => one.idleSince);
   assert.deepEqual(idleSince(need(0)), []);
   assert.deepEqual(idleSince(need(1)), [100]);
@@ -111,7 +111,8 @@ test('only as many idle clients lose their connection as wait, the longest idle 
 
 test('a client with short pauses gets the time for another one', () => {
   const all = [0, 20, 3_000].map((lastPauseMs) => holder(0, { lastPauseMs }));
-  const released = (one: Need, now: number) => toRelease(all, one, now).map(({ lastPauseMs }) => lastPauseMs);
+  const released = (one: PoolDemand, now: number) =>
+    toRelease(all, one, now).map(({ lastPauseMs }) => lastPauseMs);
   assert.deepEqual(
     [released(need(3), 30), released(need(3), 50), released(need(0, true), 10)],
     [
@@ -140,7 +141,7 @@ test('a busy client yields after its time slice or for a change of the primary, 
 test('only brief work stays in the reserved slot', () => {
   const reserved = holder(undefined, { slot: { account: 'a', isReserved: true } });
   assert.deepEqual(
-    [true, false].map((isBrief) => mustYield(reserved, isBrief, need(0), 10)),
+    [true, false].map((isControl) => mustYield(reserved, isControl, need(0), 10)),
     [false, true],
   );
 });

@@ -44,12 +44,12 @@ interface Limit {
  * How long an account's connection limit is enforced after the server last confirmed it. It must expire,
  * because only a login reveals that the limit was raised, and the old limit would block that login.
  */
-const LIMIT_HOLDS_MS = 3_000;
+const LIMIT_TTL_MS = 3_000;
 /**
  * The smallest pool that reserves a slot for logins and control statements. A smaller one needs all its
  * connections for ordinary work.
  */
-const LEAST_WITH_RESERVE = 5;
+const MIN_SIZE_WITH_RESERVE = 5;
 /**
  * How long a client waits for an ordinary slot before it takes the reserved one. An ordinary slot saves it
  * from changing connections again for its next statement.
@@ -64,14 +64,14 @@ const LOGIN_LEAD_MS = 10_000;
 export class Queue<W extends Waiter> {
   readonly #accounts = new Map<string, Account<W>>();
   readonly #limits = new Map<string, Limit>();
-  readonly #brief = new Set<W>();
+  readonly #reserveEligible = new Set<W>();
   /** The number of free slots, not counting the reserved one. */
   #ordinary: number;
   #reserved: number;
   #waiting = 0;
 
   constructor(size: number) {
-    this.#reserved = size >= LEAST_WITH_RESERVE ? 1 : 0;
+    this.#reserved = size >= MIN_SIZE_WITH_RESERVE ? 1 : 0;
     this.#ordinary = size - this.#reserved;
   }
 
@@ -95,7 +95,7 @@ export class Queue<W extends Waiter> {
 
   lapseLimits(now: number): void {
     for (const limit of this.#limits.values())
-      if (now - (limit.seenAt ?? now) >= LIMIT_HOLDS_MS) limit.seenAt = undefined;
+      if (now - (limit.seenAt ?? now) >= LIMIT_TTL_MS) limit.seenAt = undefined;
   }
 
   hasLimit(account: string): boolean {
@@ -107,14 +107,14 @@ export class Queue<W extends Waiter> {
     this.#accounts.set(waiter.account, account);
     account.waiting.add(waiter);
     this.#waiting += 1;
-    if (waiter.work !== 'any') this.#brief.add(waiter);
+    if (waiter.work !== 'any') this.#reserveEligible.add(waiter);
     if (waiter.work === 'login') account.logins.add(waiter);
   }
 
   remove(waiter: W): void {
     if (this.#accounts.get(waiter.account)?.waiting.delete(waiter)) this.#waiting -= 1;
     this.#accounts.get(waiter.account)?.logins.delete(waiter);
-    this.#brief.delete(waiter);
+    this.#reserveEligible.delete(waiter);
     this.#count(waiter.account, 0);
   }
 
@@ -122,7 +122,7 @@ export class Queue<W extends Waiter> {
   next(now: number): [W, Slot] | undefined {
     const isReserved = this.#ordinary === 0;
     if (isReserved && this.#reserved === 0) return undefined;
-    const waiter = isReserved ? this.#firstBrief(now) : this.#fairest();
+    const waiter = isReserved ? this.#firstForReserve(now) : this.#fairest();
     if (!waiter) return undefined;
     if (isReserved) this.#reserved -= 1;
     else this.#ordinary -= 1;
@@ -153,7 +153,7 @@ export class Queue<W extends Waiter> {
   demandFor({ account: own, isReserved }: Slot): number {
     const mayUse = (name: string): boolean => name === own || this.#hasRoom(name);
     let demand = 0;
-    if (isReserved) return Number(this.#brief.values().some(({ account }) => mayUse(account)));
+    if (isReserved) return Number(this.#reserveEligible.values().some(({ account }) => mayUse(account)));
     for (const [name, { waiting }] of this.#accounts) if (mayUse(name)) demand += waiting.size;
     return demand;
   }
@@ -178,8 +178,8 @@ export class Queue<W extends Waiter> {
     return best?.first;
   }
 
-  #firstBrief(now: number): W | undefined {
-    const first = this.#brief.values().find(({ account }) => this.#hasRoom(account));
+  #firstForReserve(now: number): W | undefined {
+    const first = this.#reserveEligible.values().find(({ account }) => this.#hasRoom(account));
     return first && now - first.since >= RESERVE_AFTER_MS ? first : undefined;
   }
 

@@ -19,7 +19,7 @@ export interface Holding {
   pin(now: number, isUrgent?: boolean): PinReason | undefined;
 }
 
-export interface Need {
+export interface PoolDemand {
   /** True while the pool grants no connections, because the primary is changing or unreachable. */
   readonly isPaused: boolean;
   /** Returns how many waiting clients could use the slot. */
@@ -28,7 +28,7 @@ export interface Need {
   idleLimitMs(slot: Slot): number;
 }
 
-const LEAST_IDLE_MS = 5;
+const MIN_IDLE_MS = 5;
 const FOUND_ROWS_IDLE_MS = 1_000;
 /**
  * How long a busy client may keep its connection while others wait. Handing a connection over costs about as
@@ -41,19 +41,19 @@ const TIME_SLICE_MS = 50;
  * gets more time, because it will probably send more soon and would otherwise cost a handover for each
  * statement.
  */
-function leastIdleMs({ expectsFoundRows, lastPauseMs }: Holding, { isPaused }: Need): number {
+function minIdleMs({ expectsFoundRows, lastPauseMs }: Holding, { isPaused }: PoolDemand): number {
   if (expectsFoundRows) return FOUND_ROWS_IDLE_MS;
   return isPaused || lastPauseMs >= TIME_SLICE_MS
-    ? LEAST_IDLE_MS
-    : Math.min(LEAST_IDLE_MS + 2 * lastPauseMs, TIME_SLICE_MS);
+    ? MIN_IDLE_MS
+    : Math.min(MIN_IDLE_MS + 2 * lastPauseMs, TIME_SLICE_MS);
 }
 
 /** Returns the idle clients whose connections the pool should try to reclaim now, the longest idle first. */
-export function toRelease<H extends Holding>(holders: Iterable<H>, need: Need, now: number): H[] {
+export function toRelease<H extends Holding>(holders: Iterable<H>, need: PoolDemand, now: number): H[] {
   const all = [...holders];
   const idleFor = ({ idleSince }: H): number => (idleSince === undefined ? -1 : now - idleSince);
   const candidates = all
-    .filter((one) => idleFor(one) >= leastIdleMs(one, need))
+    .filter((one) => idleFor(one) >= minIdleMs(one, need))
     .filter((one) => !one.pin(now, need.isPaused))
     .sort((one, other) => idleFor(other) - idleFor(one));
   let coming = all.filter(({ isReleasing, slot }) => isReleasing && !slot.isReserved).length;
@@ -70,8 +70,8 @@ export function toRelease<H extends Holding>(holders: Iterable<H>, need: Need, n
  * True if a client must give up its connection and queue again before its next statement. `isControl` says
  * that this statement may run on the reserved slot.
  */
-export function mustYield(holder: Holding, isBrief: boolean, need: Need, now: number): boolean {
-  const outgrowsSlot = holder.slot.isReserved && !isBrief;
+export function mustYield(holder: Holding, isControl: boolean, need: PoolDemand, now: number): boolean {
+  const outgrowsSlot = holder.slot.isReserved && !isControl;
   const isTurnOver = now - holder.since >= TIME_SLICE_MS && need.demandFor(holder.slot) > 0;
   return (need.isPaused || outgrowsSlot || isTurnOver) && !holder.pin(now, need.isPaused);
 }

@@ -23,7 +23,7 @@ const xor = (bytes: Buffer, mask: Buffer): Buffer =>
  * Computes an authentication plugin's response to the server's nonce. For some plugins that is the cleartext
  * password, so the connection must use TLS.
  */
-export function answerTo(plugin: string, nonce: Buffer, password: string): Buffer {
+export function authResponseFor(plugin: string, nonce: Buffer, password: string): Buffer {
   if (plugin === 'sha256_password' || plugin === 'mysql_clear_password') return terminated(password);
   if (plugin !== CACHING_SHA2 && plugin !== 'mysql_native_password')
     throw new ProtocolError(`the authentication plugin ${plugin} is not supported`);

@@ -87,7 +87,7 @@ export const COM = {
  * The first byte of each kind of server packet. The EOF byte also begins an authentication switch, and the
  * FILE byte (a LOCAL INFILE request) also marks NULL in a row.
  */
-export const FIRST = { OK: 0x00, MORE_AUTH: 0x01, FILE: 0xfb, EOF: 0xfe, ERROR: 0xff } as const;
+export const FIRST_BYTE = { OK: 0x00, MORE_AUTH: 0x01, FILE: 0xfb, EOF: 0xfe, ERROR: 0xff } as const;
 
 /** The type codes of the session trackers (SESSION_TRACK_*) that the pooler reads from OK packets. */
 export const TRACKED = { VARIABLE: 0, SCHEMA: 1, CHARACTERISTICS: 4, TRANSACTION: 5 } as const;

@@ -31,7 +31,7 @@ const login = fc.record({
   database: name,
   attributes: bytes(400),
 });
-const proof = fc.record({ plugin: name, answer: bytes(64) });
+const proof = fc.record({ plugin: name, authResponse: bytes(64) });
 const LOGIN = { capabilities: SUPPORTED, collation: 45, user: 'a', database: '', attributes: EMPTY };
 const GREETING = {
   version: '8.4.2',

@@ -1,12 +1,12 @@
 /** Parses and builds the packets of MySQL's connection phase, for both the client's and the server's side. */
 import { counted, EMPTY, int, ProtocolError, Reader, raw, terminated } from './bytes.ts';
-import { CLIENT, COM, FIRST } from './constants.ts';
+import { CLIENT, COM, FIRST_BYTE } from './constants.ts';
 
 const PROTOCOL_VERSION = 10;
 export const NONCE_BYTES = 20;
 /** The size of an SSLRequest packet, which is the first part of a login packet. */
 export const TLS_REQUEST_BYTES = 32;
-const MOST_PACKET_BYTES = 2 ** 30;
+const MAX_PACKET_BYTES = 2 ** 30;
 
 export interface Greeting {
   readonly version: string;
@@ -31,7 +31,7 @@ export interface Login {
 /** A client's authentication response to the server's nonce, and the plugin that computed it. */
 export interface Proof {
   readonly plugin: string;
-  readonly answer: Buffer;
+  readonly authResponse: Buffer;
 }
 
 export function parseGreeting(payload: Buffer): Greeting {
@@ -88,12 +88,12 @@ export function parseLogin(payload: Buffer, offered: number): [Login, Proof] {
   const collation = reader.int(1);
   reader.bytes(23);
   const user = reader.terminated();
-  const answer = reader.bytes(capabilities & CLIENT.LENENC_AUTH ? reader.length() : reader.int(1));
+  const authResponse = reader.bytes(capabilities & CLIENT.LENENC_AUTH ? reader.length() : reader.int(1));
   const database = capabilities & CLIENT.CONNECT_WITH_DB ? reader.terminated() : '';
   const [plugin, attributes] = pluginAndAttributes(reader, capabilities);
   return [
     { capabilities, collation, user, database, attributes },
-    { plugin, answer },
+    { plugin, authResponse },
   ];
 }
 
@@ -104,13 +104,13 @@ export function parseLogin(payload: Buffer, offered: number): [Login, Proof] {
 export function parseChangeUser(payload: Buffer, before: Login): [Login, Proof] {
   const reader = new Reader(payload, 1);
   const user = reader.terminated();
-  const answer = reader.bytes(reader.int(1));
+  const authResponse = reader.bytes(reader.int(1));
   const database = reader.terminated();
   const collation = (reader.isAtEnd ? 0 : reader.int(2)) || before.collation;
   const [plugin, attributes] = pluginAndAttributes(reader, before.capabilities);
   return [
     { ...before, collation, user, database, attributes },
-    { plugin, answer },
+    { plugin, authResponse },
   ];
 }
 
@@ -123,25 +123,25 @@ function pluginAndAttributes(reader: Reader, capabilities: number): [string, Buf
 
 export const tlsRequest = ({ capabilities, collation }: Login): Buffer =>
   Buffer.concat(
-    [int(4, capabilities), int(4, MOST_PACKET_BYTES), int(1, collation & 0xff)],
+    [int(4, capabilities), int(4, MAX_PACKET_BYTES), int(1, collation & 0xff)],
     TLS_REQUEST_BYTES,
   );
 
-export const loginPayload = (login: Login, { plugin, answer }: Proof): Buffer =>
+export const loginPayload = (login: Login, { plugin, authResponse }: Proof): Buffer =>
   Buffer.concat([
     tlsRequest(login),
     terminated(login.user),
-    counted(answer),
+    counted(authResponse),
     terminated(login.database),
     terminated(plugin),
     counted(login.attributes),
   ]);
 
-export const changeUserPayload = (login: Login, { plugin, answer }: Proof): Buffer =>
+export const changeUserPayload = (login: Login, { plugin, authResponse }: Proof): Buffer =>
   Buffer.concat([
     int(1, COM.CHANGE_USER),
     terminated(login.user),
-    counted(answer),
+    counted(authResponse),
     terminated(login.database),
     int(2, login.collation),
     terminated(plugin),
@@ -152,7 +152,7 @@ export const attribute = (name: string, value: string): Buffer =>
   Buffer.concat([counted(raw(name)), counted(raw(value))]);
 
 export const authSwitchPayload = (plugin: string, nonce: Buffer): Buffer =>
-  Buffer.concat([int(1, FIRST.EOF), terminated(plugin), nonce, int(1, 0)]);
+  Buffer.concat([int(1, FIRST_BYTE.EOF), terminated(plugin), nonce, int(1, 0)]);
 
 export function parseAuthSwitch(payload: Buffer): { plugin: string; nonce: Buffer } {
   const reader = new Reader(payload, 1);

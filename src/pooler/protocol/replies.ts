@@ -1,6 +1,6 @@
 /** Parses and builds OK and error packets, and parses EOF packets and rows of the text protocol. */
 import { counted, EMPTY, int, Reader, raw } from './bytes.ts';
-import { FIRST, FULL_PACKET_BYTES, HEADER_BYTES, STATUS, TRACKED } from './constants.ts';
+import { FIRST_BYTE, FULL_PACKET_BYTES, HEADER_BYTES, STATUS, TRACKED } from './constants.ts';
 
 /** A MySQL error packet, either received from the server or created by the pooler. */
 export class SqlError extends Error {
@@ -19,7 +19,7 @@ export class SqlError extends Error {
 
   get payload(): Buffer {
     return Buffer.concat([
-      int(1, FIRST.ERROR),
+      int(1, FIRST_BYTE.ERROR),
       int(2, this.errno),
       raw(this.state && `#${this.state}`),
       raw(this.message),
@@ -129,7 +129,7 @@ export type Row = readonly (string | null)[];
 export function parseRow(payload: Buffer): Row {
   const row: (string | null)[] = [];
   for (const reader = new Reader(payload); !reader.isAtEnd; ) {
-    const isNull = payload[reader.at] === FIRST.FILE;
+    const isNull = payload[reader.at] === FIRST_BYTE.FILE;
     if (isNull) reader.bytes(1);
     row.push(isNull ? null : reader.counted().toString('latin1'));
   }

@@ -3,7 +3,7 @@
  * parses only the small packets around them.
  */
 import { packet, Reader } from './bytes.ts';
-import { CLIENT, FIRST, FULL_PACKET_BYTES, HEADER_BYTES, STATUS } from './constants.ts';
+import { CLIENT, FIRST_BYTE, FULL_PACKET_BYTES, HEADER_BYTES, STATUS } from './constants.ts';
 import { type Ending, type Ok, okPayload, parseEof, parseError, parseOk, type SqlError } from './replies.ts';
 
 /**
@@ -110,9 +110,9 @@ export class Response {
    * column and parameter definitions, and advances the phase after the last one.
    */
   #letsPass(first: number | undefined, length: number): boolean {
-    if (first === FIRST.ERROR) return false;
+    if (first === FIRST_BYTE.ERROR) return false;
     if (this.#phase === 'rows')
-      return length === FULL_PACKET_BYTES || (first !== FIRST.EOF && !this.#listener.row);
+      return length === FULL_PACKET_BYTES || (first !== FIRST_BYTE.EOF && !this.#listener.row);
     if (this.#phase !== 'columns' && this.#phase !== 'definitions') return false;
     this.#definitions -= 1;
     if (this.#definitions > 0) return true;
@@ -122,20 +122,20 @@ export class Response {
   }
 
   #read(payload: Buffer): Buffer | undefined {
-    if (payload[0] === FIRST.ERROR) this.error = parseError(payload);
+    if (payload[0] === FIRST_BYTE.ERROR) this.error = parseError(payload);
     if (this.error || this.#phase === 'text') this.#phase = 'done';
     else if (this.#phase === 'result') return this.#begin(payload);
     else if (this.#phase === 'prepared') return this.#prepared(payload);
     else if (this.#phase === 'columns-end') this.#afterColumns(parseEof(payload));
-    else if (payload[0] !== FIRST.EOF) this.#listener.row?.(payload);
+    else if (payload[0] !== FIRST_BYTE.EOF) this.#listener.row?.(payload);
     else if (this.#hasEof) this.#end(parseEof(this.#recounted(payload, 1)));
     else return this.#ok(payload);
     return undefined;
   }
 
   #begin(payload: Buffer): Buffer | undefined {
-    if (payload[0] === FIRST.OK) return this.#ok(payload);
-    if (payload[0] === FIRST.FILE) this.awaitsFile = true;
+    if (payload[0] === FIRST_BYTE.OK) return this.#ok(payload);
+    if (payload[0] === FIRST_BYTE.FILE) this.awaitsFile = true;
     else {
       this.#definitions = new Reader(payload).length();
       this.#phase = 'columns';

@@ -10,7 +10,7 @@ const OPENS = new RegExp(`['"\`]|${LINE_COMMENT}|${PLAIN_COMMENT}`, 'g');
  * the next chunk arrives.
  */
 const UNDECIDED = `\\'"\`/*-`;
-const MOST_UNDECIDED = 4_096;
+const MAX_UNDECIDED = 4_096;
 /**
  * The number of characters from the previous chunk's SQL that are returned again, because a name may span two
  * chunks.
@@ -31,7 +31,7 @@ export class LongStatement {
   codeIn(piece: string): string {
     const all = this.#held + piece;
     let end = all.length;
-    while (end > 0 && all.length - end < MOST_UNDECIDED && UNDECIDED.includes(all.charAt(end - 1))) end -= 1;
+    while (end > 0 && all.length - end < MAX_UNDECIDED && UNDECIDED.includes(all.charAt(end - 1))) end -= 1;
     this.#held = all.slice(end);
     const text = all.slice(0, end);
     this.#code = this.#code.slice(-OVERLAP);

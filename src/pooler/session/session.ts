@@ -15,9 +15,9 @@ import {
   ALWAYS_CARRIED,
   type Context,
   carriedFor,
+  controlsTransactions,
   differing,
   inOrder,
-  isOfTransactions,
 } from './variables.ts';
 
 /**
@@ -68,9 +68,9 @@ export class Session implements Listener {
    * The session tracker reports to add to the client's next OK packet. Error and EOF packets carry no
    * reports, so they can arrive in the response to one of the pooler's own statements instead.
    */
-  readonly #unshown = new Map<string, Change>();
+  readonly #pendingChanges = new Map<string, Change>();
   #writeTimeout: string | undefined;
-  #found: { readonly reason: PinReason; readonly at: number; isStale: boolean } | undefined;
+  #lastProbe: { readonly reason: PinReason; readonly at: number; isStale: boolean } | undefined;
 
   constructor(texts: StatementTexts, seesTrackers: boolean) {
     this.statements = new Statements(texts);
@@ -107,8 +107,8 @@ export class Session implements Listener {
     const held = this.lastingPin ?? this.transaction.hold;
     if (held) return held;
     if (this.statements.pins) return 'prepared-statement';
-    if (!this.#found) return undefined;
-    const { reason, at, isStale } = this.#found;
+    if (!this.#lastProbe) return undefined;
+    const { reason, at, isStale } = this.#lastProbe;
     if (reason === 'no-probe') return now - at < RETRY_PROBE_MS ? reason : undefined;
     return isStale && (isUrgent || now - at >= PROBE_AGAIN_MS) ? undefined : reason;
   }
@@ -119,7 +119,7 @@ export class Session implements Listener {
    */
   probed(reason: PinReason | undefined, at: number): void {
     if (reason === 'user-variable') this.lastingPin ??= reason;
-    this.#found = reason && { reason, at, isStale: false };
+    this.#lastProbe = reason && { reason, at, isStale: false };
   }
 
   /**
@@ -151,7 +151,7 @@ export class Session implements Listener {
   ran(traits: Traits | undefined, response: Outcome): void {
     this.transaction.ran(traits, response.error !== undefined);
     this.diagnostics.ran(traits, response);
-    if (this.#found && traits) this.#found.isStale = true;
+    if (this.#lastProbe && traits) this.#lastProbe.isStale = true;
   }
 
   /**
@@ -177,13 +177,16 @@ export class Session implements Listener {
   announce({ changes = [] }: Ending): void {
     for (const change of this.#seesTrackers ? changes : [])
       if (this.#isTracked(change))
-        this.#unshown.set(change.kind === TRACKED.VARIABLE ? change.subject : `${change.kind}`, change);
+        this.#pendingChanges.set(
+          change.kind === TRACKED.VARIABLE ? change.subject : `${change.kind}`,
+          change,
+        );
   }
 
   shown(ok: Ok): Ok {
-    if (this.#unshown.size === 0 && !(ok.status & STATUS.STATE_CHANGED)) return ok;
-    const changes = [...this.#unshown.values()];
-    this.#unshown.clear();
+    if (this.#pendingChanges.size === 0 && !(ok.status & STATUS.STATE_CHANGED)) return ok;
+    const changes = [...this.#pendingChanges.values()];
+    this.#pendingChanges.clear();
     return { ...ok, changes };
   }
 
@@ -192,7 +195,7 @@ export class Session implements Listener {
     const names = carriedFor(variable);
     if (!names) this.lastingPin ??= 'system-variable';
     for (const name of names ?? []) {
-      this.isContextStale ||= !isOfTransactions(name);
+      this.isContextStale ||= !controlsTransactions(name);
       if (!this.carried.includes(name)) this.carried = inOrder([...this.carried, name]);
     }
   }

@@ -99,7 +99,7 @@ export class Statements {
    * Records whether the statement has a cursor or long data after COM_STMT_EXECUTE, COM_STMT_FETCH or
    * COM_STMT_RESET. A failed fetch leaves the cursor as it was.
    */
-  answered(statement: Statement, code: number, { error, status }: Response): void {
+  recordResponse(statement: Statement, code: number, { error, status }: Response): void {
     if (code !== COM.FETCH) this.tie(statement, 'long-data', false);
     if (code === COM.FETCH && error) return;
     const hasCursor = (status & (STATUS.CURSOR_EXISTS | STATUS.LAST_ROW_SENT)) === STATUS.CURSOR_EXISTS;
@@ -118,7 +118,7 @@ export class Statements {
    * Records the parameter types of a COM_STMT_EXECUTE. Call it before the command can be refused, because the
    * client considers the types sent even then.
    */
-  noteTypes(statement: Statement, payload: Buffer, capabilities: number): Binding | undefined {
+  recordTypes(statement: Statement, payload: Buffer, capabilities: number): Binding | undefined {
     const binding = bindingIn(payload, statement.parameters, capabilities);
     if (binding === 'none') return undefined;
     if (!binding) this.tie(statement, 'unreadable', true);

@@ -60,7 +60,7 @@ test('what begins a transaction may not take the reserved connection', () => {
     'BEGIN',
   ];
   assert.deepEqual(
-    statements.map((sql) => traitsOf(sql).isBrief),
+    statements.map((sql) => traitsOf(sql).isControl),
     [true, true, false, false, false],
   );
 });

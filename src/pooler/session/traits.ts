@@ -28,7 +28,7 @@ export interface Traits {
    * True for a short control statement, with which a driver sets up its session or cancels a query. It may
    * use the pool's reserved connection.
    */
-  readonly isBrief: boolean;
+  readonly isControl: boolean;
   readonly kill: { readonly id: number; readonly isQuery: boolean } | undefined;
 }
 
@@ -86,7 +86,7 @@ export function traitsOf(sql: string, backslashEscapes?: boolean): Traits {
     endsTransaction: /^(?:commit|rollback)(?:\s+work)?\s*(?:;\s*)?$/i.test(start),
     isSelect: /^select\b/i.test(start),
     isShowWarnings: /^show\s+warnings\s*(?:;\s*)?$/i.test(start),
-    isBrief:
+    isControl:
       /^(?:kill\s|set\s+(?!transaction\s)[^@\s]|select\s+@@|show\s+(?:variables|collation|warnings))/i.test(
         start,
       ),

@@ -38,7 +38,7 @@ const CARRIED: readonly string[] = [
  * Maps a changed variable to the variables that are restored in its place. A collation implies its character
  * set. The last insert id is always restored separately, and the server maintains statement_id itself.
  */
-const STANDS_FOR: Readonly<Record<string, readonly string[]>> = {
+const CARRIED_INSTEAD: Readonly<Record<string, readonly string[]>> = {
   character_set_connection: ['collation_connection'],
   character_set_server: ['collation_server'],
   max_join_size: ['max_join_size', 'sql_big_selects'],
@@ -52,13 +52,13 @@ const STANDS_FOR: Readonly<Record<string, readonly string[]>> = {
  * change cannot be restored.
  */
 export const carriedFor = (name: string): readonly string[] | undefined =>
-  Object.hasOwn(STANDS_FOR, name) ? STANDS_FOR[name] : CARRIED.includes(name) ? [name] : undefined;
+  Object.hasOwn(CARRIED_INSTEAD, name) ? CARRIED_INSTEAD[name] : CARRIED.includes(name) ? [name] : undefined;
 
 /**
  * True for the variables that control transactions. They are left alone when a statement is prepared again,
  * because they do not affect that, and setting them would end or disturb a transaction.
  */
-export const isOfTransactions = (name: string): boolean =>
+export const controlsTransactions = (name: string): boolean =>
   name === 'autocommit' || name.startsWith('transaction_');
 
 /**
@@ -117,5 +117,5 @@ export const differing = (one: Context, other: Context): string[] =>
   one === other
     ? []
     : inOrder([...one.variables.keys(), ...other.variables.keys()]).filter(
-        (name) => !isOfTransactions(name) && one.variables.get(name) !== other.variables.get(name),
+        (name) => !controlsTransactions(name) && one.variables.get(name) !== other.variables.get(name),
       );

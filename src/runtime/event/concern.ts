@@ -5,7 +5,7 @@
  */
 import {
   API_VERSION,
-  clusterOfDeployed,
+  clusterOfDeploymentPod,
   clusterOfJob,
   DATABASE_KIND,
   DATABASE_PLURAL,
@@ -164,7 +164,7 @@ function fromAdapter(event: ReceivedEvent, ownNamespace: string | undefined): Co
     return { is: 'adapter', namespace, trigger };
   const isJob = kind === 'Job' && apiVersion === 'batch/v1';
   const job = isJob ? name : isPod && jobOfPod(name);
-  const deployed = isPod && clusterOfDeployed(name);
+  const deployed = isPod && clusterOfDeploymentPod(name);
   const cluster = (job ? clusterOfJob(job) : isPod && parsePodName(name)?.cluster) || deployed;
   // A name can fit two Mysqls: a pooler pod of the Mysql `a-backup` looks like a Job pod of the Mysql `a`.
   const also = job && deployed && deployed !== cluster && { also: { namespace, name: deployed } };

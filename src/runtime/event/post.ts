@@ -33,7 +33,7 @@ const DEFAULT_PAUSE_MS = 1_000;
  * The HTTP statuses that are worth a retry. The operator's services send only 503, but a proxy in between may
  * send the others.
  */
-const MAY_PASS: ReadonlySet<number> = new Set([404, 408, 425, 429, 502, 503, 504]);
+const RETRYABLE_STATUSES: ReadonlySet<number> = new Set([404, 408, 425, 429, 502, 503, 504]);
 
 export function poster({
   sink,
@@ -74,7 +74,7 @@ async function attempt(sink: URL, request: HttpRequest): Promise<FailedAttempt |
     const { ok, status, headers } = await send(sink, request);
     if (ok) return undefined;
     const why = `the answer was ${status}`;
-    if (!MAY_PASS.has(status)) return { why };
+    if (!RETRYABLE_STATUSES.has(status)) return { why };
     const seconds = Number(headers['retry-after']);
     return { why, retryInMs: seconds > 0 ? seconds * 1_000 : DEFAULT_PAUSE_MS };
   } catch (error) {

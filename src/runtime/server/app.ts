@@ -8,7 +8,7 @@ import type { MysqlRef } from '../../api/names.ts';
 import { messageOf } from '../../util/message-of.ts';
 import { type Concern, concernOf, jobsFor, NOTIFICATION, RESYNC } from '../event/concern.ts';
 import { Malformed, parseEvent } from '../event/parse.ts';
-import { type Outcome, RETRY_AFTER, STATUS } from './outcome.ts';
+import { type Outcome, RETRY_AFTER_SECONDS, STATUS } from './outcome.ts';
 import type { Queue } from './queue.ts';
 import type { ReconcileResult } from './result.ts';
 import { type Later, later as onTheClock } from './timer.ts';
@@ -54,14 +54,14 @@ const BODY_LIMIT = '3mb';
  * every Mysql may send one. Further events are queued and get their response at once. The resync, which
  * relies on slow responses for backpressure, sends fewer requests than this at a time.
  */
-const MOST_WAITING = 100;
+const MAX_WAITING = 100;
 
 export function createApp(options: AppOptions): Express {
   const { queue, log, replyBudget, promise = 'taken', later = onTheClock } = options;
-  const soFar: Outcome = promise === 'finished' ? 'underWay' : 'done';
+  const pendingOutcome: Outcome = promise === 'finished' ? 'underWay' : 'done';
   const outcomeAfter = ({ failure, again }: ReconcileResult): Outcome => {
     if (failure) return promise === 'finished' || failure.name === 'Retryable' ? 'retry' : 'done';
-    return again ? soFar : 'done';
+    return again ? pendingOutcome : 'done';
   };
   let waiting = 0;
   const app = express();
@@ -73,12 +73,12 @@ export function createApp(options: AppOptions): Express {
   app.get(['/healthz', '/'], (_request, response) => void response.status(200).end());
 
   app.post('/{*any}', express.raw({ type: () => true, limit: BODY_LIMIT }), async (request, response) => {
-    answer(response, await outcomeOf(request));
+    respond(response, await outcomeOf(request));
   });
   app.use(
     (_request: Request, response: Response) => void response.status(405).set('Allow', 'GET, POST').end(),
   );
-  app.use(refuse(options));
+  app.use(errorHandler(options));
   return app;
 
   async function outcomeOf(request: Request): Promise<Outcome> {
@@ -101,10 +101,10 @@ export function createApp(options: AppOptions): Express {
     // Respond to a tenant's event at once. The adapter sends one event at a time, so the events of many
     // tenants can be merged in the queue only if the adapter does not wait.
     const isTenantEvent = concern.is === 'tenants' && ![RESYNC, NOTIFICATION].includes(event.type);
-    if (promise === 'taken' && (waiting >= MOST_WAITING || isTenantEvent)) return soFar;
+    if (promise === 'taken' && (waiting >= MAX_WAITING || isTenantEvent)) return pendingOutcome;
     waiting += 1;
     try {
-      return await withinBudget(outcome, soFar, (spent) => later(replyBudget, spent));
+      return await withinBudget(outcome, pendingOutcome, (spent) => later(replyBudget, spent));
     } finally {
       waiting -= 1;
     }
@@ -118,8 +118,8 @@ export function createApp(options: AppOptions): Express {
 const traceOf = ({ headers }: Request): string | undefined =>
   /^[0-9a-f]{2}-([0-9a-f]{32})-/.exec(String(headers.traceparent))?.[1];
 
-function answer(response: Response, outcome: Outcome): void {
-  if (outcome === 'retry') response.set('Retry-After', `${RETRY_AFTER}`);
+function respond(response: Response, outcome: Outcome): void {
+  if (outcome === 'retry') response.set('Retry-After', `${RETRY_AFTER_SECONDS}`);
   response.status(STATUS[outcome]).end();
 }
 
@@ -133,11 +133,11 @@ async function withinBudget(
   whenSpent: (spent: () => void) => () => void,
 ): Promise<Outcome> {
   const spent = Promise.withResolvers<Outcome>();
-  const callOff = whenSpent(() => spent.resolve(late));
+  const cancel = whenSpent(() => spent.resolve(late));
   try {
     return await Promise.race([outcome, spent.promise]);
   } finally {
-    callOff();
+    cancel();
   }
 }
 
@@ -146,16 +146,16 @@ async function withinBudget(
  * which the adapter would resend the event. Internal errors get 503, because the adapter would drop the event
  * after a 500.
  */
-const refuse =
+const errorHandler =
   ({ log }: AppOptions): ErrorRequestHandler =>
   (error: unknown, request, response, _next) => {
     const status = typeof error === 'object' && error && 'status' in error ? Number(error.status) : 0;
     if (error instanceof Malformed || (status >= 400 && status < 500)) {
       const why = messageOf(error);
       log.warn({ why, path: request.path }, 'request refused');
-      answer(response, 'malformed');
+      respond(response, 'malformed');
     } else {
       log.error({ err: error }, 'unexpected');
-      answer(response, 'retry');
+      respond(response, 'retry');
     }
   };

@@ -29,4 +29,4 @@ export const STATUS: Readonly<Record<Outcome, number>> = {
 };
 
 /** The value of the Retry-After header, in seconds. The resync honours it, but Knative's adapter does not. */
-export const RETRY_AFTER = 1;
+export const RETRY_AFTER_SECONDS = 1;

@@ -144,7 +144,7 @@ test('the queue asks only the members while they have no news, and runs a whole 
   const { queue, begun, elapse, last } = aQueue({ maxRequeues: 99 });
   let asked = 0;
   let news = false;
-  const hasNews = async () => {
+  const pollForChanges = async () => {
     asked += 1;
     return news;
   };
@@ -153,7 +153,7 @@ test('the queue asks only the members while they have no news, and runs a whole 
     await turn();
   };
   const result = queue.enqueue(jobOf('a'), 'nudge');
-  last().end({ again: true, hasNews });
+  last().end({ again: true, pollForChanges });
   await result;
   for (let times = 0; times < 3; times += 1) await wait();
   assert.deepEqual([asked, begun.length], [3, 1]);
@@ -161,7 +161,7 @@ test('the queue asks only the members while they have no news, and runs a whole 
   await wait();
   assert.deepEqual([begun.length, last().trigger], [2, 'look again']);
   news = false;
-  last().end({ again: true, hasNews });
+  last().end({ again: true, pollForChanges });
   await turn();
   for (let times = 0; times < 9; times += 1) await wait();
   assert.equal(begun.length, 2);
@@ -173,7 +173,7 @@ test('an event that arrives while the members are asked has its own reconcile, a
   const { queue, begun, elapse, last } = aQueue();
   const answer = Promise.withResolvers<boolean>();
   const result = queue.enqueue(jobOf('a'), 'nudge');
-  last().end({ again: true, hasNews: () => answer.promise });
+  last().end({ again: true, pollForChanges: () => answer.promise });
   await result;
   elapse();
   const next = queue.enqueue(jobOf('a'), 'event');
@@ -188,13 +188,13 @@ test('an event that arrives while the members are asked has its own reconcile, a
 });
 
 /** Returns a queue with `count` Mysqls whose polls are due. The test decides when each poll ends. */
-async function duePeeks(count: number, concurrency: number) {
+async function duePolls(count: number, concurrency: number) {
   const made = aQueue({ concurrency });
   const peeks: { name: string; end: (hasNews: boolean) => void }[] = [];
   for (let index = 0; index < count; index += 1) {
     const name = `db-${index}`;
     void made.queue.enqueue(jobOf(name), '');
-    made.last().end({ again: true, hasNews: () => new Promise((end) => peeks.push({ name, end })) });
+    made.last().end({ again: true, pollForChanges: () => new Promise((end) => peeks.push({ name, end })) });
     await turn();
   }
   made.begun.length = 0;
@@ -202,7 +202,7 @@ async function duePeeks(count: number, concurrency: number) {
 }
 
 test('no more peeks run at once than there are workers, and no reconcile waits for them', async () => {
-  const { queue, peeks, elapse, names } = await duePeeks(50, 4);
+  const { queue, peeks, elapse, names } = await duePolls(50, 4);
   elapse();
   assert.equal(peeks.length, 4);
   peeks[0]?.end(false);
@@ -213,7 +213,7 @@ test('no more peeks run at once than there are workers, and no reconcile waits f
 });
 
 test('two peeks run while reconciles have all workers, and more as those end', async () => {
-  const { queue, begun, peeks, elapse } = await duePeeks(10, 4);
+  const { queue, begun, peeks, elapse } = await duePolls(10, 4);
   for (const name of ['a', 'b', 'c', 'd']) void queue.enqueue(jobOf(name), '');
   elapse();
   assert.equal(peeks.length, 2);
@@ -223,7 +223,7 @@ test('two peeks run while reconciles have all workers, and more as those end', a
 });
 
 test('an event replaces a peek that waits or runs', async () => {
-  const { queue, last, peeks, planned, elapse, names } = await duePeeks(4, 2);
+  const { queue, last, peeks, planned, elapse, names } = await duePolls(4, 2);
   elapse();
   for (const name of ['db-0', 'db-2']) {
     void queue.enqueue(jobOf(name), '');

@@ -26,11 +26,11 @@ export interface QueueOptions extends RequeuePolicy, WorkerLimits {
  * Every this many requeues, a full reconcile runs even if polling the members has found no change. Kubernetes
  * objects may have changed without an event.
  */
-const MOST_PEEKS = 10;
+const MAX_POLLS = 10;
 /** The timeout for one poll of a Mysql's members, in milliseconds. */
-const PEEK_DEADLINE = 2_000;
+const POLL_TIMEOUT_MS = 2_000;
 /** The number of polls of members that may run even when reconciles occupy all workers. */
-const RESERVED_PEEKS = 2;
+const RESERVED_POLLS = 2;
 
 interface Waiting {
   readonly trigger: string;
@@ -48,16 +48,16 @@ interface Entry {
   running: boolean;
   requeues: RequeueCounts;
   /** The number of requeues since the last full reconcile that have only polled the members. */
-  peeks: number;
+  polls: number;
   /** Cancels the scheduled requeue. */
-  callOff: (() => void) | undefined;
+  cancel: (() => void) | undefined;
 }
 
 /** A due requeue that only polls the members for changes, instead of running a full reconcile. */
-interface Peek {
+interface Poll {
   readonly entry: Entry;
   readonly last: LastReconcile;
-  isCalledOff: boolean;
+  isCancelled: boolean;
 }
 
 export class Queue {
@@ -65,14 +65,14 @@ export class Queue {
   readonly #later: Later;
   readonly #entries = new Map<string, Entry>();
   readonly #workers: Workers<Entry>;
-  readonly #peeks: Workers<Peek>;
+  readonly #polls: Workers<Poll>;
   #closing = false;
   readonly #idle = Promise.withResolvers<void>();
 
   constructor(options: QueueOptions) {
     this.#options = options;
     this.#workers = new Workers(options);
-    this.#peeks = new Workers(options);
+    this.#polls = new Workers(options);
     this.#later = options.later ?? onTheClock;
   }
 
@@ -83,7 +83,7 @@ export class Queue {
   enqueue(job: QueueJob, trigger: string, trace?: string): Promise<ReconcileResult> {
     const entry = this.#entry(job);
     entry.requeues = NO_REQUEUES;
-    return this.#want(entry, trigger, trace);
+    return this.#request(entry, trigger, trace);
   }
 
   /** The number of jobs that are running or waiting for a worker. */
@@ -94,7 +94,7 @@ export class Queue {
   /** Stops scheduling requeues, and resolves once no job is running or waiting. */
   async drain(): Promise<void> {
     this.#closing = true;
-    for (const entry of this.#entries.values()) entry.callOff?.();
+    for (const entry of this.#entries.values()) entry.cancel?.();
     this.#settleIdle();
     await this.#idle.promise;
   }
@@ -108,33 +108,33 @@ export class Queue {
       waiting: undefined,
       running: false,
       requeues: NO_REQUEUES,
-      peeks: 0,
-      callOff: undefined,
+      polls: 0,
+      cancel: undefined,
     };
     this.#entries.set(key, entry);
     return entry;
   }
 
-  #want(entry: Entry, trigger: string, trace?: string): Promise<ReconcileResult> {
-    entry.callOff?.();
-    entry.callOff = undefined;
+  #request(entry: Entry, trigger: string, trace?: string): Promise<ReconcileResult> {
+    entry.cancel?.();
+    entry.cancel = undefined;
     if (!entry.waiting) {
       entry.waiting = { trigger, trace, end: Promise.withResolvers<ReconcileResult>() };
       if (!entry.running) this.#workers.add(namespaceOfJob(entry.job), entry);
     }
     const { promise } = entry.waiting.end;
-    this.#fillPlaces();
+    this.#dispatch();
     return promise;
   }
 
-  #fillPlaces(): void {
+  #dispatch(): void {
     for (let entry = this.#workers.take(); entry; entry = this.#workers.take()) void this.#run(entry);
     // Polls are limited too, because each connects to every member. They take no worker from the reconciles.
-    while (this.#peeks.busy < Math.max(RESERVED_PEEKS, this.#workers.idle)) {
-      const peek = this.#peeks.take();
-      if (!peek) return;
-      if (peek.isCalledOff) this.#peeks.release(namespaceOfJob(peek.entry.job));
-      else void this.#peek(peek);
+    while (this.#polls.busy < Math.max(RESERVED_POLLS, this.#workers.idle)) {
+      const poll = this.#polls.take();
+      if (!poll) return;
+      if (poll.isCancelled) this.#polls.release(namespaceOfJob(poll.entry.job));
+      else void this.#poll(poll);
     }
   }
 
@@ -143,7 +143,7 @@ export class Queue {
     if (!waiting) return;
     entry.waiting = undefined;
     entry.running = true;
-    entry.peeks = 0;
+    entry.polls = 0;
     let result: ReconcileResult | undefined;
     try {
       result = await this.#options.run(entry.job, waiting.trigger, waiting.trace);
@@ -155,7 +155,7 @@ export class Queue {
     this.#workers.release(namespaceOfJob(entry.job));
     if (entry.waiting) this.#workers.add(namespaceOfJob(entry.job), entry);
     else this.#requeue(entry, result && forRequeue(result));
-    this.#fillPlaces();
+    this.#dispatch();
     this.#settleIdle();
   }
 
@@ -166,42 +166,42 @@ export class Queue {
       return;
     }
     entry.requeues = next;
-    entry.callOff = this.#later(next.after, () => this.#reconcileOrPeek(entry, result));
+    entry.cancel = this.#later(next.after, () => this.#reconcileOrPoll(entry, result));
   }
 
   /**
    * Handles a due requeue. If the last reconcile allows it, the members are polled first, and a full
    * reconcile follows only after a change or on reaching MAX_POLLS.
    */
-  #reconcileOrPeek(entry: Entry, last: LastReconcile): void {
-    entry.peeks += 1;
-    if (!last.hasNews || entry.peeks >= MOST_PEEKS) {
+  #reconcileOrPoll(entry: Entry, last: LastReconcile): void {
+    entry.polls += 1;
+    if (!last.pollForChanges || entry.polls >= MAX_POLLS) {
       this.#reconcileAgain(entry);
       return;
     }
-    const peek: Peek = { entry, last, isCalledOff: false };
-    entry.callOff = () => {
-      peek.isCalledOff = true;
+    const poll: Poll = { entry, last, isCancelled: false };
+    entry.cancel = () => {
+      poll.isCancelled = true;
     };
-    this.#peeks.add(namespaceOfJob(entry.job), peek);
-    this.#fillPlaces();
+    this.#polls.add(namespaceOfJob(entry.job), poll);
+    this.#dispatch();
   }
 
-  async #peek(peek: Peek): Promise<void> {
-    const { entry, last } = peek;
-    const hasNews = await last.hasNews?.(AbortSignal.timeout(PEEK_DEADLINE)).catch(() => true);
-    this.#peeks.release(namespaceOfJob(entry.job));
+  async #poll(poll: Poll): Promise<void> {
+    const { entry, last } = poll;
+    const hasChanges = await last.pollForChanges?.(AbortSignal.timeout(POLL_TIMEOUT_MS)).catch(() => true);
+    this.#polls.release(namespaceOfJob(entry.job));
     // An event that arrived during the poll has cancelled it, and has queued a reconcile already.
-    if (!peek.isCalledOff) {
-      if (hasNews) this.#reconcileAgain(entry);
+    if (!poll.isCancelled) {
+      if (hasChanges) this.#reconcileAgain(entry);
       else this.#requeue(entry, last);
     }
-    this.#fillPlaces();
+    this.#dispatch();
   }
 
   #reconcileAgain(entry: Entry): void {
     // Ignore a failure, because no sender waits for this reconcile and the failure has already been logged.
-    this.#want(entry, 'look again').catch(() => undefined);
+    this.#request(entry, 'look again').catch(() => undefined);
   }
 
   #settleIdle(): void {

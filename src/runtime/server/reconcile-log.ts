@@ -13,7 +13,7 @@ type RunJob = (job: QueueJob, signal: AbortSignal) => Promise<ReconcileResult>;
 export function logged(run: RunJob, log: Logger, deadline: number) {
   return async (job: QueueJob, trigger: string, trace?: string): Promise<ReconcileResult> => {
     const started = performance.now();
-    const tell = (result: Partial<ReconcileResult>, error?: unknown) =>
+    const logResult = (result: Partial<ReconcileResult>, error?: unknown) =>
       log[error || result.failure ? 'warn' : 'info'](
         {
           cluster: keyOfJob(job),
@@ -30,11 +30,11 @@ export function logged(run: RunJob, log: Logger, deadline: number) {
       );
     try {
       const result = await run(job, AbortSignal.timeout(deadline));
-      tell(result);
+      logResult(result);
       return result;
     } catch (error) {
       if (!(error instanceof Retryable || error instanceof Permanent)) {
-        tell({}, error);
+        logResult({}, error);
         throw error;
       }
       const result: ReconcileResult = {
@@ -45,7 +45,7 @@ export function logged(run: RunJob, log: Logger, deadline: number) {
         again: false,
         failure: error,
       };
-      tell(result);
+      logResult(result);
       return result;
     }
   };

@@ -20,7 +20,7 @@ export interface RequeuePolicy {
 export interface LastReconcile extends Pick<ReconcileResult, 'again' | 'writes'> {
   readonly failure: Pick<Failure, 'name'> | undefined;
   readonly isUrgent?: true | undefined;
-  readonly hasNews?: ReconcileResult['hasNews'] | undefined;
+  readonly pollForChanges?: ReconcileResult['pollForChanges'] | undefined;
 }
 
 export const forRequeue = ({
@@ -28,13 +28,13 @@ export const forRequeue = ({
   writes,
   failure,
   isUrgent,
-  hasNews,
+  pollForChanges,
 }: ReconcileResult): LastReconcile => ({
   again,
   writes,
   failure: failure && { name: failure.name },
   isUrgent,
-  hasNews,
+  pollForChanges,
 });
 
 /** The counts of a Mysql's requeues and failed reconciles since its last event. */
@@ -57,41 +57,42 @@ export const NO_REQUEUES: RequeueCounts = { requeues: 0, failures: 0, refusals: 
  * The maximum number of times that the queue retries a failed reconcile. Usually the event's sender retries,
  * but a requeue has no sender, and a reconcile may fail after the response was sent.
  */
-const MOST_FAILURES = 3;
+const MAX_FAILURES = 3;
 /**
  * Requeues stop after this many consecutive reconciles that wrote nothing and failed with a Permanent error,
  * because the change probably depends on the rejected request. If it does not, the limit leaves enough time
  * for a failover, and events still wake the reconciler.
  */
-const MOST_REFUSALS = 60;
+const MAX_REFUSALS = 60;
 /**
  * The backoff factor between requeues. It grows 0.5 s to 5 s over about 150 requeues, which take five
  * minutes.
  */
-const GROWTH = 1.015;
+const BACKOFF_FACTOR = 1.015;
 const MAX_PAUSE_MS = 5_000;
 
 /**
  * The requeue delay while clients are waiting, in milliseconds. Such requeues do not count towards the limit.
  */
-const URGENT = 50;
+const URGENT_DELAY_MS = 50;
 
 /** Returns the delay and the updated counts for the next requeue, or undefined to wait for the next event. */
 export function nextRequeue(
   result: LastReconcile,
-  so: RequeueCounts,
+  counts: RequeueCounts,
   { requeueAfter, maxRequeues }: RequeuePolicy,
 ): NextRequeue | undefined {
-  const failures = result.failure?.name === 'Retryable' ? so.failures + 1 : 0;
-  const refusals = result.failure?.name === 'Permanent' && result.writes === 0 ? so.refusals + 1 : 0;
-  const wanted = (result.again && refusals <= MOST_REFUSALS) || (failures > 0 && failures <= MOST_FAILURES);
-  if (!wanted || so.requeues >= maxRequeues) return undefined;
+  const failures = result.failure?.name === 'Retryable' ? counts.failures + 1 : 0;
+  const refusals = result.failure?.name === 'Permanent' && result.writes === 0 ? counts.refusals + 1 : 0;
+  const wanted = (result.again && refusals <= MAX_REFUSALS) || (failures > 0 && failures <= MAX_FAILURES);
+  if (!wanted || counts.requeues >= maxRequeues) return undefined;
   if (result.isUrgent && !result.failure)
-    return { ...NO_REQUEUES, requeues: so.requeues, after: Math.min(URGENT, requeueAfter) };
-  const pause = failures > 0 ? requeueAfter * 2 ** (failures - 1) : requeueAfter * GROWTH ** so.requeues;
+    return { ...NO_REQUEUES, requeues: counts.requeues, after: Math.min(URGENT_DELAY_MS, requeueAfter) };
+  const pause =
+    failures > 0 ? requeueAfter * 2 ** (failures - 1) : requeueAfter * BACKOFF_FACTOR ** counts.requeues;
   return {
     after: Math.min(pause, Math.max(MAX_PAUSE_MS, requeueAfter)),
-    requeues: so.requeues + 1,
+    requeues: counts.requeues + 1,
     failures,
     refusals,
   };

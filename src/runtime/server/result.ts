@@ -18,7 +18,7 @@ export interface ReconcileResult {
    * reconcile changed nothing and waits for members that all have an address. Most requeues then need no
    * request to the Kubernetes API.
    */
-  readonly hasNews?: (signal: AbortSignal) => Promise<boolean>;
+  readonly pollForChanges?: (signal: AbortSignal) => Promise<boolean>;
   /** The first failure of the reconcile. The remaining work was still attempted. */
   readonly failure: Failure | undefined;
 }

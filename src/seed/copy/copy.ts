@@ -46,7 +46,7 @@ export interface Copied {
 
 /** The number of key ranges that are copied concurrently. */
 const WORKERS = 3;
-const MOST_NAMED = 8;
+const MAX_NAMED = 8;
 
 /**
  * Copies the databases from the source to the target. Rejects with CopyFailed, the reason of `signal`, or the
@@ -118,9 +118,9 @@ async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copie
     ({ schema, table, column }) => `${shownTable({ schema, name: table })}.${shownName(column)}`,
   );
   for (const name of names) say(`values of ${name} differ from the source`);
-  return { executed: snapshot.executed, inexact, notes: names.length > 0 ? [inexactNote(names)] : [] };
+  return { executed: snapshot.executed, inexact, notes: names.length > 0 ? [inexactWarning(names)] : [] };
 }
 
-function inexactNote(names: readonly string[]): string {
-  return `SQL cannot carry some values exactly, such as decimals and dates inside JSON: they differ in ${andMore(names.slice(0, MOST_NAMED), names.length)}.`;
+function inexactWarning(names: readonly string[]): string {
+  return `SQL cannot carry some values exactly, such as decimals and dates inside JSON: they differ in ${andMore(names.slice(0, MAX_NAMED), names.length)}.`;
 }

@@ -35,9 +35,9 @@ export async function createObjects(
   }
   const views = objects.filter(({ kind }) => kind === 'VIEW');
   if (views.length === 0) return;
-  const standIns = await createStandIns(session, objects);
+  const temporaryDefiners = await createTemporaryDefiners(session, objects);
   await createViews(target, views);
-  for (const role of standIns) await session.query(`DROP ROLE ${role}`);
+  for (const role of temporaryDefiners) await session.query(`DROP ROLE ${role}`);
 }
 
 /**
@@ -65,7 +65,10 @@ async function createViews(target: Ddl, views: readonly StoredObject[]): Promise
  * Creates a temporary role for each missing definer, and returns the roles. A view cannot be created while
  * the definer of a function or view that it uses is missing, and accounts are copied later or not at all.
  */
-async function createStandIns(session: CopySession, objects: readonly StoredObject[]): Promise<string[]> {
+async function createTemporaryDefiners(
+  session: CopySession,
+  objects: readonly StoredObject[],
+): Promise<string[]> {
   const accounts = await session.query('SELECT user, host FROM mysql.user');
   const existing = new Set(accounts.map((account) => account.join('@')));
   const roles = [...new Set(objects.map(({ definer }) => definer))]

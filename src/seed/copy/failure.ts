@@ -38,7 +38,7 @@ export const changedDuringCopy = (what: string): CopyFailed =>
  * The error numbers that indicate concurrent DDL: an unknown database, column, table, index, routine, trigger
  * or event, or a table definition that is newer than the snapshot.
  */
-const SIGNS_OF_DDL = [1049, 1054, 1146, 1176, 1305, 1360, 1539, 1412];
+const CONCURRENT_DDL_ERRORS = [1049, 1054, 1146, 1176, 1305, 1360, 1539, 1412];
 const ER_INVALID_JSON_TEXT = 3140;
 
 /**
@@ -70,7 +70,8 @@ export function explained(error: unknown, what: string): unknown {
       `the ${side} has vanished while ${what} (${code ?? 'no answer'})`,
       side === 'target',
     );
-  if (side === 'source' && SIGNS_OF_DDL.includes(number)) return changedDuringCopy('definitions were');
+  if (side === 'source' && CONCURRENT_DDL_ERRORS.includes(number))
+    return changedDuringCopy('definitions were');
   return new CopyFailed(`${what} has failed with error ${number}${code ? ` (${code})` : ''} of the ${side}`);
 }
 

@@ -4,7 +4,12 @@
  * indexes gives the same definition.
  */
 import { quoteTable, shownTable, type Table } from '../../mysql/sql/catalog.ts';
-import { foreignKeysOf, type Item, keysOf, withoutCounter } from '../../mysql/sql/create-table.ts';
+import {
+  foreignKeysOf,
+  type KeyDefinition,
+  keysOf,
+  withoutAutoIncrement,
+} from '../../mysql/sql/create-table.ts';
 import type { Ddl } from './ddl.ts';
 import { CopyFailed, during, explained, isRefusal } from './failure.ts';
 import { type Bytes, bytesOf, type CopySession } from './session.ts';
@@ -14,17 +19,17 @@ import { createTable, showCreate, type TableDefinition } from './tables.ts';
  * The minimum number of rows for which indexes are postponed. For smaller tables, the extra statements cost
  * more than they save.
  */
-const FEWEST_ROWS = 20_000;
+const MIN_ROWS = 20_000;
 
 export interface Postponed {
   readonly table: TableDefinition;
   /** The target's SHOW CREATE TABLE output before any index was dropped. */
   readonly whole: Bytes;
-  readonly keys: readonly Item[];
+  readonly keys: readonly KeyDefinition[];
   /** The estimated number of entries in all postponed indexes of the table. */
   readonly entries: number;
   /** The table's foreign keys, which are postponed too because they need their indexes. */
-  readonly foreignKeys: readonly Item[];
+  readonly foreignKeys: readonly KeyDefinition[];
 }
 
 export async function postponeIndexes(
@@ -35,7 +40,7 @@ export async function postponeIndexes(
   const postponed: Postponed[] = [];
   for (const [at, table] of definitions.entries()) {
     const described = tables[at];
-    const plan = described && described.rows >= FEWEST_ROWS && (await postpone(target, table, described));
+    const plan = described && described.rows >= MIN_ROWS && (await postpone(target, table, described));
     if (plan) postponed.push(plan);
   }
   return postponed;
@@ -115,15 +120,16 @@ export async function buildIndexes(
 }
 
 const isWhole = async (session: CopySession, { table, whole }: Postponed): Promise<boolean> =>
-  withoutCounter(await showCreate(session, table)) === withoutCounter(whole);
+  withoutAutoIncrement(await showCreate(session, table)) === withoutAutoIncrement(whole);
 
 async function drop(session: CopySession, plan: Postponed): Promise<void> {
-  const clauses = (kind: string, items: readonly Item[]) => items.map(({ name }) => `DROP ${kind} ${name}`);
+  const clauses = (kind: string, items: readonly KeyDefinition[]) =>
+    items.map(({ name }) => `DROP ${kind} ${name}`);
   await alter(session, plan, clauses('FOREIGN KEY', plan.foreignKeys));
   await alter(session, plan, clauses('KEY', plan.keys));
 }
 
-const add = (session: CopySession, plan: Postponed, items: readonly Item[]): Promise<void> =>
+const add = (session: CopySession, plan: Postponed, items: readonly KeyDefinition[]): Promise<void> =>
   alter(
     session,
     plan,

@@ -3,12 +3,12 @@
  * the parser of 8.0 and 8.4 (RapidJSON without full precision) reads about one in six numbers of 16 or 17
  * digits as a neighbouring double.
  */
-import { QUERY_TIMEOUT, type Queryable } from '../../mysql/sql/queryable.ts';
+import { QUERY_TIMEOUT_MS, type Queryable } from '../../mysql/sql/queryable.ts';
 import type { MakeRecoder } from './load-file.ts';
 
 export async function misreadsDoubles(server: Queryable): Promise<boolean> {
   const example = '0.9999999999999999';
-  const [[read] = []] = await server.query(`SELECT CAST('${example}' AS JSON)`, QUERY_TIMEOUT);
+  const [[read] = []] = await server.query(`SELECT CAST('${example}' AS JSON)`, QUERY_TIMEOUT_MS);
   return read !== example;
 }
 
@@ -24,7 +24,7 @@ const INTEGER_LIMIT = { positive: '18446744073709551615', negative: '92233720368
  * of ten.
  */
 const EXACT_DIGITS = 15;
-const MOST_ZEROS = 280;
+const MAX_ZEROS = 280;
 /**
  * The offsets to try on a 19-digit mantissa, in units of its last digit. Neighbouring doubles are 100 to
  * 2,200 units apart.
@@ -57,7 +57,7 @@ function* spellings(value: number): Generator<readonly [string, number]> {
   yield spelled();
   for (let decimals = 16; decimals < 20; decimals += 1) yield spelled(decimals);
   const [digits, power] = spelled(18);
-  for (let zeros = 0; zeros < MOST_ZEROS; zeros += 1)
+  for (let zeros = 0; zeros < MAX_ZEROS; zeros += 1)
     for (const offset of OFFSETS) yield [`${BigInt(digits) + offset}${'0'.repeat(zeros)}`, power - zeros];
 }
 

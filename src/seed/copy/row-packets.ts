@@ -11,11 +11,11 @@ export interface RowSink {
 
 const HEADER_BYTES = 4;
 /** The maximum payload length. A packet of this length continues in the next packet. */
-const FULL = 0xffffff;
+const MAX_PAYLOAD_BYTES = 0xffffff;
 const EOF = 0xfe;
 const ERROR = 0xff;
 /** The maximum length of an EOF packet. A row that begins with the same byte is always longer. */
-const LONGEST_EOF = 8;
+const MAX_EOF_BYTES = 8;
 
 export class RowPackets implements PacketSink {
   readonly #rows: RowSink;
@@ -56,14 +56,14 @@ export class RowPackets implements PacketSink {
   #readHeader(byte: number): void {
     this.#header[this.#headerBytes++] = byte;
     if (this.#headerBytes < HEADER_BYTES) return;
-    if (this.#length !== FULL) this.#goesTo = undefined;
+    if (this.#length !== MAX_PAYLOAD_BYTES) this.#goesTo = undefined;
     this.#headerBytes = 0;
     this.#length = this.#header.readUIntLE(0, 3);
     this.#left = this.#length;
   }
 
   #begin(first: number): 'rows' | 'driver' {
-    const isEof = first === EOF && this.#length <= LONGEST_EOF;
+    const isEof = first === EOF && this.#length <= MAX_EOF_BYTES;
     if (this.#isAfterColumns && !isEof && first !== ERROR) return 'rows';
     if (isEof) this.#isAfterColumns = !this.#isAfterColumns;
     this.#driver.execute(Buffer.from([...this.#header.subarray(0, 3), this.#sequence++ & 0xff]));

@@ -8,7 +8,7 @@ import { shownName } from '../../mysql/sql/quote.ts';
 import { CopyFailed, during, explained, ofJsonValue } from './failure.ts';
 import type { CopyVerdict, Prove } from './proof.ts';
 import type { CopySession, Warning } from './session.ts';
-import { type Pair, transfer, transferWithSurrogates } from './transfer.ts';
+import { type SessionPair, transfer, transferWithSurrogates } from './transfer.ts';
 
 export interface InexactColumn {
   readonly schema: string;
@@ -28,7 +28,7 @@ export interface RowsRequest {
    * every possible key.
    */
   readonly planner: CopySession;
-  readonly pairs: readonly Pair[];
+  readonly pairs: readonly SessionPair[];
   readonly prove: Prove;
   readonly say: (line: string) => void;
 }
@@ -42,8 +42,8 @@ interface Chunk {
 type Batch = Iterable<Chunk> | AsyncIterable<Chunk>;
 
 /** The interval between progress lines in the log, in milliseconds. */
-const PROGRESS_EVERY = 10_000;
-const TABLE_TIMEOUT = 86_400_000;
+const PROGRESS_INTERVAL_MS = 10_000;
+const TABLE_TIMEOUT_MS = 86_400_000;
 
 export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
   const { tables, pairs, say } = request;
@@ -55,7 +55,7 @@ export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
   const copied = (): string => `${done.rows} rows (${Math.round(done.bytes / 2 ** 20)} MiB)`;
   const batches = batchesOf(request);
 
-  async function copy(pair: Pair, chunk: Chunk): Promise<void> {
+  async function copy(pair: SessionPair, chunk: Chunk): Promise<void> {
     const { table } = chunk;
     const proof = () => request.prove(pair, table, chunk.range, inexact.get(table));
     const copying = copyChunk(pair, chunk, proof).catch((error: unknown) =>
@@ -71,7 +71,7 @@ export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
     say(`${shownTable(table)} gave ${shownWarnings(result.warnings)}, and its checksum was compared`);
   }
 
-  async function work(pair: Pair): Promise<void> {
+  async function work(pair: SessionPair): Promise<void> {
     await pair.source.query('SAVEPOINT unlocked');
     for await (const batch of batches) for await (const chunk of batch) await copy(pair, chunk);
   }
@@ -81,11 +81,11 @@ export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
    * they differ. Checksums cover only the rows that a range finds, and an index on text can miss rows if a
    * collation or invalid bytes sort inconsistently.
    */
-  async function complete(pair: Pair, table: Table): Promise<void> {
+  async function complete(pair: SessionPair, table: Table): Promise<void> {
     const rows = rowsOf.get(table) ?? 0;
     if ((await countInSnapshot(pair, table)) === rows) return;
     say(`the ranges of ${shownTable(table)} missed or repeated rows: copying it in one piece`);
-    await pair.target.query(`DELETE FROM ${quoteTable(table)}`, TABLE_TIMEOUT);
+    await pair.target.query(`DELETE FROM ${quoteTable(table)}`, TABLE_TIMEOUT_MS);
     done.rows -= rows;
     await copy(pair, { table, range: WHOLE });
   }
@@ -100,7 +100,7 @@ export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
     );
   }
 
-  const timer = setInterval(() => say(`copied ${copied()} of about ${expected} rows`), PROGRESS_EVERY);
+  const timer = setInterval(() => say(`copied ${copied()} of about ${expected} rows`), PROGRESS_INTERVAL_MS);
   await copyAll().finally(() => clearInterval(timer));
   say(`copied and verified ${copied()} of ${tables.length} tables`);
   return tables.flatMap((table) =>
@@ -110,8 +110,8 @@ export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
   );
 }
 
-async function countInSnapshot({ source }: Pair, table: Table): Promise<number> {
-  const [[rows] = []] = await source.query(`SELECT COUNT(*) FROM ${quoteTable(table)}`, TABLE_TIMEOUT);
+async function countInSnapshot({ source }: SessionPair, table: Table): Promise<number> {
+  const [[rows] = []] = await source.query(`SELECT COUNT(*) FROM ${quoteTable(table)}`, TABLE_TIMEOUT_MS);
   await source.query('ROLLBACK TO SAVEPOINT unlocked');
   return Number(rows);
 }
@@ -144,7 +144,7 @@ async function* chunksOf(planner: CopySession, table: Table): AsyncGenerator<Chu
  * Copies one range, and commits it if the checksums match. A warning alone is no failure, because exact
  * values can warn too, as the error value of an ENUM does.
  */
-async function copyChunk(pair: Pair, { table, range }: Chunk, prove: () => Promise<CopyVerdict>) {
+async function copyChunk(pair: SessionPair, { table, range }: Chunk, prove: () => Promise<CopyVerdict>) {
   const { source, target } = pair;
   const attempt = async (carry: typeof transferWithSurrogates) => {
     await target.query('START TRANSACTION');

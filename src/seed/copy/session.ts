@@ -3,8 +3,8 @@
  * statement at a time.
  */
 import type { Readable } from 'node:stream';
-import type { Reply, Statement } from '../../mysql/sql/driver.ts';
-import { QUERY_TIMEOUT, type Queryable, type Rows } from '../../mysql/sql/queryable.ts';
+import type { DriverReply, DriverStatement } from '../../mysql/sql/driver.ts';
+import { QUERY_TIMEOUT_MS, type Queryable, type Rows } from '../../mysql/sql/queryable.ts';
 import { NO_TIMEOUT, type Session } from '../../mysql/sql/session.ts';
 import type { Side } from './failure.ts';
 import { RowPackets, type RowSink } from './row-packets.ts';
@@ -40,7 +40,7 @@ export class CopySession implements Queryable {
     if (side === 'source') session.driver.socket.setKeepAlive(true, KEEPALIVE_IDLE_MS);
   }
 
-  async query(sql: string, timeout = QUERY_TIMEOUT): Promise<Rows> {
+  async query(sql: string, timeout = QUERY_TIMEOUT_MS): Promise<Rows> {
     return (await this.#send({ sql }, timeout)).tables[0] ?? [];
   }
 
@@ -78,13 +78,13 @@ export class CopySession implements Queryable {
     this.#session.close();
   }
 
-  #send(statement: Statement, timeout = NO_TIMEOUT): Promise<Reply<Rows[number]>> {
+  #send(statement: DriverStatement, timeout = NO_TIMEOUT): Promise<DriverReply<Rows[number]>> {
     return this.#session
       .send<Rows[number]>({ ...statement, rowsAsArray: true }, timeout)
       .catch((error: Error) => Promise.reject(Object.assign(error, { side: this.#side })));
   }
 
-  async #warningsOf(statement: Statement): Promise<readonly Warning[]> {
+  async #warningsOf(statement: DriverStatement): Promise<readonly Warning[]> {
     const { hasWarnings } = await this.#send(statement);
     const rows = hasWarnings ? await this.query('SHOW WARNINGS') : [];
     return rows.map(([, code, message]) => ({ code: Number(code), message: message ?? '' }));

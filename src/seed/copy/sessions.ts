@@ -9,7 +9,7 @@ import { explained, type Side } from './failure.ts';
 import { misreadsDoubles } from './json-doubles.ts';
 import { CopySession } from './session.ts';
 import { prepareSource, prepareTarget, prepareTargetServer } from './settings.ts';
-import type { Pair } from './transfer.ts';
+import type { SessionPair } from './transfer.ts';
 
 export interface Servers {
   /** Opens a new session on the source, which the copy closes. */
@@ -25,8 +25,8 @@ export interface Servers {
 }
 
 /** The default time after which an unresponsive source counts as lost, in milliseconds. */
-const SILENCE = 60_000;
-const CHECKS_IN_SILENCE = 10;
+const SOURCE_TIMEOUT_MS = 60_000;
+const PINGS_PER_TIMEOUT = 10;
 /** The error numbers for exceeding max_connections, max_user_connections and the account's own limit. */
 const NO_MORE_CONNECTIONS = [1040, 1203, 1226];
 
@@ -45,7 +45,7 @@ export class Sessions {
    * Opens one pair of source and target sessions for DDL, and `workers` pairs for rows. If the source runs
    * out of connections, there are fewer pairs for rows, but at least one.
    */
-  async open(workers: number): Promise<Pair & { readonly pairs: readonly Pair[] }> {
+  async open(workers: number): Promise<SessionPair & { readonly pairs: readonly SessionPair[] }> {
     void this.#watch(await this.#connect('source'));
     await prepareTargetServer(await this.#connect('target'));
     for (const first of this.#open.target.splice(0)) first.close();
@@ -87,7 +87,7 @@ export class Sessions {
     for (const session of [...this.#open.source, ...this.#open.target]) session.close();
   }
 
-  async #pair(): Promise<Pair> {
+  async #pair(): Promise<SessionPair> {
     const source = await this.#connect('source');
     await prepareSource(source);
     const target = await this.#connect('target');
@@ -104,12 +104,12 @@ export class Sessions {
   }
 
   async #watch(source: CopySession): Promise<void> {
-    const { silence = SILENCE } = this.#servers;
+    const { silence = SOURCE_TIMEOUT_MS } = this.#servers;
     const { signal } = this.#needsSource;
     try {
       while (!signal.aborted) {
         await source.query('DO 0', silence);
-        await sleep(silence / CHECKS_IN_SILENCE, undefined, { signal });
+        await sleep(silence / PINGS_PER_TIMEOUT, undefined, { signal });
       }
     } catch (error) {
       if (!signal.aborted) this.#failed.reject(explained(error, 'it was copied'));

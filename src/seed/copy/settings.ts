@@ -5,14 +5,14 @@ import { prepareSession } from '../../mysql/checksum/query.ts';
 import type { CopySession } from './session.ts';
 
 /** How many seconds either server waits while the other one is busy. */
-const PEER_TIMEOUT = 3_600;
+const PEER_TIMEOUT_SECONDS = 3_600;
 /** The sort buffer of each session that builds an index. The default of 1 MiB takes more merge passes. */
 const SORT_BYTES = 8 * 2 ** 20;
 
 export async function prepareSource(source: CopySession): Promise<void> {
   await prepareSession(source);
   await source.query(
-    `SET character_set_results = binary, information_schema_stats_expiry = 0, net_write_timeout = ${PEER_TIMEOUT}`,
+    `SET character_set_results = binary, information_schema_stats_expiry = 0, net_write_timeout = ${PEER_TIMEOUT_SECONDS}`,
   );
 }
 
@@ -38,7 +38,7 @@ export async function prepareTarget(target: CopySession): Promise<void> {
   await target.query("SET session_track_system_variables = ''");
   await target.query(
     `SET ${TARGET_DEFAULTS}, character_set_results = binary, foreign_key_checks = OFF, innodb_strict_mode = OFF, explicit_defaults_for_timestamp = ON,
-      net_read_timeout = ${PEER_TIMEOUT}, innodb_lock_wait_timeout = ${PEER_TIMEOUT}
+      net_read_timeout = ${PEER_TIMEOUT_SECONDS}, innodb_lock_wait_timeout = ${PEER_TIMEOUT_SECONDS}
       /*!80013 , sql_require_primary_key = OFF */ /*!80030 , sql_generate_invisible_primary_key = OFF */
       /*!80027 , innodb_ddl_buffer_size = ${SORT_BYTES} */ /*!80400 , restrict_fk_on_non_standard_key = OFF */`,
   );

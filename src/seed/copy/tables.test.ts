@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { counterOf, foreignKeysOf, hasFullText, keysOf } from '../../mysql/sql/create-table.ts';
+import { autoIncrementOf, foreignKeysOf, hasFullText, keysOf } from '../../mysql/sql/create-table.ts';
 import { assertUnchanged } from './tables.ts';
 
 const statement = (counter = 7, type = 'int'): string => `CREATE TABLE \`t\` (
@@ -19,7 +19,7 @@ test('names and texts are not taken for the parts of a table', () => {
   ]);
   assert.equal(foreignKeysOf(statement())[0]?.name, '`f`');
   assert.equal(hasFullText(statement()), false);
-  assert.equal(counterOf(statement()), '7');
+  assert.equal(autoIncrementOf(statement()), '7');
 });
 
 test('a counter may move during the copy, but a definition may not, and no table may be renamed', () => {

@@ -13,10 +13,10 @@ import {
   type TableName,
 } from '../../mysql/sql/catalog.ts';
 import {
-  counterOf,
+  autoIncrementOf,
   floatsWithDefault,
   tablespaceOf,
-  withoutCounter,
+  withoutAutoIncrement,
   withUnnamedDefault,
 } from '../../mysql/sql/create-table.ts';
 import { quoteName, quoteText, shownName } from '../../mysql/sql/quote.ts';
@@ -78,7 +78,7 @@ export async function readDefinitions(
 export function assertUnchanged(before: Definitions, after: Definitions): void {
   // Hash each table separately, to save memory when there are thousands of definitions.
   const digestOf = (table: TableDefinition): string =>
-    hash('sha256', JSON.stringify({ ...table, statement: withoutCounter(table.statement) }));
+    hash('sha256', JSON.stringify({ ...table, statement: withoutAutoIncrement(table.statement) }));
   const comparable = ({ databases, tables }: Definitions): string =>
     JSON.stringify([databases, tables.map(digestOf)]);
   if (comparable(before) !== comparable(after)) throw changedDuringCopy('tables were');
@@ -145,8 +145,8 @@ export async function assertSameColumns(target: CopySession, tables: readonly Ta
  */
 export async function raiseCounters(target: Ddl, before: Definitions, after: Definitions): Promise<void> {
   for (const [at, table] of after.tables.entries()) {
-    const counter = counterOf(table.statement);
-    if (counter === undefined || counter === counterOf(before.tables[at]?.statement ?? '')) continue;
+    const counter = autoIncrementOf(table.statement);
+    if (counter === undefined || counter === autoIncrementOf(before.tables[at]?.statement ?? '')) continue;
     await target.create(
       `the table ${shownTable(table)}`,
       bytesOf(`ALTER TABLE ${quoteTable(table)} AUTO_INCREMENT = ${counter}`),

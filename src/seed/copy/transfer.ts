@@ -9,7 +9,7 @@ import type { CopySession, Warning } from './session.ts';
 import { asUcs2, hasSurrogates, isUtf8Text } from './surrogates.ts';
 
 /** A source session that reads from the snapshot, and the target session that writes those rows. */
-export interface Pair {
+export interface SessionPair {
   readonly source: CopySession;
   readonly target: CopySession;
   /** True if the target's JSON parser reads some doubles inexactly. */
@@ -75,7 +75,7 @@ function statementsFor(table: Table, range: Range, formFor: (column: Column) => 
 const BUFFERED_BYTES = 256 * 1024;
 
 export async function transfer(
-  { source, target, misreadsDoubles }: Pair,
+  { source, target, misreadsDoubles }: SessionPair,
   table: Table,
   range: Range,
   text: TextForm = 'bytes',
@@ -102,7 +102,7 @@ export async function transfer(
  * that `transfer` could not copy exactly.
  */
 export async function transferWithSurrogates(
-  pair: Pair,
+  pair: SessionPair,
   table: Table,
   { condition }: Range,
 ): Promise<Transferred> {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { providerOf } from '../../mysql/source/providers.ts';
-import type { Facts, OwnServer, SourceFacts } from './checks/facts.ts';
+import type { OwnServer, PreflightFacts, SourceFacts } from './checks/facts.ts';
 import { parseGrants } from './checks/grants.ts';
 import { preflightOf } from './preflight.ts';
-import { MOST_BYTES } from './refusal.ts';
+import { MAX_REFUSAL_BYTES } from './refusal.ts';
 
 const GRANT =
   'GRANT SELECT, LOCK TABLES, REPLICATION SLAVE, REPLICATION CLIENT, SHOW VIEW, EVENT, TRIGGER ON *.* TO `mover`@`%`';
@@ -36,7 +36,11 @@ const CLONABLE = {
   ...granted(GRANT, 'GRANT BACKUP_ADMIN,CLONE_ADMIN ON *.* TO `mover`@`%`'),
 };
 
-function check(source: Partial<SourceFacts> = {}, own: Partial<OwnServer> = {}, rest: Partial<Facts> = {}) {
+function check(
+  source: Partial<SourceFacts> = {},
+  own: Partial<OwnServer> = {},
+  rest: Partial<PreflightFacts> = {},
+) {
   return preflightOf('old', {
     source: {
       version: '8.0.33',
@@ -311,7 +315,7 @@ test('the message has both ends of every obstacle, however long the names are', 
     staleViews: long,
     nativeAccounts: { value: ['app@%'] },
   });
-  assert.ok(Buffer.byteLength(JSON.stringify(refusal)) <= MOST_BYTES);
+  assert.ok(Buffer.byteLength(JSON.stringify(refusal)) <= MAX_REFUSAL_BYTES);
   assert.equal(obstacles.length, 8);
   for (const text of obstacles)
     assert.ok(refusal.includes(text.slice(0, 60)) && refusal.includes(text.slice(-60)), text);

@@ -9,13 +9,13 @@ import { canBeSource } from '../../mysql/source/versions.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 import { shorten } from '../../util/shorten.ts';
 import { findingsOf } from './checks/checks.ts';
-import { type Facts, type OwnServer, type Variables, valueIn } from './checks/facts.ts';
+import { type OwnServer, type PreflightFacts, type Variables, valueIn } from './checks/facts.ts';
 import type { Finding } from './checks/finding.ts';
 import { canClone } from './checks/version.ts';
 import { readGreeting } from './greeting.ts';
 import { noConnection, otherProduct, type SourceLogin } from './no-connection.ts';
 import { readVariables } from './read-server.ts';
-import { errorInWords, readSource } from './read-source.ts';
+import { describeError, readSource } from './read-source.ts';
 import { refusalOf } from './refusal.ts';
 
 export interface PreflightOptions {
@@ -41,17 +41,17 @@ export interface Preflight {
  * The maximum length of a reason in characters. It quotes the source's error or version, which can be
  * arbitrarily long.
  */
-const LONGEST_REASON = 900;
+const MAX_REASON_CHARS = 900;
 
 const unchecked = (reason: string): Preflight => ({
-  refusal: shorten(reason, LONGEST_REASON),
+  refusal: shorten(reason, MAX_REASON_CHARS),
   obstacles: [reason],
   notes: [],
   canClone: false,
   excludedSchemas: excludedSchemasOf(undefined),
 });
 
-export function preflightOf(host: string, facts: Facts): Preflight {
+export function preflightOf(host: string, facts: PreflightFacts): Preflight {
   const findings = findingsOf(facts);
   const texts = (kind: Finding['kind']): string[] =>
     findings.filter((one) => one.kind === kind).map(({ text }) => text);
@@ -95,6 +95,6 @@ export async function checkSource({ source, connect, own }: PreflightOptions): P
       now: Date.now() / 1_000,
     });
   } catch (error) {
-    return unchecked(`the checks of ${source.host} have failed: ${errorInWords(error)}`);
+    return unchecked(`the checks of ${source.host} have failed: ${describeError(error)}`);
   }
 }

@@ -1,12 +1,12 @@
 /** The queries that the preflight runs on both the source and the private server. */
 
 import { type GlobalVariables, parseSettings, SETTINGS } from '../../mysql/source/settings.ts';
-import { QUERY_TIMEOUT, type Queryable } from '../../mysql/sql/queryable.ts';
+import { QUERY_TIMEOUT_MS, type Queryable } from '../../mysql/sql/queryable.ts';
 import type { Clocks, Variables } from './checks/facts.ts';
 
 /** Runs a query and returns its rows as text, with NULL as the empty string. */
 export async function textRows(db: Queryable, sql: string): Promise<string[][]> {
-  const rows = await db.query(sql, QUERY_TIMEOUT);
+  const rows = await db.query(sql, QUERY_TIMEOUT_MS);
   return rows.map((row) => row.map((value) => value ?? ''));
 }
 

@@ -31,7 +31,7 @@ import {
   readTablesIn,
 } from './read-tables.ts';
 
-export function errorInWords(error: unknown): string {
+export function describeError(error: unknown): string {
   const code = serverError(error);
   const text = messageOf(error);
   return code === undefined ? text : `error ${code}: ${text}`;
@@ -40,7 +40,7 @@ export function errorInWords(error: unknown): string {
 const attempt = <Value>(reading: Promise<Value>): Promise<Reading<Value>> =>
   reading.then(
     (value) => ({ value }),
-    (error: unknown) => ({ failure: errorInWords(error) }),
+    (error: unknown) => ({ failure: describeError(error) }),
   );
 
 const column = async (db: Queryable, sql: string): Promise<string[]> =>
@@ -59,7 +59,7 @@ const readNativeAccounts = (db: Queryable): Promise<string[]> =>
       WHERE plugin = 'mysql_native_password' AND authentication_string <> '' AND ${USER_ACCOUNTS} ORDER BY 1`,
   );
 
-async function readShutOut(db: Queryable, variables: Variables): Promise<Difference[]> {
+async function readLoginDifferences(db: Queryable, variables: Variables): Promise<Difference[]> {
   const accounts = parseAccounts(await column(db, ACCOUNTS_QUERY));
   return differingAccounts(accounts, accounts, variables.get('skip_name_resolve') !== 'ON');
 }
@@ -108,7 +108,7 @@ export async function readSource(db: Queryable, variables: Variables): Promise<S
     rdsRetentionHours: known?.id === 'rds' ? await attempt(readRdsRetention(db)) : { value: undefined },
     clocks: await attempt(readClocks(db)),
     nativeAccounts: await attempt(readNativeAccounts(db)),
-    shutOut: await attempt(readShutOut(db, variables)),
+    shutOut: await attempt(readLoginDifferences(db, variables)),
     settings: await attempt(readSettings(db)),
     providerAccounts: await attempt(
       column(db, `SELECT DISTINCT user FROM mysql.user WHERE ${PROVIDER_ACCOUNTS} ORDER BY 1`),

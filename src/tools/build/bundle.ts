@@ -38,7 +38,7 @@ const SUBSTITUTES = {
   '^\\./(sbcs-data-generated|dbcs-data)$': 'iconv-tables.cjs',
 };
 
-const lean: Plugin = {
+const substituteModules: Plugin = {
   name: 'lean',
   setup({ onResolve }) {
     for (const [imported, file] of Object.entries(SUBSTITUTES))
@@ -53,7 +53,7 @@ const lean: Plugin = {
   },
 };
 
-const apart: Plugin = {
+const externalizeOnDemand: Plugin = {
   name: 'apart',
   setup({ onResolve }) {
     for (const [name, module] of Object.entries(ON_DEMAND))
@@ -101,7 +101,10 @@ export async function bundle(root: string, folder: string): Promise<readonly Bun
     return { name, file, bytes: statSync(file).size, inputs: Object.keys(metafile.inputs) };
   };
   const programs = PROGRAMS.map((name) =>
-    of(name, { entryPoints: [join(root, `functions/${name}/main.ts`)], plugins: [apart, lean] }),
+    of(name, {
+      entryPoints: [join(root, `functions/${name}/main.ts`)],
+      plugins: [externalizeOnDemand, substituteModules],
+    }),
   );
   const onDemand = (Object.keys(ON_DEMAND) as OnDemand[]).map((name) =>
     of(name, {
@@ -115,7 +118,7 @@ export async function bundle(root: string, folder: string): Promise<readonly Bun
               loader: 'js',
             },
           }),
-      plugins: [lean],
+      plugins: [substituteModules],
     }),
   );
   writeScripts(root, folder);

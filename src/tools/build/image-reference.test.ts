@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { referenceTrouble } from './image-reference.ts';
+import { referenceProblem } from './image-reference.ts';
 
 test('a registry takes the reference', () => {
   for (const reference of [
@@ -12,7 +12,7 @@ test('a registry takes the reference', () => {
     '[fd00::1]:5000/mysql-operator:1',
     `mysql-operator:${'x'.repeat(128)}`,
   ])
-    assert.equal(referenceTrouble(reference), undefined, reference);
+    assert.equal(referenceProblem(reference), undefined, reference);
 });
 
 test('no registry takes the reference, and the reason names the part', () => {
@@ -33,5 +33,5 @@ test('no registry takes the reference, and the reason names the part', () => {
     [`mysql@sha256:${'0'.repeat(64)}`, /^"mysql@sha256" /],
     [`${'x'.repeat(256)}:1`, /longer than 255/],
   ] as const)
-    assert.match(referenceTrouble(reference) ?? 'nothing', why, reference);
+    assert.match(referenceProblem(reference) ?? 'nothing', why, reference);
 });

@@ -9,19 +9,19 @@ const TAG = /^[a-zA-Z0-9_][a-zA-Z0-9._-]{0,127}$/;
 const LABEL = '[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?';
 const HOST = new RegExp(`^(?:${LABEL}(?:\\.${LABEL})*|\\[[0-9a-fA-F:]+\\])(?::\\d{1,5})?$`);
 /** The maximum length of the registry and repository together. Many clients reject longer names. */
-const MOST_CHARACTERS = 255;
+const MAX_NAME_LENGTH = 255;
 
 /** Returns why a NAME:TAG reference is invalid, or undefined if it is valid. */
-export function referenceTrouble(reference: string): string | undefined {
+export function referenceProblem(reference: string): string | undefined {
   const [, name = reference, tag] = /^(.*):([^/]*)$/.exec(reference) ?? [];
   if (tag === undefined) return 'it lacks a tag, like :1.2.3';
   return (
-    nameTrouble(name) ??
+    nameProblem(name) ??
     (TAG.test(tag) ? undefined : `${JSON.stringify(tag)} is no tag: it may have only letters, 0-9 and . _ -`)
   );
 }
 
-function nameTrouble(name: string): string | undefined {
+function nameProblem(name: string): string | undefined {
   const [first = '', ...rest] = name.split('/');
   // The first part is a registry only if it has a dot or a port, or is localhost.
   const registry = rest.length > 0 && (/[.:]/.test(first) || first === 'localhost') ? first : undefined;
@@ -29,5 +29,5 @@ function nameTrouble(name: string): string | undefined {
   const repository = registry === undefined ? name : rest.join('/');
   if (!REPOSITORY.test(repository))
     return `${JSON.stringify(repository)} may have only a-z, 0-9 and single separators (. _ -) between them, like team/mysql-operator`;
-  return name.length > MOST_CHARACTERS ? `it is longer than ${MOST_CHARACTERS} characters` : undefined;
+  return name.length > MAX_NAME_LENGTH ? `it is longer than ${MAX_NAME_LENGTH} characters` : undefined;
 }

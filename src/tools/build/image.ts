@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { command, Misused, type Values } from '../command.ts';
 import { localImage } from './image-archive.ts';
-import { referenceTrouble } from './image-reference.ts';
+import { referenceProblem } from './image-reference.ts';
 import { archiveOf } from './oci.ts';
 
 const HELP = `npm run image -- [options]
@@ -23,8 +23,8 @@ const OPTIONS = {
 } as const;
 
 async function main({ tag, output }: Values<typeof OPTIONS>): Promise<void> {
-  const trouble = referenceTrouble(tag);
-  if (trouble) throw new Misused(`--tag ${tag}: ${trouble}`);
+  const problem = referenceProblem(tag);
+  if (problem) throw new Misused(`--tag ${tag}: ${problem}`);
   // The image contains this machine's Node binary and libraries, so they must be for Linux.
   if (process.platform !== 'linux')
     throw new Misused(`npm run image needs Linux. Here, use Docker: docker build --tag ${tag} .`);

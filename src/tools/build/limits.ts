@@ -18,7 +18,7 @@ const bytesWithin = (budgetMs: number, cpuMsPerKb: number): number =>
   1_000 * Math.floor(budgetMs / cpuMsPerKb);
 
 /** The size limit of each bundle. The CPU times per kilobyte come from `npm run bench -- --only bundles`. */
-export const MOST_BYTES: Readonly<Record<BundleName, number>> = {
+export const MAX_BUNDLE_BYTES: Readonly<Record<BundleName, number>> = {
   reconcile: bytesWithin(BUNDLE_BUDGET_MS, 0.064),
   archive: bytesWithin(BUNDLE_BUDGET_MS, 0.082),
   resync: bytesWithin(BUNDLE_BUDGET_MS, 0.193),

@@ -5,7 +5,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { command } from '../command.ts';
-import { MOST_BYTES } from './limits.ts';
+import { MAX_BUNDLE_BYTES } from './limits.ts';
 import { makePrograms } from './programs.ts';
 
 const HELP = `npm run build
@@ -23,7 +23,8 @@ async function main(): Promise<void> {
     console.log(
       `${file.slice(root.length)}  ${kilobytes(bytes)}${cache ? `, code cache ${kilobytes(cache)}` : ''}`,
     );
-    if (bytes > MOST_BYTES[name]) throw new Error(`${file} is larger than ${MOST_BYTES[name]} bytes`);
+    if (bytes > MAX_BUNDLE_BYTES[name])
+      throw new Error(`${file} is larger than ${MAX_BUNDLE_BYTES[name]} bytes`);
   }
 }
 

@@ -13,7 +13,7 @@ import {
 } from '@peculiar/x509';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
-const DAY = 86_400_000;
+const DAY_MS = 86_400_000;
 
 /** Returns a new private key and its self-signed certificate, both in PEM format. */
 export async function selfSigned(days = 1): Promise<{ readonly key: string; readonly cert: string }> {
@@ -23,7 +23,7 @@ export async function selfSigned(days = 1): Promise<{ readonly key: string; read
     keys,
     signingAlgorithm: ALGORITHM,
     notBefore: new Date(),
-    notAfter: new Date(Date.now() + days * DAY),
+    notAfter: new Date(Date.now() + days * DAY_MS),
     extensions: [
       new BasicConstraintsExtension(true),
       new SubjectAlternativeNameExtension([{ type: 'ip', value: '127.0.0.1' }]),

@@ -21,7 +21,7 @@ const HALF = 12;
 const THIRD = 8;
 
 const PROMETHEUS = { type: 'prometheus', uid: '$datasource' };
-const ONE = 'namespace="$namespace", name="$name"';
+const SELECTED_MYSQL = 'namespace="$namespace", name="$name"';
 /** The label matcher for the requests that the event source's adapter sends to the reconciler. */
 const SINK = 'server_address=~"mysql-operator\\\\..+"';
 
@@ -32,14 +32,14 @@ const query = (expr: string, legend: string): Builder<Dataquery> =>
  * Returns a PromQL query that is 1 while the condition `type` is True, and otherwise 0. It covers only the
  * Mysqls that the query `filter` returns.
  */
-const holds = (type: string, asked: string): string => `
+const conditionQuery = (type: string, filter: string): string => `
   max by (namespace, name) (
     mysql_cluster_condition_since{type="${type}", status="True"} > bool 0
     or mysql_cluster_condition_since{type="${type}", status!="True"} * 0
   )
-  and on (namespace, name) ${asked}`;
+  and on (namespace, name) ${filter}`;
 
-const words = (no: string, yes: string, colourOfNo = 'red'): ValueMapping[] => [
+const valueLabels = (no: string, yes: string, colourOfNo = 'red'): ValueMapping[] => [
   {
     type: MappingType.ValueToText,
     options: { 0: { text: no, color: colourOfNo, index: 0 }, 1: { text: yes, color: 'green', index: 1 } },
@@ -92,20 +92,20 @@ export const dashboard: Dashboard = new DashboardBuilder('MySQL clusters')
       'Takes writes',
       HALF,
       query(
-        holds(
+        conditionQuery(
           'Available',
           '(mysql_cluster_size > 0 unless on (namespace, name) mysql_cluster_sleep_info{phase="Asleep"})',
         ),
         '{{namespace}}/{{name}}',
       ),
-    ).mappings(words('no or unknown', 'yes')),
+    ).mappings(valueLabels('no or unknown', 'yes')),
   )
   .withPanel(
     bars(
       'Backups are current',
       HALF,
-      query(holds('Protected', 'mysql_cluster_backup_info'), '{{namespace}}/{{name}}'),
-    ).mappings(words('no', 'yes')),
+      query(conditionQuery('Protected', 'mysql_cluster_backup_info'), '{{namespace}}/{{name}}'),
+    ).mappings(valueLabels('no', 'yes')),
   )
 
   .withPanel(
@@ -116,7 +116,7 @@ export const dashboard: Dashboard = new DashboardBuilder('MySQL clusters')
         'max by (namespace, name) (mysql_cluster_sleep_info{phase="Asleep"} or 0 * mysql_cluster_sleep_info)',
         '{{namespace}}/{{name}}',
       ),
-    ).mappings(words('awake', 'asleep', 'blue')),
+    ).mappings(valueLabels('awake', 'asleep', 'blue')),
   )
 
   .withRow(new RowBuilder('$namespace/$name'))
@@ -124,15 +124,18 @@ export const dashboard: Dashboard = new DashboardBuilder('MySQL clusters')
     bars(
       'Primary member',
       THIRD,
-      query(`max by (member) (mysql_cluster_member_info{${ONE}, role="PRIMARY"})`, '{{member}}'),
-    ).mappings(words('', 'primary')),
+      query(`max by (member) (mysql_cluster_member_info{${SELECTED_MYSQL}, role="PRIMARY"})`, '{{member}}'),
+    ).mappings(valueLabels('', 'primary')),
   )
   .withPanel(
     lines(
       'Members',
       THIRD,
-      query(`max(mysql_cluster_size{${ONE}})`, 'asked for'),
-      query(`count(group by (member) (mysql_cluster_member_info{${ONE}, state="ONLINE"}))`, 'ONLINE'),
+      query(`max(mysql_cluster_size{${SELECTED_MYSQL}})`, 'asked for'),
+      query(
+        `count(group by (member) (mysql_cluster_member_info{${SELECTED_MYSQL}, state="ONLINE"}))`,
+        'ONLINE',
+      ),
     ),
   )
   .withPanel(

@@ -1,7 +1,12 @@
 /**
  * Generates the reference page on the environment variables of the reconciler, the archiver and the resync.
  */
-import { archiveVariables, functionVariables, resyncVariables, type Variable } from '../../runtime/config.ts';
+import {
+  archiveVariables,
+  reconcilerVariables,
+  resyncVariables,
+  type Variable,
+} from '../../runtime/config.ts';
 import { capital, table } from './table.ts';
 
 const section = (object: string, variables: readonly Variable[]): string[] => [
@@ -21,7 +26,7 @@ export const environment = (): string =>
     '',
     'The manifests set every required variable. To override one, set it on the container in a [copy of the overlay](../user/install.md).',
     '',
-    ...section('Knative Service mysql-operator', functionVariables()),
+    ...section('Knative Service mysql-operator', reconcilerVariables()),
     ...section('Knative Service mysql-operator-archive', archiveVariables()),
     ...section('CronJob mysql-operator-resync', resyncVariables()),
   ].join('\n');

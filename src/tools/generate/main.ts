@@ -9,7 +9,7 @@ import { command } from '../command.ts';
 import { dashboard } from './dashboard.ts';
 import { environment } from './environment.ts';
 import { metrics } from './metrics.ts';
-import { type Node, reference } from './reference.ts';
+import { reference, type SchemaNode } from './reference.ts';
 import { states } from './states.ts';
 
 const HELP = `npm run generate -- [options]
@@ -40,7 +40,7 @@ function toJsonSchema(node: unknown): unknown {
   return schema;
 }
 
-const types = (schema: Node | undefined, title: string): Promise<string> =>
+const types = (schema: SchemaNode | undefined, title: string): Promise<string> =>
   compile(toJsonSchema(schema) as JSONSchema, title, {
     bannerComment: '',
     format: false,
@@ -49,7 +49,7 @@ const types = (schema: Node | undefined, title: string): Promise<string> =>
 
 async function ofKind(kind: string, module: string): Promise<Record<string, string>> {
   const file = kind.toLowerCase();
-  const schema: Node = read(`crds/${file}.yaml`).spec.versions[0].schema.openAPIV3Schema;
+  const schema: SchemaNode = read(`crds/${file}.yaml`).spec.versions[0].schema.openAPIV3Schema;
   return {
     [`src/api/${module}.generated.ts`]: [
       `// Generated from crds/${file}.yaml by \`npm run generate\`: do not edit.\n`,

@@ -48,7 +48,7 @@ export const metrics = ({ spec: { resources } }: StateMetrics, { spec: { groups 
         all.map(({ name, help, each }) => [
           `\`${metricNamePrefix}_${name}\``,
           labelsOf(each).join(', '),
-          capital(reported(help, `the help of ${name}`)),
+          capital(requireText(help, `the help of ${name}`)),
         ]),
       ),
     ),
@@ -61,7 +61,7 @@ export const metrics = ({ spec: { resources } }: StateMetrics, { spec: { groups 
         rules.map(({ alert, labels, annotations }) => [
           `[${alert}](../user/monitoring.md#${alert.toLowerCase()})`,
           labels.severity,
-          reported(annotations.description, `the description of ${alert}`),
+          requireText(annotations.description, `the description of ${alert}`),
         ]),
       ),
     ),
@@ -73,7 +73,7 @@ const labelsOf = (each: StateMetrics['spec']['resources'][number]['metrics'][num
     .flatMap((part) => (typeof part === 'string' ? [] : Object.keys(part.labelsFromPath ?? {})))
     .map((label) => `\`${label}\``);
 
-function reported(text: string | undefined, what: string): string {
+function requireText(text: string | undefined, what: string): string {
   if (!text)
     throw new Error(`${what} is missing in knative/monitoring: it is the line of the reference page`);
   return text;

@@ -2,7 +2,7 @@
 import { table } from './table.ts';
 
 /** A node of a CRD's OpenAPI schema, with the keywords that the reference page shows. */
-export interface Node {
+export interface SchemaNode {
   readonly type?: string;
   readonly description?: string;
   readonly default?: unknown;
@@ -13,14 +13,14 @@ export interface Node {
   readonly maxItems?: number;
   readonly maxProperties?: number;
   readonly required?: readonly string[];
-  readonly properties?: Readonly<Record<string, Node>>;
-  readonly items?: Node;
-  readonly additionalProperties?: Node | boolean;
+  readonly properties?: Readonly<Record<string, SchemaNode>>;
+  readonly items?: SchemaNode;
+  readonly additionalProperties?: SchemaNode | boolean;
   readonly 'x-kubernetes-int-or-string'?: boolean;
   readonly 'x-kubernetes-validations'?: readonly { readonly message?: string }[];
 }
 
-export function reference(kind: string, schema: Node): string {
+export function reference(kind: string, schema: SchemaNode): string {
   const rules = rulesOf(schema);
   return [
     `<!-- Generated from crds/${kind.toLowerCase()}.yaml by \`npm run generate\`: do not edit. -->`,
@@ -48,7 +48,7 @@ export function reference(kind: string, schema: Node): string {
   ].join('\n');
 }
 
-const fields = (path: string, node: Node): string[] =>
+const fields = (path: string, node: SchemaNode): string[] =>
   table(['Field', 'Type', 'Default', 'Meaning'], rows(path, node));
 
 /**
@@ -57,7 +57,7 @@ const fields = (path: string, node: Node): string[] =>
  */
 const INTERNAL = 'Internal. ';
 
-function rows(path: string, node: Node, isInInternal = false): string[][] {
+function rows(path: string, node: SchemaNode, isInInternal = false): string[][] {
   return Object.entries(node.properties ?? {}).flatMap(([name, child]) => {
     const own = `${path}.${name}`;
     const { description = '' } = child;
@@ -80,9 +80,9 @@ const shown = (value: unknown): string =>
  * The maxLength that the CRDs give to resource quantities. It distinguishes them from other int-or-string
  * fields.
  */
-const QUANTITY = 64;
+const QUANTITY_MAX_LENGTH = 64;
 
-function limitsOf(node: Node): string {
+function limitsOf(node: SchemaNode): string {
   const entries = node.maxItems ?? node.maxProperties;
   const entry = node.items ?? node.additionalProperties;
   const { maxLength } = typeof entry === 'object' ? entry : node;
@@ -90,17 +90,17 @@ function limitsOf(node: Node): string {
   return limits.length > 0 ? `, up to ${limits.join(' of ')}` : '';
 }
 
-function typeOf(node: Node): string {
+function typeOf(node: SchemaNode): string {
   if (node.enum) return node.enum.map((one) => `\`${String(one)}\``).join(', ');
   if (node['x-kubernetes-int-or-string'])
-    return node.maxLength === QUANTITY ? 'quantity' : 'integer or string';
+    return node.maxLength === QUANTITY_MAX_LENGTH ? 'quantity' : 'integer or string';
   if (node.items) return `list of ${typeOf(node.items)}`;
   if (typeof node.additionalProperties === 'object') return `map of ${typeOf(node.additionalProperties)}`;
   const bounds = node.minimum === undefined ? '' : `, ${node.minimum} to ${node.maximum ?? '…'}`;
   return `${node.type ?? 'any'}${bounds}`;
 }
 
-function rulesOf(node: Node): string[] {
+function rulesOf(node: SchemaNode): string[] {
   const own = (node['x-kubernetes-validations'] ?? []).map(({ message }) => message ?? '');
   const nested = [...Object.values(node.properties ?? {}), ...(node.items ? [node.items] : [])];
   return [...own, ...nested.flatMap(rulesOf)];

@@ -281,7 +281,7 @@ const operatorTemplate = ({ operator, image }: ChartSource): string => {
         ? `${document}\n{{- with .Values.imagePullSecrets }}\nimagePullSecrets: {{ toJson . }}\n{{- end }}`
         : document,
     );
-  return put(GUARD + documents.join('\n---\n'), [
+  return replaceRequired(GUARD + documents.join('\n---\n'), [
     [`image: ${image}`, 'image: {{ .Values.image }}'],
     [
       'name: MEMBER_ROUTING\n          value: "true"',
@@ -304,11 +304,13 @@ const operatorTemplate = ({ operator, image }: ChartSource): string => {
 };
 
 const crdTemplate = (crd: string): string =>
-  put(verbatim(crd), [['\nmetadata:\n', '\nmetadata:\n  annotations:\n    helm.sh/resource-policy: keep\n']]);
+  replaceRequired(verbatim(crd), [
+    ['\nmetadata:\n', '\nmetadata:\n  annotations:\n    helm.sh/resource-policy: keep\n'],
+  ]);
 
 const monitoringTemplate = (monitoring: string): string => {
   // Scale the resync alert's threshold with the resync period, so that it fires after three failed runs.
-  const alerts = put(verbatim(monitoring), [
+  const alerts = replaceRequired(verbatim(monitoring), [
     ['mysql-operator-resync"}) > 900', 'mysql-operator-resync"}) > {{ mul 180 .Values.resyncMinutes }}'],
   ]);
   return `{{- if .Values.monitoring }}\n${alerts}{{- end }}\n`;
@@ -337,7 +339,10 @@ const verbatim = (manifests: string): string => manifests.replaceAll('{{', '{{ "
  * Applies text replacements to the manifests. Throws if a text is not found, because its chart value would
  * silently have no effect.
  */
-const put = (text: string, replacements: readonly (readonly [from: string, to: string])[]): string =>
+const replaceRequired = (
+  text: string,
+  replacements: readonly (readonly [from: string, to: string])[],
+): string =>
   replacements.reduce((done, [from, to]) => {
     if (!done.includes(from)) throw new Error(`the manifests have no ${JSON.stringify(from)}`);
     return done.replaceAll(from, to);

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { referenceTrouble } from '../build/image-reference.ts';
+import { referenceProblem } from '../build/image-reference.ts';
 import { PROGRAM, pluginPackage } from '../build/plugin-package.ts';
 import { makePrograms } from '../build/programs.ts';
 import { tarball } from '../build/tarball.ts';
@@ -101,8 +101,8 @@ function check({ image, version }: ReleaseOptions): void {
   if (!VERSION.test(version))
     throw new Misused(`--version is like 1.2.3 or 1.2.3-rc.1, not ${JSON.stringify(version)}`);
   if (/:[^/]*$/.test(image)) throw new Misused('--image must have no tag: the version becomes the tag');
-  const trouble = referenceTrouble(`${image}:${version}`);
-  if (trouble) throw new Misused(`--image ${image}: ${trouble}`);
+  const problem = referenceProblem(`${image}:${version}`);
+  if (problem) throw new Misused(`--image ${image}: ${problem}`);
 }
 
 /** Returns a .tgz archive with all files under one top-level folder, as Helm and npm require. */

@@ -1,7 +1,7 @@
 /** Members with the least memory that the operator accepts. */
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
-import { LEAST_MEMORY } from '../../../src/controller/desired/memory.ts';
+import { MIN_MEMORY } from '../../../src/controller/desired/memory.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { assertSameRows, inMember, local, podsOf, restarts } from '../support/members.ts';
 import { realMysql } from '../support/samples.ts';
@@ -12,13 +12,13 @@ const withMemory = (memory: string) => realMysql('m', { resources: { limits: { m
 
 describe('small members', { concurrency: 1 }, () => {
   e2eTest(
-    `small: three members with ${LEAST_MEMORY} each take writes while one of them is cloned, and none is killed; with less, no pod is made`,
+    `small: three members with ${MIN_MEMORY} each take writes while one of them is cloned, and none is killed; with less, no pod is made`,
     async (at) => {
       await at.apply(withMemory('512Mi'));
-      await at.until('m', 'Invalid', 60, new RegExp(`spec.resources.limits.memory.*${LEAST_MEMORY}`));
+      await at.until('m', 'Invalid', 60, new RegExp(`spec.resources.limits.memory.*${MIN_MEMORY}`));
       assert.deepEqual(await at.list('pod'), []);
 
-      await at.apply(withMemory(LEAST_MEMORY));
+      await at.apply(withMemory(MIN_MEMORY));
       await at.until('m', 'Healthy', 240);
       const application = await workloadOn(at, 'm');
       await application.start();

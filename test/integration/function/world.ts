@@ -1,7 +1,7 @@
 /** The function as in production, on an embedded cluster in real time. Its reconciles and its requests to the API server are recorded. */
 
 import { refKey } from '../../../src/api/names.ts';
-import { startFunction } from '../../../src/controller/function.ts';
+import { startReconciler } from '../../../src/controller/function.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import type { ServerOptions } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { modelledTenants } from '../../../src/dev/fakes/mysql/index.ts';
@@ -38,7 +38,7 @@ export async function aWorld({ intercept }: Pick<ServerOptions, 'intercept'> = {
 
   const reconciles: World['reconciles'] = [];
   const watchers = new Set<() => void>();
-  const server = await startFunction({
+  const server = await startReconciler({
     config: readConfig(
       {
         PORT: '0',

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { afterEach, before, describe, test } from 'node:test';
 import { type Connection, createConnection } from 'mysql2/promise';
-import type { Pod as AgentPod } from '../../../src/agent/adapters/pod.ts';
-import { Server } from '../../../src/agent/adapters/server.ts';
+import type { PodContext as AgentPod } from '../../../src/agent/adapters/pod.ts';
+import { LocalServer } from '../../../src/agent/adapters/server.ts';
 import { staleReadersPort } from '../../../src/agent/adapters/stale-readers.ts';
 import { ALL_ACCOUNTS, holderIn } from '../../../src/mysql/activity/lock-holders.ts';
 import { startSnapshot } from '../../../src/mysql/checksum/snapshot.ts';
@@ -22,10 +22,10 @@ const { signal } = new AbortController();
 
 describe('beside the locks of applications', { skip: noTenants }, () => {
   let pod: Pod;
-  let own: Server;
+  let own: LocalServer;
   const { apply, refusedOfSpec } = withTenants((started) => {
     pod = started;
-    own = new Server(join(pod.folder, 'run', 'mysqld.sock'), () => undefined);
+    own = new LocalServer(join(pod.folder, 'run', 'mysqld.sock'), () => undefined);
   });
   const opened: Connection[] = [];
   async function session(...statements: string[]) {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { peerLogin } from '../../../src/agent/adapters/peer.ts';
-import type { Pair } from '../../../src/controller/desired/pair.ts';
+import type { TlsKeyPair } from '../../../src/controller/desired/pair.ts';
 import { issue } from '../../../src/controller/issuer.ts';
 import type { Access } from '../../../src/mysql/members.ts';
 import { inSession } from '../../../src/mysql/sql/session.ts';
@@ -17,14 +17,17 @@ import { INSTALLED, noMysqld, without } from '../support/installation.ts';
 import type { Pod } from '../support/pod.ts';
 
 const { signal } = new AbortController();
-const newPair = (now = new Date()): Promise<Pair> =>
+const newPair = (now = new Date()): Promise<TlsKeyPair> =>
   issue({ name: 'db', hosts: ['db.shop.svc', 'localhost'], authority: undefined, now });
-const digestOf = ({ certificate }: Pair): string => new X509Certificate(certificate).fingerprint256;
+const digestOf = ({ certificate }: TlsKeyPair): string => new X509Certificate(certificate).fingerprint256;
 /** What the operator knows when it has given the members these. */
-const knowing = (...pairs: readonly Pair[]): Access => ({ ...ACCESS, certificates: pairs.map(digestOf) });
+const knowing = (...pairs: readonly TlsKeyPair[]): Access => ({
+  ...ACCESS,
+  certificates: pairs.map(digestOf),
+});
 
 /** Whether the operator gets in when it knows this certificate alone: the server shows it. */
-async function shows(pod: Pod, pair: Pair): Promise<boolean> {
+async function shows(pod: Pod, pair: TlsKeyPair): Promise<boolean> {
   const [report] = await membersOf(pod).report([pod.member], knowing(pair), signal);
   return report?.answered ?? false;
 }

@@ -8,7 +8,7 @@ import type { MysqlSpec } from '../../../src/api/mysql.ts';
 import { passwordKey } from '../../../src/api/secrets.ts';
 import { newSecret } from '../../../src/controller/desired/secret.ts';
 import { requestedUsers } from '../../../src/controller/desired/users.ts';
-import type { Refused } from '../../../src/mysql/members.ts';
+import type { RefusedEntries } from '../../../src/mysql/members.ts';
 import { eventually } from '../../support/eventually.ts';
 import { aMysql } from '../../support/settings.ts';
 import { writable } from '../support/defaults.ts';
@@ -36,7 +36,7 @@ describe('databases and users of the spec', {
   async function set(
     spec: Pick<MysqlSpec, 'users' | 'databases'>,
     passwords: Readonly<Record<string, string>> = {},
-  ): Promise<Refused> {
+  ): Promise<RefusedEntries> {
     // an edit of a Mysql that has served
     const mysql = {
       ...aMysql(spec),

@@ -115,7 +115,7 @@ describe('the signs on a single member', { skip }, () => {
       return found.length;
     };
     // a report that was late may have sent its scan, too
-    const scansOf = (options: { withoutSigns?: true }) =>
+    const scansOf = (options: { withoutEvidence?: true }) =>
       eventually('a report is in time', 60, async () => {
         const earlier = await scans();
         const [report] = await membersOf(pod).report(
@@ -127,7 +127,7 @@ describe('the signs on a single member', { skip }, () => {
         assert.ok(report?.answered && report.unlogged !== 'late');
         return (await scans()) - earlier;
       });
-    assert.deepEqual([await scansOf({ withoutSigns: true }), await scansOf({})], [0, 1]);
+    assert.deepEqual([await scansOf({ withoutEvidence: true }), await scansOf({})], [0, 1]);
     await pod.sql('SET GLOBAL general_log = OFF');
   });
 

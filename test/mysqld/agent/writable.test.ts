@@ -14,7 +14,7 @@ import type { Blocker } from '../../../src/mysql/protocol/blocker.ts';
 import { readPublished } from '../../../src/mysql/report/agent.ts';
 import { readBlocker } from '../../../src/mysql/report/blocker.ts';
 import { killSession } from '../../../src/mysql/sessions/kill.ts';
-import { isCrowded } from '../../../src/mysql/sql/failure.ts';
+import { isTooManyConnections } from '../../../src/mysql/sql/failure.ts';
 import type { MemberSession } from '../../../src/mysql/sql/member.ts';
 import { killsSettled, Session } from '../../../src/mysql/sql/session.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -196,7 +196,7 @@ describe('writes', { skip, concurrency: 2 }, () => {
         const isRefused = await primary.connect().then((one) => {
           crowd.push(one);
           return false;
-        }, isCrowded);
+        }, isTooManyConnections);
         const [report] = await membersOf(primary).report([primary.member], ACCESS, signal);
         // the operator gets in only through the administrative interface
         const isAsExpected = atLeast('8.0.27')

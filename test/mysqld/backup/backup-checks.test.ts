@@ -6,7 +6,7 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { after, before, describe, test } from 'node:test';
-import type { Pair } from '../../../src/controller/desired/pair.ts';
+import type { TlsKeyPair } from '../../../src/controller/desired/pair.ts';
 import { issue } from '../../../src/controller/issuer.ts';
 import { eventually } from '../../support/eventually.ts';
 import { scriptedServer } from '../../support/scripted-server.ts';
@@ -14,14 +14,14 @@ import { answers, Machine } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import type { Pod } from '../support/pod.ts';
 
-const newPair = (): Promise<Pair> =>
+const newPair = (): Promise<TlsKeyPair> =>
   issue({ name: 'db', hosts: ['db.shop.svc'], authority: undefined, now: new Date() });
 const ONE_TRY = { SILENT: '0' };
 
 describe('clone.sh', { skip: noMysqld || without('clone', '8.0.17') }, () => {
   let machine: Machine;
   let member: Pod;
-  let pair: Pair;
+  let pair: TlsKeyPair;
   before(async () => {
     [machine, pair] = [await Machine.create(), await newPair()];
     member = await machine.pod(0);

@@ -10,9 +10,9 @@ import { pipeline } from 'node:stream/promises';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { Retryable } from '../../../src/errors.ts';
-import { Dump, Purged, type Read } from '../../../src/mysql/binlog/dump.ts';
+import { Dump, type DumpResult, Purged } from '../../../src/mysql/binlog/dump.ts';
 import { hasViewChange } from '../../../src/mysql/binlog/events.ts';
-import { sieve } from '../../../src/mysql/binlog/sieve.ts';
+import { filterTransactions } from '../../../src/mysql/binlog/sieve.ts';
 import type { Transaction } from '../../../src/mysql/binlog/transaction.ts';
 import {
   contains,
@@ -56,7 +56,7 @@ describe('the log of a group', { skip: noMysqld }, () => {
   /** The last state while the first one was the primary, and the time after it in microseconds. */
   let early: { readonly content: unknown; readonly executed: GtidSet; readonly time: number };
 
-  async function readFrom(pod: Pod): Promise<Read> {
+  async function readFrom(pod: Pod): Promise<DumpResult> {
     const file = join(machine.folder, `${files.length}.binlog`);
     const dump = new Dump(readerOf(pod), have, 100_000, signal);
     await pipeline(dump.chunks(), createWriteStream(file));
@@ -132,7 +132,10 @@ describe('the log of a group', { skip: noMysqld }, () => {
     const cut = async (name: string, keep: (transaction: Transaction) => boolean): Promise<string[]> =>
       Promise.all(
         files.map(async (file) => {
-          await pipeline(sieve(createReadStream(file), keep), createWriteStream(`${file}.${name}`));
+          await pipeline(
+            filterTransactions(createReadStream(file), keep),
+            createWriteStream(`${file}.${name}`),
+          );
           return `${file}.${name}`;
         }),
       );
@@ -162,7 +165,7 @@ const setOf = ({ source, number }: Transaction): GtidSet => parseGtidSet(`${sour
 async function transactionsOf(pod: Pod): Promise<Transaction[]> {
   const found: Transaction[] = [];
   const dump = new Dump(readerOf(pod), EMPTY, NO_LIMIT, signal);
-  for await (const _ of sieve(dump.chunks(), (transaction) => found.push(transaction) > 0));
+  for await (const _ of filterTransactions(dump.chunks(), (transaction) => found.push(transaction) > 0));
   return found.sort((a, b) => a.number - b.number || (a.source < b.source ? -1 : 1));
 }
 

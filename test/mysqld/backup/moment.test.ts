@@ -10,7 +10,7 @@ import type { Connection } from 'mysql2/promise';
 import { microTimestamp } from '../../../src/api/timestamp.ts';
 import { readFrom } from '../../../src/backup/archiver/function.ts';
 import { serveStore } from '../../../src/dev/fakes/store/index.ts';
-import { sieve } from '../../../src/mysql/binlog/sieve.ts';
+import { filterTransactions } from '../../../src/mysql/binlog/sieve.ts';
 import type { Transaction } from '../../../src/mysql/binlog/transaction.ts';
 import { newTimeline, timelineOf, timeOf, withoutMarkers } from '../../../src/mysql/group/timeline.ts';
 import { contains, EMPTY, formatGtidSet, has, parseGtidSet } from '../../../src/mysql/gtid.ts';
@@ -29,7 +29,7 @@ const { signal } = new AbortController();
 async function transactionsOf({ member, port }: Pod, have = EMPTY): Promise<readonly Transaction[]> {
   const found: Transaction[] = [];
   const log = readFrom(() => port)(member, ACCESS, have, Number.POSITIVE_INFINITY, signal);
-  for await (const _ of sieve(log.chunks(), (transaction) => found.push(transaction) > 0));
+  for await (const _ of filterTransactions(log.chunks(), (transaction) => found.push(transaction) > 0));
   return found;
 }
 

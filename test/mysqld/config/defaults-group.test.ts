@@ -5,7 +5,7 @@ import { appendFile, copyFile, mkdir, readFile, rm, writeFile } from 'node:fs/pr
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
-import { sieve } from '../../../src/mysql/binlog/sieve.ts';
+import { filterTransactions } from '../../../src/mysql/binlog/sieve.ts';
 import { mayHaveStatement } from '../../../src/mysql/binlog/transaction.ts';
 import { formatGtidSet } from '../../../src/mysql/gtid.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -152,7 +152,7 @@ describe('the defaults', { skip: noMysqld || without('clone', '8.0.17') }, () =>
     const statements: string[] = [];
     for (const log of logs.slice(0, -1))
       await buffer(
-        sieve(createReadStream(join(source.data, log)), ({ source, number }, event) => {
+        filterTransactions(createReadStream(join(source.data, log)), ({ source, number }, event) => {
           if (mayHaveStatement(event)) statements.push(`${source}:${number}`);
           return false;
         }),

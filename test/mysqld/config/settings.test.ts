@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { idleSettings } from '../../../src/controller/features/sleep/desired-idle.ts';
 import { storageSettings } from '../../../src/mysql/config/config.ts';
-import type { MemberAnswer } from '../../../src/mysql/members.ts';
+import type { SuccessfulReport } from '../../../src/mysql/members.ts';
 import { eventually } from '../../support/eventually.ts';
 import { aMysql } from '../../support/settings.ts';
 import { configure, outcomeOf } from '../support/config.ts';
@@ -56,7 +56,7 @@ describe('a member', { skip: noMysqld || without('current names of variables', '
     operator.close();
   });
 
-  const answer = (holds: (said: MemberAnswer) => unknown = ({ settings }) => settings?.binlog) =>
+  const answer = (holds: (said: SuccessfulReport) => unknown = ({ settings }) => settings?.binlog) =>
     eventually('its answer', 30, async () => {
       const [report] = await membersOf(pod).report([pod.member], ACCESS, signal);
       assert.ok(report?.answered && holds(report), JSON.stringify(report));
@@ -109,7 +109,7 @@ describe('a member', { skip: noMysqld || without('current names of variables', '
         (all) => all.running.replicate_ignore_db === 'a',
       ],
       ['RESET PERSIST binlog_format', (all) => !all.persisted.binlog_format],
-    ] satisfies [string, (all: NonNullable<MemberAnswer['settings']>) => boolean][]) {
+    ] satisfies [string, (all: NonNullable<SuccessfulReport['settings']>) => boolean][]) {
       const [earlier, count] = [(await answer()).agent?.settings, notifications];
       await pod.sql(statement);
       await answer(({ settings, agent }) => settings && holds(settings) && agent?.settings !== earlier);

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { memberPort } from '../../../src/agent/adapters/follow/member.ts';
 import { sourcePort } from '../../../src/agent/adapters/follow/source.ts';
 import { sourceLogin } from '../../../src/agent/adapters/follow/source-login.ts';
-import type { Pod } from '../../../src/agent/adapters/pod.ts';
+import type { PodContext } from '../../../src/agent/adapters/pod.ts';
 import type { FollowPort } from '../../../src/agent/tasks/follow/port.ts';
 import { Promotion } from '../../../src/agent/tasks/follow/promotion.ts';
 import { SourceDetails } from '../../../src/agent/tasks/follow/source-details.ts';
@@ -113,7 +113,7 @@ describe('a cutover', { skip: noMysqld || without('followers', '8.0.27') }, () =
       inSession: (_: unknown, work: (sql: Sql) => Promise<unknown>) => inSession(root, work),
     };
     port = {
-      member: memberPort({ server, folders: { volume: copy.folder } } as unknown as Pod),
+      member: memberPort({ server, folders: { volume: copy.folder } } as unknown as PodContext),
       source: sourcePort(sourceLogin(() => '')),
     } as FollowPort;
     details = new SourceDetails(context, port, []);

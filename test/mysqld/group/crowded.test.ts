@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { Server } from '../../../src/agent/adapters/server.ts';
+import { LocalServer } from '../../../src/agent/adapters/server.ts';
 import { eventually } from '../../support/eventually.ts';
 import { APP, Crowd } from '../support/crowd.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';
@@ -87,7 +87,7 @@ describe('a group without a free connection', {
       async () => (await answerOf(pod)).agent?.blocker !== undefined,
     );
 
-    const server = new Server(socketOf(pod), assert.fail);
+    const server = new LocalServer(socketOf(pod), assert.fail);
     await assert.rejects(
       server.inSession(signal, (sql) => sql.value('DO SLEEP(99)', 200)),
       /no answer/,

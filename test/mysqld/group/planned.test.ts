@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
 import type { Activity } from '../../../src/mysql/activity/activity.ts';
-import { type Change, GRACE_PERIOD_KEY } from '../../../src/mysql/activity/grace-period.ts';
+import { GRACE_PERIOD_KEY, type PlannedChange } from '../../../src/mysql/activity/grace-period.ts';
 import type { MysqlMembers } from '../../../src/mysql/client/client.ts';
 import { inSession } from '../../../src/mysql/sql/session.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';
@@ -47,7 +47,7 @@ describe('a planned change', { skip: noMysqld || without('timeout for a switchov
       assert.deepEqual(report?.answered && report.activities?.map(inWords).sort(), expected.sort());
     });
   }
-  const end = (gracePeriod: number, ...on: [Pod, Change][]) =>
+  const end = (gracePeriod: number, ...on: [Pod, PlannedChange][]) =>
     members.endSessions(
       { on: on.map(([{ member }, change]) => ({ member, change })), wait: { gracePeriod, waited: 0 } },
       ACCESS,

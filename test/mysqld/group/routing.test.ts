@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { after, before, describe, test } from 'node:test';
 import { routingPort } from '../../../src/agent/adapters/routing.ts';
-import { Server } from '../../../src/agent/adapters/server.ts';
+import { LocalServer } from '../../../src/agent/adapters/server.ts';
 import { settingsFrom } from '../../../src/agent/adapters/settings.ts';
 import { Tools } from '../../../src/agent/adapters/tools.ts';
 import { claimLabels } from '../../../src/agent/tasks/relabel.ts';
@@ -79,7 +79,7 @@ describe('member routing', { skip }, () => {
   async function claim({ folder, member, variables }: Pod) {
     const env = { ...variables, POD_NAMESPACE: 'shop', CLUSTER: 'db', POD_NAME: member.name };
     const settings = settingsFrom({ ...env, RUN: join(folder, 'run') });
-    const own = new Server(settings.socket, assert.fail);
+    const own = new LocalServer(settings.socket, assert.fail);
     await own.status();
     const port = routingPort({ ...settings, server: own, tools: new Tools(settings.folders.run) });
     const group = (await port.group().finally(() => own.close())) ?? assert.fail();

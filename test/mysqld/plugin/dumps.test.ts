@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { Comparison } from '../../../src/plugin/checksum.ts';
+import type { ChecksumResult } from '../../../src/plugin/checksum.ts';
 import { eventually } from '../../support/eventually.ts';
 import { dumpFixture, exits } from '../../support/plugin.ts';
 import { requiresKubectl } from '../../support/requires.ts';
@@ -272,7 +272,7 @@ describe('dumps', { skip: noMysqld || requiresKubectl() || without('backup lock'
     );
     const gtids = await executed();
     const { stdout } = await exits(1, group.plugin(['checksum', 'db', '--database=drift', '-o', 'json']));
-    const { equal, different, notCompared }: Comparison = JSON.parse(`${stdout}`);
+    const { equal, different, notCompared }: ChecksumResult = JSON.parse(`${stdout}`);
     assert.deepEqual([equal, notCompared], [1, []]);
     assert.deepEqual(
       different.map(({ table }) => table.slice('drift.'.length)).sort(),

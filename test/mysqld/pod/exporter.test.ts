@@ -16,7 +16,7 @@ import type { ConfigMap, Pod, Secret, Service } from 'kubernetes-types/core/v1.d
 import { parseAllDocuments } from 'yaml';
 import type { Mysql } from '../../../src/api/mysql.ts';
 import { environmentsOf, filesOf, type JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
-import { Container, freePorts, HERE } from '../../../src/dev/fakes/processes/index.ts';
+import { Container, freePorts, LOOPBACK_HOST } from '../../../src/dev/fakes/processes/index.ts';
 import { eventually } from '../../support/eventually.ts';
 import { requires, requiresKubectl } from '../../support/requires.ts';
 import { noMysqld, without } from '../support/installation.ts';
@@ -112,7 +112,7 @@ describe('the exporter of the page on metrics', {
       const found = await get<Secret>('secret', 'shop-metrics');
       return found.data?.password === Buffer.from(password).toString('base64') && found;
     });
-    const address = `${HERE}:${await freePorts(1)}`;
+    const address = `${LOOPBACK_HOST}:${await freePorts(1)}`;
     startExporter(address, secret);
 
     const service = onPage<Service>('Service');

@@ -8,7 +8,7 @@ import { announceChange } from '../../../src/mysql/pooler/announce.ts';
 import { setUpPooler } from '../../../src/mysql/pooler/install.ts';
 import { GATE, PROBE } from '../../../src/mysql/pooler/routines.ts';
 import { readSetup } from '../../../src/mysql/pooler/setup.ts';
-import { readSigns } from '../../../src/mysql/report/unlogged.ts';
+import { readEvidence } from '../../../src/mysql/report/unlogged.ts';
 import { connect as open } from '../../../src/mysql/sql/connect.ts';
 import { type MemberSession, onMember } from '../../../src/mysql/sql/member.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -73,7 +73,8 @@ describe('the setup for a pooler', { skip: noTenants }, () => {
   });
 
   test('lets each account call the probe, and leaves no sign of unlogged writes', async () => {
-    const signs = () => asOperator(async ({ server }) => (await readSigns((one) => server.rows(one))).signs);
+    const signs = () =>
+      asOperator(async ({ server }) => (await readEvidence((one) => server.rows(one))).evidence);
     const before = await signs();
     assert.deepEqual(await setUp(), { ...DONE, refusal: undefined });
     assert.equal(await call(await connect("o'hara", 'pw'), PROBE), '');

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { Server } from '../../../src/agent/adapters/server.ts';
+import { LocalServer } from '../../../src/agent/adapters/server.ts';
 import { getLock, RELEASE_LOCKS } from '../../../src/mysql/sql/named-lock.ts';
 import { killsSettled, Session, type SessionOptions } from '../../../src/mysql/sql/session.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -75,7 +75,7 @@ describe('our sessions', { skip: noMysqld }, () => {
   async function countMembers() {
     const [report] = await membersOf(primary).report([primary.member], ACCESS, signal);
     assert.ok(report?.answered, JSON.stringify(report));
-    const agent = new Server(socket(), assert.fail);
+    const agent = new LocalServer(socket(), assert.fail);
     const listed = await agent.inSession(signal, (sql) =>
       sql.rows('SELECT * FROM performance_schema.replication_group_members'),
     );

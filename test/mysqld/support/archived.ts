@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { Mysql } from '../../../src/api/mysql.ts';
 import { readFrom } from '../../../src/backup/archiver/function.ts';
-import type { Ports } from '../../../src/backup/archiver/run.ts';
+import type { ArchiverPorts } from '../../../src/backup/archiver/run.ts';
 import { fromStored } from '../../../src/backup/repository/chunk.ts';
 import { contains, type GtidSet, parseGtidSet } from '../../../src/mysql/gtid.ts';
 import type { Member } from '../../../src/mysql/members.ts';
@@ -21,7 +21,7 @@ import { replay } from './replay.ts';
 const { signal } = new AbortController();
 
 /** The embedded cluster has its own addresses and accounts for these pods. */
-function logsOf(pods: readonly Pod[]): Pick<Ports, 'members' | 'read'> {
+function logsOf(pods: readonly Pod[]): Pick<ArchiverPorts, 'members' | 'read'> {
   const podOf = ({ ordinal }: Member): Pod => pods[ordinal] ?? assert.fail(`no pod ${ordinal}`);
   const members = membersOf(...pods);
   const read = readFrom((member) => podOf(member).port);

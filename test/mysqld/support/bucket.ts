@@ -98,7 +98,7 @@ export class Bucket implements AsyncDisposable {
     const store = storeFrom(this.fake.env);
     const read = readFrom(() => port);
     const reconcile = async () => {
-      const ask = async () =>
+      const rereadSources = async () =>
         sourcesIn(members, await membersOf(source, ...others).report(members, ACCESS, signal));
       const shipment: Shipment = {
         cluster,
@@ -106,8 +106,8 @@ export class Bucket implements AsyncDisposable {
         key: keyFrom(Buffer.from(KEY)),
         log: new LogCatalogue(store, cluster),
         backups: new Catalogue(store, cluster),
-        sources: (await ask()) ?? assert.fail('there is no group'),
-        ask,
+        sources: (await rereadSources()) ?? assert.fail('there is no group'),
+        rereadSources,
         read: (_, ...rest) => read(member, ACCESS, ...rest),
         clock: () => new Date(),
         around: new Date(),

@@ -11,7 +11,7 @@ import tls from 'node:tls';
 import { promisify } from 'node:util';
 import { type Connection, createConnection } from 'mysql2/promise';
 import { passwordKey } from '../../../src/api/secrets.ts';
-import type { Pair } from '../../../src/controller/desired/pair.ts';
+import type { TlsKeyPair } from '../../../src/controller/desired/pair.ts';
 import { scriptKeys } from '../../../src/controller/desired/script-keys.ts';
 import { Container, podsFolder } from '../../../src/dev/fakes/processes/index.ts';
 import { programPath } from '../../../src/dev/paths.ts';
@@ -112,7 +112,7 @@ export class Pod {
   }
 
   /** What the Secret `<name>-certificate` brings. The kubelet changes all files at once, and a rename of their folder does so here. */
-  async setPair({ certificate, key, authority }: Pair): Promise<void> {
+  async setPair({ certificate, key, authority }: TlsKeyPair): Promise<void> {
     const next = join(this.folder, 'tls.next');
     await mkdir(next);
     for (const [name, text] of Object.entries({

@@ -1,4 +1,6 @@
 /** The embedded cluster with real servers, first under the reconciler of the released build and then under this one. */
+
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { MysqlRef } from '../../../src/api/names.ts';
@@ -11,7 +13,7 @@ import { EventSources } from '../../../src/dev/fakes/event-sources.ts';
 import { serveCluster } from '../../../src/dev/fakes/served.ts';
 import { parseOptions } from '../../../src/dev/local/options.ts';
 import { realServers, type Servers } from '../../../src/dev/local/servers.ts';
-import { Show } from '../../../src/dev/local/show/show.ts';
+import { Printer } from '../../../src/dev/local/show/show.ts';
 import { readArchiveConfig, readConfig } from '../../../src/runtime/config.ts';
 import { checkOut, FIRST_RELEASE_OF } from '../../support/release.ts';
 import { ROOT } from '../../support/run-files.ts';
@@ -33,15 +35,18 @@ type Build = typeof import('../../../src/controller/function.ts') &
   typeof import('../../../src/runtime/config.ts');
 
 async function buildIn(root: string): Promise<Build> {
-  const files = ['controller/function', 'dev/fakes/client', 'dev/fakes/processes/members', 'runtime/config'];
+  // Up to 7254da1, `startReconciler` was called `startFunction` and was in another file.
+  const entry = existsSync(join(root, 'src/controller/reconciler.ts')) ? 'reconciler' : 'function';
+  const files = [`controller/${entry}`, 'dev/fakes/client', 'dev/fakes/processes/members', 'runtime/config'];
   const modules = files.map((file) => import(pathToFileURL(join(root, `src/${file}.ts`)).href));
-  return Object.assign({}, ...(await Promise.all(modules)));
+  const build = Object.assign({}, ...(await Promise.all(modules)));
+  return { startReconciler: build.startFunction, ...build };
 }
 
 export async function aReleasedOperator(release: string = FIRST_RELEASE_OF.modes): Promise<Released> {
   const mysqld = dirname(INSTALLED?.mysqld ?? '');
   await using stack = new AsyncDisposableStack();
-  const show = new Show('json', () => undefined);
+  const show = new Printer('json', () => undefined);
   const buckets = new Buckets();
   const servers = stack.use(await realServers(parseOptions(['--mysqld', mysqld]), buckets, show));
   if (!servers) throw new Error(`there is no mysqld in ${mysqld}`);
@@ -51,7 +56,7 @@ export async function aReleasedOperator(release: string = FIRST_RELEASE_OF.modes
     const build = await buildIn(root);
     reconciles.clear();
     const onReconcile = ({ name }: MysqlRef, result: ReconcileResult) => void reconciles.set(name, result);
-    return build.startFunction({
+    return build.startReconciler({
       config: build.readConfig({ PORT: `${port}`, OPERATOR_IMAGE: image }, undefined),
       cluster: build.clientOf(api.url),
       members: build.membersHere(servers.processes.book),

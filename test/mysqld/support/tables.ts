@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { MemberAnswer } from '../../../src/mysql/members.ts';
+import type { SuccessfulReport } from '../../../src/mysql/members.ts';
 import { readValue } from '../../../src/mysql/protocol/values.ts';
 import { tableDigest } from '../../../src/mysql/report/table-digest.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -34,7 +34,7 @@ export async function quickGroup(
   return [operator, ...pods];
 }
 
-export async function answerOf(pod: Pod): Promise<MemberAnswer> {
+export async function answerOf(pod: Pod): Promise<SuccessfulReport> {
   const member = { ...pod.member, ordinal: 0 };
   const [report] = await membersOf(pod).report([member], ACCESS, AbortSignal.timeout(30_000));
   return report?.answered ? report : assert.fail(report?.why);

@@ -1,6 +1,6 @@
 /** The Mysql is created as a follower of a server outside. The client writes to that server too, for as long as it takes writes. */
 import { ANNOTATION, LOST_SOURCE } from '../../../src/api/names.ts';
-import type { OutsideServer, Server } from '../../../src/dev/fakes/mysql/index.ts';
+import type { ExternalSource, Server } from '../../../src/dev/fakes/mysql/index.ts';
 import { hasPromotion, isFollowerGroup } from '../../../src/mysql/group/follower.ts';
 import { inWords, type Write } from './client.ts';
 import { Broken, type Run } from './run.ts';
@@ -15,7 +15,7 @@ const migrations = new WeakMap<Run, Migration>();
 
 /** The source, what the user does about it, and the oracles of a follower. */
 export class Migration {
-  readonly source: OutsideServer;
+  readonly source: ExternalSource;
   readonly #run: Run;
   /** What the source has acknowledged, and no primary of the Mysql has shown yet. From then on, the client's own oracles watch a row. */
   #pending: readonly Write[] = [];

@@ -55,7 +55,7 @@ export class Oracles {
       endpointsOf(api, DB.namespace, nameOf(DB.name)),
     );
     for (const server of new Set(addresses.map((address) => model.serverAt(address)))) {
-      if (!server?.answers) continue;
+      if (!server?.isResponsive) continue;
       const rows = new Set(server.rows);
       const lost = this.#client.owed.filter(({ row }) => !rows.has(row));
       if (lost.length > 0) return `the primary Service leads to ${server.pod}, which lacks ${inWords(lost)}`;

@@ -2,8 +2,8 @@
 
 import type { MysqlRef } from '../../../src/api/names.ts';
 import type { DesiredSettings } from '../../../src/controller/desired/settings.ts';
-import type { AskDoorbell } from '../../../src/controller/features/sleep/observe-doorbells.ts';
-import { Recent } from '../../../src/controller/observe/recent.ts';
+import type { QueryDoorbell } from '../../../src/controller/features/sleep/observe-doorbells.ts';
+import { ObjectCache } from '../../../src/controller/observe/recent.ts';
 import { reconcile } from '../../../src/controller/reconcile.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import type { VirtualTime } from '../../../src/dev/fakes/time/virtual-time.ts';
@@ -35,7 +35,7 @@ export interface InstanceOptions {
   readonly time: VirtualTime;
   readonly cluster: Cluster;
   readonly members: Members;
-  readonly doorbell: AskDoorbell;
+  readonly doorbell: QueryDoorbell;
   readonly settings: DesiredSettings;
   /** False: the function never requeues, as if its pod went away after every answer. */
   readonly requeues: boolean;
@@ -61,7 +61,7 @@ export class Instance {
   readonly #app: ReturnType<typeof createApp>;
   readonly #killed = Promise.withResolvers<number>();
   readonly #planned = new Set<() => void>();
-  readonly #recent = new Recent();
+  readonly #cache = new ObjectCache();
   #alive = true;
 
   constructor(options: InstanceOptions) {
@@ -121,7 +121,7 @@ export class Instance {
       settings,
       ownImage: async () => 'mysql-operator',
       doorbell: this.#options.doorbell,
-      recent: this.#recent,
+      cache: this.#cache,
     };
     const result = await reconcile(ref, ports, signal);
     end(result);

@@ -489,7 +489,7 @@ export class World {
       time: this.time,
       cluster,
       members: this.cluster.members,
-      doorbell: async (address) => this.cluster.clients.answerAt(address),
+      doorbell: async (address) => this.cluster.clients.doorbellStatusAt(address),
       settings,
       requeues: this.#requeues,
       begin: (ref) => this.#begin(ref, mark),

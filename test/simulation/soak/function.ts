@@ -1,6 +1,6 @@
 /** The function as a process of its own, to measure its memory and its handles. The modelled members are in the parent process. */
 import { readdirSync } from 'node:fs';
-import { startFunction } from '../../../src/controller/function.ts';
+import { startReconciler } from '../../../src/controller/function.ts';
 import { clientOf } from '../../../src/dev/fakes/client.ts';
 import { readConfig } from '../../../src/runtime/config.ts';
 import { createLog } from '../../../src/runtime/log.ts';
@@ -37,7 +37,7 @@ function measured(): Measured {
 async function main(api: string): Promise<void> {
   const tell = (message: object) => void process.send?.(message);
   const members = new DistantMembers(tell);
-  const server = await startFunction({
+  const server = await startReconciler({
     config: readConfig({ PORT: '0', OPERATOR_IMAGE: 'mysql-operator' }, undefined),
     cluster: clientOf(api),
     members,

@@ -1,7 +1,7 @@
 /** The `Members` port over a pipe: the function in one process calls the modelled servers in another. */
 import type { ChildProcess } from 'node:child_process';
 import { Permanent, Retryable } from '../../../src/errors.ts';
-import type { Ending } from '../../../src/mysql/activity/ending.ts';
+import type { EndSessionsResult } from '../../../src/mysql/activity/ending.ts';
 import type { MemberReport, Members } from '../../../src/mysql/members.ts';
 
 type Verb = keyof Members;
@@ -46,7 +46,8 @@ export class DistantMembers implements Members {
   rebuild: Members['rebuild'] = async (...args) => void (await this.#ask('rebuild', args));
   leave: Members['leave'] = async (...args) => void (await this.#ask('leave', args));
   cancel: Members['cancel'] = async (...args) => void (await this.#ask('cancel', args));
-  endSessions: Members['endSessions'] = (...args) => this.#ask('endSessions', args) as Promise<Ending>;
+  endSessions: Members['endSessions'] = (...args) =>
+    this.#ask('endSessions', args) as Promise<EndSessionsResult>;
   setPrimary: Members['setPrimary'] = async (...args) => void (await this.#ask('setPrimary', args));
   setReadOnly: Members['setReadOnly'] = async (...args) => void (await this.#ask('setReadOnly', args));
   setUsers: Members['setUsers'] = async (...args) => void (await this.#ask('setUsers', args));

@@ -7,14 +7,14 @@ import { serverError } from '../../../mysql/sql/failure.ts';
 import { Session } from '../../../mysql/sql/session.ts';
 import type { RootPort } from '../../tasks/accounts/root.ts';
 import { readLine } from '../files.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 
 const COUNTERS =
   "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_alter_user', 'Com_create_user', 'Com_drop_user', 'Com_rename_user', 'Com_set_password')";
 const ROOT_ACCOUNTS = "SELECT COUNT(*) FROM mysql.user WHERE User = 'root' AND Host = '%'";
 
 /** The timeout of the test login. */
-const TIMEOUT = 10_000;
+const TIMEOUT_MS = 10_000;
 const LOOPBACK = '127.0.0.1';
 
 /**
@@ -30,7 +30,7 @@ const OUTCOMES: Readonly<Record<number, RootLogin>> = {
   3118: 'denied', // ER_ACCOUNT_HAS_BEEN_LOCKED
 };
 
-export const rootPort = ({ server, sqlPort, folders: { credentials } }: Pod): RootPort => ({
+export const rootPort = ({ server, sqlPort, folders: { credentials } }: PodContext): RootPort => ({
   accountStatements: async () =>
     (await server.rows(COUNTERS)).reduce((sum, { Value }) => sum + Number(Value), 0),
   async tryRoot(signal) {
@@ -48,7 +48,7 @@ export const rootPort = ({ server, sqlPort, folders: { credentials } }: Pod): Ro
         password: readLine(credentials, USER_ROOT_KEY) || readLine(credentials, SECRET_KEY.root),
         // A database name cannot end in a space, so the login always fails and no session begins.
         database: 'none ',
-        timeout: TIMEOUT,
+        timeout: TIMEOUT_MS,
         signal,
       });
       session.close();

@@ -3,7 +3,7 @@ import { utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryFolder } from '../../../../test/support/folder.ts';
-import { Server } from '../server.ts';
+import { LocalServer } from '../server.ts';
 import { settingsFrom } from '../settings.ts';
 import { Tools } from '../tools.ts';
 import { rotationPort } from './rotation.ts';
@@ -21,7 +21,7 @@ test('a server counts as having the Secret only when it has started since the la
   const settings = settingsFrom(env);
   const port = rotationPort({
     ...settings,
-    server: new Server(settings.socket, assert.fail),
+    server: new LocalServer(settings.socket, assert.fail),
     tools: new Tools(run.path),
   });
   const password = join(secret.path, 'operator-password');

@@ -8,7 +8,7 @@ import { SECRET_KEY, USER_ROOT_KEY } from '../../../api/secrets.ts';
 import type { RotationPort } from '../../tasks/accounts/rotation.ts';
 import { digestOf } from '../digest.ts';
 import { readText } from '../files.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 
 const KEYS = [SECRET_KEY.operator, SECRET_KEY.replication, SECRET_KEY.root, USER_ROOT_KEY];
 
@@ -16,12 +16,12 @@ export const BACKUP_LOCKS =
   "SELECT COUNT(*) FROM performance_schema.metadata_locks WHERE OBJECT_TYPE IN ('GLOBAL', 'BACKUP LOCK') AND LOCK_TYPE = 'SHARED'";
 
 /** Matches the timestamp with which the shell scripts begin each log line. */
-const TIME = /^\d{4}-\S+Z /gm;
+const LOG_TIMESTAMP = /^\d{4}-\S+Z /gm;
 
 /** Returns a file's modification time in milliseconds since the epoch, or 0 if the file does not exist. */
 const modified = (path: string): number => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
-export const rotationPort = ({ server, tools, folders: { credentials, run } }: Pod): RotationPort => ({
+export const rotationPort = ({ server, tools, folders: { credentials, run } }: PodContext): RotationPort => ({
   secret: () => digestOf(KEYS.map((key) => readText(credentials, key))),
   lastStart() {
     // Each server start writes start.sql just before it reads the Secret (start_member in server.sh).
@@ -34,7 +34,7 @@ export const rotationPort = ({ server, tools, folders: { credentials, run } }: P
   },
   async setAccounts(signal) {
     const statements = await tools.run('accounts', { tool: 'accounts' }, signal);
-    if (statements.exitCode !== 0) throw new Error(statements.errors.replace(TIME, '').trim());
+    if (statements.exitCode !== 0) throw new Error(statements.errors.replace(LOG_TIMESTAMP, '').trim());
     if ((await server.inSession(signal, (sql) => sql.value(BACKUP_LOCKS))) !== '0') return 'locked';
     // The mysql client outlives the agent and continues after an error (--force), so it always reaches the
     // statement that restores super_read_only.

@@ -4,15 +4,19 @@ import { passwordKey } from '../../../api/secrets.ts';
 import { Session } from '../../../mysql/sql/session.ts';
 import type { UserPasswordsPort } from '../../tasks/accounts/user-passwords.ts';
 import { readLine } from '../files.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 
 const PREFIX = passwordKey('');
 const STAMP =
   "SHOW GLOBAL STATUS LIKE 'Com_flush'; SELECT COUNT(*), SUM(CRC32(authentication_string)) FROM mysql.user";
 /** The timeout of each login. */
-const TIMEOUT = 10_000;
+const TIMEOUT_MS = 10_000;
 
-export const userPasswordsPort = ({ server, socket, folders: { credentials } }: Pod): UserPasswordsPort => ({
+export const userPasswordsPort = ({
+  server,
+  socket,
+  folders: { credentials },
+}: PodContext): UserPasswordsPort => ({
   passwords: () =>
     new Map(
       readdirSync(credentials)
@@ -21,6 +25,6 @@ export const userPasswordsPort = ({ server, socket, folders: { credentials } }: 
     ),
   cacheStamp: async () => JSON.stringify(await server.results(STAMP)),
   async logIn(user, password, signal) {
-    (await Session.login({ socketPath: socket, user, password, timeout: TIMEOUT, signal })).close();
+    (await Session.login({ socketPath: socket, user, password, timeout: TIMEOUT_MS, signal })).close();
   },
 });

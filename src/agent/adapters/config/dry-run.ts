@@ -5,17 +5,17 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { DryRun } from '../../tasks/config/port.ts';
-import type { Pod } from '../pod.ts';
-import type { Outcome } from '../tools.ts';
+import type { PodContext } from '../pod.ts';
+import type { ToolResult } from '../tools.ts';
 
 /** The timeout of one dry run of mysqld. */
-const TIMEOUT = 60;
+const TIMEOUT_SECONDS = 60;
 
 export class DryRuns {
-  readonly #tools: Pod['tools'];
+  readonly #tools: PodContext['tools'];
   readonly #folder: string;
 
-  constructor({ tools, folders }: Pod) {
+  constructor({ tools, folders }: PodContext) {
     this.#tools = tools;
     this.#folder = join(folders.run, 'options');
   }
@@ -51,9 +51,9 @@ export class DryRuns {
     return firstError(`${errors}\n${output}`);
   }
 
-  #mysqld(...options: string[]): Promise<Outcome> {
+  #mysqld(...options: string[]): Promise<ToolResult> {
     const args = [`--defaults-file=${this.#folder}/my.cnf`, `--datadir=${this.#folder}/data`, ...options];
-    return this.#tools.run('dry-run', { tool: 'mysqld', args, timeout: TIMEOUT });
+    return this.#tools.run('dry-run', { tool: 'mysqld', args, timeout: TIMEOUT_SECONDS });
   }
 }
 
@@ -63,7 +63,10 @@ export const textOf = (lines: readonly string[]): string => lines.map((line) => 
  * Parses the option values, errors and warnings of a dry run. Throws if the run produced neither values nor
  * an error message.
  */
-export function parseHelp({ exitCode, output, errors: log }: Outcome, data: string): Omit<DryRun, 'lines'> {
+export function parseHelp(
+  { exitCode, output, errors: log }: ToolResult,
+  data: string,
+): Omit<DryRun, 'lines'> {
   const [usage = '', table] = output.toString().split(/^-----.*\n/m);
   const options = new Map<string, string | undefined>();
   for (const [, name = ''] of usage.matchAll(/^ {2}(?:-., )?--([a-z0-9_.-]+)/gm))
@@ -89,7 +92,9 @@ export function parseHelp({ exitCode, output, errors: log }: Outcome, data: stri
 
 function logged(log: string, level: 'ERROR' | 'Warning'): string[] {
   const entries = log.matchAll(/\[(ERROR|Warning)\] (?:\[[^\]\n]*\] )*(?:\S*mysqld: )?(.*[^.\n])/g);
-  return [...new Set([...entries].flatMap(([, its, message = '']) => (its === level ? message : [])))];
+  return [
+    ...new Set([...entries].flatMap(([, entryLevel, message = '']) => (entryLevel === level ? message : []))),
+  ];
 }
 
 /**

@@ -10,18 +10,18 @@ import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { ConfigPort, SpecConfig } from '../../tasks/config/port.ts';
 import type { SettingsPort } from '../../tasks/config/settings.ts';
 import { readLine, readText, replaceFile } from '../files.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 import { STATEMENT_COLUMNS, type StatementCount } from '../unlogged/statement-count.ts';
 import { DryRuns, textOf } from './dry-run.ts';
 import { resultOfError, setGlobal } from './set-global.ts';
 
 /** The timeout of each statement that applies spec.config. */
-const STATEMENT_TIMEOUT = 20_000;
+const STATEMENT_TIMEOUT_MS = 20_000;
 /**
  * The name of the pod's own copy of the shared option file, which each start of mysqld reads.
  * scripts/member/options.sh creates it in the run folder.
  */
-export const KEPT = 'shared.cnf';
+export const SHARED_OPTION_FILE = 'shared.cnf';
 
 /** Splits the shared option file into the operator's own lines (`base`) and the section from spec.config. */
 function split(text: string): SpecConfig & { readonly base: readonly string[] } {
@@ -33,24 +33,24 @@ function split(text: string): SpecConfig & { readonly base: readonly string[] } 
   return { base: lines.slice(0, at), stamp, entries: lines.slice(at + 1).filter(Boolean) };
 }
 
-export function configPort(pod: Pod): ConfigPort {
+export function configPort(pod: PodContext): ConfigPort {
   const { server, tools, folders } = pod;
   const dryRuns = new DryRuns(pod);
-  const keptBase = () => split(readLine(folders.run, KEPT)).base;
+  const keptBase = () => split(readLine(folders.run, SHARED_OPTION_FILE)).base;
   // Each statement gets a new session, because a timeout in spec.config may close one that is idle during a
   // dry run.
   const inSession = <Value>(work: (sql: Sql) => Promise<Value>) =>
-    server.inSession(undefined, work, STATEMENT_TIMEOUT);
+    server.inSession(undefined, work, STATEMENT_TIMEOUT_MS);
 
   return {
     wanted: () => split(readLine(folders.config, 'my.cnf')),
     kept() {
-      const text = readText(folders.run, KEPT);
+      const text = readText(folders.run, SHARED_OPTION_FILE);
       return text === undefined ? undefined : split(text);
     },
     keep({ stamp, entries }) {
       const heading = stamp ? `${SPEC_HEADING} ${stamp.digest} ${stamp.pods}` : SPEC_HEADING;
-      replaceFile(join(folders.run, KEPT), textOf([...keptBase(), heading, ...entries]));
+      replaceFile(join(folders.run, SHARED_OPTION_FILE), textOf([...keptBase(), heading, ...entries]));
     },
 
     dryRun(entries) {
@@ -93,7 +93,7 @@ export function configPort(pod: Pod): ConfigPort {
   };
 }
 
-export const settingsPort = ({ server }: Pod, count: StatementCount): SettingsPort => ({
+export const settingsPort = ({ server }: PodContext, count: StatementCount): SettingsPort => ({
   async settingsDigest() {
     const [row = {}] = await server.rows(`${settingsDigestQuery(server.version)}, ${STATEMENT_COLUMNS}`);
     return Object.values(count.takeFrom(row, server.ownSets))

@@ -4,14 +4,14 @@ import { EVENT_FINGERPRINT, EVENT_SESSION } from '../../../mysql/events.ts';
 import type { EventsPort } from '../../tasks/events/port.ts';
 import { localLogin } from '../local-login.ts';
 import { peerLogin, readPeers } from '../peer.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 import { fingerprintsIn, IS_ENABLED, primaryEvents } from './primary.ts';
 
 const SUMMARY =
   `SELECT COUNT(*) AS count, SUM(CRC32(CONCAT(${EVENT_FINGERPRINT}, STATUS, ${IS_ENABLED}))) AS sum, @@global.read_only AS readOnly` +
   ' FROM information_schema.EVENTS';
 
-export const eventsPort = ({ server, socket, folders }: Pod): EventsPort => ({
+export const eventsPort = ({ server, socket, folders }: PodContext): EventsPort => ({
   isSupported: () => server.dialect.hasBackupLock,
   async summary() {
     const [{ count, sum, readOnly } = {}] = await server.rows(SUMMARY);

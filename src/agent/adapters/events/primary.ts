@@ -4,6 +4,7 @@
  */
 import type { Dialect } from '../../../mysql/dialects/dialect.ts';
 import {
+  alterEventPrefixQuery,
   CREATE_EVENT_RECORD,
   EVENT_FINGERPRINT,
   EVENT_NAME,
@@ -11,7 +12,6 @@ import {
   EVENT_SESSION,
   eventFingerprintAt,
   FIND_EVENT_RECORD,
-  spelledAlteration,
 } from '../../../mysql/events.ts';
 import { AS_BYTES } from '../../../mysql/sql/driver.ts';
 import type { Row, Sql } from '../../../mysql/sql/queryable.ts';
@@ -22,7 +22,7 @@ import { onlyIf } from '../conditional.ts';
 import type { Login } from '../peer.ts';
 
 /** The timeout of each statement. */
-const TIMEOUT = 30_000;
+const TIMEOUT_MS = 30_000;
 
 const EVENTS = 'information_schema.EVENTS';
 
@@ -47,7 +47,7 @@ const fromEvent = (fingerprint: Fingerprint): string =>
 
 export function primaryEvents(login: Login, dialect: Dialect, signal: AbortSignal): PrimaryEvents {
   const session = <Value>(work: (sql: Sql) => Promise<Value>): Promise<Value> =>
-    inSession({ ...login, ...AS_BYTES, timeout: TIMEOUT, signal }, async (sql) => {
+    inSession({ ...login, ...AS_BYTES, timeout: TIMEOUT_MS, signal }, async (sql) => {
       await sql.results(`SET NAMES utf8mb4; ${EVENT_SESSION}`);
       return work(sql);
     });
@@ -101,7 +101,7 @@ async function alter(
   action: 'ENABLE' | 'DISABLE',
 ): Promise<'altered' | 'unspellable'> {
   const event = fromEvent(fingerprint);
-  const hex = await sql.value(spelledAlteration(event, charset));
+  const hex = await sql.value(alterEventPrefixQuery(event, charset));
   if (hex === undefined) return 'unspellable';
   // Record the event's next fingerprint before the ALTER, in case a failover follows at once, and backdate
   // the change to a second that has ended. Do neither for an event that is already enabled here, because it

@@ -1,7 +1,7 @@
 /** Reads the state of the applier workers of a follower's replication channel from performance_schema. */
 import { CHANNEL_NAME } from '../../../mysql/group/channel.ts';
 import type { Sql } from '../../../mysql/sql/queryable.ts';
-import type { Applier } from '../../tasks/follow/port.ts';
+import type { ApplierStatus } from '../../tasks/follow/port.ts';
 
 const MEMBERS = 'SELECT COUNT(*) FROM performance_schema.replication_group_members';
 const APPLIER =
@@ -9,7 +9,7 @@ const APPLIER =
   " MAX(APPLYING_TRANSACTION <> '' AND APPLYING_TRANSACTION_START_APPLY_TIMESTAMP < NOW() - INTERVAL 10 SECOND) AS slow" +
   ` FROM performance_schema.replication_applier_status_by_worker WHERE CHANNEL_NAME = ${CHANNEL_NAME}`;
 
-export async function readApplier(sql: Sql): Promise<Applier> {
+export async function readApplier(sql: Sql): Promise<ApplierStatus> {
   const [row] = await sql.rows(APPLIER);
   return {
     workers: Number(row?.workers),

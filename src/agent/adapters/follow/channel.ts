@@ -12,9 +12,9 @@ import { serverError } from '../../../mysql/sql/failure.ts';
 import { getLock, RELEASE_LOCKS } from '../../../mysql/sql/named-lock.ts';
 import type { Sql } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
-import type { ChannelPort, ChannelStatus, Login, Start } from '../../tasks/follow/port.ts';
+import type { ChannelPort, ChannelStatus, Login, StartResult } from '../../tasks/follow/port.ts';
 import { readLine } from '../files.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 import { readApplier, readStuckAt } from './applier.ts';
 import { IS_PRIMARY } from './queries.ts';
 
@@ -22,7 +22,7 @@ import { IS_PRIMARY } from './queries.ts';
  * The timeout of a follower's statements on its own server. It is long because a replication thread stops
  * only after its current transaction.
  */
-export const SLOW_TIMEOUT = 120_000;
+export const SLOW_TIMEOUT_MS = 120_000;
 
 /**
  * The tables that the channel does not replicate, because the source's account statements and `mysql` schema
@@ -77,14 +77,14 @@ const drop = async (sql: Sql): Promise<void> =>
     .results(`STOP REPLICA ${FOR_CHANNEL}; RESET REPLICA ALL ${FOR_CHANNEL}`)
     .catch(ignoreMissingChannel));
 
-const as = ({ user, password }: Login): string =>
+const credentialsClause = ({ user, password }: Login): string =>
   `USER = ${quoteText(user)} PASSWORD = ${quoteText(password)}`;
 
-export function channelPort({ server, folders }: Pod): ChannelPort {
+export function channelPort({ server, folders }: PodContext): ChannelPort {
   const inSession = <Value>(work: (sql: Sql) => Promise<Value>) =>
-    server.inSession(undefined, work, SLOW_TIMEOUT);
+    server.inSession(undefined, work, SLOW_TIMEOUT_MS);
 
-  const start = (work: (sql: Sql) => Promise<unknown>): Promise<Start> =>
+  const start = (work: (sql: Sql) => Promise<unknown>): Promise<StartResult> =>
     inSession(async (sql) => {
       if (!(await takeLock(sql))) return 'held';
       try {
@@ -110,11 +110,11 @@ export function channelPort({ server, folders }: Pod): ChannelPort {
         await sql.results(
           `CHANGE REPLICATION SOURCE TO SOURCE_HOST = ${quoteText(connection.host)}, SOURCE_PORT = ${connection.port}, SOURCE_AUTO_POSITION = 1,` +
             ` SOURCE_SSL = 1, SOURCE_SSL_CA = ${quoteText(ca)}, SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 1 ${FOR_CHANNEL};` +
-            ` ${FILTER}; START REPLICA ${as(connection)} ${FOR_CHANNEL}`,
+            ` ${FILTER}; START REPLICA ${credentialsClause(connection)} ${FOR_CHANNEL}`,
         );
       }),
     startReceiver: (login) =>
-      start((sql) => sql.results(`START REPLICA IO_THREAD ${as(login)} ${FOR_CHANNEL}`)),
+      start((sql) => sql.results(`START REPLICA IO_THREAD ${credentialsClause(login)} ${FOR_CHANNEL}`)),
     startApplier: () => start((sql) => sql.results(`${FILTER}; START REPLICA SQL_THREAD ${FOR_CHANNEL}`)),
     async stopReceiver() {
       await inSession((sql) => sql.results(`STOP REPLICA IO_THREAD ${FOR_CHANNEL}`));

@@ -8,23 +8,23 @@ import type { LogPosition, LogSince } from '../../tasks/follow/port.ts';
  * The maximum amount of binary log to inspect, about 250 empty transactions. A larger range is assumed to
  * contain writes and is not read, because one event may hold a statement of any length.
  */
-const MOST_BYTES = 64 * 1024;
-const MOST_EVENTS = 1_000;
+const MAX_BYTES = 64 * 1024;
+const MAX_EVENTS = 1_000;
 
 /**
  * True for a GTID, BEGIN or COMMIT event. A replica logs only these for a transaction that its replication
  * filter has emptied.
  */
-const isFrame = ({ Event_type: type, Info: info }: Row): boolean =>
+const isBoundaryEvent = ({ Event_type: type, Info: info }: Row): boolean =>
   type === 'Gtid' || type === 'Gtid_tagged' || (type === 'Query' && (info === 'BEGIN' || info === 'COMMIT'));
 
-async function hasOnlyFrames(sql: Sql, from: LogPosition, to: LogPosition): Promise<boolean> {
-  if (from.file !== to.file || to.offset - from.offset > MOST_BYTES) return false;
+async function hasOnlyEmptyTransactions(sql: Sql, from: LogPosition, to: LogPosition): Promise<boolean> {
+  if (from.file !== to.file || to.offset - from.offset > MAX_BYTES) return false;
   if (from.offset === to.offset) return true;
   const events = await sql.rows(
-    `SHOW BINLOG EVENTS IN ${quoteText(from.file)} FROM ${from.offset} LIMIT ${MOST_EVENTS}`,
+    `SHOW BINLOG EVENTS IN ${quoteText(from.file)} FROM ${from.offset} LIMIT ${MAX_EVENTS}`,
   );
-  return events.every(isFrame) && Number(events.at(-1)?.End_log_pos) >= to.offset;
+  return events.every(isBoundaryEvent) && Number(events.at(-1)?.End_log_pos) >= to.offset;
 }
 
 /**
@@ -39,5 +39,5 @@ export async function readLogSince(
   const [row] = await sql.rows(logStatus);
   if (!row?.File) throw new Error('this member has no binary log');
   const position = { file: row.File, offset: Number(row.Position) };
-  return { position, hasWrites: !from || !(await hasOnlyFrames(sql, from, position)) };
+  return { position, hasWrites: !from || !(await hasOnlyEmptyTransactions(sql, from, position)) };
 }

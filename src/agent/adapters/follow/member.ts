@@ -18,10 +18,10 @@ import type { EventId } from '../../../mysql/source/events.ts';
 import { lockTimeoutFor } from '../../../mysql/sql/lock-timeouts.ts';
 import type { Queryable, Sql } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
-import type { Member, MemberPort } from '../../tasks/follow/port.ts';
+import type { FollowerStatus, MemberPort } from '../../tasks/follow/port.ts';
 import { killServer } from '../kill.ts';
-import type { Pod } from '../pod.ts';
-import { readChannel, SLOW_TIMEOUT, takeLock } from './channel.ts';
+import type { PodContext } from '../pod.ts';
+import { readChannel, SLOW_TIMEOUT_MS, takeLock } from './channel.ts';
 import { readLogSince } from './log.ts';
 import { EVENT_ID, HAS_BACKLOG, IS_PRIMARY, readSetup } from './queries.ts';
 
@@ -40,10 +40,10 @@ const FULL_TEXT_INDEX = "SELECT 1 FROM information_schema.STATISTICS WHERE INDEX
  */
 const LIFT_SUPER_READ_ONLY = `SET GLOBAL super_read_only = NOT ${IS_PRIMARY}`;
 
-async function readStatus(sql: Sql): Promise<Member> {
+async function readStatus(sql: Sql): Promise<FollowerStatus> {
   const [row] = await sql.rows(STATUS);
   return {
-    role: row?.role as Member['role'],
+    role: row?.role as FollowerStatus['role'],
     serverId: Number(row?.id),
     isFenced: row?.fenced === '1',
     executed: parseGtidSet(row?.executed ?? ''),
@@ -75,10 +75,10 @@ async function promote(sql: Sql, group: string, events: readonly EventId[]): Pro
   return true;
 }
 
-export function memberPort(pod: Pod): MemberPort {
+export function memberPort(pod: PodContext): MemberPort {
   const { server, folders } = pod;
   const inSession = <Value>(work: (sql: Sql & Queryable) => Promise<Value>) =>
-    server.inSession(undefined, work, SLOW_TIMEOUT);
+    server.inSession(undefined, work, SLOW_TIMEOUT_MS);
   const makeReadOnly = async (statements: string) =>
     void (await inSession((sql) => sql.results(`SET ${lockTimeoutFor('restoreReadOnly')}; ${statements}`)));
 

@@ -7,14 +7,14 @@ import { followerGroupIn } from '../../../mysql/group/follower.ts';
 import { storageSettingsLine } from '../../../mysql/protocol/storage.ts';
 import type { FollowPort } from '../../tasks/follow/port.ts';
 import { readLine } from '../files.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 import { channelPort } from './channel.ts';
 import { memberPort } from './member.ts';
 import { rowsPort } from './rows.ts';
 import { sourcePort } from './source.ts';
 import { sourceLogin } from './source-login.ts';
 
-export function followPort(pod: Pod): FollowPort {
+export function followPort(pod: PodContext): FollowPort {
   const { config, follow } = pod.folders;
   const readCa = () => readLine(follow, 'ca.crt');
   const toSource = sourceLogin(readCa);

@@ -22,10 +22,10 @@ const SETUP = `${ACCOUNTS_QUERY} UNION ALL SELECT ${SETTINGS} LIMIT 184467440737
  * The timeout for reading accounts and settings. Ten thousand accounts cost a server most of a second of CPU
  * time.
  */
-const SETUP_TIMEOUT = 30_000;
+const SETUP_TIMEOUT_MS = 30_000;
 
 export async function readSetup(sql: Sql & Queryable): Promise<Setup> {
-  const lines = (await sql.rows(SETUP, SETUP_TIMEOUT)).map(({ line }) => line ?? '');
+  const lines = (await sql.rows(SETUP, SETUP_TIMEOUT_MS)).map(({ line }) => line ?? '');
   const isSettings = (line: string) => line.startsWith('{');
   const tenants = new Set((await readTenants(sql)).map((user) => `${user}@%`));
   return {

@@ -6,17 +6,17 @@ import { ddlCountIn, showDdlCounters } from '../../../mysql/report/ddl-counters.
 import { excludedSchemasOf, PROVIDER_ID, providerOf } from '../../../mysql/source/providers.ts';
 import { SYSTEM_SCHEMAS, shownTable } from '../../../mysql/sql/catalog.ts';
 import { serverError } from '../../../mysql/sql/failure.ts';
-import { QUERY_TIMEOUT, type Queryable } from '../../../mysql/sql/queryable.ts';
+import { QUERY_TIMEOUT_MS, type Queryable } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
 import { inSession } from '../../../mysql/sql/session.ts';
 import type { Finding, RowsPort, RowsRequest } from '../../tasks/follow/port.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 import type { SourceLogin } from './source-login.ts';
 
 /**
  * The maximum size of the source's response to one statement, enough for the names of about 150,000 tables.
  */
-const REPLY_LIMIT = 16 << 20;
+const MAX_RESPONSE_BYTES = 16 << 20;
 
 const DETAILS = {
   rows: 'its rows differ',
@@ -40,7 +40,7 @@ const findingOf = (outcome: TableOutcome): Finding[] =>
 async function estimateRows(db: Queryable): Promise<number> {
   const [[rows] = []] = await db.query(
     `SELECT IFNULL(SUM(TABLE_ROWS), 0) FROM information_schema.TABLES WHERE TABLE_SCHEMA NOT IN (${SYSTEM_SCHEMAS.map(quoteText)})`,
-    QUERY_TIMEOUT,
+    QUERY_TIMEOUT_MS,
   );
   return Number(rows);
 }
@@ -49,7 +49,7 @@ async function compare(source: Queryable, own: Queryable, request: RowsRequest):
   const { uuid, only, signal, onProgress } = request;
   const [[reached, provider] = []] = await source.query(
     `SELECT @@server_uuid, ${PROVIDER_ID}`,
-    QUERY_TIMEOUT,
+    QUERY_TIMEOUT_MS,
   );
   if (reached !== uuid) throw new Error('the address of the source leads to more than one server');
   await keepOutOfDigests(own);
@@ -65,10 +65,15 @@ async function compare(source: Queryable, own: Queryable, request: RowsRequest):
   return others.flatMap(findingOf);
 }
 
-export const rowsPort = ({ server }: Pod, login: SourceLogin): RowsPort => ({
+export const rowsPort = ({ server }: PodContext, login: SourceLogin): RowsPort => ({
   async compare(request) {
     const { connection, signal } = request;
-    const options = { ...login(connection), signal, replyLimit: REPLY_LIMIT, isLimitPerStatement: true };
+    const options = {
+      ...login(connection),
+      signal,
+      replyLimit: MAX_RESPONSE_BYTES,
+      isLimitPerStatement: true,
+    };
     try {
       return await inSession(options, (source) =>
         server.inSession(signal, (own) => compare(source, own, request)),

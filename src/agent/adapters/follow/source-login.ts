@@ -7,7 +7,7 @@ import type { Connection } from '../../tasks/follow/port.ts';
  * The timeout of the login and of each statement. A hung server still accepts connections, so a connect
  * timeout alone is not enough.
  */
-const TIMEOUT = 5_000;
+const TIMEOUT_MS = 5_000;
 
 export type SourceLogin = (connection: Connection) => SessionOptions;
 
@@ -23,6 +23,6 @@ export function sourceLogin(readCa: () => string): SourceLogin {
   return ({ host, port, user, password, verifies }) => {
     // If the CA is missing, pass an empty list, or Node would trust the public CAs.
     if (verifies) verified.ca = readCa() || [];
-    return { host, port, user, password, ssl: verifies ? verified : encrypted, timeout: TIMEOUT };
+    return { host, port, user, password, ssl: verifies ? verified : encrypted, timeout: TIMEOUT_MS };
   };
 }

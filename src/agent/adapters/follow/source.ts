@@ -11,16 +11,16 @@ import type { Queryable, Sql } from '../../../mysql/sql/queryable.ts';
 import { inSession } from '../../../mysql/sql/session.ts';
 import {
   type Connection,
-  type Source,
   SourceError,
   type SourcePort,
   type SourceSetup,
+  type SourceStatus,
 } from '../../tasks/follow/port.ts';
 import { EVENT_ID, HAS_BACKLOG, IS_PRIMARY, readSetup } from './queries.ts';
 import type { SourceLogin } from './source-login.ts';
 
 /** The maximum size of all responses in one session with the source, enough for about 25,000 accounts. */
-const REPLY_LIMIT = 2 << 20;
+const MAX_RESPONSE_BYTES = 2 << 20;
 
 /**
  * Returns an SQL expression for a global variable's value, which is empty if the server has no such variable.
@@ -49,7 +49,7 @@ const IS_GROUP_FENCED =
   `(/*!80026 @@global.super_read_only AND ${IS_FENCED} AND NOT ${HAS_BACKLOG}` +
   ` AND (${variable('group_replication_group_seeds')} = 'standalone' OR ${IS_PRIMARY}) OR */ FALSE)`;
 
-async function readStatus(sql: Sql, isGroupFenced: string): Promise<Source> {
+async function readStatus(sql: Sql, isGroupFenced: string): Promise<SourceStatus> {
   const [row] = await sql.rows(
     `SELECT @@server_uuid AS uuid, @@server_id AS id, ${variable('group_replication_group_name')} AS groupName,` +
       ` @@global.read_only AS readOnly, ${IS_REPLICA} AS isReplica, ${HAS_UNAPPLIED} AS unapplied, ${isGroupFenced} AS fenced,` +
@@ -104,12 +104,12 @@ export function sourcePort(login: SourceLogin): SourcePort {
    * Runs `work` on the source, and wraps any failure in SourceError. Each call opens a new session, because
    * the address may now lead to another server.
    */
-  async function ask<Value>(
+  async function querySource<Value>(
     connection: Connection,
     work: (sql: Sql & Queryable) => Promise<Value>,
   ): Promise<Value> {
     try {
-      return await inSession({ ...login(connection), replyLimit: REPLY_LIMIT }, work);
+      return await inSession({ ...login(connection), replyLimit: MAX_RESPONSE_BYTES }, work);
     } catch (cause) {
       throw new SourceError(errorNumberOf(cause), { cause });
     }
@@ -117,12 +117,12 @@ export function sourcePort(login: SourceLogin): SourcePort {
 
   return {
     status: (connection) =>
-      ask(connection, async (sql) => {
+      querySource(connection, async (sql) => {
         const source = await readStatus(sql, 'FALSE');
         // The fence check needs a second query, because the table of member actions exists only with the
         // Group Replication plugin.
         return source.isReadOnly && source.groupName ? readStatus(sql, IS_GROUP_FENCED) : source;
       }),
-    setup: (connection) => ask(connection, readSourceSetup),
+    setup: (connection) => querySource(connection, readSourceSetup),
   };
 }

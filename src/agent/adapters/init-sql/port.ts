@@ -10,9 +10,9 @@ import { parseGtidSet } from '../../../mysql/gtid.ts';
 import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { serverError } from '../../../mysql/sql/failure.ts';
 import { quoteName, quoteText } from '../../../mysql/sql/quote.ts';
-import { type InitSqlPort, type RecordState, WHOLE } from '../../tasks/init-sql/port.ts';
+import { type InitSqlPort, OVERALL_ENTRY, type RecordState } from '../../tasks/init-sql/port.ts';
 import { readLine } from '../files.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 import { chunksOf, statementsOf, unloggedLine } from './text.ts';
 
 const SCHEMA = 'mysql_operator';
@@ -40,7 +40,7 @@ const REFUSED_USERS =
   ` WHERE USER = '${OPERATOR_USER}' AND HOST = '%'`;
 
 /** The timeout of the agent's own statements. It is long because a commit waits for the group. */
-const STATEMENT_TIMEOUT = 60_000;
+const STATEMENT_TIMEOUT_MS = 60_000;
 const REQUEST = 'init-sql';
 /**
  * The options of the mysql client. --binary-mode disables client commands such as `system`, except for
@@ -62,8 +62,8 @@ const unlessRefused = (error: unknown): undefined => {
   if (serverError(error) === undefined) throw error;
 };
 
-export function initSqlPort({ server, tools, folders, env }: Pod): InitSqlPort {
-  const rows = (query: string) => server.inSession(undefined, (sql) => sql.rows(query), STATEMENT_TIMEOUT);
+export function initSqlPort({ server, tools, folders, env }: PodContext): InitSqlPort {
+  const rows = (query: string) => server.inSession(undefined, (sql) => sql.rows(query), STATEMENT_TIMEOUT_MS);
   const value = async (query: string) => Object.values((await rows(query))[0] ?? {})[0];
   const sizeOf = async (path: string) => (await stat(path).catch(unlessAbsent))?.size;
   // scripts/member/init.sh creates this marker as an empty file when it initializes a volume.
@@ -121,12 +121,12 @@ export function initSqlPort({ server, tools, folders, env }: Pod): InitSqlPort {
       const entries = await rows(`SELECT file, state, error FROM ${RECORD}`);
       return new Map(
         entries.map(({ file, state, error }) => [
-          file ?? WHOLE,
+          file ?? OVERALL_ENTRY,
           { state: state as RecordState, error: error ?? '' },
         ]),
       );
     },
-    openRecord: async (state) => void (await rows(insert(WHOLE, state))),
+    openRecord: async (state) => void (await rows(insert(OVERALL_ENTRY, state))),
     async closeEntry(file, { state, error }) {
       await rows(
         `UPDATE ${RECORD} SET state = '${state}', error = ${quoteText(error)}` +

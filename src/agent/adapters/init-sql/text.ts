@@ -24,7 +24,7 @@ const NO_SETTING = /^[ \t]*(--|#|insert|\()/i;
  * The number of characters kept at each end of a line that continues in the next chunk, which is enough to
  * match both patterns above.
  */
-const KEPT = 32;
+const KEPT_CHARS = 32;
 
 /**
  * Returns the number of the first line that sets sql_log_bin or gtid_purged, and so keeps writes out of the
@@ -48,7 +48,7 @@ export async function unloggedLine(chunks: Chunks): Promise<number | undefined> 
 function shortened(line: string): string {
   if (NO_SETTING.test(line)) return '#';
   const text = line.replace(/[ \t\r\v\f]{2,}/g, ' ');
-  return text.length > 2 * KEPT ? `${text.slice(0, KEPT)}…${text.slice(-KEPT)}` : text;
+  return text.length > 2 * KEPT_CHARS ? `${text.slice(0, KEPT_CHARS)}…${text.slice(-KEPT_CHARS)}` : text;
 }
 
 /**

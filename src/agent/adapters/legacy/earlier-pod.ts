@@ -8,9 +8,9 @@ import { PREEMPTIVE_GC, PREEMPTIVE_GC_QUERY } from '../../../mysql/group/certifi
 import { IS_STANDALONE } from '../../../mysql/group/standalone.ts';
 import type { AwaitingRestartPort } from '../../tasks/legacy/awaiting-restart.ts';
 import type { TransactionLimitPort } from '../../tasks/legacy/transaction-limit.ts';
-import { KEPT } from '../config/port.ts';
+import { SHARED_OPTION_FILE } from '../config/port.ts';
 import { readLine } from '../files.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 
 const LIMIT = 'group_replication_transaction_size_limit';
 const CACHE = 'group_replication_message_cache_size';
@@ -18,12 +18,12 @@ const CACHE = 'group_replication_message_cache_size';
 const sets = (folder: string, file: string, name: string): boolean =>
   new RegExp(`^(loose_)?${name}\\b`, 'm').test(readLine(folder, file));
 
-export function transactionLimitPort(pod: Pod): TransactionLimitPort {
+export function transactionLimitPort(pod: PodContext): TransactionLimitPort {
   const { server, folders, tools } = pod;
   return {
     isConfigured: () =>
       sets(folders.run, 'my.cnf', LIMIT) ||
-      sets(folders.run, KEPT, LIMIT) ||
+      sets(folders.run, SHARED_OPTION_FILE, LIMIT) ||
       sets(folders.config, 'my.cnf', LIMIT),
     async memoryLimit() {
       const { output } = await tools.run('transaction-memory-limit', { tool: 'memory-limit' });
@@ -49,7 +49,7 @@ export function transactionLimitPort(pod: Pod): TransactionLimitPort {
   };
 }
 
-export const awaitingRestartPort = ({ server, folders: { run } }: Pod): AwaitingRestartPort => ({
+export const awaitingRestartPort = ({ server, folders: { run } }: PodContext): AwaitingRestartPort => ({
   // Every release sets the message cache size if the pod has a memory limit, so that option shows that there
   // is a limit.
   MemorySettings: async () => sets(run, 'my.cnf', CACHE) && !sets(run, 'my.cnf', LIMIT),
@@ -57,7 +57,7 @@ export const awaitingRestartPort = ({ server, folders: { run } }: Pod): Awaiting
     !sets(run, 'my.cnf', 'admin_address') && (await server.value('SELECT 0 /*!80027 + 1 */')) === '1',
   PreemptiveGarbageCollection: async () =>
     sets(run, 'my.cnf', CACHE) &&
-    !sets(run, KEPT, PREEMPTIVE_GC) &&
+    !sets(run, SHARED_OPTION_FILE, PREEMPTIVE_GC) &&
     (await server.value(PREEMPTIVE_GC_QUERY)) === 'OFF' &&
     (await server.value(`SELECT ${IS_STANDALONE}`)) === '0',
 });

@@ -13,23 +13,23 @@ import type { PeersPort } from '../../tasks/legacy/peers.ts';
 import type { Peer } from '../../tasks/peer.ts';
 import { onlyIf } from '../conditional.ts';
 import { peerLogin, readPeers } from '../peer.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 import { HAS_ZONES } from '../time-zones.ts';
 
 /** The timeout of a login or a quick statement. */
-const TIMEOUT = 10_000;
+const TIMEOUT_MS = 10_000;
 /** The timeout of a statement that may wait for a lock. */
-const LOCK_TIMEOUT = 90_000;
+const LOCK_TIMEOUT_MS = 90_000;
 /**
  * The size of each batch of time zone statements. All zones take 1.6 MB, and a single string of that size
  * would grow the heap permanently.
  */
-const BATCH = 32 * 1024;
+const BATCH_BYTES = 32 * 1024;
 
 const ZONES_LOCK = "'mysql_operator.time_zones'";
 const TRUSTS = '@@global.log_bin_trust_function_creators';
 const onSecondary = (statement: string): string => onlyIf(`NOT ${IS_PRIMARY}`, statement);
-const PROTECT = `SET ${lockTimeoutFor('restoreReadOnly')}; ${onSecondary('SET GLOBAL super_read_only = ON')}`;
+const RESTORE_READ_ONLY = `SET ${lockTimeoutFor('restoreReadOnly')}; ${onSecondary('SET GLOBAL super_read_only = ON')}`;
 
 /**
  * Splits SQL into batches of whole statements, of about `size` bytes each. Every statement must end at a line
@@ -44,9 +44,9 @@ export function* batchesOf(statements: Buffer, size: number): Generator<string> 
   }
 }
 
-export function peersPort({ server, tools, folders }: Pod): PeersPort {
+export function peersPort({ server, tools, folders }: PodContext): PeersPort {
   const on = <Value>(peer: Peer, signal: AbortSignal, work: (sql: Sql) => Promise<Value>): Promise<Value> =>
-    inSession({ ...peerLogin(folders, peer), timeout: TIMEOUT, signal }, work);
+    inSession({ ...peerLogin(folders, peer), timeout: TIMEOUT_MS, signal }, work);
   return {
     isSupported: () => server.dialect.showPair !== undefined,
     group: (signal) =>
@@ -69,15 +69,15 @@ export function peersPort({ server, tools, folders }: Pod): PeersPort {
       await on(peer, signal, async (sql) => {
         // Take a lock, because the agents of other members may load the zones into this peer at the same
         // time.
-        await sql.results(`SET wait_timeout = 30; DO ${getLock(ZONES_LOCK, 60)}`, LOCK_TIMEOUT);
-        await sql.results(onSecondary('SET GLOBAL super_read_only = OFF'), LOCK_TIMEOUT);
-        for (const batch of batchesOf(output, BATCH)) await sql.results(batch, LOCK_TIMEOUT);
-        await sql.results(PROTECT, LOCK_TIMEOUT);
+        await sql.results(`SET wait_timeout = 30; DO ${getLock(ZONES_LOCK, 60)}`, LOCK_TIMEOUT_MS);
+        await sql.results(onSecondary('SET GLOBAL super_read_only = OFF'), LOCK_TIMEOUT_MS);
+        for (const batch of batchesOf(output, BATCH_BYTES)) await sql.results(batch, LOCK_TIMEOUT_MS);
+        await sql.results(RESTORE_READ_ONLY, LOCK_TIMEOUT_MS);
       });
       return true;
     },
     async protect(peer, signal) {
-      await on(peer, signal, (sql) => sql.results(PROTECT, LOCK_TIMEOUT));
+      await on(peer, signal, (sql) => sql.results(RESTORE_READ_ONLY, LOCK_TIMEOUT_MS));
     },
   };
 }

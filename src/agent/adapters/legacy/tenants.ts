@@ -15,7 +15,7 @@ import type { TenantsPort } from '../../tasks/legacy/tenants.ts';
 import { BACKUP_LOCKS } from '../accounts/rotation.ts';
 import { onlyIf } from '../conditional.ts';
 import { readLine } from '../files.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 
 const isFollowing = (group: string): string =>
   `NOT GTID_SUBSET('${promotionSource(group)}:1', @@global.gtid_executed)`;
@@ -30,7 +30,7 @@ const lockStatements = (group: string, users: readonly string[]): string[] => [
   'SET GLOBAL super_read_only = @@global.read_only',
 ];
 
-export const tenantsPort = ({ server, tools, folders }: Pod): TenantsPort => ({
+export const tenantsPort = ({ server, tools, folders }: PodContext): TenantsPort => ({
   followerGroup: () => followerGroupIn(readLine(folders.config, 'my.cnf')),
   unlocked: (group) =>
     server.inSession(undefined, (sql) => readTenants(sql, `account_locked = 'N' AND ${isFollowing(group)}`)),

@@ -2,21 +2,22 @@
 import type { ArchivePort, ArchiveTiming } from '../../tasks/storage/archive.ts';
 import { ARCHIVE_TIMING } from '../../tasks/storage/archive.ts';
 import { readLine } from '../files.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 import { post } from '../post.ts';
 
 const ACCEPTED = 202;
 
-export const hasArchive = ({ folders }: Pod): boolean => readLine(folders.config, 'archive-url') !== '';
+export const hasArchive = ({ folders }: PodContext): boolean =>
+  readLine(folders.config, 'archive-url') !== '';
 
-export const archivePort = (pod: Pod): ArchivePort => ({
+export const archivePort = (pod: PodContext): ArchivePort => ({
   hasArchive: () => hasArchive(pod),
   executed: async () => (await pod.server.value('SELECT @@global.gtid_executed')) ?? '',
   callArchiver: async (timeout, signal) =>
     (await post(pod, 'archive-url', timeout, signal)) === ACCEPTED ? 'working' : 'archived',
 });
 
-export const archiveTiming = ({ duration }: Pod): ArchiveTiming => ({
+export const archiveTiming = ({ duration }: PodContext): ArchiveTiming => ({
   every: duration('ARCHIVE_EVERY', ARCHIVE_TIMING.every / 1_000),
   late: duration('ARCHIVE_LATE', ARCHIVE_TIMING.late / 1_000),
 });

@@ -6,7 +6,7 @@ import { endMatching } from '../../../mysql/sessions/kill.ts';
 import type { PurgePort } from '../../tasks/storage/purge.ts';
 import { STORAGE_TIMING, type StoragePort, type StorageTiming } from '../../tasks/storage/storage.ts';
 import { readLine } from '../files.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 import { ensureReserve, exists, fileSystemOf, logName, logsIn, sizeOfFilesIn } from '../volume.ts';
 import { hasArchive } from './archive.ts';
 
@@ -21,9 +21,9 @@ const OBSTACLES =
   "EXISTS (SELECT 1 FROM performance_schema.threads WHERE PROCESSLIST_INFO LIKE 'PURGE %') AS purging," +
   " EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'RECOVERING' AND MEMBER_ID <> @@server_uuid) AS joiner";
 
-const reserveOf = ({ folders }: Pod): string => join(folders.volume, 'purge-reserve');
+const reserveOf = ({ folders }: PodContext): string => join(folders.volume, 'purge-reserve');
 
-function purgePort(pod: Pod): PurgePort {
+function purgePort(pod: PodContext): PurgePort {
   const { server } = pod;
   return {
     obstacles: () =>
@@ -49,7 +49,7 @@ function purgePort(pod: Pod): PurgePort {
   };
 }
 
-export function storagePort(pod: Pod): StoragePort {
+export function storagePort(pod: PodContext): StoragePort {
   const { server, folders } = pod;
   return {
     ...purgePort(pod),
@@ -73,7 +73,7 @@ export function storagePort(pod: Pod): StoragePort {
   };
 }
 
-export const storageTiming = ({ duration }: Pod): StorageTiming => ({
+export const storageTiming = ({ duration }: PodContext): StorageTiming => ({
   every: duration('MEASURE_EVERY', STORAGE_TIMING.every / 1_000),
   settles: duration('USAGE_SETTLES', STORAGE_TIMING.settles / 1_000),
 });

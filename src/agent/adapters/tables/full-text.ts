@@ -8,10 +8,10 @@ import { FULL_TEXT_INDEXES } from '../../../mysql/full-text/listing.ts';
 import { LAST_SPACE, RECOVERY_FILE, recovery } from '../../../mysql/full-text/recovery.ts';
 import { SKIPPED_FILE, skipReasonsIn, tableKey } from '../../../mysql/full-text/skipped.ts';
 import { recoveredTables } from '../../../mysql/protocol/full-text.ts';
-import { QUERY_TIMEOUT } from '../../../mysql/sql/queryable.ts';
+import { QUERY_TIMEOUT_MS } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { FullTextPort } from '../../tasks/tables/full-text.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 
 /** The error log code of "Starting XA crash recovery". */
 const CRASH_RECOVERY = "'MY-010229'";
@@ -21,7 +21,7 @@ const RECOVERED_AT = `SELECT GREATEST(
 
 /** A LIKE pattern for the name of a full-text index's first tablespace, without the leading database name. */
 const INDEX_SPACE = `/fts_${'_'.repeat(16)}_${'_'.repeat(16)}_index_1`;
-const MOST_TABLES = 5;
+const MAX_TABLES = 5;
 
 /**
  * Returns a query for the tables with full-text indexes, in databases where such an index has a tablespace id
@@ -30,16 +30,16 @@ const MOST_TABLES = 5;
  */
 const tablesUpTo = (lastSpace: number, first: readonly string[]): string =>
   `SELECT CONCAT(COUNT(*), ' ', SUBSTRING_INDEX(GROUP_CONCAT(db, '.', name
-    ORDER BY FIND_IN_SET(CONCAT(db, '.', name), ${quoteText(first.join())}) = 0, db, name), ',', ${MOST_TABLES}))
+    ORDER BY FIND_IN_SET(CONCAT(db, '.', name), ${quoteText(first.join())}) = 0, db, name), ',', ${MAX_TABLES}))
   FROM (SELECT DISTINCT HEX(TABLE_SCHEMA) AS db, HEX(TABLE_NAME) AS name FROM ${FULL_TEXT_INDEXES}) AS indexed
   JOIN (SELECT DISTINCT HEX(LEFT(NAME, CHAR_LENGTH(NAME) - ${INDEX_SPACE.length})) AS db FROM information_schema.INNODB_TABLESPACES_BRIEF
     WHERE NAME LIKE '%${INDEX_SPACE}' AND SPACE + 0 <= ${lastSpace}) AS recovered USING (db)`;
 
-export function fullTextPort({ server, folders }: Pod): FullTextPort {
+export function fullTextPort({ server, folders }: PodContext): FullTextPort {
   const file = join(folders.data, RECOVERY_FILE);
   const skippedFile = join(folders.data, SKIPPED_FILE);
   const value = (query: string, signal: AbortSignal) =>
-    server.inSession(signal, (sql) => sql.value(query), QUERY_TIMEOUT);
+    server.inSession(signal, (sql) => sql.value(query), QUERY_TIMEOUT_MS);
   return {
     recoveredAt: async (signal) => Number(await value(RECOVERED_AT, signal)),
     lastSpace: async (signal) => Number((await value(LAST_SPACE, signal)) ?? 0),
@@ -52,8 +52,8 @@ export function fullTextPort({ server, folders }: Pod): FullTextPort {
       const tables = found.tables.map((table) => ({ ...table, reason: reasons.get(tableKey(table)) }));
       return { ...found, tables };
     },
-    noted: () => readFile(file, 'utf8').then(recovery.read, () => undefined),
-    async note(noted) {
+    loadRecovery: () => readFile(file, 'utf8').then(recovery.read, () => undefined),
+    async saveRecovery(noted) {
       // The restore's reasons for skipping a rebuild are obsolete once all indexes are rebuilt, or after
       // another recovery.
       await rm(skippedFile, { force: true });

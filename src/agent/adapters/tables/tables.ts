@@ -9,11 +9,11 @@ import { ddlCountIn, showDdlCounters } from '../../../mysql/report/ddl-counters.
 import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import type { Row } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
-import type { Scan, TablesPort } from '../../tasks/tables/scanner.ts';
-import type { Pod } from '../pod.ts';
+import type { TableScan, TablesPort } from '../../tasks/tables/scanner.ts';
+import type { PodContext } from '../pod.ts';
 
 /** The timeout of a scan of the table definitions. A million tables take minutes. */
-const SCAN_TIMEOUT = 3_600_000;
+const SCAN_TIMEOUT_MS = 3_600_000;
 
 const EXECUTED = 'SELECT @@global.gtid_executed AS executed';
 const LOG_WRITTEN = 'Error_log_latest_write';
@@ -57,7 +57,7 @@ const SCAN = `${EXECUTED}; ${SUMMARY};
 
 const executedIn = ([row]: readonly Row[] = []): string => row?.executed?.replaceAll('\n', '') ?? '';
 
-function scanOf([before, summaries, locks = [], after]: readonly Row[][], duration: number): Scan {
+function scanOf([before, summaries, locks = [], after]: readonly Row[][], duration: number): TableScan {
   const summary = summaries?.[0];
   const found = definitions.read(summary?.definitions ?? '');
   const faults = incompatible.read(summary?.incompatible ?? '');
@@ -75,9 +75,9 @@ function scanOf([before, summaries, locks = [], after]: readonly Row[][], durati
   };
 }
 
-export const tablesPort = ({ server }: Pod): TablesPort => ({
-  async counters(asksForRunningDdl) {
-    const statements = asksForRunningDdl ? `${COUNTERS}; ${DDL_RUNS}` : COUNTERS;
+export const tablesPort = ({ server }: PodContext): TablesPort => ({
+  async counters(checksRunningDdl) {
+    const statements = checksRunningDdl ? `${COUNTERS}; ${DDL_RUNS}` : COUNTERS;
     const [executed, status = [], running = []] = await server.results(statements);
     const shown = (name: string) => status.find((row) => row.Variable_name === name)?.Value ?? undefined;
     return {
@@ -94,7 +94,7 @@ export const tablesPort = ({ server }: Pod): TablesPort => ({
       const { showGeneratedKeys } = server.dialect;
       if (showGeneratedKeys) await sql.results(showGeneratedKeys);
       const began = performance.now();
-      const results = await sql.results(SCAN, SCAN_TIMEOUT);
+      const results = await sql.results(SCAN, SCAN_TIMEOUT_MS);
       return scanOf(results, performance.now() - began);
     }),
 });

@@ -4,7 +4,7 @@
  */
 import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { WriteSetPort } from '../../tasks/tables/write-set.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 import { rejectedPort } from './rejected.ts';
 
 const WRITE_SET_EXCEEDS_LIMIT = 3231;
@@ -30,7 +30,7 @@ const exceededWithin = (seconds: number): string =>
       AND TIMER_END + ${seconds}e12 >= (SELECT MAX(TIMER_START)
         FROM performance_schema.events_statements_current WHERE THREAD_ID = PS_CURRENT_THREAD_ID())))`;
 
-export const writeSetPort = (pod: Pod): WriteSetPort => ({
+export const writeSetPort = (pod: PodContext): WriteSetPort => ({
   sizeLimit: rejectedPort(pod).sizeLimit,
   failedWrites: async () => Number(await pod.server.value(FAILED_WRITES)),
   lastError: async (seconds) => (await pod.server.value(exceededWithin(seconds))) || undefined,

@@ -5,26 +5,26 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type AccountOutcome, compareAccounts } from '../../../mysql/checksum/accounts.ts';
-import { type Comparison, compareServers, type Server } from '../../../mysql/checksum/compare.ts';
+import { compareServers, type Server, type TablesComparison } from '../../../mysql/checksum/compare.ts';
 import { keepOutOfDigests } from '../../../mysql/checksum/query.ts';
 import type { ComparisonVerdict } from '../../../mysql/protocol/unlogged.ts';
 import { shownTable } from '../../../mysql/sql/catalog.ts';
 import type { Row, Sql } from '../../../mysql/sql/queryable.ts';
 import { Session } from '../../../mysql/sql/session.ts';
-import type { ComparingPort } from '../../tasks/unlogged/comparing.ts';
+import type { MemberComparisonPort } from '../../tasks/unlogged/comparing.ts';
 import { readLine } from '../files.ts';
 import { peerLogin } from '../peer.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 
 /** The timeout of the login to each member. */
-const LOGIN_TIMEOUT = 10_000;
+const LOGIN_TIMEOUT_MS = 10_000;
 /**
  * The fraction of time that the comparison's session on each member spends reading. It pauses for the rest.
  */
 const LOAD = 0.25;
-const MOST_NAMED = 5;
+const MAX_NAMED = 5;
 /** The maximum number of tables to compare. The names of more tables would not fit into the agent's heap. */
-const MOST_TABLES = 20_000;
+const MAX_TABLES = 20_000;
 
 const MEMBERS =
   'SELECT MEMBER_ID AS uuid, MEMBER_HOST AS host, MEMBER_PORT AS port, MEMBER_ROLE AS role FROM performance_schema.replication_group_members' +
@@ -36,8 +36,8 @@ async function findMembers(sql: Sql, uuids: readonly string[]): Promise<Row[]> {
   const found = uuids.flatMap((wanted) => online.filter(({ uuid }) => uuid === wanted));
   if (found.length < uuids.length) throw new Error('a member is not ONLINE, or runs MySQL 5.7');
   if (found[0]?.role !== 'PRIMARY') throw new Error('the primary has changed');
-  if (Number(await sql.value(TABLES)) > MOST_TABLES)
-    throw new Error(`there are more than ${MOST_TABLES} tables`);
+  if (Number(await sql.value(TABLES)) > MAX_TABLES)
+    throw new Error(`there are more than ${MAX_TABLES} tables`);
   return found;
 }
 
@@ -46,7 +46,7 @@ async function findMembers(sql: Sql, uuids: readonly string[]): Promise<Row[]> {
  * to its server_uuid.
  */
 export function verdictOf(
-  { others }: Comparison,
+  { others }: TablesComparison,
   copies: ReadonlyMap<string, string>,
   accounts: readonly AccountOutcome[] = [],
 ): ComparisonVerdict {
@@ -57,7 +57,7 @@ export function verdictOf(
       ...own.map(({ account }) => `the account ${account}`),
       ...tables.map(({ table }) => shownTable(table)),
     ];
-    return named.length > 0 ? [{ uuid, count: named.length, tables: named.slice(0, MOST_NAMED) }] : [];
+    return named.length > 0 ? [{ uuid, count: named.length, tables: named.slice(0, MAX_NAMED) }] : [];
   });
   const unknown = others.find((one) => one.result === 'unknown');
   const changing = accounts.find(({ result }) => result === 'unknown');
@@ -70,7 +70,7 @@ export function verdictOf(
 
 const podOf = ({ host }: Row): string => host?.split('.')[0] ?? '';
 
-export const comparingPort = ({ server, folders, pod }: Pod): ComparingPort => ({
+export const memberComparisonPort = ({ server, folders, pod }: PodContext): MemberComparisonPort => ({
   self: () => pod,
   request: () => readLine(folders.config, 'member-comparison'),
   executed: async () => (await server.value('SELECT @@global.gtid_executed')) ?? '',
@@ -79,7 +79,7 @@ export const comparingPort = ({ server, folders, pod }: Pod): ComparingPort => (
       throw new Error(`MySQL ${server.version} has no certificate that the agent can verify`);
     const members = await server.inSession(signal, (sql) => findMembers(sql, uuids));
     const ended = new AbortController();
-    const session = { timeout: LOGIN_TIMEOUT, signal: AbortSignal.any([signal, ended.signal]) };
+    const session = { timeout: LOGIN_TIMEOUT_MS, signal: AbortSignal.any([signal, ended.signal]) };
     try {
       const servers = new Map<Server, string>();
       for (const member of members) {

@@ -2,16 +2,16 @@
 import { statSync } from 'node:fs';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { agentSigns } from '../../../mysql/protocol/unlogged.ts';
+import { agentEvidence } from '../../../mysql/protocol/unlogged.ts';
 import { reservedAt, reserveRows } from '../../../mysql/report/reserved-digests.ts';
-import { OWN_LOG_OFF, readSigns } from '../../../mysql/report/unlogged.ts';
-import type { SignsPort } from '../../tasks/unlogged/signs.ts';
+import { OWN_LOG_OFF, readEvidence } from '../../../mysql/report/unlogged.ts';
+import type { EvidencePort } from '../../tasks/unlogged/signs.ts';
 import { readText } from '../files.ts';
-import type { Pod } from '../pod.ts';
+import type { PodContext } from '../pod.ts';
 import { readMemoryTables } from './memory-rows.ts';
 import type { StatementCount } from './statement-count.ts';
 
-export function signsPort({ server, folders }: Pod, count: StatementCount): SignsPort {
+export function evidencePort({ server, folders }: PodContext, count: StatementCount): EvidencePort {
   // The file is outside the data directory, because a clone replaces that directory.
   const file = join(folders.volume, '.unlogged-writes');
   return {
@@ -19,11 +19,11 @@ export function signsPort({ server, folders }: Pod, count: StatementCount): Sign
     scan: (signal) =>
       server.inSession(signal, async (sql) => {
         const start = String(statSync(join(folders.run, 'mysqld.pid')).mtimeMs);
-        const ask = (query: string) => sql.rows(query);
-        let reading = await readSigns(ask);
-        if (await reserveRows(ask, reading)) reading = await readSigns(ask);
+        const runQuery = (query: string) => sql.rows(query);
+        let reading = await readEvidence(runQuery);
+        if (await reserveRows(runQuery, reading)) reading = await readEvidence(runQuery);
         return {
-          ...reading.signs,
+          ...reading.evidence,
           start,
           hasOwnSpelling: readText(folders.run, 'scripts/accounts.sh')?.includes(OWN_LOG_OFF) ?? false,
           isCounting: reading.isCounting,
@@ -34,14 +34,14 @@ export function signsPort({ server, folders }: Pod, count: StatementCount): Sign
     async loadMarks() {
       try {
         // A file that a node crash has corrupted once held evidence, so it counts as evidence itself.
-        return agentSigns.read(await readFile(file, 'utf8'))?.marks ?? { uncounted: 'unreadable' };
+        return agentEvidence.read(await readFile(file, 'utf8'))?.marks ?? { uncounted: 'unreadable' };
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code === 'ENOENT') return {};
         throw error;
       }
     },
     async saveMarks(marks) {
-      await writeFile(`${file}.new`, agentSigns.write({ marks }), { flush: true });
+      await writeFile(`${file}.new`, agentEvidence.write({ marks }), { flush: true });
       await rename(`${file}.new`, file);
     },
   };

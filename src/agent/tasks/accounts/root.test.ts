@@ -16,7 +16,7 @@ function aMember() {
     },
   };
   const run = new TaskRun((context) => checkingRoot(context, port, rotation));
-  const told = () => [run.publisher.published('root'), run.publisher.news];
+  const told = () => [run.publisher.published('root'), run.publisher.changeCount];
   return Object.assign(member, { rotation, run, told });
 }
 

@@ -32,7 +32,7 @@ test('a changed Secret is applied once, and the operator is notified', async () 
   await run.ticks(10, SECONDARY);
   mount('b');
   await run.ticks(60, SECONDARY);
-  assert.deepEqual([attempts, run.publisher.news], [['b'], 1]);
+  assert.deepEqual([attempts, run.publisher.changeCount], [['b'], 1]);
 });
 
 test('a new agent sets no accounts that the server has already', async () => {
@@ -94,7 +94,7 @@ test('a refused Secret is tried less and less often, also after a start, and a c
   await member.run.ticks(15, { ...SECONDARY, connection: 2 });
   member.mount('c');
   await member.run.ticks(5, { ...SECONDARY, connection: 2 });
-  assert.deepEqual([member.attempts.join(''), member.run.publisher.news], ['bbbbc', 0]);
+  assert.deepEqual([member.attempts.join(''), member.run.publisher.changeCount], ['bbbbc', 0]);
 });
 
 test('a rotation that waits for a backup is tried in each full tick', async () => {

@@ -29,7 +29,7 @@ test('the operator is notified of a new password once, and by the primary alone'
       member.users = users;
       await member.run.ticks(20, status);
     }
-    assert.equal(member.run.publisher.news, news);
+    assert.equal(member.run.publisher.changeCount, news);
   }
 });
 

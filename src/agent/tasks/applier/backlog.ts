@@ -11,7 +11,7 @@ export interface Arrival {
   readonly count: number;
 }
 
-const MOST_ARRIVALS = 256;
+const MAX_ARRIVALS = 256;
 
 /**
  * Updates the list of arrivals from the current backlog, and returns those that are not fully applied, oldest
@@ -25,7 +25,7 @@ export function stillWaiting(before: readonly Arrival[], backlog: Backlog, now: 
     .map(({ at, count }) => ({ at, count: Math.min(count, received) }))
     .filter(({ count }) => count > backlog.applied);
   if (received > (waiting.at(-1)?.count ?? backlog.applied)) waiting.push({ at: now, count: received });
-  return waiting.length > MOST_ARRIVALS ? merged(waiting) : waiting;
+  return waiting.length > MAX_ARRIVALS ? merged(waiting) : waiting;
 }
 
 /**

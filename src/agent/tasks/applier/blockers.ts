@@ -6,22 +6,22 @@ import type { Context, Remembered } from '../task.ts';
 import type { ApplierPort } from './port.ts';
 
 /** The minimum time that a blocking query gets to finish, however far behind the secondary is. */
-const LEAST_WAIT_MS = 1_000;
+const MIN_WAIT_MS = 1_000;
 /**
  * After one clone has been killed, clones are exempt until none has blocked the applier for this long. A
  * killed clone starts from scratch, so recurring DDL could otherwise kill every attempt. Two days cover a
  * daily backup.
  */
-const SPARE_CLONES_MS = 48 * 3_600_000;
-const MOST_NAMED = 3;
+const CLONE_EXEMPTION_MS = 48 * 3_600_000;
+const MAX_NAMED = 3;
 /** The number of records of killed sessions to publish, since several can arise between two reconciles. */
-const MOST_REMEMBERED = 5;
+const MAX_RECORDS = 5;
 
 function describe(all: readonly LockWait[]): string {
   const named = all
-    .slice(0, MOST_NAMED)
+    .slice(0, MAX_NAMED)
     .map(({ holder, user, object }) => `session ${holder} of ${user} (a lock on ${object})`);
-  return [...named, ...(all.length > MOST_NAMED ? [`${all.length - MOST_NAMED} more`] : [])].join(', ');
+  return [...named, ...(all.length > MAX_NAMED ? [`${all.length - MAX_NAMED} more`] : [])].join(', ');
 }
 
 interface Blocker extends LockWait {
@@ -72,9 +72,9 @@ export class Blockers {
     );
     const graceMs = this.#port.settings().applierGracePeriodSeconds * 1_000;
     const isOverdue = ({ since }: Blocker): boolean =>
-      now - since >= LEAST_WAIT_MS && Math.max(lagMs, now - since) >= graceMs;
-    const sparesClones = Number.isFinite(lagMs) && this.#sparesClones();
-    const isDue = (one: Blocker): boolean => isOverdue(one) && !(one.isClone && sparesClones);
+      now - since >= MIN_WAIT_MS && Math.max(lagMs, now - since) >= graceMs;
+    const areClonesExempt = Number.isFinite(lagMs) && this.#areClonesExempt();
+    const isDue = (one: Blocker): boolean => isOverdue(one) && !(one.isClone && areClonesExempt);
     const ended: Blocker[] = [];
     try {
       for (const one of this.#known.values()) {
@@ -83,15 +83,15 @@ export class Blockers {
         if (one.isKilled) ended.push(one);
       }
     } finally {
-      if ((sparesClones ? found : ended).some(({ isClone }) => isClone))
+      if ((areClonesExempt ? found : ended).some(({ isClone }) => isClone))
         this.#cloneBlockedAt.set(this.#context.clock.date());
       if (ended.length > 0) this.#report(describe(ended));
     }
   }
 
-  #sparesClones(): boolean {
+  #areClonesExempt(): boolean {
     const at = this.#cloneBlockedAt.get();
-    return at !== undefined && this.#context.clock.date() - at < SPARE_CLONES_MS;
+    return at !== undefined && this.#context.clock.date() - at < CLONE_EXEMPTION_MS;
   }
 
   #report(sessions: string): void {
@@ -100,7 +100,7 @@ export class Blockers {
     const before: EndedBlockers['ended'] = published('ended_blockers')?.ended ?? [];
     publish(
       'ended_blockers',
-      { ended: [...before, { at: clock.date(), sessions }].slice(-MOST_REMEMBERED) },
+      { ended: [...before, { at: clock.date(), sessions }].slice(-MAX_RECORDS) },
       true,
     );
   }

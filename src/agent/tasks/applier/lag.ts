@@ -19,7 +19,7 @@ const stepOf = (seconds: number): number =>
     ? Math.floor(seconds / HOUR_SECONDS) * HOUR_SECONDS
     : (STEPS_SECONDS.findLast((step) => step <= seconds) ?? 0);
 
-export interface Verdict {
+export interface LagVerdict {
   readonly lag: Lag;
   /**
    * When the lag last reached `lag.seconds`, in milliseconds. `highAt` is when it last exceeded half of
@@ -29,13 +29,18 @@ export interface Verdict {
   readonly highAt: number;
 }
 
-export const firstVerdict = (now: number, lag: Lag = { seconds: 0 }): Verdict => ({
+export const firstVerdict = (now: number, lag: Lag = { seconds: 0 }): LagVerdict => ({
   lag,
   stepAt: now,
   highAt: now,
 });
 
-export function nextVerdict(before: Verdict, seconds: number, maxLagSeconds: number, now: number): Verdict {
+export function nextVerdict(
+  before: LagVerdict,
+  seconds: number,
+  maxLagSeconds: number,
+  now: number,
+): LagVerdict {
   const step = stepOf(seconds);
   const isHeld = step < before.lag.seconds && now - before.stepAt < LOWER_AFTER_MS;
   const highAt = seconds > maxLagSeconds / 2 ? now : before.highAt;

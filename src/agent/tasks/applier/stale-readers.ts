@@ -43,7 +43,7 @@ const LABEL_TIMEOUT_MS = 20_000;
  * The maximum number of sessions to close in one tick. The limit keeps the tick short and spreads out the
  * reconnects.
  */
-const MOST_PER_TICK = 100;
+const MAX_PER_TICK = 100;
 
 export function closingStaleReaders(context: Context, port: StaleReadersPort): Task {
   const parts = [onLaggingSecondary(context, port), onPrimary(context, port)];
@@ -56,7 +56,7 @@ export function closingStaleReaders(context: Context, port: StaleReadersPort): T
 
 async function close(readers: readonly Reader[], { log }: Context, port: StaleReadersPort): Promise<void> {
   let count = 0;
-  for (const { id } of readers.slice(0, MOST_PER_TICK)) if (await port.kill(id)) count += 1;
+  for (const { id } of readers.slice(0, MAX_PER_TICK)) if (await port.kill(id)) count += 1;
   if (count > 0) log(`closed ${count} sessions, so that their clients connect to the read Service again`);
 }
 

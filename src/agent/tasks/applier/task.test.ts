@@ -40,7 +40,7 @@ describe('the lag', () => {
   test('is no news while a busy applier keeps up', async () => {
     const { writes, lag, run, server } = aMember();
     await writes(200, 3);
-    assert.deepEqual([lag(), run.publisher.news, server.weight], [{ seconds: 0 }, 0, 50]);
+    assert.deepEqual([lag(), run.publisher.changeCount, server.weight], [{ seconds: 0 }, 0, 50]);
   });
 
   test('passes the bound on time, also across a new agent and a slow server', async () => {
@@ -63,9 +63,9 @@ describe('the lag', () => {
     }
     await writes(29, 0);
     assert.deepEqual(lag(), { seconds: 0, isLagging: true });
-    const { news } = run.publisher;
+    const { changeCount } = run.publisher;
     await writes(1, 0);
-    assert.deepEqual([lag(), run.publisher.news], [{ seconds: 0 }, news + 1]);
+    assert.deepEqual([lag(), run.publisher.changeCount], [{ seconds: 0 }, changeCount + 1]);
   });
 
   test('has no bound at 0, and is forgotten outside the group', async () => {

@@ -8,13 +8,13 @@ import { type Arrival, stillWaiting } from './backlog.ts';
 import { Blockers } from './blockers.ts';
 import { firstVerdict, nextVerdict } from './lag.ts';
 import type { ApplierPort } from './port.ts';
-import { weighing } from './weight.ts';
+import { adjustingWeight } from './weight.ts';
 
 /**
  * The lag state that survives an agent restart, so that a new agent does not mistake an old backlog for a
  * fresh one. Its times are by `Clock.date`.
  */
-interface Memory {
+interface StoredLag {
   readonly lag: Lag;
   readonly waiting: readonly Arrival[];
 }
@@ -26,9 +26,9 @@ const isSecondary = ({ state, role }: Tick): boolean => state === 'ONLINE' && ro
 
 export function watchingApplier(context: Context, port: ApplierPort): Task {
   const { clock, publish, published } = context;
-  const memory = context.remembered<Memory>('lag');
+  const memory = context.remembered<StoredLag>('lag');
   const blockers = new Blockers(context, port);
-  const weigh = weighing(context, port);
+  const adjustWeight = adjustingWeight(context, port);
   let waiting: readonly Arrival[] = shifted(memory.get()?.waiting ?? [], clock.now() - clock.date());
   let verdict = firstVerdict(clock.now(), memory.get()?.lag);
   let connection: number | undefined;
@@ -83,11 +83,11 @@ export function watchingApplier(context: Context, port: ApplierPort): Task {
       verdict = nextVerdict(verdict, seconds, port.settings().maxLagSeconds, tick.now);
     const { lag } = verdict;
     const blockedBy = namedBlockers(tick);
-    const told = { ...lag, ...(blockedBy && { blockedBy }) };
-    const isNews = !isDeepStrictEqual(told, published('lag') ?? before);
-    publish('lag', isSecondary(tick) || blockedBy ? told : undefined, isNews);
+    const toPublish = { ...lag, ...(blockedBy && { blockedBy }) };
+    const hasChanged = !isDeepStrictEqual(toPublish, published('lag') ?? before);
+    publish('lag', isSecondary(tick) || blockedBy ? toPublish : undefined, hasChanged);
     if (isDeepStrictEqual(lag, NO_LAG)) memory.set(undefined);
-    else if (isNews || tick.isFull)
+    else if (hasChanged || tick.isFull)
       memory.set({ lag, waiting: shifted(waiting, clock.date() - clock.now()) });
   }
 
@@ -104,6 +104,6 @@ export function watchingApplier(context: Context, port: ApplierPort): Task {
     }
     // Do not change the weight near an election. Members exchange weights at a view change and each then
     // computes the result itself, so all must see the same values.
-    if (tick.unreachable === 0 && !tick.isTakingOver) await weigh(verdict.lag.seconds);
+    if (tick.unreachable === 0 && !tick.isTakingOver) await adjustWeight(verdict.lag.seconds);
   };
 }

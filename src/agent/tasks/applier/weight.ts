@@ -20,7 +20,10 @@ interface Lowered {
  * Returns a function that sets the election weight for a given lag. A weight that the agent did not set comes
  * from the user or a server restart, and becomes the new baseline.
  */
-export function weighing({ remembered }: Context, port: ApplierPort): (lagSeconds: number) => Promise<void> {
+export function adjustingWeight(
+  { remembered }: Context,
+  port: ApplierPort,
+): (lagSeconds: number) => Promise<void> {
   const memory = remembered<Lowered>('weight');
 
   return async (lagSeconds) => {

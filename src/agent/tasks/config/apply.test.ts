@@ -75,7 +75,7 @@ test('a member without spec.config starts no dry run, and its first report is no
   await run.ticks(5, DOWN);
   assert.equal(member.said(), '');
   await run.ticks(20, PRIMARY);
-  assert.deepEqual([member.said(), member.dryRuns, run.publisher.news], ['old applied', 0, 0]);
+  assert.deepEqual([member.said(), member.dryRuns, run.publisher.changeCount], ['old applied', 0, 0]);
 });
 
 test('a change is set once and kept, and a removed entry gets its default', async () => {

@@ -4,25 +4,25 @@
  */
 import type { ConfigReport } from '../../../mysql/protocol/config.ts';
 import { Background } from '../background.ts';
-import { type Context, doubled, isPrimary, LONGEST_BACKOFF, type Task } from '../task.ts';
-import type { ConfigPort, SpecConfig, Stamp } from './port.ts';
+import { type Context, doubled, isPrimary, MAX_BACKOFF_MS, type Task } from '../task.ts';
+import type { ConfigPort, ConfigStamp, SpecConfig } from './port.ts';
 import { reconfigure } from './reconfigure.ts';
 
 /** The delay before the first retry of a failed attempt to apply spec.config. */
-const FIRST_BACKOFF = 1_000;
+const FIRST_BACKOFF_MS = 1_000;
 
 interface Attempt {
-  readonly stamp: Stamp | undefined;
+  readonly stamp: ConfigStamp | undefined;
   isDone: boolean;
   nextAt: number;
   backoff: number;
 }
 
-const attemptAt = (stamp: Stamp | undefined): Attempt => ({
+const attemptAt = (stamp: ConfigStamp | undefined): Attempt => ({
   stamp,
   isDone: false,
   nextAt: -Infinity,
-  backoff: FIRST_BACKOFF,
+  backoff: FIRST_BACKOFF_MS,
 });
 
 export function applyingConfig({ log, publish, remembered }: Context, port: ConfigPort): Task {
@@ -58,7 +58,7 @@ export function applyingConfig({ log, publish, remembered }: Context, port: Conf
     if (!kept) return;
     // After minutes of failed attempts, request a restart, so that an unresponsive server does not block the
     // rollout forever.
-    if (attempt.backoff >= LONGEST_BACKOFF) report({ digest: stamp.digest, outcome: 'restart', detail: '' });
+    if (attempt.backoff >= MAX_BACKOFF_MS) report({ digest: stamp.digest, outcome: 'restart', detail: '' });
     attempt.nextAt = now + attempt.backoff;
     attempt.backoff = doubled(attempt.backoff);
     work.start(() => reconfigure({ port, touched, log }, kept, stamp, entries));

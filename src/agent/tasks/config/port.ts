@@ -1,6 +1,6 @@
 /** Defines the types and operations for applying a changed spec.config to a running server. */
 
-export interface Stamp {
+export interface ConfigStamp {
   /** The digest of spec.config. */
   readonly digest: string;
   /** The digest of the image and the memory limit for which this configuration is intended. */
@@ -9,7 +9,7 @@ export interface Stamp {
 
 /** The part of the shared my.cnf that comes from spec.config (src/mysql/config/config.ts). */
 export interface SpecConfig {
-  readonly stamp: Stamp | undefined;
+  readonly stamp: ConfigStamp | undefined;
   readonly entries: readonly string[];
 }
 

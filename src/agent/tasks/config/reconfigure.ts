@@ -2,7 +2,7 @@
 import { FIXED } from '../../../mysql/config/config.ts';
 import type { ConfigReport } from '../../../mysql/protocol/config.ts';
 import { Disconnected, type Remembered } from '../task.ts';
-import type { ConfigPort, DryRun, SpecConfig, Stamp } from './port.ts';
+import type { ConfigPort, ConfigStamp, DryRun, SpecConfig } from './port.ts';
 import { byVariable, type Change, setVariables } from './variables.ts';
 
 export interface Reconfiguring {
@@ -28,7 +28,7 @@ const PARTIAL = '-';
 export async function reconfigure(
   { port, touched, log }: Reconfiguring,
   kept: SpecConfig,
-  stamp: Stamp,
+  stamp: ConfigStamp,
   wanted: readonly string[],
 ): Promise<ConfigReport> {
   const { digest } = stamp;

@@ -9,7 +9,7 @@ test('only a change of the settings is news, also one between two agents', async
   const after = async (next: string) => {
     digest = next;
     await run.ticks(10, PRIMARY);
-    return [run.publisher.published('settings'), run.publisher.news];
+    return [run.publisher.published('settings'), run.publisher.changeCount];
   };
   assert.deepEqual(await after('1'), ['1', 0]);
   assert.deepEqual(await after('2'), ['2', 1]);

@@ -14,12 +14,12 @@ import type { EventsPort } from './port.ts';
  * How long a new primary waits before it enables events. Without the delay, it could repeat an execution that
  * the former primary has just started.
  */
-const TAKEOVER_DELAY = 2_000;
+const TAKEOVER_DELAY_MS = 2_000;
 /**
  * How long a secondary waits before it transfers its enabled events to the primary. The primary acts first,
  * and usually leaves nothing to transfer.
  */
-const HANDOVER_DELAY = 5_000;
+const HANDOVER_DELAY_MS = 5_000;
 /**
  * The maximum number of events that are checked in every tick. More events are checked only in every fifth
  * tick.
@@ -50,7 +50,7 @@ export function managingEvents(context: Context, port: EventsPort): Task {
   }
 
   async function synchronize(isNew: boolean, signal: AbortSignal): Promise<boolean> {
-    if (isNew) await clock.sleep(TAKEOVER_DELAY, signal);
+    if (isNew) await clock.sleep(TAKEOVER_DELAY_MS, signal);
     const own = port.own(signal);
     if (!(await own.hasRecord())) {
       if ((await port.enabled(signal)).length === 0) return true;
@@ -71,7 +71,7 @@ export function managingEvents(context: Context, port: EventsPort): Task {
   }
 
   async function handOver(signal: AbortSignal): Promise<boolean> {
-    await clock.sleep(HANDOVER_DELAY, signal);
+    await clock.sleep(HANDOVER_DELAY_MS, signal);
     const enabled = await port.enabled(signal);
     if (enabled.length === 0) return true;
     const primary = await port.primary(signal);

@@ -6,21 +6,29 @@ import { hash } from 'node:crypto';
 import { contains, isGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import type { Channel } from '../../../mysql/protocol/follow.ts';
 import type { Context, Remembered } from '../task.ts';
-import type { ChannelPort, ChannelStatus, Connection, Login, Member, Source, Start } from './port.ts';
+import type {
+  ChannelPort,
+  ChannelStatus,
+  Connection,
+  FollowerStatus,
+  Login,
+  SourceStatus,
+  StartResult,
+} from './port.ts';
 import { isSetUpFor, needsNewChannel } from './relay-log.ts';
-import { STARTING, type Trouble } from './report.ts';
+import { type ChannelProblem, STARTING } from './report.ts';
 import { isAhead } from './source.ts';
 import type { Workers } from './workers.ts';
 
 /** The first delay between attempts to start the channel. It doubles after each one, up to the maximum. */
-const FIRST_BACKOFF = 1_000;
-const LONGEST_BACKOFF = 60_000;
+const FIRST_BACKOFF_MS = 1_000;
+const MAX_BACKOFF_MS = 60_000;
 
 /** The observations of one check in which the source responded and was found safe to replicate from. */
 export interface Check {
   readonly group: string;
-  readonly member: Member;
-  readonly source: Source;
+  readonly member: FollowerStatus;
+  readonly source: SourceStatus;
   readonly connection: Connection;
   readonly isRelayLogFull: boolean;
   readonly isLagging: boolean;
@@ -28,7 +36,7 @@ export interface Check {
 
 const digestOf = ({ user, password }: Login): string => hash('sha256', JSON.stringify([user, password]));
 
-function receiverTrouble({ receiverError: error }: ChannelStatus): Trouble {
+function receiverTrouble({ receiverError: error }: ChannelStatus): ChannelProblem {
   if (!error) return STARTING;
   return error.isPurged ? { state: 'purged' } : { state: 'receiver', error: error.number };
 }
@@ -46,9 +54,9 @@ export class ChannelKeeper {
    * The applier's last failure, which is reported until the failed transaction has been applied. The
    * transaction is retried, because a change of spec.config may have removed the cause.
    */
-  #failure: Trouble | undefined;
+  #failure: ChannelProblem | undefined;
   #retryAt = 0;
-  #backoff = FIRST_BACKOFF;
+  #backoff = FIRST_BACKOFF_MS;
 
   constructor(context: Context, port: ChannelPort, workers: Workers, before: Channel | undefined) {
     this.#context = context;
@@ -59,9 +67,9 @@ export class ChannelKeeper {
       this.#failure = { state: 'applier', error: Number(before.error), gtid: before.gtid };
   }
 
-  async keepRunning(check: Check): Promise<Trouble | undefined> {
+  async keepRunning(check: Check): Promise<ChannelProblem | undefined> {
     const { member, source, connection } = check;
-    this.#noteFailure(member);
+    this.#recordFailure(member);
     if (member.channel && !needsNewChannel(member, source, connection))
       return this.#resume(check, member.channel);
     const trouble = this.#failure ?? STARTING;
@@ -69,11 +77,11 @@ export class ChannelKeeper {
     if (isAhead(member.executed, source, check.group)) return { state: 'ahead' };
     this.#backOff();
     const start = await this.#workers.startWithOne(() => this.#port.create(connection));
-    return this.#noteReceiverStart(start, connection) ?? trouble;
+    return this.#recordReceiverStart(start, connection) ?? trouble;
   }
 
   /** Restarts the stopped threads of an existing channel, without discarding its relay log. */
-  async #resume(check: Check, channel: ChannelStatus): Promise<Trouble | undefined> {
+  async #resume(check: Check, channel: ChannelStatus): Promise<ChannelProblem | undefined> {
     const { member, source, connection } = check;
     const mayReceive = isSetUpFor(channel, connection) && !check.isRelayLogFull;
     const isToStop =
@@ -82,9 +90,9 @@ export class ChannelKeeper {
     const isReceiving = channel.receiver === 'running' && !isToStop;
     const needsReceiver = mayReceive && (isToStop || channel.receiver === 'stopped');
 
-    const isWell = channel.isApplying && (isReceiving || check.isRelayLogFull);
-    const trouble = this.#failure ?? (isWell ? undefined : receiverTrouble(channel));
-    if (!trouble && isReceiving) this.#backoff = FIRST_BACKOFF;
+    const isHealthy = channel.isApplying && (isReceiving || check.isRelayLogFull);
+    const trouble = this.#failure ?? (isHealthy ? undefined : receiverTrouble(channel));
+    if (!trouble && isReceiving) this.#backoff = FIRST_BACKOFF_MS;
     if ((channel.isApplying && !needsReceiver) || !this.#isRetryDue) return trouble;
     if (isAhead(union(member.executed, channel.received), source, check.group)) return { state: 'ahead' };
 
@@ -94,7 +102,7 @@ export class ChannelKeeper {
       if (start !== 'started') return refusalOf(start) ?? trouble;
     }
     if (!needsReceiver) return trouble;
-    return this.#noteReceiverStart(await this.#port.startReceiver(connection), connection) ?? trouble;
+    return this.#recordReceiverStart(await this.#port.startReceiver(connection), connection) ?? trouble;
   }
 
   #isConnectionStale({ connection, source, isLagging }: Check, channel: ChannelStatus): boolean {
@@ -103,7 +111,7 @@ export class ChannelKeeper {
     return this.#login.get() !== digestOf(connection) || (isLagging && channel.sourceUuid !== source.uuid);
   }
 
-  #noteFailure({ channel, executed }: Member): void {
+  #recordFailure({ channel, executed }: FollowerStatus): void {
     if (channel?.applierError) {
       this.#failure = {
         state: 'applier',
@@ -120,7 +128,7 @@ export class ChannelKeeper {
     if (gtid !== '') this.#retryAt = 0;
   }
 
-  #noteReceiverStart(start: Start, connection: Connection): Trouble | undefined {
+  #recordReceiverStart(start: StartResult, connection: Connection): ChannelProblem | undefined {
     if (start !== 'started') return refusalOf(start);
     this.#login.set(digestOf(connection));
     this.#context.log(`replicating from ${connection.host}`);
@@ -133,9 +141,9 @@ export class ChannelKeeper {
 
   #backOff(): void {
     this.#retryAt = this.#context.clock.now() + this.#backoff;
-    this.#backoff = Math.min(2 * this.#backoff, LONGEST_BACKOFF);
+    this.#backoff = Math.min(2 * this.#backoff, MAX_BACKOFF_MS);
   }
 }
 
-const refusalOf = (start: Exclude<Start, 'started'>): Trouble | undefined =>
+const refusalOf = (start: Exclude<StartResult, 'started'>): ChannelProblem | undefined =>
   start === 'held' ? undefined : { state: 'channel', error: start.error };

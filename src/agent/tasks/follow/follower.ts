@@ -7,34 +7,40 @@ import { hasPromotion } from '../../../mysql/group/follower.ts';
 import type { Channel } from '../../../mysql/protocol/follow.ts';
 import type { Context } from '../task.ts';
 import { ChannelKeeper } from './channel.ts';
-import { Lag } from './lag.ts';
+import { LagTracker } from './lag.ts';
 import { Parallelism } from './parallelism.ts';
-import { type Connection, type FollowPort, type Member, type Source, SourceError } from './port.ts';
+import {
+  type Connection,
+  type FollowerStatus,
+  type FollowPort,
+  SourceError,
+  type SourceStatus,
+} from './port.ts';
 import { Promotion } from './promotion.ts';
 import type { PromotionGate } from './promotion-gate.ts';
 import { isRelayLogFull } from './relay-log.ts';
-import { Reporter, STARTING, type Trouble } from './report.ts';
+import { type ChannelProblem, Reporter, STARTING } from './report.ts';
 import { hasNewTimeline, isAhead, sharesIdentity } from './source.ts';
 import { SourceDetails } from './source-details.ts';
 import { Workers } from './workers.ts';
 
 /** The interval between checks in each phase. */
-const PAUSE = { promoting: 250, starting: 1_000, resting: 5_000 };
+const CHECK_INTERVAL_MS = { promoting: 250, starting: 1_000, resting: 5_000 };
 /**
  * The replica lag at or above which no row comparison starts, because it would mostly wait for replication.
  */
-const TOO_FAR_BEHIND = 10;
+const COMPARISON_LAG_LIMIT_SECONDS = 10;
 
 /** The reason why this member needs no replication channel and no further checks. */
-export type End = 'promoted' | 'secondary' | 'noSettings';
+export type EndReason = 'promoted' | 'secondary' | 'noSettings';
 
 interface Reached {
-  readonly source: Source;
+  readonly source: SourceStatus;
   readonly connection: Connection;
 }
 
 interface Progress {
-  readonly trouble: Trouble | undefined;
+  readonly trouble: ChannelProblem | undefined;
   readonly awaited?: Channel['awaited'];
   /**
    * True if the comparison with the source allows the promotion. Undefined if this check did not evaluate the
@@ -53,7 +59,7 @@ export class Follower {
   readonly #promotion: Promotion;
   readonly #gate: PromotionGate;
   readonly #details: SourceDetails;
-  readonly #lag: Lag;
+  readonly #lag: LagTracker;
   readonly #reporter: Reporter;
   /**
    * True if the member was fenced at the previous check. It starts as false so that the first check fences at
@@ -81,7 +87,7 @@ export class Follower {
     this.#channel = new ChannelKeeper(context, port.channel, this.#workers, before);
     this.#promotion = new Promotion(context, port, this.#workers);
     this.#details = new SourceDetails(context, port, before?.differingAccounts ?? []);
-    this.#lag = new Lag(context.clock, before);
+    this.#lag = new LagTracker(context.clock, before);
     this.#reporter = new Reporter(context, before);
   }
 
@@ -90,7 +96,7 @@ export class Follower {
   }
 
   /** Runs one check. Returns the milliseconds until the next one, or the reason why no more are needed. */
-  async check(settings: FollowSettings | undefined): Promise<number | End> {
+  async check(settings: FollowSettings | undefined): Promise<number | EndReason> {
     await this.#workers.restore();
     const member = await this.#port.member.status();
     if (hasPromotion(member.executed, this.#group)) return this.#end('promoted');
@@ -110,22 +116,26 @@ export class Follower {
       awaited,
       differingAccounts: this.#details.differingAccounts,
     });
-    if (isOfOtherData(this.report)) this.#gate.end();
+    if (hasDiverged(this.report)) this.#gate.end();
 
-    const isAsked = settings.mode === 'promote' || settings.mode === 'force';
+    const isRequested = settings.mode === 'promote' || settings.mode === 'force';
     const isReady = member.role === 'primary' && !awaited && isProven;
-    if (isAsked && isReady && (await this.#promote(settings, reached))) {
+    if (isRequested && isReady && (await this.#promote(settings, reached))) {
       this.#context.log('promoted: this member accepts writes');
       return 'promoted';
     }
-    if (this.#reporter.isTroubleLasting) return PAUSE.resting;
-    if (this.#gate.report.state === 'different') return PAUSE.resting;
-    if (isAsked) return isProven ? PAUSE.promoting : PAUSE.starting;
-    return trouble ? PAUSE.starting : PAUSE.resting;
+    if (this.#reporter.isTroubleLasting) return CHECK_INTERVAL_MS.resting;
+    if (this.#gate.report.state === 'different') return CHECK_INTERVAL_MS.resting;
+    if (isRequested) return isProven ? CHECK_INTERVAL_MS.promoting : CHECK_INTERVAL_MS.starting;
+    return trouble ? CHECK_INTERVAL_MS.starting : CHECK_INTERVAL_MS.resting;
   }
 
   /** Keeps the channel running, and takes the next step of a requested promotion. */
-  async #advance(settings: FollowSettings, member: Member, found: Reached | Trouble): Promise<Progress> {
+  async #advance(
+    settings: FollowSettings,
+    member: FollowerStatus,
+    found: Reached | ChannelProblem,
+  ): Promise<Progress> {
     const ofSource = 'state' in found ? found : undefined;
     if (member.role === 'elected') return { trouble: ofSource ?? STARTING };
     if (settings.mode === 'force')
@@ -140,7 +150,10 @@ export class Follower {
       settings.writersStoppedSeconds,
     );
     if (reached && settings.proof) {
-      const isProven = await this.#prove(settings.proof, reached, { isCutover: !awaited, trouble });
+      const isProven = await this.#compareWithSource(settings.proof, reached, {
+        isCutover: !awaited,
+        trouble,
+      });
       return { trouble, awaited, isProven };
     }
     if (reached && !awaited) await this.#details.read(reached.connection);
@@ -152,16 +165,16 @@ export class Follower {
    * compared while the source still takes writes. Accounts, settings and events are quick to read, and are
    * compared again at the cutover.
    */
-  async #prove(
+  async #compareWithSource(
     request: ProofRequest,
     { source, connection }: Reached,
-    { isCutover, trouble }: { readonly isCutover: boolean; readonly trouble: Trouble | undefined },
+    { isCutover, trouble }: { readonly isCutover: boolean; readonly trouble: ChannelProblem | undefined },
   ): Promise<boolean> {
     const original = { connection, uuid: source.uuid };
     const hasRows = this.#gate.hasRowsOf(original);
     if ((hasRows && isCutover) || this.#gate.awaitsDetails) await this.#details.read(connection);
-    const isProven = this.#gate.judge(request, this.#details.differences);
-    this.#gate.compare(original, !trouble && this.#lag.seconds < TOO_FAR_BEHIND);
+    const isProven = this.#gate.evaluate(request, this.#details.differences);
+    this.#gate.compare(original, !trouble && this.#lag.seconds < COMPARISON_LAG_LIMIT_SECONDS);
     return isProven;
   }
 
@@ -175,7 +188,7 @@ export class Follower {
     return isDue ? this.#promotion.promote(this.#group) : false;
   }
 
-  async #end(end: End): Promise<End> {
+  async #end(end: EndReason): Promise<EndReason> {
     // Always drop the channel, because even a secondary may have inherited one through a clone.
     await this.#port.channel.drop();
     this.#details.forget();
@@ -187,7 +200,7 @@ export class Follower {
    * Makes the primary read-only again if it is unfenced in two consecutive checks. One check is not enough,
    * because a password rotation lifts super_read_only briefly.
    */
-  async #keepFenced({ role, isFenced }: Member): Promise<void> {
+  async #keepFenced({ role, isFenced }: FollowerStatus): Promise<void> {
     if (role === 'primary' && !isFenced && !this.#wasFenced) {
       this.#context.log('a follower takes no writes: making it read-only again');
       await this.#port.member.fence();
@@ -195,11 +208,11 @@ export class Follower {
     this.#wasFenced = isFenced;
   }
 
-  async #checkSource(settings: FollowSettings, member: Member): Promise<Reached | Trouble> {
+  async #checkSource(settings: FollowSettings, member: FollowerStatus): Promise<Reached | ChannelProblem> {
     const login = this.#port.login(settings);
     if (!login) return { state: 'secret' };
     const connection = { ...settings, ...login };
-    let source: Source;
+    let source: SourceStatus;
     try {
       source = await this.#port.source.status(connection);
     } catch (error) {
@@ -213,7 +226,10 @@ export class Follower {
     return { source, connection };
   }
 
-  async #keepChannel(member: Member, found: Reached | Trouble): Promise<Trouble | undefined> {
+  async #keepChannel(
+    member: FollowerStatus,
+    found: Reached | ChannelProblem,
+  ): Promise<ChannelProblem | undefined> {
     const isFull = isRelayLogFull(member, this.#port.volumeBytes());
     if ('source' in found) {
       const isLagging = this.#lag.seconds > 0;
@@ -225,8 +241,8 @@ export class Follower {
         isLagging,
       });
     }
-    const isStranger = found.state === 'identity' || found.state === 'timeline';
-    if ((isStranger || isFull) && isReceiving(member)) await this.#port.channel.stopReceiver();
+    const isWrongSource = found.state === 'identity' || found.state === 'timeline';
+    if ((isWrongSource || isFull) && isReceiving(member)) await this.#port.channel.stopReceiver();
     // Report a failed transaction even while the source is unavailable. That is when a user considers a
     // forced promotion, which would discard the transaction.
     return { ...found, gtid: member.channel?.applierError?.gtid ?? '' };
@@ -237,7 +253,8 @@ export class Follower {
  * True if the source's transactions no longer match the follower's, because it was restored or is not the
  * server that was copied.
  */
-const isOfOtherData = (report: Channel | undefined): boolean =>
+const hasDiverged = (report: Channel | undefined): boolean =>
   report?.state === 'ahead' || report?.state === 'timeline';
 
-const isReceiving = ({ channel }: Member): boolean => channel !== undefined && channel.receiver !== 'stopped';
+const isReceiving = ({ channel }: FollowerStatus): boolean =>
+  channel !== undefined && channel.receiver !== 'stopped';

@@ -5,7 +5,7 @@
 import { contains, type GtidSet, subtract } from '../../../mysql/gtid.ts';
 import type { Channel } from '../../../mysql/protocol/follow.ts';
 import type { Clock } from '../task.ts';
-import type { Member, Source } from './port.ts';
+import type { FollowerStatus, SourceStatus } from './port.ts';
 
 interface Sample {
   readonly at: number;
@@ -19,7 +19,7 @@ interface Sample {
  */
 const spacingAt = (count: number): number => Math.max(1_000, 10 * count ** 2);
 
-export class Lag {
+export class LagTracker {
   seconds: number;
   /** The latest time up to which all of the source's transactions are known to be applied here. */
   caughtUpAt: Date | undefined;
@@ -35,14 +35,14 @@ export class Lag {
     this.#behindSince = clock.now() - 1_000 * this.seconds;
   }
 
-  sample(source: Source, member: Member): void {
+  sample(source: SourceStatus, member: FollowerStatus): void {
     const at = this.#clock.now();
     const last = this.#samples.at(-1);
     if (last && at - last.at < spacingAt(this.#samples.length)) return;
     this.#samples.push({ at, missing: subtract(source.executed, member.executed) });
   }
 
-  measure({ executed, channel }: Member): void {
+  measure({ executed, channel }: FollowerStatus): void {
     const now = this.#clock.now();
     const index = this.#samples.findLastIndex(({ missing }) => contains(executed, missing));
     const applied = this.#samples[index];

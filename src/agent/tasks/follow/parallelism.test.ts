@@ -3,12 +3,12 @@ import { test } from 'node:test';
 import { PRIMARY } from '../../../../test/support/agent.ts';
 import { FollowerRun } from '../../../../test/support/follower.ts';
 import { REPLICAS_KEY } from '../../../mysql/config/follow-settings.ts';
-import type { Applier } from './port.ts';
+import type { ApplierStatus } from './port.ts';
 
 const stateOf = ({ channel, publisher }: FollowerRun): string =>
   `${channel?.isApplying ? channel.workers : 'stopped'}${publisher.published('holds_joins') ? ', held' : ''}`;
 
-function applierSays({ port }: FollowerRun, changes: Partial<Applier>): void {
+function applierSays({ port }: FollowerRun, changes: Partial<ApplierStatus>): void {
   const { applier } = port.channel;
   port.channel.applier = async () => ({ ...(await applier()), ...changes });
 }
@@ -76,11 +76,11 @@ for (const [reason, change] of Object.entries(RISKS))
 
 test('an unreachable member is noticed in the same tick, and the operator is told', async () => {
   const run = await parallel();
-  const { news } = run.publisher;
+  const { changeCount } = run.publisher;
   applierSays(run, { online: 0 });
   await run.ticks(1, { ...PRIMARY, unreachable: 1 });
   assert.equal(stateOf(run), '1');
-  assert.ok(run.publisher.news > news);
+  assert.ok(run.publisher.changeCount > changeCount);
 });
 
 test('a member that leaves while the one worker stops calls the change off', async () => {

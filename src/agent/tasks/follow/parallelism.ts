@@ -3,14 +3,14 @@
  * the group (docs/adr/0039).
  */
 import type { Context } from '../task.ts';
-import type { Applier, FollowPort, Member } from './port.ts';
+import type { ApplierStatus, FollowerStatus, FollowPort } from './port.ts';
 import type { Workers } from './workers.ts';
 
 /**
  * How long joins are held back before the switch to several workers. A join that the reconciler started
  * earlier is visible in the group by then.
  */
-const NOTICE = 10_000;
+const JOIN_HOLD_MS = 10_000;
 
 export class Parallelism {
   readonly #context: Context;
@@ -24,7 +24,7 @@ export class Parallelism {
     this.#workers = workers;
   }
 
-  async adjust({ channel }: Member, isLagging: boolean): Promise<void> {
+  async adjust({ channel }: FollowerStatus, isLagging: boolean): Promise<void> {
     const port = this.#port.channel;
     if (!channel?.isApplying || !port.needsOneWorker() || !port.showsDeadlock()) return this.#allowJoins();
     const applier = await port.applier();
@@ -35,10 +35,10 @@ export class Parallelism {
     }
     const isWanted = isLagging && !applier.isInLongTransaction && (await port.workers()) > 1;
     if (!isWanted || !(await this.#allowsSeveral(applier))) return this.#allowJoins();
-    if (this.#holdJoins() >= NOTICE) await this.#restart();
+    if (this.#holdJoins() >= JOIN_HOLD_MS) await this.#restart();
   }
 
-  async #allowsSeveral({ members, online }: Applier): Promise<boolean> {
+  async #allowsSeveral({ members, online }: ApplierStatus): Promise<boolean> {
     const isWhole = online === members && members === this.#port.replicas();
     // Full-text indexes need a single worker, because phrase searches miss rows after concurrent writes to
     // such an index.

@@ -20,7 +20,7 @@ export interface Login {
 
 export interface Connection extends Address, Login {}
 
-export interface Member {
+export interface FollowerStatus {
   /**
    * The member's role. `elected` is a new primary that has not applied its backlog yet, and would fetch those
    * transactions twice if it started replicating.
@@ -57,7 +57,7 @@ export interface ChannelStatus {
 }
 
 /** The state of the channel's applier workers, and the size of the group in which they commit. */
-export interface Applier {
+export interface ApplierStatus {
   readonly workers: number;
   /**
    * True if a worker has been applying one transaction for over ten seconds. Stopping the applier would wait
@@ -68,7 +68,7 @@ export interface Applier {
   readonly online: number;
 }
 
-export interface Source {
+export interface SourceStatus {
   readonly uuid: string;
   readonly serverId: number;
   /** The source's group_replication_group_name, or an empty string without Group Replication. */
@@ -132,7 +132,7 @@ export class SourceError extends Error {
 
 /** Queries the source. Each method has a timeout, and rejects with SourceError. */
 export interface SourcePort {
-  status(connection: Connection): Promise<Source>;
+  status(connection: Connection): Promise<SourceStatus>;
   setup(connection: Connection): Promise<SourceSetup>;
 }
 
@@ -140,20 +140,20 @@ export interface SourcePort {
  * The result of starting replication. `held` means that nothing was done, because a switchover is running or
  * this member is not the primary. `error` is the server's error number.
  */
-export type Start = 'started' | 'held' | { readonly error: number };
+export type StartResult = 'started' | 'held' | { readonly error: number };
 
 export interface ChannelPort {
   /** Drops any existing channel with its relay log, creates a new one, and starts both of its threads. */
-  create(connection: Connection): Promise<Start>;
+  create(connection: Connection): Promise<StartResult>;
   /**
    * Starts the receiver thread. The credentials are passed each time, because the server does not store them.
    */
-  startReceiver(login: Login): Promise<Start>;
-  startApplier(): Promise<Start>;
+  startReceiver(login: Login): Promise<StartResult>;
+  startApplier(): Promise<StartResult>;
   stopReceiver(): Promise<void>;
   /** Stops the applier. The workers finish their transactions first, so no gap is left. */
   stopApplier(): Promise<void>;
-  applier(): Promise<Applier>;
+  applier(): Promise<ApplierStatus>;
   /**
    * Returns true if parallel workers can deadlock with a joining member in this MySQL version, and `stuckAt`
    * can detect it.
@@ -177,7 +177,7 @@ export interface ChannelPort {
 }
 
 export interface MemberPort {
-  status(): Promise<Member>;
+  status(): Promise<FollowerStatus>;
   setup(): Promise<Setup>;
   logSince(position: LogPosition | undefined): Promise<LogSince>;
   /** Waits up to a second for this member to execute the transactions, and returns whether it has. */

@@ -62,12 +62,15 @@ test('rows are compared once while the source takes writes, and the cutover take
 test('a source that is read-only already waits for the comparison, whose progress is news in steps', async () => {
   const { run, rows } = await asked([], 120);
   assert.equal(await isPromotedByFence(run), false);
-  const { news } = run.publisher;
+  const { changeCount } = run.publisher;
   for (let percent = 1; percent <= 105; percent += 1) {
     rows.passes[0]?.onProgress(percent / 100);
     await run.seconds(1);
   }
-  assert.deepEqual([run.comparison.percent, run.publisher.news - news, run.isPromoted], [90, 9, false]);
+  assert.deepEqual(
+    [run.comparison.percent, run.publisher.changeCount - changeCount, run.isPromoted],
+    [90, 9, false],
+  );
   await run.seconds(5);
   assert.ok(run.isPromoted);
 });
@@ -89,9 +92,12 @@ test('nothing is compared while the follower is behind', async () => {
 test('a table that differs holds the promotion, and is compared again ever more rarely until it is cured', async () => {
   const { run, rows } = await asked([differing('t')]);
   assert.equal(await isPromotedByFence(run, 20), false);
-  const { news } = run.publisher;
+  const { changeCount } = run.publisher;
   await run.seconds(588);
-  assert.deepEqual([namesIn(run), run.publisher.news, rows.passes.length], [['app.t'], news, 6]);
+  assert.deepEqual(
+    [namesIn(run), run.publisher.changeCount, rows.passes.length],
+    [['app.t'], changeCount, 6],
+  );
   assert.deepEqual(rows.passes.at(-1)?.only, [{ schema: 'app', name: 't' }]);
   rows.found = [];
   await run.seconds(60);

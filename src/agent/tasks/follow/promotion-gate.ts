@@ -8,7 +8,7 @@ import { type Comparison, IDLE, listed } from '../../../mysql/protocol/compariso
 import type { Difference } from '../../../mysql/protocol/difference.ts';
 import type { Context } from '../task.ts';
 import type { Finding, RowsPort } from './port.ts';
-import { type Original, RowComparison } from './rows.ts';
+import { type ComparedSource, RowComparison } from './rows.ts';
 
 /**
  * How long a failed read of accounts and settings is retried before it is reported, as a multiple of
@@ -16,7 +16,7 @@ import { type Original, RowComparison } from './rows.ts';
  */
 const DETAILS_GRACE = 2;
 const ID_LENGTH = 12;
-const MOST_LOGGED = 1_000;
+const MAX_LOGGED = 1_000;
 
 const UNREAD_DETAILS: Finding = {
   kind: 'account',
@@ -55,7 +55,7 @@ export class PromotionGate {
    * Collects any finished row comparison, and returns true if there is a result for this source, whether
    * equal or not. Call it before `evaluate`.
    */
-  hasRowsOf(original: Original): boolean {
+  hasRowsOf(original: ComparedSource): boolean {
     this.#rows.update(original);
     return this.#rows.outcome !== undefined;
   }
@@ -73,7 +73,7 @@ export class PromotionGate {
    * Updates `report`, and returns true if the promotion may proceed. `details` lists the differing accounts,
    * settings and events, and is undefined while they are unknown.
    */
-  judge({ accepted, declaredUsers }: ProofRequest, details: readonly Difference[] | undefined): boolean {
+  evaluate({ accepted, declaredUsers }: ProofRequest, details: readonly Difference[] | undefined): boolean {
     this.#unreadSince = details ? undefined : (this.#unreadSince ?? this.#context.clock.now());
     const { outcome, percent } = this.#rows;
     // Ignore the differences of accounts in spec.users that the reconciler corrects at the promotion.
@@ -106,7 +106,7 @@ export class PromotionGate {
    * Starts the next row comparison if one is due, or stops comparing once the differences are accepted.
    * `canStart` is false while this member lags or is not replicating.
    */
-  compare(original: Original, canStart: boolean): void {
+  compare(original: ComparedSource, canStart: boolean): void {
     if (this.report.state === 'accepted') this.#rows.stop();
     else if (canStart) this.#rows.startIfDue(original);
   }
@@ -127,7 +127,7 @@ export class PromotionGate {
 
   /** Logs the findings, because the status has room for only the first few. */
   #log(findings: readonly Finding[]): void {
-    for (const { kind, name, detail, isUnknown } of findings.slice(0, MOST_LOGGED))
+    for (const { kind, name, detail, isUnknown } of findings.slice(0, MAX_LOGGED))
       this.#context.log(
         `${isUnknown ? 'not compared' : 'differs'}: ${kind} ${JSON.stringify(name)}: ${detail}`,
       );

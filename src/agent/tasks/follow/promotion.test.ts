@@ -22,11 +22,11 @@ test('a promotion waits until the source is read-only and all of it is applied',
   run.source.write('last');
   run.source.set({ isReadOnly: true });
   await assertAwaits(run, 'applying');
-  const { news } = run.publisher;
+  const { changeCount } = run.publisher;
   run.channels.setFaults({ isBlocked: false });
   await run.seconds(2);
   assert.deepEqual([run.isPromoted, run.server.isReadOnly, run.server.rows], [true, false, ['last']]);
-  assert.deepEqual([run.channel, run.publisher.news > news], [undefined, true]);
+  assert.deepEqual([run.channel, run.publisher.changeCount > changeCount], [undefined, true]);
 });
 
 test('a source that is read-only for another reason than a fence sets off no promotion', async () => {
@@ -136,7 +136,7 @@ test('after the deciding transaction no agent follows or fences, whatever its se
   run.ask('follow');
   run.restart();
   await run.seconds(12);
-  assert.deepEqual([run.channel, run.server.isReadOnly, run.publisher.news], [undefined, false, 1]);
+  assert.deepEqual([run.channel, run.server.isReadOnly, run.publisher.changeCount], [undefined, false, 1]);
 });
 
 test('a promotion that fails leaves the server read-only', async () => {

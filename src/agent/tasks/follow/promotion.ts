@@ -6,7 +6,7 @@
 import { formatGtidSet, subtract } from '../../../mysql/gtid.ts';
 import type { Channel } from '../../../mysql/protocol/follow.ts';
 import type { Context } from '../task.ts';
-import { type Connection, type FollowPort, type Source, SourceError } from './port.ts';
+import { type Connection, type FollowPort, SourceError, type SourceStatus } from './port.ts';
 import { QuiescenceCheck } from './quiescence.ts';
 import { hasUnapplied } from './relay-log.ts';
 import { writeStateOf } from './source.ts';
@@ -31,7 +31,10 @@ export class Promotion {
    * applied here. `source` is undefined if it did not respond or cannot be followed. With
    * `writersStoppedSeconds`, the source may stay writable, but must have had no write for that long.
    */
-  async awaited(source: Source | undefined, writersStoppedSeconds?: number): Promise<Channel['awaited']> {
+  async awaited(
+    source: SourceStatus | undefined,
+    writersStoppedSeconds?: number,
+  ): Promise<Channel['awaited']> {
     const writes = source && writeStateOf(source, writersStoppedSeconds !== undefined);
     const state = `${writes} ${source?.uuid} ${source?.isReadOnly}`;
     if (state !== this.#sourceState) this.#quiescence.reset();

@@ -10,7 +10,7 @@ import type { LogPosition, MemberPort } from './port.ts';
  * The number of consecutive checks without a write that are required, a quarter of a second apart. One is not
  * enough, because the source's last commits may still be in progress.
  */
-const STILL_CHECKS = 3;
+const QUIET_CHECKS = 3;
 
 export class QuiescenceCheck {
   readonly #clock: Clock;
@@ -51,6 +51,6 @@ export class QuiescenceCheck {
     this.#position = position;
     this.#checkedAt = now;
     this.#checks += 1;
-    return this.#checks >= STILL_CHECKS && provenMs >= 1_000 * seconds;
+    return this.#checks >= QUIET_CHECKS && provenMs >= 1_000 * seconds;
   }
 }

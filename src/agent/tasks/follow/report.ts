@@ -4,22 +4,22 @@
  */
 import type { Channel } from '../../../mysql/protocol/follow.ts';
 import type { Context } from '../task.ts';
-import type { Lag } from './lag.ts';
+import type { LagTracker } from './lag.ts';
 
 /** The reason why the replication channel is not running. */
-export interface Trouble {
+export interface ChannelProblem {
   readonly state: Exclude<Channel['state'], 'running'>;
   readonly error?: number;
   readonly gtid?: string;
 }
 
-export const STARTING: Trouble = { state: 'starting' };
+export const STARTING: ChannelProblem = { state: 'starting' };
 
 const LAG_STEPS_SECONDS = [86_400, 21_600, 3_600, 900, 300, 60, 30, 10];
 
 type State = Pick<Channel, 'state' | 'error' | 'gtid'>;
 
-const stateOf = (trouble: Trouble | undefined): State => ({
+const stateOf = (trouble: ChannelProblem | undefined): State => ({
   state: trouble?.state ?? 'running',
   error: String(trouble?.error ?? ''),
   gtid: trouble?.gtid ?? '',
@@ -29,7 +29,7 @@ const stateOf = (trouble: Trouble | undefined): State => ({
  * True if a failover of the source could explain the problem. Errors 2000 to 2999 come from the client
  * library, and mean that the source did not respond.
  */
-const mayBeFailover = ({ state, error = 0 }: Trouble): boolean =>
+const mayBeFailover = ({ state, error = 0 }: ChannelProblem): boolean =>
   state === 'receiver' || state === 'ahead' || (state === 'source' && error >= 2_000 && error < 3_000);
 
 export class Reporter {
@@ -56,9 +56,13 @@ export class Reporter {
     return this.#troubleSince !== undefined && clock.now() - this.#troubleSince >= 2 * repeat;
   }
 
-  update(trouble: Trouble | undefined, lag: Lag, rest: Pick<Channel, 'awaited' | 'differingAccounts'>): void {
+  update(
+    trouble: ChannelProblem | undefined,
+    lag: LagTracker,
+    rest: Pick<Channel, 'awaited' | 'differingAccounts'>,
+  ): void {
     this.#troubleSince = trouble && (this.#troubleSince ?? this.#context.clock.now());
-    if (!trouble || this.#isNews(trouble)) this.#state = stateOf(trouble);
+    if (!trouble || this.#shouldReport(trouble)) this.#state = stateOf(trouble);
     // Freeze `caughtUpAt` while the channel is down. With an idle source it would keep advancing, and notify
     // the reconciler at every check.
     this.#caughtUpAt = this.#state.state === 'running' ? undefined : (this.#caughtUpAt ?? lag.caughtUpAt);
@@ -66,7 +70,7 @@ export class Reporter {
     this.report = { ...this.#state, lagSeconds, caughtUpAt: this.#caughtUpAt, ...rest };
   }
 
-  #isNews(trouble: Trouble): boolean {
+  #shouldReport(trouble: ChannelProblem): boolean {
     // Each retry passes through `starting`. Keep reporting the original cause, which is more useful.
     if (trouble.state === 'starting') return this.#state.state === 'running' && this.isTroubleLasting;
     return !mayBeFailover(trouble) || this.isTroubleLasting;

@@ -13,20 +13,20 @@ import type { Connection, Finding, RowsPort } from './port.ts';
  * How long the result of a full comparison stays valid. Only an unlogged write can invalidate it, and this
  * code would not detect one.
  */
-const VALID_FOR = 24 * 3_600_000;
+const VALID_FOR_MS = 24 * 3_600_000;
 /** The minimum pause after rechecking some tables, as a multiple of the time that the recheck took. */
-const REST_FACTOR = 3;
+const PAUSE_FACTOR = 3;
 
 /**
  * The source server that the follower is compared with. The uuid matters because another server at the same
  * address has the same transactions, but perhaps not the same rows.
  */
-export interface Original {
+export interface ComparedSource {
   readonly connection: Connection;
   readonly uuid: string;
 }
 
-const keyOf = ({ connection: { host, port }, uuid }: Original): string => `${host} ${port} ${uuid}`;
+const keyOf = ({ connection: { host, port }, uuid }: ComparedSource): string => `${host} ${port} ${uuid}`;
 
 /** The result of a finished row comparison. */
 export interface Outcome {
@@ -36,7 +36,7 @@ export interface Outcome {
   readonly findings: readonly Finding[];
 }
 
-interface Pass {
+interface ComparisonRun {
   readonly findings: readonly Finding[];
   /** This member's DDL counter, read before a comparison of all tables, or after a recheck of some. */
   readonly ddlCount: number;
@@ -45,7 +45,7 @@ interface Pass {
 export class RowComparison {
   readonly #context: Context;
   readonly #port: RowsPort;
-  #scheduler: ComparisonScheduler<Pass, number>;
+  #scheduler: ComparisonScheduler<ComparisonRun, number>;
   /**
    * The last finished result, which survives an agent restart. Partial progress is not stored, so a new agent
    * starts an unfinished comparison over.
@@ -83,7 +83,7 @@ export class RowComparison {
    * Collects the result of a finished comparison, and discards a result that has expired or belongs to
    * another source server.
    */
-  update(original: Original): void {
+  update(original: ComparedSource): void {
     const key = keyOf(original);
     if (this.#original === undefined) {
       this.#last = this.#remembered.get();
@@ -94,10 +94,10 @@ export class RowComparison {
     const isExpired = this.#last !== undefined && this.#context.clock.date() >= this.#last.validUntil;
     if (key !== this.#original || isExpired) this.#begin(key);
     const result = this.#scheduler.take();
-    if (result) this.#note(key, result);
+    if (result) this.#recordResult(key, result);
   }
 
-  startIfDue({ connection, uuid }: Original): void {
+  startIfDue({ connection, uuid }: ComparedSource): void {
     const now = this.#context.clock.now();
     if (!this.#scheduler.isDue(now) || this.#last?.findings.length === 0) return;
     const tables = this.#last?.findings.flatMap(({ table }) => table ?? []);
@@ -132,12 +132,12 @@ export class RowComparison {
     this.#scheduler = new ComparisonScheduler(this.#context.repeat);
   }
 
-  #note(original: string, result: Result<Pass>): void {
+  #recordResult(original: string, result: Result<ComparisonRun>): void {
     const { clock, log, repeat } = this.#context;
     if (!result.ok) log(`the comparison of rows has failed: ${messageOf(result.error)}`);
     if (!this.#only || !this.#last) {
       const findings = result.ok ? result.value.findings : [failureOf(result.error)];
-      this.#last = { original, validUntil: clock.date() + VALID_FOR, findings };
+      this.#last = { original, validUntil: clock.date() + VALID_FOR_MS, findings };
       this.#ddlCount = result.ok ? result.value.ddlCount : undefined;
     } else if (result.ok) {
       const { findings, ddlCount } = result.value;
@@ -152,7 +152,7 @@ export class RowComparison {
     this.#scheduler.countAttempt();
     this.#remembered.set(this.outcome);
     const now = clock.now();
-    const rest = this.#only ? REST_FACTOR * this.#scheduler.elapsed(now) : 0;
+    const rest = this.#only ? PAUSE_FACTOR * this.#scheduler.elapsed(now) : 0;
     this.#scheduler.scheduleNext(now, Math.max(repeat, rest));
   }
 }

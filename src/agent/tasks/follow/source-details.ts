@@ -6,11 +6,11 @@ import type { FollowSettings } from '../../../mysql/config/follow-settings.ts';
 import type { Difference } from '../../../mysql/protocol/difference.ts';
 import { MAX_DIFFERING_ACCOUNTS } from '../../../mysql/protocol/follow.ts';
 import { differingAccounts } from '../../../mysql/source/accounts.ts';
-import { planEvents, schedules } from '../../../mysql/source/events.ts';
+import { isSchedulerOn, planEvents } from '../../../mysql/source/events.ts';
 import { differingSettings } from '../../../mysql/source/settings.ts';
 import { messageOf } from '../../../util/message-of.ts';
 import { type Context, Disconnected, type Remembered } from '../task.ts';
-import type { Connection, FollowPort, Source, SourceSetup } from './port.ts';
+import type { Connection, FollowPort, SourceSetup, SourceStatus } from './port.ts';
 
 /**
  * The interval between reads of the source, as a multiple of `Context.repeat`. By default it is one minute.
@@ -47,7 +47,7 @@ export class SourceDetails {
     this.#wasReplica.set(undefined);
   }
 
-  async readIfDue(connection: Connection, mode: FollowSettings['mode'], source: Source): Promise<void> {
+  async readIfDue(connection: Connection, mode: FollowSettings['mode'], source: SourceStatus): Promise<void> {
     const { clock, repeat } = this.#context;
     // Read at once when a source that was a replica becomes a writable primary. It may be made read-only
     // again before the next periodic read, and would then still count as a replica.
@@ -91,8 +91,8 @@ export class SourceDetails {
       ours: ours.settings,
       isReplica: isOfReplica,
     });
-    const hasJustStopped = this.#wasScheduling && !schedules(theirs.settings);
-    this.#wasScheduling = schedules(theirs.settings);
+    const hasJustStopped = this.#wasScheduling && !isSchedulerOn(theirs.settings);
+    this.#wasScheduling = isSchedulerOn(theirs.settings);
     // A source that is a Mysql stops its event scheduler seconds before its pod terminates. Wait for a second
     // read, so that this temporary state is not the last one saved if the source is then lost.
     if (hasJustStopped && this.#mode === 'follow')

@@ -5,13 +5,13 @@
 import { hasPromotion, isFollowerGroup } from '../../../mysql/group/follower.ts';
 import { timelineOf, withoutMarkers } from '../../../mysql/group/timeline.ts';
 import { contains, type GtidSet, subtract } from '../../../mysql/gtid.ts';
-import type { Member, Source } from './port.ts';
+import type { FollowerStatus, SourceStatus } from './port.ts';
 
 /**
  * True if the source has the same server_id or group name as this member. MySQL would silently skip the
  * transactions of such a source.
  */
-export const sharesIdentity = (source: Source, member: Member, group: string): boolean =>
+export const sharesIdentity = (source: SourceStatus, member: FollowerStatus, group: string): boolean =>
   source.serverId === member.serverId || source.groupName === group;
 
 /**
@@ -20,7 +20,7 @@ export const sharesIdentity = (source: Source, member: Member, group: string): b
  * seed's own marker is newer than all that it copied, so the follower's newest marker exists on the source
  * only if it was replicated later.
  */
-export function hasNewTimeline({ executed }: Source, ours: GtidSet): boolean {
+export function hasNewTimeline({ executed }: SourceStatus, ours: GtidSet): boolean {
   const markers = subtract(executed, withoutMarkers(executed));
   return !contains(ours, markers) || markers.has(timelineOf(ours));
 }
@@ -29,7 +29,7 @@ export function hasNewTimeline({ executed }: Source, ours: GtidSet): boolean {
  * Returns true if the follower has replicated transactions that the source lacks, which means that the source
  * was restored or is another server. `ours` must be read before the source's status.
  */
-export function isAhead(ours: GtidSet, source: Source, group: string): boolean {
+export function isAhead(ours: GtidSet, source: SourceStatus, group: string): boolean {
   const replicated = [...withoutMarkers(ours)].filter(([origin]) => !origin.startsWith(group));
   return !contains(source.executed, new Map(replicated));
 }
@@ -41,7 +41,7 @@ export function isAhead(ours: GtidSet, source: Source, group: string): boolean {
  * requirement of read_only.
  */
 export function writeStateOf(
-  source: Source,
+  source: SourceStatus,
   areWritersStopped: boolean,
 ): 'writable' | 'follower' | 'replica' | 'member' | 'fenced' {
   const { groupName, executed, isReadOnly } = source;

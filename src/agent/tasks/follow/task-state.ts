@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { FollowSettings } from '../../../mysql/config/follow-settings.ts';
 import type { Tick } from '../task.ts';
-import type { End } from './follower.ts';
+import type { EndReason } from './follower.ts';
 
 /** The task waits for the member to be ONLINE. It begins in this state, and returns to it after an error. */
 interface Idle {
@@ -27,7 +27,7 @@ interface Checking<Follower> {
 /** The member needs no replication channel, so the checks have stopped. */
 interface Ended {
   readonly kind: 'ended';
-  readonly reason: End;
+  readonly reason: EndReason;
   /** The role for which that result holds. */
   readonly role: Tick['role'];
 }
@@ -41,7 +41,7 @@ export type TaskEvent<Follower> =
   /** A check has finished, and the next one is due `intervalMs` after its start. */
   | { readonly kind: 'checkFinished'; readonly intervalMs: number }
   | { readonly kind: 'checkFailed' }
-  | { readonly kind: 'checksEnded'; readonly reason: End }
+  | { readonly kind: 'checksEnded'; readonly reason: EndReason }
   | { readonly kind: 'memberNotOnline' };
 
 export const IDLE: Idle = { kind: 'idle' };

@@ -25,14 +25,18 @@ test('a Mysql that was not created as a follower is never checked', async () => 
 test('a channel that runs is checked every five seconds, and is no news', async () => {
   const run = await FollowerRun.following();
   const checks = countingChecks(run);
-  const { news } = run.publisher;
+  const { changeCount } = run.publisher;
   for (let second = 0; second < 30; second += 1) {
     run.source.write(`row-${second}`);
     await run.seconds(1);
   }
-  assert.deepEqual([checks(), run.publisher.news], [6, news]);
+  assert.deepEqual([checks(), run.publisher.changeCount], [6, changeCount]);
   await run.ticks(1, { ...PRIMARY, connection: 2 });
-  assert.equal(run.publisher.news, news + 1, 'the operator may have asked between two sessions');
+  assert.equal(
+    run.publisher.changeCount,
+    changeCount + 1,
+    'the operator may have asked between two sessions',
+  );
 });
 
 test('a member that is no longer the primary drops its channel, and checks no more until it is again', async () => {

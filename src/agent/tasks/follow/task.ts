@@ -7,16 +7,16 @@ import { follow } from '../../../mysql/protocol/follow.ts';
 import { Background } from '../background.ts';
 import type { Context, Task, Tick } from '../task.ts';
 import { killingIfDeadlocked } from './deadlock.ts';
-import { type End, Follower } from './follower.ts';
+import { type EndReason, Follower } from './follower.ts';
 import type { FollowPort } from './port.ts';
 import { PromotionGate } from './promotion-gate.ts';
 import { IDLE, isCheckDue, type TaskState, transition } from './task-state.ts';
 
 /** The interval between ticks. A check that is due sooner repeats without waiting for the next tick. */
-const TICK = 1_000;
+const TICK_MS = 1_000;
 
 export function following(context: Context, port: FollowPort): Task {
-  const checks = new Background<number | End>();
+  const checks = new Background<number | EndReason>();
   /** The channel state that this member last published as the primary, in its published text format. */
   const remembered = context.remembered<string>('follow');
   const lastReport = () => follow.read(remembered.get() ?? '');
@@ -34,11 +34,11 @@ export function following(context: Context, port: FollowPort): Task {
     follower: Follower,
     initialSettings: FollowSettings | undefined,
     signal: AbortSignal,
-  ): Promise<number | End> {
+  ): Promise<number | EndReason> {
     let settings = initialSettings;
     for (;;) {
       const next = await follower.check(settings);
-      if (typeof next !== 'number' || next >= TICK) return next;
+      if (typeof next !== 'number' || next >= TICK_MS) return next;
       await context.clock.sleep(next, signal);
       settings = port.settings();
       state = transition(state, { kind: 'settingsRead', settings });
@@ -55,14 +55,14 @@ export function following(context: Context, port: FollowPort): Task {
     }
   }
 
-  function forget(isNews = false): void {
+  function forget(shouldNotify = false): void {
     gate.end();
     remembered.set(undefined);
-    context.publish('follow', undefined, isNews);
+    context.publish('follow', undefined, shouldNotify);
     context.publish('comparison', undefined);
   }
 
-  function finish(end: End, { role }: Tick): void {
+  function finish(end: EndReason, { role }: Tick): void {
     state = transition(state, { kind: 'checksEnded', reason: end });
     context.publish('holds_joins', undefined, true);
     if (end === 'promoted') {

@@ -4,7 +4,7 @@
  * that.
  */
 import type { Context, Remembered } from '../task.ts';
-import type { ChannelPort, Start } from './port.ts';
+import type { ChannelPort, StartResult } from './port.ts';
 
 export class Workers {
   readonly #port: ChannelPort;
@@ -19,7 +19,7 @@ export class Workers {
     this.#original = context.remembered('follow-workers');
   }
 
-  async startWithOne(start: () => Promise<Start>): Promise<Start> {
+  async startWithOne(start: () => Promise<StartResult>): Promise<StartResult> {
     if (!this.#port.needsOneWorker()) return start();
     this.#original.set(this.#original.get() ?? (await this.#port.workers()));
     try {

@@ -19,7 +19,7 @@ export interface RecordEntry {
 }
 
 /** The file name of the row in the progress table that holds the overall state of spec.initSql. */
-export const WHOLE = '';
+export const OVERALL_ENTRY = '';
 
 /**
  * How this member's volume was created, which decides whether spec.initSql may run.
@@ -28,7 +28,7 @@ export const WHOLE = '';
  * - `new`: It was initialized with spec.initSql set.
  * - `joined`: Like `new`, but the member has since been seen as a secondary.
  */
-export type Origin = 'old' | 'new' | 'joined';
+export type VolumeOrigin = 'old' | 'new' | 'joined';
 
 export interface FileCheck {
   readonly isReadable: boolean;
@@ -51,7 +51,7 @@ export interface InitSqlPort {
   check(file: string): Promise<FileCheck>;
 
   /** Returns how this member's volume was created. */
-  origin(): Promise<Origin>;
+  origin(): Promise<VolumeOrigin>;
   /** Changes the volume's origin from `new` to `joined`. */
   markJoined(): Promise<void>;
   markOld(): Promise<void>;

@@ -6,7 +6,13 @@
 import { type InitSqlProgress, progressAt } from '../../../mysql/protocol/init-sql.ts';
 import { redactedEntry } from '../../../mysql/sql/redact.ts';
 import type { Remembered } from '../task.ts';
-import { type ClientError, type InitSqlPort, type InitSqlSettings, type RecordState, WHOLE } from './port.ts';
+import {
+  type ClientError,
+  type InitSqlPort,
+  type InitSqlSettings,
+  OVERALL_ENTRY,
+  type RecordState,
+} from './port.ts';
 
 export interface InitSqlRun {
   readonly port: InitSqlPort;
@@ -16,7 +22,7 @@ export interface InitSqlRun {
 }
 
 /** The maximum length of a MySQL error message in the progress table. */
-const LONGEST_MESSAGE = 500;
+const MAX_MESSAGE_CHARS = 500;
 
 /**
  * Runs as many files as possible and returns the progress. Returns undefined if this server is read-only or
@@ -49,7 +55,7 @@ export async function advance(run: InitSqlRun): Promise<InitSqlProgress | undefi
     if (!entry) throw new Error(`${file} has not started: ${error}`);
     if (entry.state !== 'completed') return progressAt('failed', file, entry.error);
   }
-  await port.closeEntry(WHOLE, { state: 'completed', error: '' });
+  await port.closeEntry(OVERALL_ENTRY, { state: 'completed', error: '' });
   return progressAt('completed');
 }
 
@@ -80,12 +86,12 @@ function describe({ where, message }: ClientError, isSecret: boolean): string {
   if (!message) return '';
   const text = isSecret
     ? `error${where}`
-    : `error${where}: ${redactedEntry(message).slice(0, LONGEST_MESSAGE)}`;
+    : `error${where}: ${redactedEntry(message).slice(0, MAX_MESSAGE_CHARS)}`;
   return text.replace(/[^ -~]/g, '?');
 }
 
 async function openRecord(port: InitSqlPort, { when }: InitSqlSettings): Promise<RecordState> {
-  let whole = (await port.record()).get(WHOLE)?.state;
+  let whole = (await port.record()).get(OVERALL_ENTRY)?.state;
   if (!whole) {
     const origin = await port.origin();
     // A volume marked as new may have joined a group while no agent was running, and then holds that group's
@@ -99,7 +105,7 @@ async function openRecord(port: InitSqlPort, { when }: InitSqlSettings): Promise
   // Never continue on restored data, where the state is still pending if the backup was taken before the last
   // file ran.
   if (whole !== 'pending' || !(when === 'never' || (await port.isRestored()))) return whole;
-  await port.closeEntry(WHOLE, { state: 'skipped', error: '' });
+  await port.closeEntry(OVERALL_ENTRY, { state: 'skipped', error: '' });
   return 'skipped';
 }
 

@@ -3,14 +3,20 @@ import { test } from 'node:test';
 import { OFFLINE, PRIMARY, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
 import { writeValue } from '../../../mysql/protocol/values.ts';
 import type { Status } from '../task.ts';
-import { type ClientError, type InitSqlPort, type Origin, type RecordEntry, WHOLE } from './port.ts';
+import {
+  type ClientError,
+  type InitSqlPort,
+  OVERALL_ENTRY,
+  type RecordEntry,
+  type VolumeOrigin,
+} from './port.ts';
 import { runningInitSql } from './task.ts';
 
 const SYNTAX = { where: ' 1064 (42000) at line 3', message: "é near 'hunter2' at line 1" };
 
 function aMember(facts: Partial<InitSqlPort> = {}) {
   const member = {
-    origin: 'new' as Origin,
+    origin: 'new' as VolumeOrigin,
     record: new Map<string, RecordEntry>(),
     ran: [] as string[],
     client: undefined as Promise<ClientError | undefined> | undefined,
@@ -40,7 +46,7 @@ function aMember(facts: Partial<InitSqlPort> = {}) {
     hasUsers: async () => true,
     canUse: async () => true,
     record: async () => new Map(record),
-    openRecord: async (state) => void record.set(WHOLE, { state, error: '' }),
+    openRecord: async (state) => void record.set(OVERALL_ENTRY, { state, error: '' }),
     async closeEntry(file, entry) {
       if (/started|pending/.test(record.get(file)?.state ?? '')) record.set(file, entry);
     },

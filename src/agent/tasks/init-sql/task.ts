@@ -10,7 +10,7 @@ import type { InitSqlPort } from './port.ts';
 import { advance, awaitClient, type InitSqlRun } from './run.ts';
 
 /** The amount by which the pause grows after each attempt. */
-const PAUSE_STEP = 1_000;
+const PAUSE_STEP_MS = 1_000;
 
 export function runningInitSql(context: Context, port: InitSqlPort): Task {
   const { log, publish, published, repeat } = context;
@@ -45,7 +45,7 @@ export function runningInitSql(context: Context, port: InitSqlPort): Task {
     const result = work.take();
     if (result) {
       nextAt = now + pause;
-      pause = Math.min(pause + PAUSE_STEP, repeat);
+      pause = Math.min(pause + PAUSE_STEP_MS, repeat);
       if (!result.ok) throw result.error;
     } else if (run.current.get() !== undefined) {
       work.start(async () => void (await awaitClient(run)));

@@ -32,7 +32,7 @@ export interface PeersPort {
 }
 
 /** The delay before the first retry after a peer could not be updated. */
-const FIRST_BACKOFF = 1_000;
+const FIRST_BACKOFF_MS = 1_000;
 
 const addressOf = ({ host, port }: Peer): string => `${host}:${port}`;
 
@@ -42,7 +42,7 @@ export function aligningPeers({ log, remembered }: Context, port: PeersPort): Ta
   const loading = remembered<Peer>('loading-zones');
   let membership = '';
   let lastFailure = '';
-  let backoff = FIRST_BACKOFF;
+  let backoff = FIRST_BACKOFF_MS;
   let dueAt: number | undefined;
 
   async function protectAgain(signal: AbortSignal): Promise<void> {
@@ -71,9 +71,10 @@ export function aligningPeers({ log, remembered }: Context, port: PeersPort): Ta
     // A peer that has left the group needs no repair, because leaving sets super_read_only.
     if (unprotected && !peers.map(addressOf).includes(addressOf(unprotected))) loading.set(undefined);
     const failures: unknown[] = [];
-    const note = (error: unknown): void => void failures.push(error);
-    await protectAgain(signal).catch(note);
-    for (const peer of peers) if (!peer.isPrimary) await align(peer, trustsFunctions, signal).catch(note);
+    const recordFailure = (error: unknown): void => void failures.push(error);
+    await protectAgain(signal).catch(recordFailure);
+    for (const peer of peers)
+      if (!peer.isPrimary) await align(peer, trustsFunctions, signal).catch(recordFailure);
     // Update the primary only after all secondaries, so that it accepts no statement that a secondary would
     // refuse.
     if (failures.length > 0) throw failures[0];
@@ -85,7 +86,7 @@ export function aligningPeers({ log, remembered }: Context, port: PeersPort): Ta
     if (current !== membership) {
       membership = current;
       dueAt = now;
-      backoff = FIRST_BACKOFF;
+      backoff = FIRST_BACKOFF_MS;
     }
     if (work.isRunning) return;
     const result = work.take();

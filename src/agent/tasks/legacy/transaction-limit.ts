@@ -27,7 +27,7 @@ export interface TransactionLimitPort {
 
 const MIB = 2 ** 20;
 const DEFAULT_LIMIT_BYTES = 150_000_000;
-const LEAST_LIMIT_BYTES = 32 * MIB;
+const MIN_LIMIT_BYTES = 32 * MIB;
 const STEP_BYTES = 8 * MIB;
 /** The number of copies of a transaction that the server may hold in memory at once. */
 const COPIES = 5;
@@ -36,7 +36,7 @@ const POOL_OVERHEAD = 1.1;
 function survivableBytes(memory: number, { usedPool, messageCache }: MemoryUse): number {
   const serverAndAgent = (memory < 2_048 * MIB ? 384 : 512) * MIB;
   const room = memory - serverAndAgent - messageCache - usedPool * POOL_OVERHEAD;
-  return Math.max(LEAST_LIMIT_BYTES, Math.floor(room / COPIES / STEP_BYTES) * STEP_BYTES);
+  return Math.max(MIN_LIMIT_BYTES, Math.floor(room / COPIES / STEP_BYTES) * STEP_BYTES);
 }
 
 export function limitingTransactions({ log, remembered }: Context, port: TransactionLimitPort): Task {

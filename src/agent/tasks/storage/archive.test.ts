@@ -60,9 +60,9 @@ test('it calls ever more rarely after failures, and tells the operator when they
   const { member, run, callsIn, archive } = aMember();
   member.answer = 'failed';
   assert.deepEqual([await callsIn(180), archive()], [3, undefined]);
-  assert.deepEqual([await callsIn(100), archive(), run.publisher.news], [0, 'late', 1]);
+  assert.deepEqual([await callsIn(100), archive(), run.publisher.changeCount], [0, 'late', 1]);
   member.answer = 'archived';
-  assert.deepEqual([await callsIn(400), archive(), run.publisher.news], [1, undefined, 2]);
+  assert.deepEqual([await callsIn(400), archive(), run.publisher.changeCount], [1, undefined, 2]);
 });
 
 test('a new agent keeps the archive late until a call succeeds', async () => {

@@ -3,12 +3,12 @@
  * so an idle Mysql does not wake it. Any member also calls it early when it will soon have to purge logs.
  * Success means that all of the group's transactions are archived, so it holds for a secondary's logs too.
  */
-import { ARCHIVE_LATE } from '../../../mysql/protocol/archive.ts';
+import { ARCHIVE_LATE_MS } from '../../../mysql/protocol/archive.ts';
 import { Background, type Result } from '../background.ts';
 import { type Context, doubled, isPrimary, type Task, type Tick } from '../task.ts';
 import type { ArchiveProgress } from './progress.ts';
 
-type Answer = 'archived' | 'working';
+type ArchiverResponse = 'archived' | 'working';
 
 export interface ArchivePort {
   /** Returns true if binary log archiving is enabled for the Mysql. */
@@ -16,7 +16,7 @@ export interface ArchivePort {
   /** Returns a text that changes with gtid_executed, and is empty if there are no transactions. */
   executed(): Promise<string>;
   /** Calls the archiver. Rejects unless it responds with success within `timeout` milliseconds. */
-  callArchiver(timeout: number, signal: AbortSignal): Promise<Answer>;
+  callArchiver(timeout: number, signal: AbortSignal): Promise<ArchiverResponse>;
 }
 
 /** The schedule of calls to the archiver, in milliseconds. */
@@ -27,12 +27,12 @@ export interface ArchiveTiming {
   readonly late: number;
 }
 
-export const ARCHIVE_TIMING: ArchiveTiming = { every: 45_000, late: ARCHIVE_LATE };
+export const ARCHIVE_TIMING: ArchiveTiming = { every: 45_000, late: ARCHIVE_LATE_MS };
 
 /** The timeout of a call to the archiver. It is long because the archiver uploads before it responds. */
-const TIMEOUT = 60_000;
+const TIMEOUT_MS = 60_000;
 /** The initial backoff between calls to the archiver that are made ahead of the schedule. */
-const FIRST_EARLY_BACKOFF = 1_000;
+const FIRST_EARLY_BACKOFF_MS = 1_000;
 
 export function callingArchiver(
   context: Context,
@@ -40,7 +40,7 @@ export function callingArchiver(
   progress: ArchiveProgress,
   { every, late }: ArchiveTiming = ARCHIVE_TIMING,
 ): Task {
-  const call = new Background<Answer>();
+  const call = new Background<ArchiverResponse>();
   const memory = context.remembered<number>('archive-behind-since');
   /**
    * The time of the first scheduled call since the last success, by `Clock.date`. Undefined if no such call
@@ -48,7 +48,7 @@ export function callingArchiver(
    */
   let behindSince = memory.get();
   const scheduled = { at: 0, backoff: every };
-  const early = { at: 0, backoff: FIRST_EARLY_BACKOFF };
+  const early = { at: 0, backoff: FIRST_EARLY_BACKOFF_MS };
   let offered = '';
   let archived = '';
   let offeredBefore = 0;
@@ -56,7 +56,7 @@ export function callingArchiver(
   let wasEarly = false;
   let connection = 0;
 
-  function take(result: Result<Answer>, now: number): void {
+  function take(result: Result<ArchiverResponse>, now: number): void {
     if (!result.ok) {
       // A failed early call must not postpone the scheduled one, which detects that the archive is late.
       for (const next of wasEarly ? [early] : [early, scheduled]) {
@@ -69,14 +69,14 @@ export function callingArchiver(
     if (result.value === 'working') return;
     archived = offered;
     behindSince = undefined;
-    early.backoff = FIRST_EARLY_BACKOFF;
+    early.backoff = FIRST_EARLY_BACKOFF_MS;
     progress.archivedBefore = offeredBefore;
   }
 
   function start(isEarly: boolean): void {
     wasEarly = isEarly;
     offeredBefore = progress.newest;
-    call.start((signal) => port.callArchiver(TIMEOUT, signal));
+    call.start((signal) => port.callArchiver(TIMEOUT_MS, signal));
   }
 
   async function callOnSchedule(tick: Tick): Promise<void> {

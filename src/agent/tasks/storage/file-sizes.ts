@@ -5,8 +5,8 @@ import { MIB, percentOf, type Volume } from './volume.ts';
 /** File size limits in bytes, by system variable. */
 export type FileSizes = Readonly<Record<'max_binlog_size' | 'innodb_max_undo_log_size', number>>;
 
-const wholeMib = (bytes: number, least: number, most: number): number =>
-  MIB * Math.min(Math.max(Math.floor(bytes / MIB), least), most);
+const wholeMib = (bytes: number, min: number, max: number): number =>
+  MIB * Math.min(Math.max(Math.floor(bytes / MIB), min), max);
 
 /** Returns the file size limits that need to change, omitting those that the user has configured. */
 export function sizesToSet(

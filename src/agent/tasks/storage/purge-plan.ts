@@ -2,14 +2,14 @@
  * Decides how many binary logs to purge, so that they stay within their share of the volume. All counts start
  * at the oldest log.
  */
-import type { Held, StorageSettings } from '../../../mysql/protocol/storage.ts';
+import type { BinlogHoldReason, StorageSettings } from '../../../mysql/protocol/storage.ts';
 import { type BinaryLog, MIB, newestOf, percentOf, sizeOf, type Volume } from './volume.ts';
 
 /** The percentage of the volume to keep free. */
-const ROOM = 15;
+const TARGET_FREE_PERCENT = 15;
 /** The percentage of free space below which even binary logs that are still needed are purged. */
-const LAST_ROOM = 12;
-const MOST_LAST_ROOM = 1_024 * MIB;
+const CRITICAL_FREE_PERCENT = 12;
+const MAX_CRITICAL_FREE_BYTES = 1_024 * MIB;
 
 export interface PurgeInput {
   readonly volume: Volume;
@@ -41,7 +41,7 @@ export interface PurgePlan {
    */
   readonly urgent: number;
   /** The reason for keeping logs that are due to be purged, if there is one. */
-  readonly held: Held | undefined;
+  readonly held: BinlogHoldReason | undefined;
 }
 
 /** Returns how many of the oldest logs must be purged to free `bytes`. The active log is never counted. */
@@ -66,14 +66,14 @@ const burstOf = ({ volume, newestBefore }: PurgeInput): number =>
 export function dueCount(input: PurgeInput): number {
   const { volume, settings } = input;
   const overShare = sizeOf(volume.logs) - percentOf(volume, settings.binlogPercent);
-  const overRoom = percentOf(volume, ROOM) + 4 * burstOf(input) - volume.free;
+  const overRoom = percentOf(volume, TARGET_FREE_PERCENT) + 4 * burstOf(input) - volume.free;
   return countToFree(volume.logs, Math.max(overShare, overRoom));
 }
 
 function urgentCount(input: PurgeInput): number {
   const { volume } = input;
-  const lastRoom = Math.min(percentOf(volume, LAST_ROOM), MOST_LAST_ROOM);
-  return countToFree(volume.logs, lastRoom + burstOf(input) - volume.free);
+  const criticalFreeBytes = Math.min(percentOf(volume, CRITICAL_FREE_PERCENT), MAX_CRITICAL_FREE_BYTES);
+  return countToFree(volume.logs, criticalFreeBytes + burstOf(input) - volume.free);
 }
 
 /** Returns the number of closed logs that the archiver no longer needs. */
@@ -92,7 +92,7 @@ export function wantedBefore(input: PurgeInput): number {
   return isPilingUp || archived < dueCount(input) ? newestOf(volume) : 0;
 }
 
-const keeping = (held: Held | undefined): PurgePlan => ({ count: 0, urgent: 0, held });
+const keeping = (held: BinlogHoldReason | undefined): PurgePlan => ({ count: 0, urgent: 0, held });
 
 /**
  * Decides how many logs to purge now. `obstacles` is undefined if they were not read from the server, in
@@ -108,7 +108,7 @@ export function planPurge(input: PurgeInput, obstacles: Obstacles | undefined): 
 
   // Logs that other members or the archiver may need are kept until the volume is almost full.
   const urgent = urgentCount(input);
-  const allowing = (count: number, held?: Held): PurgePlan => ({
+  const allowing = (count: number, held?: BinlogHoldReason): PurgePlan => ({
     count: Math.max(count, urgent),
     urgent,
     held,

@@ -2,7 +2,7 @@
  * Purges binary logs according to the purge plan. This runs in the background and stores no state, so a new
  * agent simply starts over.
  */
-import type { Held } from '../../../mysql/protocol/storage.ts';
+import type { BinlogHoldReason } from '../../../mysql/protocol/storage.ts';
 import { messageOf } from '../../../util/message-of.ts';
 import type { Context } from '../task.ts';
 import { dueCount, type Obstacles, type PurgeInput, type PurgePlan, planPurge } from './purge-plan.ts';
@@ -24,11 +24,11 @@ export interface PurgePort {
 interface Purged {
   /** The state of the volume after the purge. */
   readonly volume: Volume;
-  readonly held: Held | undefined;
+  readonly held: BinlogHoldReason | undefined;
 }
 
 /** How long to wait for disconnected readers to release their binary logs. */
-const READERS_END = 100;
+const READER_EXIT_WAIT_MS = 100;
 
 export async function purgeLogs(
   context: Context,
@@ -83,7 +83,7 @@ async function carryOut(
       .catch((error: unknown) =>
         log(`could not disconnect the readers of the binary log: ${messageOf(error)}`),
       );
-    await clock.sleep(READERS_END);
+    await clock.sleep(READER_EXIT_WAIT_MS);
     ({ answer, volume } = await attempt());
   }
   if (numberAt(volume, 0) >= keep) return { volume, held };

@@ -33,9 +33,9 @@ export interface QueryLogsPort {
 export function boundingQueryLogs({ log, published }: Context, port: QueryLogsPort): Task {
   const work = new Background();
 
-  async function boundFile(name: QueryLog, file: string, mostBytes: number): Promise<void> {
+  async function boundFile(name: QueryLog, file: string, maxBytes: number): Promise<void> {
     const bytes = await port.bytesOf(file);
-    if (bytes !== undefined && bytes < mostBytes) return;
+    if (bytes !== undefined && bytes < maxBytes) return;
     // If the file is missing, an earlier rotation was interrupted, and only the reopening remains.
     if (bytes !== undefined) await port.rotate(file);
     await port.reopen(name);
@@ -45,8 +45,8 @@ export function boundingQueryLogs({ log, published }: Context, port: QueryLogsPo
    * Switches logging to files once a log table is too large. The table is not truncated, because a read-only
    * server refuses that.
    */
-  async function boundTable(name: QueryLog, file: string, mostBytes: number): Promise<void> {
-    if (((await port.bytesOf(file)) ?? 0) < mostBytes) return;
+  async function boundTable(name: QueryLog, file: string, maxBytes: number): Promise<void> {
+    if (((await port.bytesOf(file)) ?? 0) < maxBytes) return;
     await port.logToFiles();
     log(`the table of ${name} has reached ${LOG_TABLE_PERCENT}% of the volume: log_output is now FILE`);
   }

@@ -103,7 +103,7 @@ test('usage that goes up and down wakes the operator once, and again when it sta
       member.freeMib = 1_000 - 10 * percent;
       await run.ticks(120, PRIMARY);
     }
-    return [run.publisher.news, used()];
+    return [run.publisher.changeCount, used()];
   };
   assert.deepEqual(await after(81, 79, 78, 77, 79, 84, 60, 80), [1, 80]);
   assert.deepEqual(await after(60, 60, 60), [2, 60]);

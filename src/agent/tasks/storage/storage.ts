@@ -51,7 +51,7 @@ export const STORAGE_TIMING: StorageTiming = { every: 30_000, settles: 300_000 }
  * full volume, setting max_binlog_size may wait for the binary log while it holds a lock that new connections
  * need.
  */
-const ROOM_TO_WRITE = 16 * MIB;
+const MIN_FREE_BYTES_TO_WRITE = 16 * MIB;
 
 interface Measurement {
   readonly usage: Usage;
@@ -71,11 +71,12 @@ async function manageVolume(
     return volume;
   };
   const input: PurgeInput = { ...known, settings, volume: await measure() };
-  if (input.volume.free >= ROOM_TO_WRITE) await port.ensureReserve();
+  if (input.volume.free >= MIN_FREE_BYTES_TO_WRITE) await port.ensureReserve();
   const { volume, held } = await purgeLogs(context, port, input, measure);
   try {
     const sizes = sizesToSet(volume, settings, await port.fileSizes());
-    if (Object.keys(sizes).length > 0 && volume.free >= ROOM_TO_WRITE) await port.setFileSizes(sizes);
+    if (Object.keys(sizes).length > 0 && volume.free >= MIN_FREE_BYTES_TO_WRITE)
+      await port.setFileSizes(sizes);
   } catch (error) {
     if (!(error instanceof Disconnected))
       context.log(`could not set the size limits of binary and undo logs: ${messageOf(error)}`);

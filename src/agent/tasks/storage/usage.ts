@@ -5,7 +5,7 @@
 import type { Usage } from '../../../mysql/report/usage.ts';
 
 /** The published percentages are rounded down to multiples of this step. */
-const STEP = 5;
+const STEP_PERCENT = 5;
 /**
  * The relative change in the volume's size that is ignored. Some file systems, such as ZFS, constantly change
  * their reported size a little.
@@ -16,7 +16,7 @@ type Percentage = 'usedPercent' | 'binlogPercent';
 
 export class SmoothedUsage {
   #usage: Usage | undefined;
-  readonly #settles: number;
+  readonly #settleMs: number;
   /** When a measurement last confirmed each field of the published usage. */
   readonly #confirmedAt: Record<Percentage | 'held', number>;
 
@@ -24,9 +24,9 @@ export class SmoothedUsage {
    * `settleMs` is how long a value must stay lower before it is published. `earlier` is the usage that a
    * previous agent published, and counts as confirmed at `now`.
    */
-  constructor(earlier: Usage | undefined, settles: number, now: number) {
+  constructor(earlier: Usage | undefined, settleMs: number, now: number) {
     this.#usage = earlier;
-    this.#settles = settles;
+    this.#settleMs = settleMs;
     this.#confirmedAt = { usedPercent: now, binlogPercent: now, held: now };
   }
 
@@ -51,14 +51,14 @@ export class SmoothedUsage {
   }
 
   #follow(part: Percentage, before: Usage, measured: Usage, now: number): number {
-    const step = Math.min(100, Math.floor(measured[part] / STEP) * STEP);
-    const isLower = measured[part] + STEP <= before[part];
+    const step = Math.min(100, Math.floor(measured[part] / STEP_PERCENT) * STEP_PERCENT);
+    const isLower = measured[part] + STEP_PERCENT <= before[part];
     if (isLower && !this.#hasSettled(part, now)) return before[part];
     this.#confirmedAt[part] = now;
     return isLower ? step : Math.max(step, before[part]);
   }
 
   #hasSettled(part: Percentage | 'held', now: number): boolean {
-    return now - this.#confirmedAt[part] > this.#settles;
+    return now - this.#confirmedAt[part] > this.#settleMs;
   }
 }

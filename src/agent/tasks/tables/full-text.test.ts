@@ -17,8 +17,8 @@ function aMember(noted?: Recovery) {
       server.scans += 1;
       return server.indexSpace <= lastSpace ? POSTS : undefined;
     },
-    noted: async () => server.noted,
-    async note(recovery) {
+    loadRecovery: async () => server.noted,
+    async saveRecovery(recovery) {
       server.noted = recovery;
     },
   };

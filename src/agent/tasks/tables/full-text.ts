@@ -22,8 +22,8 @@ export interface FullTextPort {
    * `lastSpace`. Returns undefined if there are none.
    */
   tablesUpTo(lastSpace: number, signal: AbortSignal): Promise<RecoveredTables | undefined>;
-  noted(): Promise<Recovery | undefined>;
-  note(recovery: Recovery): Promise<void>;
+  loadRecovery(): Promise<Recovery | undefined>;
+  saveRecovery(recovery: Recovery): Promise<void>;
 }
 
 /** The first MySQL version with performance_schema.error_log, which this check needs. */
@@ -34,15 +34,15 @@ async function recoveredTables(
   signal: AbortSignal,
 ): Promise<RecoveredTables | undefined> {
   const at = await port.recoveredAt(signal);
-  let noted = await port.noted();
-  if (at > (noted?.at ?? 0)) {
-    noted = { at, lastSpace: await port.lastSpace(signal) };
-    await port.note(noted);
+  let recorded = await port.loadRecovery();
+  if (at > (recorded?.at ?? 0)) {
+    recorded = { at, lastSpace: await port.lastSpace(signal) };
+    await port.saveRecovery(recorded);
   }
-  if (!noted?.lastSpace) return undefined;
-  const found = await port.tablesUpTo(noted.lastSpace, signal);
+  if (!recorded?.lastSpace) return undefined;
+  const found = await port.tablesUpTo(recorded.lastSpace, signal);
   // Record that no affected index remains, so that later starts skip the scan.
-  if (!found) await port.note({ ...noted, lastSpace: 0 });
+  if (!found) await port.saveRecovery({ ...recorded, lastSpace: 0 });
   return found;
 }
 

@@ -38,10 +38,10 @@ function aPrimary() {
 
 test('a rejection that leaves no table is reported for ten minutes, and the log is read only when it grows', async () => {
   const { server, run, reject, after } = aPrimary();
-  assert.deepEqual([await after(5), run.publisher.news], [NOTHING, 0]);
+  assert.deepEqual([await after(5), run.publisher.changeCount], [NOTHING, 0]);
   reject({ tables: [SHELF] });
   assert.deepEqual((await after(600))?.tables, [SHELF]);
-  assert.deepEqual([await after(5), server.reads, run.publisher.news], [NOTHING, 1, 2]);
+  assert.deepEqual([await after(5), server.reads, run.publisher.changeCount], [NOTHING, 1, 2]);
 });
 
 test('a table is reported until it is repaired, whichever agent runs', async () => {

@@ -19,14 +19,14 @@ export interface RejectedPort {
    * Summarizes the rejected writes that were logged after `cursor` and within the last `seconds`, naming at
    * most `maxTables` tables. Returns undefined if there are none.
    */
-  rejections(cursor: number, seconds: number, mostTables: number): Promise<LoggedRejections | undefined>;
+  rejections(cursor: number, seconds: number, maxTables: number): Promise<LoggedRejections | undefined>;
   /** Returns the transaction size limit in bytes, or 0 if there is no limit. */
   sizeLimit(): Promise<number>;
 }
 
 /** The number of ticks for which a rejected write is reported, unless its cause is seen to be gone sooner. */
 export const REJECTED_TICKS = 600;
-const MOST_TABLES = 10;
+const MAX_TABLES = 10;
 
 /**
  * The rejections that are being reported. They are stored for the next agent, because a rejection is reported
@@ -59,7 +59,7 @@ function add(reported: Reported, { cursor, bytes, tables }: LoggedRejections, un
     const entry = reported.tables.find(
       (one) => one.table.name === table.name && one.table.fault === table.fault,
     );
-    if (!entry && reported.tables.length < MOST_TABLES) reported.tables.push({ table, until });
+    if (!entry && reported.tables.length < MAX_TABLES) reported.tables.push({ table, until });
     else if (entry && entry.until !== 'exists') entry.until = until;
   }
 }
@@ -75,19 +75,19 @@ export function reportingRejected(
   let ticks = 0;
   let logReadAt: string | undefined;
 
-  function publish(isNews: boolean): void {
+  function publish(shouldNotify: boolean): void {
     const { size, tables } = reported;
     const value = {
       tables: tables.map(({ table }) => table),
       size: size && { megabytes: Math.ceil(size.bytes / 1e6), limit: size.limit },
     };
-    context.publish('rejected', value, isNews);
+    context.publish('rejected', value, shouldNotify);
   }
 
   async function readLog(): Promise<void> {
     const { logWrittenAt } = findings;
     if (logWrittenAt === logReadAt) return;
-    const logged = await port.rejections(reported.cursor, lifetime, MOST_TABLES);
+    const logged = await port.rejections(reported.cursor, lifetime, MAX_TABLES);
     logReadAt = logWrittenAt;
     if (logged) add(reported, logged, ticks + lifetime);
   }

@@ -28,7 +28,7 @@ export interface Counters {
   readonly optimizations?: string | undefined;
 }
 
-export interface Scan {
+export interface TableScan {
   readonly executedBefore: string;
   readonly executedAfter: string;
   readonly definitions: Definitions;
@@ -45,8 +45,8 @@ export interface Scan {
 }
 
 export interface TablesPort {
-  counters(asksForRunningDdl: boolean): Promise<Counters>;
-  scan(signal: AbortSignal): Promise<Scan>;
+  counters(checksRunningDdl: boolean): Promise<Counters>;
+  scan(signal: AbortSignal): Promise<TableScan>;
 }
 
 /**
@@ -55,7 +55,7 @@ export interface TablesPort {
  */
 const BUSY_TICKS = 15;
 /** The maximum pause after a scan. The pause is normally ten times the scan's duration. */
-const LONGEST_PAUSE = 60;
+const MAX_PAUSE_TICKS = 60;
 const ticksIn = (duration: number): number => Math.floor(duration / 1_000);
 
 /** The scanner's results and counters since the last call of `forget`. */
@@ -68,14 +68,14 @@ interface Known {
   dueTicks: number | undefined;
   /** The DDL count when the scan started, or undefined if the count was still changing then. */
   scannedCount?: number | undefined;
-  lastScan?: Pick<Scan, 'definitions' | 'incompatible'>;
+  lastScan?: Pick<TableScan, 'definitions' | 'incompatible'>;
 }
 
 export class Scanner {
   #known: Known = { dueTicks: 0 };
   #pauseTicks = 0;
   #backoff: number;
-  readonly #scan = new Background<Scan>();
+  readonly #scan = new Background<TableScan>();
   readonly #context: Context;
   readonly #port: TablesPort;
   readonly #findings: TableFindings;
@@ -132,7 +132,7 @@ export class Scanner {
     this.#scan.start((signal) => this.#port.scan(signal));
   }
 
-  #take(scan: Scan, counters: Counters, isBusy: boolean): void {
+  #take(scan: TableScan, counters: Counters, isBusy: boolean): void {
     const known = this.#known;
     const { definitions, incompatible } = scan;
     const isRepeated = isDeepStrictEqual(known.lastScan, { definitions, incompatible }) && !scan.isLocked;
@@ -141,8 +141,8 @@ export class Scanner {
     this.#findings.otherEngines = scan.otherEngines ?? '';
     this.#findings.scans += 1;
     this.#backoff = this.#context.repeat;
-    const leastPause = known.scannedCount === undefined ? BUSY_TICKS : 0;
-    this.#pauseTicks = Math.max(leastPause, Math.min(ticksIn(10 * scan.duration), LONGEST_PAUSE));
+    const minPause = known.scannedCount === undefined ? BUSY_TICKS : 0;
+    this.#pauseTicks = Math.max(minPause, Math.min(ticksIn(10 * scan.duration), MAX_PAUSE_TICKS));
 
     const isUndisturbed = known.scannedCount === counters.ddlCount;
     if (isUndisturbed) known.dueTicks = undefined;

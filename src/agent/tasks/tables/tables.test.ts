@@ -49,7 +49,7 @@ test('without DDL one scan covers all later transactions, and they are no news',
   const { server, run, digest } = await aScannedMember();
   server.executed = 'a:1-9';
   await run.ticks(100, PRIMARY);
-  assert.deepEqual([digest(), server.scans, run.publisher.news], ['A covers a:1-9 within a:1', 1, 1]);
+  assert.deepEqual([digest(), server.scans, run.publisher.changeCount], ['A covers a:1-9 within a:1', 1, 1]);
 });
 
 test('DDL stops the digest from covering more and withdraws the list, until it has ended and is scanned', async () => {
@@ -59,7 +59,7 @@ test('DDL stops the digest from covering more and withdraws the list, until it h
   assert.deepEqual([digest(), faults(), server.scans], ['A covers a:1 within a:1', undefined, 1]);
   Object.assign(server, { executed: 'a:1-3', isDdlRunning: false, digest: 'B', faults: 1 });
   await run.ticks(2, PRIMARY);
-  assert.deepEqual([digest(), faults(), run.publisher.news], ['B covers a:1-3 within a:1-3', 1, 2]);
+  assert.deepEqual([digest(), faults(), run.publisher.changeCount], ['B covers a:1-3 within a:1-3', 1, 2]);
 });
 
 test('a scan that DDL has overlapped is not published', async () => {

@@ -4,7 +4,7 @@
  */
 
 import { dialectFor } from '../../../mysql/dialect.ts';
-import { isOfDisk } from '../../../mysql/protocol/blocker.ts';
+import { isDiskBlocker } from '../../../mysql/protocol/blocker.ts';
 import { incompatible as incompatibleText } from '../../../mysql/protocol/tables.ts';
 import type { Context, Task, Tick } from '../task.ts';
 import type { TableFindings } from './findings.ts';
@@ -14,8 +14,8 @@ export function watchingTables(context: Context, port: TablesPort, findings: Tab
   const scanner = new Scanner(context, port, findings);
   let connection: number | undefined;
   let canCompare = false;
-  let toldDigest: string | undefined;
-  let toldIncompatible = incompatibleText.write({ count: 0, tables: [] });
+  let notifiedDigest: string | undefined;
+  let notifiedIncompatible = incompatibleText.write({ count: 0, tables: [] });
 
   function publish({ total, role, standalone }: Tick): void {
     const { known } = scanner;
@@ -27,10 +27,10 @@ export function watchingTables(context: Context, port: TablesPort, findings: Tab
 
     // Notify only if the digest or the list has changed, and not for new GTIDs or a rescan with the same
     // result.
-    const list = incompatible ? incompatibleText.write(incompatible) : toldIncompatible;
-    if ((digest && digest.digest !== toldDigest) || list !== toldIncompatible) context.notify();
-    toldDigest = digest?.digest;
-    toldIncompatible = list;
+    const list = incompatible ? incompatibleText.write(incompatible) : notifiedIncompatible;
+    if ((digest && digest.digest !== notifiedDigest) || list !== notifiedIncompatible) context.notify();
+    notifiedDigest = digest?.digest;
+    notifiedIncompatible = list;
   }
 
   return async (tick) => {
@@ -42,7 +42,7 @@ export function watchingTables(context: Context, port: TablesPort, findings: Tab
     }
     scanner.countTick();
     const isHealthy =
-      tick.state === 'ONLINE' && tick.unreachable === 0 && !isOfDisk(context.published('blocker'));
+      tick.state === 'ONLINE' && tick.unreachable === 0 && !isDiskBlocker(context.published('blocker'));
     try {
       if (isHealthy && (tick.isFull || scanner.isDue)) await scanner.followDdl();
     } finally {

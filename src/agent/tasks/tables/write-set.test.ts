@@ -20,7 +20,7 @@ test('error 3231 is looked for after a failed write, and reported for ten minute
     return run.publisher.published('rejected_write_set');
   }
   assert.deepEqual([await after(5), await after(600, 1), await after(5)], [undefined, 1_000, undefined]);
-  assert.deepEqual([server.searches, run.publisher.news], [1, 2]);
+  assert.deepEqual([server.searches, run.publisher.changeCount], [1, 2]);
   assert.equal(await after(5, 1), 1_000);
   server.limit = 2_000;
   assert.equal(await after(5), undefined);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PRIMARY, TaskRun } from '../../../../test/support/agent.ts';
 import type { ComparisonVerdict } from '../../../mysql/protocol/unlogged.ts';
-import { comparing } from './comparing.ts';
+import { comparingMembers } from './comparing.ts';
 
 const EQUAL = { different: [] };
 const DIFFERENT = { different: [{ uuid: 'b', count: 1, tables: ['app.t'] }] };
@@ -10,7 +10,7 @@ const DIFFERENT = { different: [{ uuid: 'b', count: 1, tables: ['app.t'] }] };
 function aGroup(compare: () => Promise<ComparisonVerdict>) {
   const group = { request: '1 db-0 a b', executed: '1', compare, signals: [] as AbortSignal[] };
   const run = new TaskRun((context) =>
-    comparing(context, {
+    comparingMembers(context, {
       self: () => 'db-0',
       request: () => group.request,
       executed: async () => group.executed,

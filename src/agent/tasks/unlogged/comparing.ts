@@ -13,7 +13,7 @@ import type { Result } from '../background.ts';
 import { ComparisonScheduler } from '../comparison-scheduler.ts';
 import type { Context, Task } from '../task.ts';
 
-export interface ComparingPort {
+export interface MemberComparisonPort {
   /** Returns the name of this pod. */
   self(): string;
   /** Returns the ConfigMap's key `member-comparison`, which is empty if no comparison is requested. */
@@ -37,12 +37,12 @@ const PROGRESS_PAUSE_MS = 10_000;
 /** In a long comparison, the interval between progress reports grows to this fraction of the elapsed time. */
 const PROGRESS_SHARE = 0.2;
 /** The maximum length of the published reason for a failed comparison. */
-const LONGEST_REASON = 300;
+const MAX_REASON_CHARS = 300;
 
 /** Runs and repeats the comparison for one request of the reconciler. */
 class Comparisons {
   readonly #context: Context;
-  readonly #port: ComparingPort;
+  readonly #port: MemberComparisonPort;
   readonly #request: ComparisonRequest;
   readonly #scheduler: ComparisonScheduler<ComparisonVerdict, TablesProgress>;
   #reportedAt = 0;
@@ -52,7 +52,7 @@ class Comparisons {
    */
   #executed: string | undefined;
 
-  constructor(context: Context, port: ComparingPort, request: ComparisonRequest) {
+  constructor(context: Context, port: MemberComparisonPort, request: ComparisonRequest) {
     this.#context = context;
     this.#port = port;
     this.#request = request;
@@ -94,7 +94,7 @@ class Comparisons {
     const { log, publish, published } = this.#context;
     const verdict = result.ok
       ? result.value
-      : { different: [], unknown: messageOf(result.error).slice(0, LONGEST_REASON) };
+      : { different: [], unknown: messageOf(result.error).slice(0, MAX_REASON_CHARS) };
     const isEqual = verdict.different.length === 0 && verdict.unknown === undefined;
     log(isEqual ? 'the members agree' : `the comparison has found ${JSON.stringify(verdict)}`);
     if (result.ok) this.#scheduler.resetAttempts();
@@ -108,7 +108,7 @@ class Comparisons {
   }
 }
 
-export function comparing(context: Context, port: ComparingPort): Task {
+export function comparingMembers(context: Context, port: MemberComparisonPort): Task {
   let line = '';
   let comparisons: Comparisons | undefined;
 

@@ -4,16 +4,22 @@ import { PRIMARY, STANDALONE, TaskRun } from '../../../../test/support/agent.ts'
 import type { Marks } from '../../../mysql/protocol/unlogged.ts';
 import { TableFindings } from '../tables/findings.ts';
 import type { MemoryTable } from './memory-rows.ts';
-import { type Scan, type WatchingSigns, watchingSigns } from './signs.ts';
+import { type EvidenceScan, type EvidenceWatcher, watchingEvidence } from './signs.ts';
 
-const QUIET: Scan = { marks: {}, start: 'first', hasOwnSpelling: true, isCounting: true, reservedAt: '1' };
+const QUIET: EvidenceScan = {
+  marks: {},
+  start: 'first',
+  hasOwnSpelling: true,
+  isCounting: true,
+  reservedAt: '1',
+};
 
 function aServer() {
   const server = { scan: QUIET, count: 0, scans: 0, volume: {} as Marks, memory: [] as MemoryTable[] };
   const findings = new TableFindings();
-  let watching: WatchingSigns | undefined;
+  let watching: EvidenceWatcher | undefined;
   const run = new TaskRun((context) => {
-    watching = watchingSigns(
+    watching = watchingEvidence(
       context,
       {
         statementCount: () => String(server.count),
@@ -31,7 +37,7 @@ function aServer() {
     );
     return watching.task;
   });
-  async function after(change: Partial<Scan>, statements = 1) {
+  async function after(change: Partial<EvidenceScan>, statements = 1) {
     server.scan = { ...QUIET, ...change };
     server.count += statements;
     await run.ticks(10, PRIMARY);
@@ -51,13 +57,13 @@ test('the digests are read only after a statement, and nothing is news without a
   await after({}, 0);
   assert.equal(server.scans, 1);
   await after({});
-  assert.deepEqual([server.scans, run.publisher.news], [2, 0]);
+  assert.deepEqual([server.scans, run.publisher.changeCount], [2, 0]);
 });
 
 test('a mark is news, and outlasts the server and the agent', async () => {
   const { run, after } = aServer();
   await after({ marks: { set: 'a' } });
-  assert.equal(run.publisher.news, 1);
+  assert.equal(run.publisher.changeCount, 1);
   run.restart();
   assert.deepEqual((await after({ start: 'second' }))?.marks, { set: 'a' });
 });
@@ -65,9 +71,9 @@ test('a mark is news, and outlasts the server and the agent', async () => {
 test('signs that keep coming are news ever more rarely, and the last one is not forgotten', async () => {
   const { run, after } = aServer();
   for (let count = 0; count < 15; count += 1) await after({ marks: { set: `${count}` } });
-  assert.equal(run.publisher.news, 10);
+  assert.equal(run.publisher.changeCount, 10);
   await run.ticks(700, PRIMARY);
-  assert.equal(run.publisher.news, 11);
+  assert.equal(run.publisher.changeCount, 11);
 });
 
 test('a statement just before the end of the pod is kept', async () => {
@@ -83,7 +89,7 @@ test('a session with the log off is one sign, and its end is news', async () => 
   const marks = (await after({ open: 'client' }))?.marks;
   assert.ok(marks?.session);
   assert.deepEqual(await after({}, 0), { marks, hasOwnSpelling: true });
-  assert.equal(run.publisher.news, 2);
+  assert.equal(run.publisher.changeCount, 2);
 });
 
 test('a server of an earlier release shows no sign for its scripts, nor for digests that were full before', async () => {
@@ -118,7 +124,7 @@ test('rows that leave a MEMORY table are one sign, unless a restart has emptied 
     await after({});
     withMemory(hadRows);
     assert.equal((await after({}, 0))?.memoryTable, hadRows ? 'a.b' : undefined);
-    assert.equal(run.publisher.news, Number(hadRows));
+    assert.equal(run.publisher.changeCount, Number(hadRows));
     run.restart();
     withMemory(hasRows);
     const mark = (await after({ start }, 0))?.marks.converted;

@@ -3,14 +3,14 @@
  * the evidence when it stops, so the agent stores it on the volume. The reconciler records which indicators
  * it has handled.
  */
-import type { AgentSigns, Marks, Signs } from '../../../mysql/protocol/unlogged.ts';
+import type { AgentEvidence, Marks, ServerEvidence } from '../../../mysql/protocol/unlogged.ts';
 import { withTimeout } from '../../../util/with-timeout.ts';
 import { Background } from '../background.ts';
 import type { TableFindings } from '../tables/findings.ts';
-import { type Context, LONGEST_BACKOFF, type Task } from '../task.ts';
+import { type Context, MAX_BACKOFF_MS, type Task } from '../task.ts';
 import { type MemoryRows, type MemoryTable, mayBeConverted } from './memory-rows.ts';
 
-export interface Scan extends Signs {
+export interface EvidenceScan extends ServerEvidence {
   /** An id that changes with each start of the server. */
   readonly start: string;
   /**
@@ -30,13 +30,13 @@ export interface Scan extends Signs {
   readonly reservedAt: string | undefined;
 }
 
-export interface SignsPort {
+export interface EvidencePort {
   /**
    * Returns a value that changes with each statement that could leave evidence of unlogged writes. The value
    * is cached, so this sends no query.
    */
   statementCount(): string | undefined;
-  scan(signal: AbortSignal): Promise<Scan>;
+  scan(signal: AbortSignal): Promise<EvidenceScan>;
   memoryTables(signal: AbortSignal): Promise<readonly MemoryTable[]>;
   /** Reads the stored indicators of unlogged writes from the volume. */
   loadMarks(): Promise<Marks>;
@@ -45,10 +45,10 @@ export interface SignsPort {
 
 interface MemoryCheck {
   readonly rows: MemoryRows;
-  readonly isSign: boolean;
+  readonly isEvidence: boolean;
 }
 
-export interface WatchingSigns {
+export interface EvidenceWatcher {
   readonly task: Task;
   /** Scans for evidence one last time before the server stops. It never rejects. */
   finish(): Promise<void>;
@@ -56,18 +56,22 @@ export interface WatchingSigns {
 
 /** The pause after a scan, as a multiple of the scan's duration. */
 const PAUSE_FACTOR = 50;
-const LONGEST_PAUSE = 30_000;
+const MAX_PAUSE_MS = 30_000;
 /** The maximum time by which the final scan may delay the pod's termination. */
-const FINISH_TIMEOUT = 2_000;
+const FINISH_TIMEOUT_MS = 2_000;
 /**
  * The number of notifications allowed in quick succession. After that, one is sent per MAX_BACKOFF_MS, so
  * that a client that keeps setting sql_log_bin does not keep the reconciler awake.
  */
 const NOTIFICATION_BURST = 10;
 
-export function watchingSigns(context: Context, port: SignsPort, findings: TableFindings): WatchingSigns {
+export function watchingEvidence(
+  context: Context,
+  port: EvidencePort,
+  findings: TableFindings,
+): EvidenceWatcher {
   const { clock, publish, published, notify } = context;
-  const reservation = context.remembered<Pick<Scan, 'start' | 'reservedAt'>>('digests');
+  const reservation = context.remembered<Pick<EvidenceScan, 'start' | 'reservedAt'>>('digests');
   const memoryRows = context.remembered<MemoryRows>('memory-rows');
   const scanning = new Background();
   /**
@@ -77,16 +81,16 @@ export function watchingSigns(context: Context, port: SignsPort, findings: Table
   let scanned: string | undefined;
   let pausesUntil = 0;
   let saved: string | undefined;
-  let hasNews = false;
+  let isNotificationPending = false;
   let isInGroup = false;
   /** The time at which the rate limit allows a full burst of notifications again. */
   let refilledAt = 0;
 
   function notifyIfDue(): void {
     const now = clock.now();
-    if (!hasNews || refilledAt - now > (NOTIFICATION_BURST - 1) * LONGEST_BACKOFF) return;
-    hasNews = false;
-    refilledAt = Math.max(refilledAt, now) + LONGEST_BACKOFF;
+    if (!isNotificationPending || refilledAt - now > (NOTIFICATION_BURST - 1) * MAX_BACKOFF_MS) return;
+    isNotificationPending = false;
+    refilledAt = Math.max(refilledAt, now) + MAX_BACKOFF_MS;
     notify();
   }
 
@@ -95,7 +99,12 @@ export function watchingSigns(context: Context, port: SignsPort, findings: Table
    * truncated. Its value changes at most once per server start, because a monitoring tool may truncate the
    * table every minute.
    */
-  function uncountedMark({ start, isCounting, reservedAt, hasOwnSpelling }: Scan): string | undefined {
+  function uncountedMark({
+    start,
+    isCounting,
+    reservedAt,
+    hasOwnSpelling,
+  }: EvidenceScan): string | undefined {
     if (!isCounting) return 'off';
     // Legacy (pods of bcc023f): The statement digest table of such a server may have filled up before any
     // agent reserved rows in it, so a full table is not evidence of unlogged writes there.
@@ -104,16 +113,16 @@ export function watchingSigns(context: Context, port: SignsPort, findings: Table
     return before?.start === start && before.reservedAt !== reservedAt ? start : undefined;
   }
 
-  async function checkMemory({ start }: Scan, signal: AbortSignal): Promise<MemoryCheck> {
+  async function checkMemory({ start }: EvidenceScan, signal: AbortSignal): Promise<MemoryCheck> {
     const before = memoryRows.get() ?? { start, names: [] };
     if (!isInGroup || (!findings.otherEngines && before.names.length === 0))
-      return { rows: before, isSign: false };
+      return { rows: before, isEvidence: false };
     const tables = await port.memoryTables(signal);
     const names = tables.filter(({ hasRows }) => hasRows).map(({ name }) => name);
-    return { rows: { start, names }, isSign: mayBeConverted(before, start, tables) };
+    return { rows: { start, names }, isEvidence: mayBeConverted(before, start, tables) };
   }
 
-  function signsOf(scan: Scan, memory: MemoryCheck, before: AgentSigns): AgentSigns {
+  function evidenceOf(scan: EvidenceScan, memory: MemoryCheck, before: AgentEvidence): AgentEvidence {
     const [memoryTable] = memory.rows.names;
     const { open, isIncomplete, hasOwnSpelling } = scan;
     const { setSession, ...certain } = scan.marks;
@@ -124,7 +133,7 @@ export function watchingSigns(context: Context, port: SignsPort, findings: Table
       ...(setSession && hasOwnSpelling && { setSession }),
       ...(open === 'client' && before.open !== 'client' && { session: String(clock.date()) }),
       ...(uncounted && { uncounted }),
-      ...(memory.isSign && { converted: String(clock.date()) }),
+      ...(memory.isEvidence && { converted: String(clock.date()) }),
     };
     return {
       marks,
@@ -139,17 +148,18 @@ export function watchingSigns(context: Context, port: SignsPort, findings: Table
     const began = clock.now();
     const scan = await port.scan(signal);
     const memory = await checkMemory(scan, signal);
-    pausesUntil = clock.now() + Math.min(PAUSE_FACTOR * (clock.now() - began), LONGEST_PAUSE);
+    pausesUntil = clock.now() + Math.min(PAUSE_FACTOR * (clock.now() - began), MAX_PAUSE_MS);
     const last = published('unlogged');
     const before = last ?? { marks: await port.loadMarks() };
     saved ??= JSON.stringify(before.marks);
-    const signs = signsOf(scan, memory, before);
-    const text = JSON.stringify(signs.marks);
-    publish('unlogged', signs);
-    hasNews ||= text !== '{}' && (text !== JSON.stringify(last?.marks) || signs.open !== last?.open);
-    hasNews ||= signs.memoryTable !== last?.memoryTable;
+    const evidence = evidenceOf(scan, memory, before);
+    const text = JSON.stringify(evidence.marks);
+    publish('unlogged', evidence);
+    isNotificationPending ||=
+      text !== '{}' && (text !== JSON.stringify(last?.marks) || evidence.open !== last?.open);
+    isNotificationPending ||= evidence.memoryTable !== last?.memoryTable;
     notifyIfDue();
-    if (text !== saved) await port.saveMarks(signs.marks);
+    if (text !== saved) await port.saveMarks(evidence.marks);
     saved = text;
     memoryRows.set(memory.rows);
     reservation.set({ start: scan.start, reservedAt: scan.reservedAt });
@@ -175,7 +185,7 @@ export function watchingSigns(context: Context, port: SignsPort, findings: Table
     },
     async finish() {
       const over = new AbortController();
-      await withTimeout(check(over.signal), FINISH_TIMEOUT, undefined, clock).catch(() => undefined);
+      await withTimeout(check(over.signal), FINISH_TIMEOUT_MS, undefined, clock).catch(() => undefined);
       over.abort();
     },
   };

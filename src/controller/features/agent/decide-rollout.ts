@@ -4,7 +4,7 @@
  * choose.
  */
 import { agentContainerOf } from '../../../api/agent-container.ts';
-import { agentStatusOf, type Replacement } from '../../../api/agent-image.ts';
+import { type AgentReplacement, agentStatusOf } from '../../../api/agent-image.ts';
 import { ANNOTATION } from '../../../api/names.ts';
 import { timestamp } from '../../../api/timestamp.ts';
 import { identityOf } from '../../../kubernetes/cluster.ts';
@@ -32,11 +32,12 @@ export function agentRollout(facts: Facts, conclusion: Conclusion): AgentRollout
   const awaited = members.filter(({ agent, steady }) => wasPublishing && steady && agent?.isUp === false);
   const starting = awaited.filter(({ agent }) => !agent?.failure);
   // Another version of the operator may be in charge of the rollout, and about to replace the next agent.
-  const isOfAnother =
+  const isOtherOperatorsRollout =
     wasPublishing &&
     !agentRelease.image &&
     members.some(({ agent }) => agent && agent.image !== agentRelease.record?.image);
-  const isWanted = step !== undefined || awaited.length > 0 || isOfAnother || needsUnreadyReaders(facts);
+  const isWanted =
+    step !== undefined || awaited.length > 0 || isOtherOperatorsRollout || needsUnreadyReaders(facts);
   return {
     progress: step?.progress ?? (starting.length > 0 ? waitingFor(starting) : undefined),
     actions: [...publishUnready(facts, isWanted), ...(step?.actions ?? [])],
@@ -62,7 +63,7 @@ function repair(facts: Facts): AgentRollout | undefined {
  */
 function nextStep(facts: Facts, conclusion: Conclusion): AgentRollout | undefined {
   const outdated = outdatedOf(facts);
-  if (outdated.length === 0 || !isQuiet(facts, conclusion)) return undefined;
+  if (outdated.length === 0 || !canRestartAgent(facts, conclusion)) return undefined;
   const unproven = facts.staying.filter(
     (member) => member.agent && !outdated.includes(member) && !member.agent.isUp,
   );
@@ -84,7 +85,7 @@ function nextStep(facts: Facts, conclusion: Conclusion): AgentRollout | undefine
  * True if an agent can be restarted safely: every member serves, and no agent is needed for a switchover, a
  * promotion or spec.initSql, or to report why writes are blocked.
  */
-const isQuiet = (
+const canRestartAgent = (
   { staying, primary, initSql, follow, observed }: Facts,
   { state, transitional }: Conclusion,
 ): boolean =>
@@ -94,12 +95,12 @@ const isQuiet = (
   // A promotion whose comparison cannot start with the old agent needs the replacement to proceed.
   (state !== 'Promoting' || (cannotCompare(primary) && follow?.comparison?.state === 'Pending')) &&
   initSql?.step !== 'running' &&
-  observed.sleepNote === undefined;
+  observed.sleepRecord === undefined;
 
 function replaceAgent({ agentRelease: { image }, at }: Facts, { pod }: MemberView): readonly Action[] {
   const container = agentContainerOf(pod?.spec);
   if (!pod || !container || !image) return [];
-  const replacement: Replacement = {
+  const replacement: AgentReplacement = {
     image,
     at: timestamp(at),
     previousImage: container.image ?? '',

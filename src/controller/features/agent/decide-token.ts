@@ -9,7 +9,7 @@ import { identityOf } from '../../../kubernetes/cluster.ts';
 import { refusedWith } from '../../../mysql/protocol/routing.ts';
 import { readValue } from '../../../mysql/protocol/values.ts';
 import type { Action } from '../../actions/action.ts';
-import { isHeldBy, withDigest } from '../../desired/digest.ts';
+import { isSubsetOf, withDigest } from '../../desired/digest.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { agentToken } from './desired.ts';
 
@@ -25,13 +25,13 @@ const RENEWAL_PAUSE_MS = 900_000;
  */
 export function renewToken({ staying, at, observed: { mysql, children } }: Facts): readonly Action[] {
   const live = children.agentToken;
-  const isRefused = staying.some(({ answer }) => readValue(answer?.agent, 'routing') === refusedWith(401));
+  const isRefused = staying.some(({ report }) => readValue(report?.agent, 'routing') === refusedWith(401));
   if (!isRefused || !live?.data?.token) return [];
   const renewedAt = millisOf(live.metadata.annotations?.[ANNOTATION.tokenRenewed]);
   if (at.getTime() - renewedAt < RENEWAL_PAUSE_MS) return [];
   const wanted = withDigest(agentToken(mysql));
   // Skip a Secret that has another owner, or whose drift this reconcile repairs first.
-  if (!isHeldBy(wanted, live)) return [];
+  if (!isSubsetOf(wanted, live)) return [];
   const { metadata } = withGeneration(wanted, mysql);
   const annotations = { ...metadata.annotations, [ANNOTATION.tokenRenewed]: timestamp(at) };
   const object = { ...wanted, metadata: { ...metadata, annotations }, data: { token: '' } };

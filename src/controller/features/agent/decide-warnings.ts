@@ -6,8 +6,8 @@ import { unreadableIn } from '../../../mysql/protocol/values.ts';
 import type { Facts } from '../../facts/facts.ts';
 
 export const agentWarnings = ({ members }: Facts): readonly string[] =>
-  members.flatMap(({ name, answer }) => {
-    const values = unreadableIn(answer?.agent).join(', ');
+  members.flatMap(({ name, report }) => {
+    const values = unreadableIn(report?.agent).join(', ');
     return values
       ? [
           `The agent of ${name} publishes what this operator cannot read, so it is unknown: ${values}. Please report this as a bug.`,

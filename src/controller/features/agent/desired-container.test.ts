@@ -4,7 +4,7 @@ import { aMysql } from '../../../../test/support/settings.ts';
 import { agentContainerOf } from '../../../api/agent-container.ts';
 import type { MysqlSpec } from '../../../api/mysql.ts';
 import { AGENT_CONTAINER } from '../../../api/names.ts';
-import { clashesIn } from '../../desired/clashes.ts';
+import { podTemplateConflicts } from '../../desired/clashes.ts';
 import { memoryLimitOf } from '../../desired/member-resources.ts';
 import { podTemplate } from '../../desired/pod-template.ts';
 
@@ -14,7 +14,7 @@ test("a user's containers keep their names, also the agent's", () => {
   const containers = ['agent', AGENT_CONTAINER].map((name) => ({ name, image: 'theirs' }));
   const initContainers = [{ name: `${AGENT_CONTAINER}-2`, image: 'theirs' }];
   const spec = { podTemplate: { containers, initContainers } };
-  assert.deepEqual(clashesIn(aMysql(spec)), []);
+  assert.deepEqual(podTemplateConflicts(aMysql(spec)), []);
   assert.partialDeepStrictEqual(agentContainerOf(podOf(spec)), {
     name: `${AGENT_CONTAINER}-3`,
     image: 'operator:1',

@@ -21,7 +21,7 @@ export interface AgentRelease {
  * How long a reconciler process defers to one that started later. By then Knative has stopped the pod of a
  * superseded revision, so a process that still runs must be the installed version.
  */
-const OVERLAP = 300_000;
+const MAX_OVERLAP_MS = 300_000;
 
 export function agentReleaseOf({ mysql, jobs: { image }, operator, at }: Observed): AgentRelease {
   const live = mysql.status?.agent;
@@ -29,7 +29,8 @@ export function agentReleaseOf({ mysql, jobs: { image }, operator, at }: Observe
   if (image === undefined) return { record: live, image: undefined };
   if (live?.image === image && live.build === build) return { record: live, image };
   const isSuperseded =
-    millisOf(live?.operatorStartedAt) > startedAt.getTime() && at.getTime() - millisOf(live?.since) < OVERLAP;
+    millisOf(live?.operatorStartedAt) > startedAt.getTime() &&
+    at.getTime() - millisOf(live?.since) < MAX_OVERLAP_MS;
   if (isSuperseded) return { record: live, image: undefined };
   return {
     record: { image, ...(build && { build }), since: timestamp(at), operatorStartedAt: timestamp(startedAt) },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME, ANNOTATION, SERVER_CONTAINER } from '../../../api/names.ts';
-import type { MemberAnswer } from '../../../mysql/members.ts';
+import type { SuccessfulReport } from '../../../mysql/members.ts';
 import { agentOf } from './facts.ts';
 
 const NOW = new Date('2026-01-02T12:00:00Z');
@@ -42,8 +42,8 @@ function judge(status: Partial<ContainerStatus>, { replaced, image = 'new', isMu
       ],
     },
   };
-  const answer = { state: 'ONLINE', agent: isMute ? {} : { blocker: 'none' } } as Partial<MemberAnswer>;
-  const agent = agentOf(pod, answer as MemberAnswer, NOW) ?? assert.fail();
+  const answer = { state: 'ONLINE', agent: isMute ? {} : { blocker: 'none' } } as Partial<SuccessfulReport>;
+  const agent = agentOf(pod, answer as SuccessfulReport, NOW) ?? assert.fail();
   return agent.failure ?? `${agent.image} is ${agent.isUp ? 'up' : agent.isAway ? 'away' : 'starting'}`;
 }
 

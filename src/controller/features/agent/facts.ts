@@ -4,11 +4,16 @@
  */
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { agentContainerOf } from '../../../api/agent-container.ts';
-import { agentImageOn, agentStatusOf, type Replacement, replacementOn } from '../../../api/agent-image.ts';
+import {
+  type AgentReplacement,
+  agentImageOn,
+  agentStatusOf,
+  replacementOn,
+} from '../../../api/agent-image.ts';
 import { SERVER_CONTAINER } from '../../../api/names.ts';
 import { millisOf } from '../../../api/timestamp.ts';
-import type { MemberAnswer } from '../../../mysql/members.ts';
-import { STARTING } from '../../facts/pod-trouble.ts';
+import type { SuccessfulReport } from '../../../mysql/members.ts';
+import { STARTING_REASONS } from '../../facts/pod-trouble.ts';
 
 export interface MemberAgent {
   readonly container: string;
@@ -37,21 +42,21 @@ export interface MemberAgent {
 }
 
 /** How long an agent must run before it counts as up. Most crashes happen right after the start. */
-const MIN_UPTIME = 10_000;
+const MIN_UPTIME_MS = 10_000;
 /**
  * How long an agent must run before it counts as stable. An exit after a shorter run counts as a crash loop.
  */
-const STABLE_UPTIME = 60_000;
+const STABLE_UPTIME_MS = 60_000;
 /** How long after an image change the pod's status may still describe the previous image. */
-const KUBELET_LAG = 5_000;
+const KUBELET_LAG_MS = 5_000;
 /**
  * The time allowed for pulling the agent's image. The agent then has the same time to publish its first
  * value.
  */
-const START_TIMEOUT = 120_000;
+const START_TIMEOUT_MS = 120_000;
 
-export const hasPublished = (answer: MemberAnswer | undefined): boolean =>
-  Object.keys(answer?.agent ?? {}).length > 0;
+export const hasPublished = (report: SuccessfulReport | undefined): boolean =>
+  Object.keys(report?.agent ?? {}).length > 0;
 
 /**
  * Returns the health of a pod's agent. `anyPublishes` is false if no member shows any published value, for
@@ -62,7 +67,7 @@ export const hasPublished = (answer: MemberAnswer | undefined): boolean =>
  */
 export function agentOf(
   pod: Pod,
-  answer: MemberAnswer | undefined,
+  report: SuccessfulReport | undefined,
   now: Date,
   anyPublishes = true,
 ): MemberAgent | undefined {
@@ -75,27 +80,27 @@ export function agentOf(
   const server = pod.status?.containerStatuses?.find(({ name }) => name === SERVER_CONTAINER);
   const running = isOfImage(status, container.image, replacement) ? status?.state?.running : undefined;
   const uptime = running ? age(running.startedAt) : 0;
-  const publishes = hasPublished(answer);
+  const publishes = hasPublished(report);
   // Without published values, wait longer, until the readiness probe (every 30 s) has tested this agent
   // rather than its predecessor.
-  const isProven = publishes ? uptime >= MIN_UPTIME : !anyPublishes && uptime >= STABLE_UPTIME;
-  const isMute = answer?.state === 'ONLINE' && !publishes && !server?.ready;
+  const isProven = publishes ? uptime >= MIN_UPTIME_MS : !anyPublishes && uptime >= STABLE_UPTIME_MS;
+  const publishesNothing = report?.state === 'ONLINE' && !publishes && !server?.ready;
 
   const failureOf = (): string | undefined => {
     // A stopped agent is no failure while the pod terminates or mysqld is not running.
     if (pod.metadata?.deletionTimestamp || !server?.state?.running) return undefined;
-    if (age(replacement?.at) < KUBELET_LAG) return undefined;
+    if (age(replacement?.at) < KUBELET_LAG_MS) return undefined;
     const cause =
-      cannotStart(status, image) ?? (uptime < STABLE_UPTIME ? crashOf(status, replacement) : undefined);
+      cannotStart(status, image) ?? (uptime < STABLE_UPTIME_MS ? crashOf(status, replacement) : undefined);
     if (cause) return cause;
     if (!running) {
       const since = [replacement?.at, server.state.running.startedAt, status?.state?.terminated?.finishedAt];
-      return Math.min(...since.map(age)) > START_TIMEOUT
+      return Math.min(...since.map(age)) > START_TIMEOUT_MS
         ? `does not start from the image ${image}`
         : undefined;
     }
     const unreadySince = pod.status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime;
-    return isMute && Math.min(uptime, age(unreadySince)) > START_TIMEOUT
+    return publishesNothing && Math.min(uptime, age(unreadySince)) > START_TIMEOUT_MS
       ? 'runs, but publishes nothing on its server'
       : undefined;
   };
@@ -104,9 +109,13 @@ export function agentOf(
     container: container.name,
     image,
     isUp: !failure && isProven && server?.ready === true,
-    isAway: failure !== undefined || !running || isMute || (replacement !== undefined && uptime < MIN_UPTIME),
+    isAway:
+      failure !== undefined ||
+      !running ||
+      publishesNothing ||
+      (replacement !== undefined && uptime < MIN_UPTIME_MS),
     failure,
-    ...(failure !== undefined && running && uptime < STABLE_UPTIME && { isRecovering: true }),
+    ...(failure !== undefined && running && uptime < STABLE_UPTIME_MS && { isRecovering: true }),
   };
 }
 
@@ -118,7 +127,7 @@ export function agentOf(
 const isOfImage = (
   status: ContainerStatus | undefined,
   image: string | undefined,
-  replacement: Replacement | undefined,
+  replacement: AgentReplacement | undefined,
 ): boolean =>
   !replacement ||
   status?.containerID !== replacement.previousContainer ||
@@ -131,7 +140,7 @@ const isOfImage = (
  */
 function cannotStart(status: ContainerStatus | undefined, image: string): string | undefined {
   const reason = status?.state?.waiting?.reason;
-  if (!reason || STARTING.has(reason) || reason === 'CrashLoopBackOff') return undefined;
+  if (!reason || STARTING_REASONS.has(reason) || reason === 'CrashLoopBackOff') return undefined;
   return reason.includes('Image') ? `cannot pull the image ${image}` : `cannot be started (${reason})`;
 }
 
@@ -141,7 +150,7 @@ function cannotStart(status: ContainerStatus | undefined, image: string): string
  */
 function crashOf(
   status: ContainerStatus | undefined,
-  replacement: Replacement | undefined,
+  replacement: AgentReplacement | undefined,
 ): string | undefined {
   const end = status?.state?.terminated ?? status?.lastState?.terminated;
   if (!end || (replacement && end.containerID === replacement.previousContainer)) return undefined;
@@ -150,6 +159,6 @@ function crashOf(
   if (millisOf(end.startedAt) < millisOf(replacement?.at)) return undefined;
   const isLoop =
     status?.state?.waiting?.reason === 'CrashLoopBackOff' ||
-    millisOf(end.finishedAt) - millisOf(end.startedAt) < STABLE_UPTIME;
+    millisOf(end.finishedAt) - millisOf(end.startedAt) < STABLE_UPTIME_MS;
   return isLoop ? `crashes with exit code ${end.exitCode}${end.reason ? ` (${end.reason})` : ''}` : undefined;
 }

@@ -20,19 +20,19 @@ export const restoring: Rule = (facts) => {
   switch (restore.is) {
     case 'blocked':
       return restore.leaving
-        ? says(`Waiting for the deletion of ${restore.claims.join(', ')}.`)
+        ? inProgress(`Waiting for the deletion of ${restore.claims.join(', ')}.`)
         : stuck(
             `${restore.claims.join(', ')} may hold data of an earlier Mysql of this name or of another restore, and a restore never replaces any. ` +
               `Use another name, or remove spec.${follow ? 'follow' : 'restore'} to start with what they hold. ` +
               'Or delete these volume claims, which loses all that they hold and is noticed within five minutes.',
           );
     case 'unclaimed':
-      return says(`Creating the volume ${claim}.`, [
+      return inProgress(`Creating the volume ${claim}.`, [
         { do: 'create', kind: 'PersistentVolumeClaim', object: restoredClaim(mysql) },
       ]);
     case 'unstarted':
       return jobs.image
-        ? says('Starting the restore.', [
+        ? inProgress('Starting the restore.', [
             {
               do: 'create',
               kind: 'Job',
@@ -43,7 +43,7 @@ export const restoring: Rule = (facts) => {
             'The operator does not know its own image, which the restore runs: set OPERATOR_IMAGE on it.',
           );
     case 'outdated':
-      return says('The spec or the operator has changed: restarting the restore.', [
+      return inProgress('The spec or the operator has changed: restarting the restore.', [
         { do: 'delete', target: restore.job },
       ]);
     case 'running': {
@@ -52,8 +52,10 @@ export const restoring: Rule = (facts) => {
       const log = `kubectl logs job/${restoreName(facts.name)} --all-containers`;
       const more = done ? '' : ` For the progress, see ${log}.`;
       if (restore.trouble)
-        return says(`Copying the data from ${from} has not succeeded yet: ${sentence(restore.trouble)}`);
-      return says(
+        return inProgress(
+          `Copying the data from ${from} has not succeeded yet: ${sentence(restore.trouble)}`,
+        );
+      return inProgress(
         restore.isCopied
           ? `The data are copied. Replaying the binary log and verifying the result.${more}`
           : `Copying the data from ${from}${done}.${more}`,
@@ -62,13 +64,13 @@ export const restoring: Rule = (facts) => {
     case 'pending':
       // The state is transitional, because Kubernetes keeps retrying and a node or quota may become available
       // without intervention.
-      return says(restore.why);
+      return inProgress(restore.why);
     case 'failed':
       return stuck(
         `${sentence(restore.why)} The restore is retried after an hour, or at once when you change the spec or delete the Job ${restoreName(facts.name)}.`,
       );
     case 'filled':
-      return says('The restore is complete.', [
+      return inProgress('The restore is complete.', [
         {
           do: 'annotate',
           target: restore.claim,
@@ -78,7 +80,7 @@ export const restoring: Rule = (facts) => {
   }
 };
 
-const says = (message: string, actions: readonly Action[] = []): Conclusion => ({
+const inProgress = (message: string, actions: readonly Action[] = []): Conclusion => ({
   state: 'Restoring',
   message,
   transitional: true,

@@ -6,9 +6,9 @@
 import type { Mysql } from '../../../api/mysql.ts';
 import type { ArchiverStatus } from '../../../backup/status/archiver-status.ts';
 import { unsafeSince } from '../../../backup/status/unsafe.ts';
-import { whatItDid } from '../../../mysql/binlog/unsafe.ts';
+import { describeUnsafeTransaction } from '../../../mysql/binlog/unsafe.ts';
 import { unloggedSession, unsafeSetting } from '../unlogged/desired.ts';
-import type { Good } from './desired-due.ts';
+import type { LastSuccessfulBackup } from './desired-due.ts';
 import { settingsChanged } from './desired-settings-changed.ts';
 
 export interface Outdated {
@@ -28,7 +28,7 @@ export interface Outdated {
  */
 type Cause = (
   mysql: Mysql,
-  good: NonNullable<Good>,
+  good: NonNullable<LastSuccessfulBackup>,
   archiverStatus: ArchiverStatus | undefined,
 ) => Outdated | undefined;
 
@@ -37,7 +37,7 @@ const unsafeTransaction: Cause = (_, good, archiverStatus) => {
   return (
     unsafe && {
       what: 'unsafe',
-      message: `The binary log alone may not reproduce a change: transaction ${whatItDid(unsafe)}.`,
+      message: `The binary log alone may not reproduce a change: transaction ${describeUnsafeTransaction(unsafe)}.`,
     }
   );
 };

@@ -7,7 +7,7 @@ import type { Mysql, MysqlStatus } from '../../../api/mysql.ts';
 import { verifyName } from '../../../api/names.ts';
 import { millisOf } from '../../../api/timestamp.ts';
 import { digest } from '../../desired/digest.ts';
-import { type Good, startedAt } from './desired-due.ts';
+import { type LastSuccessfulBackup, startedAt } from './desired-due.ts';
 
 export type BackupStatus = NonNullable<MysqlStatus['backup']>;
 
@@ -15,13 +15,16 @@ export type BackupStatus = NonNullable<MysqlStatus['backup']>;
  * Returns the time when a restore was first found to differ from the live data, if this backup started before
  * then.
  */
-export function differsAfter(status: BackupStatus | undefined, good: NonNullable<Good>): string | undefined {
+export function differsAfter(
+  status: BackupStatus | undefined,
+  good: NonNullable<LastSuccessfulBackup>,
+): string | undefined {
   const since = status?.difference?.since;
   return since && (startedAt(good) ?? millisOf(good.time)) < millisOf(since) ? since : undefined;
 }
 
 /** Returns the name of the Job that verifies this backup after a difference was found. */
-export const recheckName = ({ metadata }: Mysql, { name }: NonNullable<Good>): string =>
+export const recheckName = ({ metadata }: Mysql, { name }: NonNullable<LastSuccessfulBackup>): string =>
   `${verifyName(metadata.name)}-${digest(name).slice(0, 6)}`;
 
 /** Returns the Job name of the follow-up verification that is due, or undefined if none is. */

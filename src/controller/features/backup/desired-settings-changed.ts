@@ -5,9 +5,9 @@
  */
 import { isArchived, type Mysql } from '../../../api/mysql.ts';
 import { millisOf } from '../../../api/timestamp.ts';
-import { type Good, startedAt } from './desired-due.ts';
+import { type LastSuccessfulBackup, startedAt } from './desired-due.ts';
 
-export function settingsChanged(mysql: Mysql, good: NonNullable<Good>) {
+export function settingsChanged(mysql: Mysql, good: NonNullable<LastSuccessfulBackup>) {
   const now = mysql.status?.backup?.settings;
   if (!now || !isArchived(mysql)) return undefined;
   const differs = good.settings !== undefined && good.settings !== now.digest;

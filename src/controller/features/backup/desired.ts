@@ -19,7 +19,7 @@ import { withinSpec } from '../../desired/volume-size.ts';
 type Backup = NonNullable<MysqlSpec['backup']>;
 
 /** A placeholder schedule, because Kubernetes requires one even for a suspended CronJob. */
-const SOME_SCHEDULE = '0 3 * * *';
+const PLACEHOLDER_SCHEDULE = '0 3 * * *';
 
 export const backupJob = (
   mysql: Mysql,
@@ -85,7 +85,7 @@ export const suspended = ({ spec, ...rest }: Named<CronJob>): Named<CronJob> => 
   ...(spec && { spec: { ...spec, suspend: true } }),
 });
 
-interface Runs {
+interface CronJobOptions {
   readonly kind: JobKind;
   readonly name: string;
   readonly image: string;
@@ -98,7 +98,7 @@ interface Runs {
 function cronJob(
   mysql: Mysql,
   backup: Backup,
-  { kind, name, image, defaults, schedule, verifiesMembers, steps }: Runs,
+  { kind, name, image, defaults, schedule, verifiesMembers, steps }: CronJobOptions,
 ): Named<CronJob> {
   const { store, encryptionSecret } = backup;
   const data = scratch(mysql, backup);
@@ -108,7 +108,7 @@ function cronJob(
     kind: 'CronJob',
     metadata: ownedMetadata(mysql, name),
     spec: {
-      schedule: schedule ?? SOME_SCHEDULE,
+      schedule: schedule ?? PLACEHOLDER_SCHEDULE,
       timeZone: 'Etc/UTC',
       // A hibernated Mysql has no new writes, and no running member to copy.
       suspend: schedule === undefined || mysql.spec.size === 0,

@@ -10,10 +10,10 @@ import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import { type ArchiverStatus, archiverStatusOn } from '../../../backup/status/archiver-status.ts';
 import { timelineOf, timeOf } from '../../../mysql/group/timeline.ts';
 import { contains, parseGtidSet } from '../../../mysql/gtid.ts';
-import { ARCHIVE_LATE } from '../../../mysql/protocol/archive.ts';
+import { ARCHIVE_LATE_MS } from '../../../mysql/protocol/archive.ts';
 import { readValue } from '../../../mysql/protocol/values.ts';
 import { sentence } from '../../facts/sentence.ts';
-import type { Written } from '../../facts/written.ts';
+import type { WrittenTransactions } from '../../facts/written.ts';
 import type { Observed } from '../../observe/observed.ts';
 import { archiveBeganBy, reachesArchive } from './desired-now.ts';
 
@@ -44,12 +44,16 @@ export interface Archive {
  * How long after the archive was last complete the reconciler starts to track missing transactions. They then
  * mean either that archiving has stalled, or that writes have resumed after a long pause.
  */
-const SUSPICIOUS = 600_000;
+const TRACK_MISSING_AFTER_MS = 600_000;
 /** How long transactions may be missing from the archive before the status reports a problem. */
-export const LATE = 240_000;
+export const MAX_ARCHIVE_DELAY_MS = 240_000;
 
 /** Returns the state of the binlog archive, or undefined if archiving is disabled. */
-export function archiveOf(observed: Observed, written: Written, isUnattended = false): Archive | undefined {
+export function archiveOf(
+  observed: Observed,
+  written: WrittenTransactions,
+  isUnattended = false,
+): Archive | undefined {
   const { mysql, children, reports, at } = observed;
   if (!isArchived(mysql)) return undefined;
   const age = (time: number): number => at.getTime() - time;
@@ -57,23 +61,33 @@ export function archiveOf(observed: Observed, written: Written, isUnattended = f
   const { failed } = archiverStatus ?? {};
   // A rejection by the store is permanent and is reported at once. Other failures may be transient, and are
   // reported only if they persist.
-  const failure = failed?.reason === 'StoreRefused' || age(millisOf(failed?.at)) > LATE ? failed : undefined;
+  const failure =
+    failed?.reason === 'StoreRefused' || age(millisOf(failed?.at)) > MAX_ARCHIVE_DELAY_MS
+      ? failed
+      : undefined;
 
-  const wholeAt = millisOf(archiverStatus?.at) || archiveBeganBy(mysql, children.backupJob);
+  const completeAt = millisOf(archiverStatus?.at) || archiveBeganBy(mysql, children.backupJob);
   // The age of missing transactions is unknown, so it is counted from the reconcile that first found them
   // missing. That time is obsolete if the archive has been complete since.
   const missedAt = millisOf(mysql.status?.backup?.behindSince);
-  const isKnown = missedAt > wholeAt;
+  const isKnown = missedAt > completeAt;
   const lacks =
     mysql.status?.bootstrap !== undefined &&
     (!contains(parseGtidSet(archiverStatus?.gtids ?? ''), written.transactions) ||
       (isKnown && !written.isComplete));
   const isOverdue =
-    (isKnown && (age(missedAt) > LATE || UNARCHIVED.has(conditionOf(mysql.status, 'Protected')?.reason))) ||
-    (age(wholeAt) > ARCHIVE_LATE &&
+    (isKnown &&
+      (age(missedAt) > MAX_ARCHIVE_DELAY_MS ||
+        UNARCHIVED.has(conditionOf(mysql.status, 'Protected')?.reason))) ||
+    (age(completeAt) > ARCHIVE_LATE_MS &&
       reports.some((one) => one.answered && readValue(one.agent, 'archive') === 'late'));
   const isMissed =
-    lacks && (isKnown || isOverdue || isUnattended || mysql.spec.size === 0 || age(wholeAt) > SUSPICIOUS);
+    lacks &&
+    (isKnown ||
+      isOverdue ||
+      isUnattended ||
+      mysql.spec.size === 0 ||
+      age(completeAt) > TRACK_MISSING_AFTER_MS);
   const timeline = timelineOf(written.transactions);
   return {
     archiverStatus,
@@ -99,7 +113,7 @@ const UNARCHIVED: ReadonlySet<string | undefined> = new Set<ProtectionReason>([
  * The minimum age of lastRecoverabilityPoint before it is updated. Under writes, the archive advances every
  * minute. Each status update would trigger a reconcile, which could find the next advance.
  */
-const FOLLOWS_AFTER = 600_000;
+const STATUS_UPDATE_INTERVAL_MS = 600_000;
 
 /** Returns the fields of status.backup that describe the binlog archive. */
 export function archiveStatus(
@@ -108,8 +122,8 @@ export function archiveStatus(
   at: Date,
 ): BackupStatus {
   const { lastRecoverabilityPoint: last } = reported;
-  const mayFollow = at.getTime() - millisOf(last) >= FOLLOWS_AFTER;
-  const point = archiverStatus?.last && mayFollow ? timestamp(new Date(archiverStatus.last)) : last;
+  const mayUpdate = at.getTime() - millisOf(last) >= STATUS_UPDATE_INTERVAL_MS;
+  const point = archiverStatus?.last && mayUpdate ? timestamp(new Date(archiverStatus.last)) : last;
   return {
     ...(archiverStatus?.since ? { continuousSince: timestamp(new Date(archiverStatus.since)) } : {}),
     ...(point ? { lastRecoverabilityPoint: point } : {}),
@@ -121,7 +135,7 @@ export function archiveStatus(
  * Returns why a restore could not reach the latest writes, or undefined if it could. The second argument is
  * the status that this reconcile is about to write.
  */
-export function troubleWith(
+export function archiveProblem(
   { archiverStatus, failure, isLate, newTimelineSince }: Archive,
   { lastSuccessfulBackup: good, lastRecoverabilityPoint: last }: BackupStatus,
 ): { readonly reason: ProtectionReason; readonly message: string } | undefined {

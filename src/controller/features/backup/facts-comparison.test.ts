@@ -3,14 +3,14 @@ import { test } from 'node:test';
 import { aCluster, secondsAgo } from '../../../../test/support/cluster.ts';
 import { aRun } from '../../../../test/support/jobs.ts';
 import type { MysqlSpec } from '../../../api/mysql.ts';
-import { placeOf } from '../../desired/job.ts';
+import { destinationDigest } from '../../desired/job.ts';
 import { factsOf } from '../../facts/facts.ts';
 import { idleSettings } from '../sleep/desired-idle.ts';
 import { keptAwakeBy } from '../sleep/facts.ts';
 import { type BackupStatus, differsAfter, recheckName, verificationDue } from './desired-restore-differs.ts';
 
 const COMPARED = { store: { bucket: 'backups' }, compareRows: true };
-const place = placeOf(COMPARED);
+const place = destinationDigest(COMPARED);
 const { mysql } = aCluster({ backup: COMPARED }).observed();
 const good = (name: string, ago: number) => ({ name, time: secondsAgo(ago), bytes: 1, seconds: 1 });
 

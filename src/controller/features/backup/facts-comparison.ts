@@ -5,14 +5,14 @@
 import type { Mysql } from '../../../api/mysql.ts';
 import { verifyName } from '../../../api/names.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
-import { differenceInWords } from '../../../backup/status/comparison.ts';
-import type { Run } from '../../facts/runs.ts';
+import { describeDifference } from '../../../backup/status/comparison.ts';
+import type { JobRun } from '../../facts/runs.ts';
 import { sentence } from '../../facts/sentence.ts';
-import type { Good } from './desired-due.ts';
-import { isOfThisPlace } from './desired-now.ts';
+import type { LastSuccessfulBackup } from './desired-due.ts';
+import { usesCurrentDestination } from './desired-now.ts';
 import { type BackupStatus, differsAfter, recheckName, verificationDue } from './desired-restore-differs.ts';
 
-export function withComparison(mysql: Mysql, status: BackupStatus, run: Run): BackupStatus {
+export function withComparison(mysql: Mysql, status: BackupStatus, run: JobRun): BackupStatus {
   const next = withResult(status, run);
   const { difference, lastSuccessfulBackup: good } = next;
   // Record the follow-up verification whatever its outcome, so that it is not repeated after its Job is
@@ -21,7 +21,7 @@ export function withComparison(mysql: Mysql, status: BackupStatus, run: Run): Ba
   return difference && isRecheck ? { ...next, difference: { ...difference, rechecked: good.name } } : next;
 }
 
-function withResult(status: BackupStatus, { outcome, endedAt, place }: Run): BackupStatus {
+function withResult(status: BackupStatus, { outcome, endedAt, place }: JobRun): BackupStatus {
   const { difference: earlier, notCompared: _, ...rest } = status;
   if ('failed' in outcome && outcome.failed.difference) {
     const { time, backup, count, tables } = outcome.failed.difference;
@@ -37,11 +37,11 @@ function withResult(status: BackupStatus, { outcome, endedAt, place }: Run): Bac
   const { time, tables, leftOut } = equal;
   // Only newer checksums for the same store clear a difference. Verifications may overlap, and one for a
   // previous store may still be running.
-  const isCured = millisOf(time) > millisOf(earlier?.time) && earlier?.place === place;
+  const isCleared = millisOf(time) > millisOf(earlier?.time) && earlier?.place === place;
   return {
     ...rest,
     lastCompared: { name, time, tables, leftOut },
-    ...(earlier && !isCured && { difference: earlier }),
+    ...(earlier && !isCleared && { difference: earlier }),
   };
 }
 
@@ -52,19 +52,25 @@ function withResult(status: BackupStatus, { outcome, endedAt, place }: Run): Bac
 export function withoutObsolete(mysql: Mysql, status: BackupStatus): BackupStatus {
   const { difference, notCompared, ...rest } = status;
   if (!mysql.spec.backup?.compareRows) return rest;
-  return isOfThisPlace(mysql, difference) ? status : { ...rest, ...(notCompared && { notCompared }) };
+  return usesCurrentDestination(mysql, difference)
+    ? status
+    : { ...rest, ...(notCompared && { notCompared }) };
 }
 
 /**
  * Returns the Protected message for a restore that differed from the live data, or undefined if no difference
  * is recorded.
  */
-export function differenceIn(mysql: Mysql, status: BackupStatus, good: Good): string | undefined {
+export function differenceIn(
+  mysql: Mysql,
+  status: BackupStatus,
+  good: LastSuccessfulBackup,
+): string | undefined {
   const { difference } = status;
-  return difference && `${differenceInWords(difference)} ${wayOut(mysql, status, good)}`;
+  return difference && `${describeDifference(difference)} ${remedy(mysql, status, good)}`;
 }
 
-function wayOut(mysql: Mysql, status: BackupStatus, good: Good): string {
+function remedy(mysql: Mysql, status: BackupStatus, good: LastSuccessfulBackup): string {
   if (mysql.spec.size === 0) return 'Keep the volumes, and raise spec.size for a new backup.';
   if (!good || differsAfter(status, good))
     return 'Keep the volumes. A new backup is due now, and is compared in turn.';

@@ -7,40 +7,41 @@ import type { ProtectionReason } from '../../../api/reasons.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import type { ArchiverStatus } from '../../../backup/status/archiver-status.ts';
 import { contains, type GtidSet, isGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
-import type { Written } from '../../facts/written.ts';
+import type { WrittenTransactions } from '../../facts/written.ts';
 import type { Observed } from '../../observe/observed.ts';
-import { type Good, SLACK, startedAt } from './desired-due.ts';
+import { BACKUP_GRACE_MS, type LastSuccessfulBackup, startedAt } from './desired-due.ts';
 import { reachesArchive } from './desired-now.ts';
-import { type Archive, LATE } from './facts-archive.ts';
+import { type Archive, MAX_ARCHIVE_DELAY_MS } from './facts-archive.ts';
 
-export interface Shortfall {
+export interface MissingWrites {
   /** The status of the Protected condition. Undefined means Unknown. */
   readonly holds: false | undefined;
   readonly reason: ProtectionReason;
   readonly message: string;
 }
 
-export function shortfallOf(
+export function missingWritesOf(
   observed: Observed,
-  written: Written,
-  good: NonNullable<Good>,
+  written: WrittenTransactions,
+  good: NonNullable<LastSuccessfulBackup>,
   archive: Archive | undefined,
-): Shortfall | undefined {
+): MissingWrites | undefined {
   const { mysql, at } = observed;
   const isHibernated = written.isStopped && mysql.spec.size === 0;
-  const mayFollow = mysql.spec.backup?.schedule !== undefined || at.getTime() - millisOf(good.time) <= SLACK;
+  const mayFollow =
+    mysql.spec.backup?.schedule !== undefined || at.getTime() - millisOf(good.time) <= BACKUP_GRACE_MS;
   if (!archive && !isHibernated && mayFollow) return undefined;
 
   const { transactions, upTo } = restorableFrom(good, archive?.archiverStatus);
-  const wayOut = isHibernated
+  const remedy = isHibernated
     ? `Keep the volumes. Set spec.size to resume the Mysql, and hibernate it again once ${archive ? 'it is Protected' : 'you have taken a backup'}.`
     : archive
       ? 'They are compared with the bucket when the members run again.'
       : 'Take a backup, or set spec.backup.schedule.';
-  const unknown = (why: string): Shortfall => ({
+  const unknown = (why: string): MissingWrites => ({
     holds: undefined,
     reason: 'NotCompared',
-    message: `The bucket has the writes up to ${upTo}, and later ones may be only on the volumes: ${why}. ${wayOut}`,
+    message: `The bucket has the writes up to ${upTo}, and later ones may be only on the volumes: ${why}. ${remedy}`,
   });
   // Skip this check while running members are archived, because facts-archive.ts applies its own deadline
   // then.
@@ -50,7 +51,7 @@ export function shortfallOf(
       return {
         holds: false,
         reason: 'WritesMissing',
-        message: `The writes after ${upTo} are only on the volumes, not in the bucket. ${wayOut}`,
+        message: `The writes after ${upTo} are only on the volumes, not in the bucket. ${remedy}`,
       };
   }
   if (archive?.isUnattended)
@@ -62,7 +63,7 @@ export function shortfallOf(
     };
   if (written.isComplete) return undefined;
   if (written.isStopped) return unknown('the members stopped without a record of their last transaction');
-  return isLongSilent(observed) ? unknown('members do not answer') : undefined;
+  return isLongUnavailable(observed) ? unknown('members do not answer') : undefined;
 }
 
 interface Restorable {
@@ -71,7 +72,10 @@ interface Restorable {
   readonly upTo: string;
 }
 
-function restorableFrom(good: NonNullable<Good>, record: ArchiverStatus | undefined): Restorable {
+function restorableFrom(
+  good: NonNullable<LastSuccessfulBackup>,
+  record: ArchiverStatus | undefined,
+): Restorable {
   const log = record?.since && reachesArchive(good, record) ? record : undefined;
   const sets = [good.gtidExecuted, log?.gtids].flatMap((set) =>
     set !== undefined && isGtidSet(set) ? [parseGtidSet(set)] : [],
@@ -87,11 +91,11 @@ function restorableFrom(good: NonNullable<Good>, record: ArchiverStatus | undefi
  * True if the Mysql has been unavailable for longer than archiving may be delayed. An ordinary restart or
  * failover ends sooner.
  */
-function isLongSilent({ mysql, at }: Observed): boolean {
+function isLongUnavailable({ mysql, at }: Observed): boolean {
   const available = conditionOf(mysql.status, 'Available');
   return (
     available !== undefined &&
     available.status !== 'True' &&
-    at.getTime() - millisOf(available.lastTransitionTime) > LATE
+    at.getTime() - millisOf(available.lastTransitionTime) > MAX_ARCHIVE_DELAY_MS
   );
 }

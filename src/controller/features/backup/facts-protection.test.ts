@@ -4,7 +4,7 @@ import { aCluster, secondsAgo } from '../../../../test/support/cluster.ts';
 import { aRun } from '../../../../test/support/jobs.ts';
 import type { MysqlSpec, MysqlStatus } from '../../../api/mysql.ts';
 import type { TerminationMessage } from '../../../backup/status/termination-message.ts';
-import { placeOf } from '../../desired/job.ts';
+import { destinationDigest } from '../../desired/job.ts';
 import { factsOf } from '../../facts/facts.ts';
 
 const store = { bucket: 'backups' };
@@ -98,11 +98,13 @@ describe('a Mysql is not protected', () => {
   });
 
   test('by what another store has, nor is it blamed for what that one refused', () => {
-    const place = placeOf({ store: { bucket: 'another' } });
+    const place = destinationDigest({ store: { bucket: 'another' } });
     for (const outcome of [aBackup(HOUR), refused]) {
       const moved = protection(NIGHTLY, [{ job: 'backup', ended: HOUR, outcome, place }]);
       assert.deepEqual([moved.holds, moved.reason], [false, 'FirstBackup']);
-      const here = protection(NIGHTLY, [{ job: 'backup', ended: HOUR, outcome, place: placeOf({ store }) }]);
+      const here = protection(NIGHTLY, [
+        { job: 'backup', ended: HOUR, outcome, place: destinationDigest({ store }) },
+      ]);
       assert.notEqual(here.reason, 'FirstBackup');
     }
   });

@@ -8,17 +8,17 @@ import type { Mysql } from '../../../api/mysql.ts';
 import type { ProtectionReason } from '../../../api/reasons.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import { NOT_CONFIGURED } from '../../desired/owned.ts';
-import { type Run, runOf } from '../../facts/runs.ts';
+import { type JobRun, runOf } from '../../facts/runs.ts';
 import { sentence } from '../../facts/sentence.ts';
 import { troubleWithSettings } from '../../facts/settings.ts';
-import type { Written } from '../../facts/written.ts';
+import type { WrittenTransactions } from '../../facts/written.ts';
 import type { Observed } from '../../observe/observed.ts';
-import { despiteSleep, dueBy, type Good } from './desired-due.ts';
-import { isOfThisPlace } from './desired-now.ts';
+import { deadlineWithSleep, dueBy, type LastSuccessfulBackup } from './desired-due.ts';
+import { usesCurrentDestination } from './desired-now.ts';
 import type { BackupStatus } from './desired-restore-differs.ts';
-import { type Archive, archiveStatus, troubleWith } from './facts-archive.ts';
+import { type Archive, archiveProblem, archiveStatus } from './facts-archive.ts';
 import { differenceIn, notComparedIn, withComparison, withoutObsolete } from './facts-comparison.ts';
-import { shortfallOf } from './facts-missing-writes.ts';
+import { missingWritesOf } from './facts-missing-writes.ts';
 import { settingsStatus } from './facts-replay-settings.ts';
 import { obstacleToRestore } from './facts-restorable.ts';
 import { withVersion } from './legacy/facts-version.ts';
@@ -31,7 +31,11 @@ export interface Protection {
   readonly message: string;
 }
 
-export function protectionOf(observed: Observed, written: Written, archive: Archive | undefined): Protection {
+export function protectionOf(
+  observed: Observed,
+  written: WrittenTransactions,
+  archive: Archive | undefined,
+): Protection {
   const { mysql, children, jobs } = observed;
   const { backup } = mysql.spec;
   const runs = jobs.pods.flatMap((pod) => runOf(pod) ?? []).sort((a, b) => a.endedAt - b.endedAt);
@@ -55,7 +59,7 @@ export function protectionOf(observed: Observed, written: Written, archive: Arch
   const since = millisOf(children.backupJob?.metadata.creationTimestamp) || observed.at.getTime();
   const { lastSuccessfulBackup: good } = reported;
   const next = mysql.spec.size > 0 && children.backupJob ? dueBy(backup.schedule, good, since) : undefined;
-  const due = despiteSleep(mysql, observed.sleepNote, good, next);
+  const due = deadlineWithSleep(mysql, observed.sleepRecord, good, next);
   const status = {
     ...ofRuns,
     ...(good && { lastSuccessfulBackup: withVersion(good, observed, archive?.archiverStatus) }),
@@ -65,7 +69,7 @@ export function protectionOf(observed: Observed, written: Written, archive: Arch
   };
   return {
     status: isEmpty(status) ? undefined : status,
-    ...judged(observed, ofThisPlace(mysql, status), due, written, archive),
+    ...assess(observed, forCurrentDestination(mysql, status), due, written, archive),
   };
 }
 
@@ -73,55 +77,66 @@ export function protectionOf(observed: Observed, written: Written, archive: Arch
  * Returns the status without the results from a previous store or key, which say nothing about the current
  * ones.
  */
-function ofThisPlace(mysql: Mysql, status: BackupStatus): BackupStatus {
+function forCurrentDestination(mysql: Mysql, status: BackupStatus): BackupStatus {
   const {
     lastSuccessfulBackup: good,
-    lastFailedBackup: bad,
-    lastFailedVerification: doubted,
+    lastFailedBackup: failedBackup,
+    lastFailedVerification: failedVerification,
     ...rest
   } = status;
   return {
     ...rest,
-    ...(good && isOfThisPlace(mysql, good) ? { lastSuccessfulBackup: good } : {}),
-    ...(bad && isOfThisPlace(mysql, bad) ? { lastFailedBackup: bad } : {}),
-    ...(doubted && isOfThisPlace(mysql, doubted) ? { lastFailedVerification: doubted } : {}),
+    ...(good && usesCurrentDestination(mysql, good) ? { lastSuccessfulBackup: good } : {}),
+    ...(failedBackup && usesCurrentDestination(mysql, failedBackup)
+      ? { lastFailedBackup: failedBackup }
+      : {}),
+    ...(failedVerification && usesCurrentDestination(mysql, failedVerification)
+      ? { lastFailedVerification: failedVerification }
+      : {}),
   };
 }
 
 type Assessment = Omit<Protection, 'status'>;
 
-function judged(
+function assess(
   observed: Observed,
   status: BackupStatus,
   due: Date | undefined,
-  written: Written,
+  written: WrittenTransactions,
   archive: Archive | undefined,
 ): Assessment {
   const { children, at, jobs } = observed;
-  const { lastSuccessfulBackup: good, lastFailedBackup: bad, lastFailedVerification: doubted } = status;
+  const {
+    lastSuccessfulBackup: good,
+    lastFailedBackup: failedBackup,
+    lastFailedVerification: failedVerification,
+  } = status;
   const fails = (reason: ProtectionReason, message: string): Assessment => ({
     holds: false,
     reason,
     message,
   });
   const last = good ? `The last good backup is of ${good.time}.` : 'There is no good backup yet.';
-  const shortfall = good && shortfallOf(observed, written, good, archive);
+  const shortfall = good && missingWritesOf(observed, written, good, archive);
   // Writes that exist only on stopped members are reported first, because the user may be about to delete the
   // volumes.
   if (shortfall?.holds === false && written.isStopped) return shortfall;
-  if (bad && (!good || isLater(bad.time, good.time)))
-    return fails(reasonOf(bad), `${sentence(bad.message)} ${last}`);
+  if (failedBackup && (!good || isLater(failedBackup.time, good.time)))
+    return fails(reasonOf(failedBackup), `${sentence(failedBackup.message)} ${last}`);
   if (due && at > due) return fails('BackupLate', `A backup was due by ${timestamp(due)}. ${last}`);
   const trouble =
-    (archive && troubleWith(archive, status)) ??
+    (archive && archiveProblem(archive, status)) ??
     (good && obstacleToRestore(good, observed, archive?.archiverStatus));
   if (trouble) return { holds: false, ...trouble };
   const unlogged = troubleWithSettings(observed, good);
   if (unlogged) return { holds: false, ...unlogged };
   const difference = differenceIn(observed.mysql, status, good);
   if (difference) return fails('RestoreDiffers', difference);
-  if (doubted && (!status.lastVerified || isLater(doubted.time, status.lastVerified.time)))
-    return fails('VerifyFailed', `Backup verification failed: ${sentence(doubted.message)}`);
+  if (
+    failedVerification &&
+    (!status.lastVerified || isLater(failedVerification.time, status.lastVerified.time))
+  )
+    return fails('VerifyFailed', `Backup verification failed: ${sentence(failedVerification.message)}`);
   if (shortfall) return shortfall;
   if (good)
     return ofGoodBackup(
@@ -137,7 +152,11 @@ function judged(
   );
 }
 
-function ofGoodBackup(good: NonNullable<Good>, words: string, doubt: string | undefined): Assessment {
+function ofGoodBackup(
+  good: NonNullable<LastSuccessfulBackup>,
+  words: string,
+  doubt: string | undefined,
+): Assessment {
   const message = [doubt, words, good.warning && sentence(good.warning)].filter(Boolean).join(' ');
   if (good.tablesLeftOut) return { holds: false, reason: 'TablesLeftOut', message };
   if (doubt) return { holds: undefined, reason: 'NotCompared', message };
@@ -160,10 +179,10 @@ function laterWritesInWords(
 export const reasonOf = ({ reason }: NonNullable<BackupStatus['lastFailedBackup']>): ProtectionReason =>
   reason === 'StoreRefused' ? reason : 'BackupFailed';
 
-const isSeen = ({ seenUntil }: BackupStatus, { endedAt }: Run): boolean =>
+const isSeen = ({ seenUntil }: BackupStatus, { endedAt }: JobRun): boolean =>
   seenUntil !== undefined && isLater(seenUntil, timestamp(new Date(endedAt)));
 
-function withRun(status: BackupStatus, { outcome, endedAt, place }: Run): BackupStatus {
+function withRun(status: BackupStatus, { outcome, endedAt, place }: JobRun): BackupStatus {
   const time = timestamp(new Date(endedAt));
   const seen = { ...status, seenUntil: time };
   if ('backup' in outcome) {

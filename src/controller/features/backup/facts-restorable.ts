@@ -7,13 +7,13 @@ import type { ProtectionReason } from '../../../api/reasons.ts';
 import type { ArchiverStatus } from '../../../backup/status/archiver-status.ts';
 import { restoreVolume } from '../../../backup/status/growth.ts';
 import { compareVersions } from '../../../mysql/dialect.ts';
-import { obstacleTo, seriesOf } from '../../../mysql/upgrade.ts';
+import { seriesOf, upgradeObstacle } from '../../../mysql/upgrade.ts';
 import type { Observed } from '../../observe/observed.ts';
-import type { Good } from './desired-due.ts';
+import type { LastSuccessfulBackup } from './desired-due.ts';
 import { outdatedBy } from './desired-outdated.ts';
 import { settingsStatus } from './facts-replay-settings.ts';
 
-export type Backup = NonNullable<Good>;
+export type Backup = NonNullable<LastSuccessfulBackup>;
 
 /**
  * Returns the members' MySQL versions, oldest first. Versions in the status are included, so that a
@@ -53,7 +53,7 @@ export function obstacleToRestore(
       reason: 'VersionChanged',
       message: `The last backup holds data of MySQL ${version}. The next one starts when the members run ${seriesOf(newest)}.`,
     };
-  const obstacle = version && obstacleTo(mysql.spec.image, version);
+  const obstacle = version && upgradeObstacle(mysql.spec.image, version);
   if (obstacle)
     return {
       reason: 'VersionChanged',

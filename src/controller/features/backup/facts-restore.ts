@@ -3,7 +3,7 @@
  * restore did not create blocks it.
  */
 
-import { containersOf } from '../../../api/ended.ts';
+import { containerStatusesOf } from '../../../api/ended.ts';
 import { controllerOf } from '../../../api/live.ts';
 import { ANNOTATION } from '../../../api/names.ts';
 import { type Identity, identityOf } from '../../../kubernetes/cluster.ts';
@@ -87,7 +87,8 @@ export function restoreOf(
   if (end) return { is: 'failed', why: why ?? end.message ?? 'its Job has failed' };
   if (pending) return { is: 'pending', why: pending.message };
   const trouble = running ? undefined : why;
-  const { state } = (running && containersOf(running).find(({ name }) => name === ADOPT_CONTAINER)) ?? {};
+  const { state } =
+    (running && containerStatusesOf(running).find(({ name }) => name === ADOPT_CONTAINER)) ?? {};
   const isCopied = (state?.running ?? state?.terminated) !== undefined;
   return { is: 'running', percent: jobs.percent, isCopied, trouble };
 }

@@ -34,7 +34,7 @@ export const backupResync: ResyncFragment = ({ status }) => {
  * Returns the Events about backups. Every failed run gets one, because the next run may succeed before a user
  * sees the condition.
  */
-export function ofBackups({ observed: { mysql }, protection }: Facts): readonly Announcement[] {
+export function backupEvents({ observed: { mysql }, protection }: Facts): readonly Announcement[] {
   const about = (type: Announcement['type'], reason: Announcement['reason'], note: string): Announcement => ({
     regarding: mysql,
     type,
@@ -44,29 +44,35 @@ export function ofBackups({ observed: { mysql }, protection }: Facts): readonly 
   });
   const { holds, reason, message, status } = protection;
   const before = mysql.status?.backup;
-  const { lastFailedBackup: bad, lastFailedVerification: doubted, notCompared } = status ?? {};
+  const {
+    lastFailedBackup: failedBackup,
+    lastFailedVerification: failedVerification,
+    notCompared,
+  } = status ?? {};
   const failures = [
-    ...(bad && bad.time !== before?.lastFailedBackup?.time
-      ? [about('Warning', reasonOf(bad), bad.message)]
+    ...(failedBackup && failedBackup.time !== before?.lastFailedBackup?.time
+      ? [about('Warning', reasonOf(failedBackup), failedBackup.message)]
       : []),
-    ...(doubted && doubted.time !== before?.lastFailedVerification?.time
-      ? [about('Warning', 'VerifyFailed', doubted.message)]
+    ...(failedVerification && failedVerification.time !== before?.lastFailedVerification?.time
+      ? [about('Warning', 'VerifyFailed', failedVerification.message)]
       : []),
     ...(notCompared && notCompared.time !== before?.notCompared?.time
       ? [about('Warning', 'RestoreNotCompared', notCompared.message)]
       : []),
   ];
-  const stood = conditionOf(mysql.status, 'Protected');
-  if (!stood || stood.reason === reason) return failures;
+  const previous = conditionOf(mysql.status, 'Protected');
+  if (!previous || previous.reason === reason) return failures;
   if (holds) return [...failures, about('Normal', 'Protected', message)];
-  return failures.length === 0 && UNTOLD.has(reason) ? [about('Warning', reason, message)] : failures;
+  return failures.length === 0 && REASONS_WITHOUT_FAILED_JOB.has(reason)
+    ? [about('Warning', reason, message)]
+    : failures;
 }
 
 /**
  * The reasons of the Protected condition that can arise without a failed Job, such as a late backup or an
  * archiving problem. A change to one of them gets its own warning Event.
  */
-const UNTOLD: ReadonlySet<ProtectionReason> = new Set([
+const REASONS_WITHOUT_FAILED_JOB: ReadonlySet<ProtectionReason> = new Set([
   'BackupLate',
   'ArchiveLate',
   'WritesMissing',
@@ -85,7 +91,7 @@ const UNTOLD: ReadonlySet<ProtectionReason> = new Set([
  * emitted when the Mysql leaves the state Restoring, which happens once and while the Job's pod with the
  * result still exists.
  */
-export function ofRestore({ observed: { mysql, jobs } }: Facts, next: State): readonly Announcement[] {
+export function restoreEvents({ observed: { mysql, jobs } }: Facts, next: State): readonly Announcement[] {
   if (conditionOf(mysql.status, 'Ready')?.reason !== 'Restoring' || next === 'Restoring') return [];
   const ends = jobs.pods.flatMap((pod) => runOf(pod) ?? []).sort((a, b) => a.endedAt - b.endedAt);
   const done = ends.flatMap(({ outcome }) => ('restored' in outcome ? outcome.restored.message : [])).at(-1);

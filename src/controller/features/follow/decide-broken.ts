@@ -11,7 +11,7 @@ const SEED_AGAIN = `check that the source still has all data, ${SEED}`;
 /** The advice for a follower whose source has lost transactions. */
 const SAVE_AND_SEED = `this Mysql may have the only copy of them, so export it or promote it. To follow again after an export, ${SEED}`;
 
-const OF_CONNECTION: Readonly<Record<string, string>> = {
+const CONNECTION_ADVICE: Readonly<Record<string, string>> = {
   1045: 'refuses the login: correct the Secret that spec.follow.credentialsSecret names',
   1142: 'has withdrawn a privilege of the account: grant it again',
   1227: 'has withdrawn a privilege of the account: grant it again',
@@ -22,7 +22,7 @@ const OF_CONNECTION: Readonly<Record<string, string>> = {
 const TOO_LARGE =
   'is too large for a group: raise group_replication_transaction_size_limit in spec.config, and spec.resources.limits.memory to leave room for nine times its size';
 
-const OF_APPLIER: Readonly<Record<string, string>> = {
+const APPLIER_ADVICE: Readonly<Record<string, string>> = {
   3098: `changes a table that has no primary key or is not InnoDB: correct the table on the source, then ${SEED_AGAIN}`,
   3161: `creates a table that is not InnoDB: convert it on the source, then ${SEED_AGAIN}`,
   3635: `changes a table without a primary key: add one on the source, then ${SEED_AGAIN}`,
@@ -39,7 +39,7 @@ export function whyBroken(
       return `The Secret ${credentialsSecret} needs the keys username and password${caSecret ? `, and ${caSecret} the key ca.crt` : ''}: create what is missing`;
     case 'source':
     case 'receiver':
-      return `${host}:${port} ${OF_CONNECTION[error] ?? 'cannot be reached or sends no binary log: check it, the account, and spec.follow.host and port'} (error ${error}). Replication resumes by itself`;
+      return `${host}:${port} ${CONNECTION_ADVICE[error] ?? 'cannot be reached or sends no binary log: check it, the account, and spec.follow.host and port'} (error ${error}). Replication resumes by itself`;
     case 'identity':
       return `${host} has this Mysql's own server_id or group name, so transactions would be skipped: correct spec.follow.host, or change the server_id there`;
     case 'timeline':
@@ -49,7 +49,7 @@ export function whyBroken(
     case 'purged':
       return `${host} has purged binary logs that were not replicated yet (error 1236): keep them longer there, then ${SEED_AGAIN}`;
     case 'applier':
-      return `Replication stops at error ${error}: ${gtid || 'a transaction'} ${OF_APPLIER[error] ?? `cannot be applied, and the primary's log says why. It is retried and never skipped: remove the cause, or ${SEED_AGAIN}`}`;
+      return `Replication stops at error ${error}: ${gtid || 'a transaction'} ${APPLIER_ADVICE[error] ?? `cannot be applied, and the primary's log says why. It is retried and never skipped: remove the cause, or ${SEED_AGAIN}`}`;
     case 'channel':
     case 'starting':
     case 'running':

@@ -28,7 +28,7 @@ export const isBeingAccepted = ({ id }: ReportedComparison, mysql: Mysql): boole
  * Returns the message for a promotion that waits for the comparison, and whether the wait ends without
  * intervention. Returns undefined if the comparison does not block the promotion.
  */
-export function awaitedProof(
+export function waitForComparison(
   { primary, observed: { mysql } }: Facts,
   comparison: ComparisonStatus,
   { awaited }: Channel,
@@ -67,7 +67,7 @@ export function awaitedProof(
  * Returns a sentence on the comparison's result, with a leading space, for the message of a promotion that
  * waits for something else.
  */
-export function remarkOnProof({ state, validUntil }: ComparisonStatus): string {
+export function remarkOnComparison({ state, validUntil }: ComparisonStatus): string {
   if (state === 'Skipped') return ' Nothing is compared.';
   return ` ${state === 'Equal' ? 'Nothing differs' : 'The differences are accepted'}, and the comparison is valid until ${validUntil}.`;
 }

@@ -4,7 +4,7 @@ import { aCluster, gtids, settings } from '../../../../test/support/cluster.ts';
 import { conditionOf, type MysqlSpec, type MysqlStatus } from '../../../api/mysql.ts';
 import { ANNOTATION } from '../../../api/names.ts';
 import { followerGroupName, promotionSource } from '../../../mysql/group/follower.ts';
-import type { MemberAnswer } from '../../../mysql/members.ts';
+import type { SuccessfulReport } from '../../../mysql/members.ts';
 import { type Comparison, comparison, IDLE, listed } from '../../../mysql/protocol/comparison.ts';
 import { decide } from '../../decide/decide.ts';
 import { factsOf } from '../../facts/facts.ts';
@@ -23,7 +23,7 @@ const aFollower = (spec: Partial<MysqlSpec> = {}, executed?: string) =>
 /**
  * Returns the decision for a follower whose members are read-only and whose primary's agent publishes `line`.
  */
-function judged(cluster: ReturnType<typeof aCluster>, line: string, more: Partial<MemberAnswer> = {}) {
+function judged(cluster: ReturnType<typeof aCluster>, line: string, more: Partial<SuccessfulReport> = {}) {
   const observed = cluster.observed();
   const reports = observed.reports.map((report) =>
     report.answered
@@ -270,7 +270,7 @@ describe('a promotion', () => {
   });
 
   test('lets an agent that cannot compare be replaced, and no agent that does compare', () => {
-    const replaces = (more: Partial<MemberAnswer>) => {
+    const replaces = (more: Partial<SuccessfulReport>) => {
       const { facts } = judged(asked(), 'running 0 - - -', more);
       const agent = {
         container: 'mysqld-agent',
@@ -311,7 +311,7 @@ describe('a promotion', () => {
 });
 
 describe('a promotion that was cut short', () => {
-  const unfences = (more: Partial<MemberAnswer>) =>
+  const unfences = (more: Partial<SuccessfulReport>) =>
     judged(aFollower({}, PROMOTED), '', more).actions.some(
       (action) => action.do === 'setReadOnly' && !action.readOnly,
     );
@@ -336,8 +336,8 @@ describe('a follower whose primary has no agent', () => {
     );
     const agent = { container: 'mysqld-agent', image: 'operator:2', isUp: false, isAway: true, failure };
     const primary = { ...(facts.primary ?? assert.fail()), agent };
-    const answer = { ...(primary.answer ?? assert.fail()), fenced: true, superReadOnly: true };
-    const staying = [{ ...primary, answer }, ...facts.staying.slice(1)];
+    const report = { ...(primary.report ?? assert.fail()), fenced: true, superReadOnly: true };
+    const staying = [{ ...primary, report }, ...facts.staying.slice(1)];
     const away = {
       ...facts,
       staying,

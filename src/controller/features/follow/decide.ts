@@ -15,7 +15,7 @@ import type { Conclusion, Rule } from '../../decide/conclusion.ts';
 import { digest } from '../../desired/digest.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { whyBroken } from './decide-broken.ts';
-import { awaitedProof, remarkOnProof } from './decide-promotion-proof.ts';
+import { remarkOnComparison, waitForComparison } from './decide-promotion-proof.ts';
 import { followKeys } from './desired.ts';
 import { cannotCompare } from './facts-promotion-proof.ts';
 
@@ -30,7 +30,7 @@ export const following: Rule = (facts) => {
       `Promoting without what has not arrived from ${host}.${remarkOnBlockers(facts)}${discarded(channel)}`,
       true,
     );
-  const isAsked = isToBePromoted(observed.mysql);
+  const isRequested = isToBePromoted(observed.mysql);
   if (!channel || channel.state === 'starting')
     return (
       whileAgentIsAway(facts) ?? {
@@ -40,7 +40,7 @@ export const following: Rule = (facts) => {
       }
     );
   if (channel.state !== 'running') {
-    const without = `${isAsked ? ' The promotion waits for that.' : ''} To promote without the transactions that are missing, annotate with ${ANNOTATION.acceptDataLoss}: ${LOST_SOURCE}.${discarded(channel)}`;
+    const without = `${isRequested ? ' The promotion waits for that.' : ''} To promote without the transactions that are missing, annotate with ${ANNOTATION.acceptDataLoss}: ${LOST_SOURCE}.${discarded(channel)}`;
     return {
       state: 'FollowBroken',
       message: `${whyBroken(channel, spec.follow)}.${without}`,
@@ -51,11 +51,11 @@ export const following: Rule = (facts) => {
   // one.
   const accounts = comparison && comparison.state !== 'Skipped' ? [] : channel.differingAccounts;
   const remarks =
-    remarkOnBlockers(facts) + remarksOn(channel, accounts, incompatibleTables(primary.answer)?.text);
+    remarkOnBlockers(facts) + remarksOn(channel, accounts, incompatibleTables(primary.report)?.text);
   // If the source is already read-only, the channel reports no wait. An active comparison is then the only
   // indication that the agent may still promote.
-  const isComparing = (readValue(primary.answer?.agent, 'comparison')?.state ?? 'idle') !== 'idle';
-  if (!isAsked && !channel.awaited && !isComparing)
+  const isComparing = (readValue(primary.report?.agent, 'comparison')?.state ?? 'idle') !== 'idle';
+  if (!isRequested && !channel.awaited && !isComparing)
     return {
       state: 'Following',
       message: `${primary.name} replicates from ${host} and is read-only.${remarks}`,
@@ -63,7 +63,7 @@ export const following: Rule = (facts) => {
     };
   if (!comparison) return promoting(`Calling off the promotion.${remarks}`, true);
   if (spec.readOnly) return promoting('The promotion waits until spec.readOnly is removed.', false);
-  const unproven = awaitedProof(facts, comparison, channel, host);
+  const unproven = waitForComparison(facts, comparison, channel, host);
   if (unproven) return promoting(`${unproven[0]}${remarks}`, unproven[1]);
   if (spec.follow.writersStoppedSeconds && channel.awaited === 'writable' && cannotCompare(primary))
     return promoting(
@@ -71,7 +71,7 @@ export const following: Rule = (facts) => {
       false,
     );
   const [awaited, isUnderWay] = awaitedOf(channel, spec.follow);
-  return promoting(`${awaited}.${remarkOnProof(comparison)}${remarks}`, isUnderWay);
+  return promoting(`${awaited}.${remarkOnComparison(comparison)}${remarks}`, isUnderWay);
 };
 
 /**
@@ -146,7 +146,7 @@ function awaitedOf(
 }
 
 function remarkOnBlockers({ primary }: Facts): string {
-  const sessions = readValue(primary?.answer?.agent, 'lag')?.blockedBy;
+  const sessions = readValue(primary?.report?.agent, 'lag')?.blockedBy;
   return sessions
     ? ` Replication on ${primary?.name} waits for ${sessions}: see spec.replication.applierGracePeriodSeconds.`
     : '';
@@ -166,13 +166,13 @@ const remarksOn = ({ lagSeconds }: Channel, accounts: readonly string[], tables 
  * Annotates the members' pods when the follower settings in the ConfigMap have changed. A changed annotation
  * makes the kubelet refresh the mounted ConfigMap immediately, instead of within a minute or two.
  */
-export function noteFollow({ staying, observed: { mysql, children } }: Facts): readonly Action[] {
+export function annotateFollowSettings({ staying, observed: { mysql, children } }: Facts): readonly Action[] {
   const keys = followKeys(mysql);
   const live = children.configMap?.data;
   if (!keys || live?.follow !== keys.follow || live.promotion !== keys.promotion) return [];
   const wanted = digest(`${keys.follow}${keys.promotion ?? ''}${live[REPLICAS_KEY] ?? ''}`);
-  return staying.flatMap(({ pod, answer, deleting }): Action[] =>
-    pod && answer && !deleting && pod.metadata.annotations?.[ANNOTATION.followOffered] !== wanted
+  return staying.flatMap(({ pod, report, deleting }): Action[] =>
+    pod && report && !deleting && pod.metadata.annotations?.[ANNOTATION.followOffered] !== wanted
       ? [
           {
             do: 'annotate',

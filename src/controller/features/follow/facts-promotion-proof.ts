@@ -32,7 +32,7 @@ const STATES: Readonly<Record<Comparison['state'], ComparisonState>> = {
  * `writersStoppedSeconds`, so a promotion waits for a restart unless the user skips the comparison.
  */
 export const cannotCompare = (primary: MemberView | undefined): boolean =>
-  Boolean(primary?.answer?.agent?.follow && !primary.answer.agent.comparison);
+  Boolean(primary?.report?.agent?.follow && !primary.report.agent.comparison);
 
 /**
  * Returns the current state of the comparison, or undefined if no promotion is requested. The previous status
@@ -45,7 +45,7 @@ export function comparisonOf(mysql: Mysql, primary: MemberView | undefined): Com
   // An outdated agent in its own container is about to be replaced in place, so the comparison is only
   // pending.
   if (cannotCompare(primary)) return { state: primary?.agent ? 'Pending' : 'Unsupported' };
-  const comparison = readValue(primary?.answer?.agent, 'comparison');
+  const comparison = readValue(primary?.report?.agent, 'comparison');
   if (!comparison || comparison.state === 'idle') return { state: 'Pending' };
   const { state, percent, validUntil, id, differences, unknown } = comparison;
   return {

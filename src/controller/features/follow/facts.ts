@@ -47,11 +47,11 @@ export function followOf(
     isPromoted(mysql) || memberViews.some(({ transactions }) => hasPromotion(transactions, groupName));
   return {
     isPromoted: isOver,
-    channel: readValue(primary?.answer?.agent, 'follow'),
+    channel: readValue(primary?.report?.agent, 'follow'),
     // Legacy (pods of 3b61ee4): An agent of that release may promote before the upgraded operator has updated
     // its ConfigMap, so the comparison is then reported as Skipped.
     comparison: isOver && cannotCompare(primary) ? { state: 'Skipped' } : comparisonOf(mysql, primary),
-    holdsJoins: readValue(primary?.answer?.agent, 'holds_joins') !== undefined,
+    holdsJoins: readValue(primary?.report?.agent, 'holds_joins') !== undefined,
     isUnreported: primary?.agent?.failure !== undefined,
   };
 }
@@ -113,11 +113,13 @@ const REFUSALS: readonly string[] = ['1045', '1142', '1227', '2026', '13117'];
  * The MySQL errors which mean that the source's binary log changes a table that Group Replication does not
  * support.
  */
-const UNFIT_TABLES: readonly string[] = ['3098', '3161', '3635'];
+const UNSUPPORTED_TABLE_ERRORS: readonly string[] = ['3098', '3161', '3635'];
 
 function recoveryOf({ state, error }: Channel): Recovery {
   if (state === 'source' || state === 'receiver') return REFUSALS.includes(error) ? 'Manual' : 'Automatic';
-  const isForGood =
-    state === 'purged' || state === 'timeline' || (state === 'applier' && UNFIT_TABLES.includes(error));
-  return isForGood ? 'NewCopy' : 'Manual';
+  const isPermanent =
+    state === 'purged' ||
+    state === 'timeline' ||
+    (state === 'applier' && UNSUPPORTED_TABLE_ERRORS.includes(error));
+  return isPermanent ? 'NewCopy' : 'Manual';
 }

@@ -73,9 +73,9 @@ export const replicaLagging: Rule = (facts) => {
  */
 export const applyingBacklog: Rule = ({ primary }) => {
   // If something such as a full volume blocks the primary, a later rule reports that cause and its remedy.
-  if (!primary?.answer || primary.blocker || !isTakingOver(primary.answer)) return undefined;
+  if (!primary?.report || primary.blocker || !isTakingOver(primary.report)) return undefined;
   // Round to one significant digit, so that the status is not rewritten on every requeue.
-  const left = Number(backlogOf(primary.answer).toPrecision(1));
+  const left = Number(backlogOf(primary.report).toPrecision(1));
   return {
     state: 'ApplyingBacklog',
     message: `${primary.name} is the new primary, and holds statements until it has applied its backlog: about ${left} ${left === 1 ? 'transaction' : 'transactions'} to go.`,

@@ -4,12 +4,12 @@
  */
 import type { MemberStatus } from '../../../api/mysql.ts';
 import { count, parseGtidSet, subtract } from '../../../mysql/gtid.ts';
-import type { MemberAnswer, Peer } from '../../../mysql/members.ts';
+import type { Peer, SuccessfulReport } from '../../../mysql/members.ts';
 import type { Lag } from '../../../mysql/protocol/applier.ts';
 import { readValue } from '../../../mysql/protocol/values.ts';
 
 /** Returns the number of transactions that a member has received but not yet applied. */
-export const backlogOf = ({ received, executed }: MemberAnswer): number =>
+export const backlogOf = ({ received, executed }: SuccessfulReport): number =>
   count(subtract(parseGtidSet(received), parseGtidSet(executed)));
 
 /**
@@ -18,12 +18,12 @@ export const backlogOf = ({ received, executed }: MemberAnswer): number =>
  */
 export function lagOf(
   peer: Peer | undefined,
-  answer: MemberAnswer | undefined,
+  report: SuccessfulReport | undefined,
   before: MemberStatus | undefined,
 ): Lag {
   if (peer?.state !== 'ONLINE' || peer.role === 'PRIMARY') return { seconds: 0 };
-  const published = readValue(answer?.agent, 'lag');
+  const published = readValue(report?.agent, 'lag');
   if (published) return published;
-  if (!before?.lagging || (answer && backlogOf(answer) === 0)) return { seconds: 0 };
+  if (!before?.lagging || (report && backlogOf(report) === 0)) return { seconds: 0 };
   return { seconds: before.lagSeconds ?? 0, isLagging: true };
 }

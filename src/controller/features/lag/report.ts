@@ -14,15 +14,15 @@ import type { MemberView } from '../../facts/member-view.ts';
  * The maximum number of Events for one member in one reconcile. The published list is untrusted, because the
  * Mysql's author chooses the image.
  */
-const MOST_EVENTS = 5;
+const MAX_EVENTS = 5;
 
 const announcedUntil = ({ name }: MemberView, { observed }: Facts): string | undefined =>
   observed.mysql.status?.members?.find((one) => one.name === name)?.blockersEndedAt;
 
 const unannounced = (view: MemberView, facts: Facts): EndedBlockers['ended'] =>
-  (readValue(view.answer?.agent, 'ended_blockers')?.ended ?? [])
+  (readValue(view.report?.agent, 'ended_blockers')?.ended ?? [])
     .filter(({ at }) => Math.floor(at) > millisOf(announcedUntil(view, facts)))
-    .slice(-MOST_EVENTS);
+    .slice(-MAX_EVENTS);
 
 export function lagStatus(view: MemberView, facts: Facts): Partial<MemberStatus> {
   const last = unannounced(view, facts).at(-1);
@@ -34,7 +34,7 @@ export function lagStatus(view: MemberView, facts: Facts): Partial<MemberStatus>
   };
 }
 
-export const ofEndedBlockers = (facts: Facts): readonly Announcement[] =>
+export const endedBlockerEvents = (facts: Facts): readonly Announcement[] =>
   facts.memberViews.flatMap((view) =>
     unannounced(view, facts).map(({ sessions }) => ({
       regarding: facts.observed.mysql,

@@ -7,7 +7,7 @@ import type { Action } from '../../actions/action.ts';
 import type { Facts } from '../../facts/facts.ts';
 
 export function setUpPooler({ pooler: { request }, primary }: Facts): readonly Action[] {
-  const takesWrites = primary?.answer?.superReadOnly === false && !primary.blocker;
+  const takesWrites = primary?.report?.superReadOnly === false && !primary.blocker;
   return request && takesWrites && primary.member
     ? [{ do: 'setUpPooler', primary: primary.member, request }]
     : [];

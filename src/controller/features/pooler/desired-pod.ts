@@ -18,7 +18,7 @@ import { PAIR_KEY, POOLER_KEY } from '../../../api/secrets.ts';
 import { inheritedLabels } from '../../desired/job-placement.ts';
 import { NATIVE_SIDECARS } from '../../desired/native-sidecars.ts';
 import { podSecurity, restricted } from '../../desired/pod-security.ts';
-import { NODE, placement, withoutOwn } from '../../desired/pod-template.ts';
+import { NODE, placement, withoutOperatorKeys } from '../../desired/pod-template.ts';
 import type { PodDefaults } from '../../desired/settings.ts';
 import { nodeFlagsWithin, poolerResources } from './desired-resources.ts';
 
@@ -56,14 +56,14 @@ export function poolerPod(mysql: Mysql, settings: PodSettings, defaults: PodDefa
   return {
     metadata: {
       labels: {
-        ...withoutOwn({ ...inheritedLabels(mysql), ...labels }),
+        ...withoutOperatorKeys({ ...inheritedLabels(mysql), ...labels }),
         ...poolerSelector(mysql.metadata.name),
         [LABEL.managedBy]: FIELD_MANAGER,
       },
       // The members' annotations are not inherited, because users change them to restart the members.
       annotations: {
         ...NATIVE_SIDECARS,
-        ...withoutOwn(annotations),
+        ...withoutOperatorKeys(annotations),
         'kubectl.kubernetes.io/default-container': POOLER_CONTAINER,
       },
     },

@@ -2,7 +2,7 @@
 import type { ResourceRequirements } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../../api/mysql.ts';
 import { quantity } from '../../../kubernetes/quantity.ts';
-import { isEnough } from '../../desired/memory.ts';
+import { isEnoughMemory } from '../../desired/memory.ts';
 import { quotaLimits } from '../../desired/quota-limits.ts';
 
 const MIB = 2 ** 20;
@@ -12,7 +12,7 @@ const MIB = 2 ** 20;
  * Legacy (data of ab5f151): Specs for that release may have a pooler memory limit below 128Mi, which suited
  * each of its two containers, so such a limit is raised.
  */
-const LEAST_MEMORY = '128Mi';
+const MIN_MEMORY = '128Mi';
 
 export function poolerResources(spec: MysqlSpec): ResourceRequirements {
   const given = spec.pooler?.resources as ResourceRequirements | undefined;
@@ -22,13 +22,13 @@ export function poolerResources(spec: MysqlSpec): ResourceRequirements {
       limits: { memory: '512Mi', ...quotaLimits(spec, '1') },
     };
   const { requests, limits } = given;
-  if (limits?.memory === undefined || isEnough(limits.memory, LEAST_MEMORY)) return given;
+  if (limits?.memory === undefined || isEnoughMemory(limits.memory, MIN_MEMORY)) return given;
   // A request that equals the limit is raised with it, so that the pod keeps its QoS class.
-  const reservesAll = requests?.memory !== undefined && isEnough(requests.memory, limits.memory);
+  const reservesAll = requests?.memory !== undefined && isEnoughMemory(requests.memory, limits.memory);
   return {
     ...given,
-    ...(reservesAll && { requests: { ...requests, memory: LEAST_MEMORY } }),
-    limits: { ...limits, memory: LEAST_MEMORY },
+    ...(reservesAll && { requests: { ...requests, memory: MIN_MEMORY } }),
+    limits: { ...limits, memory: MIN_MEMORY },
   };
 }
 

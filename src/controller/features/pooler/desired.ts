@@ -6,7 +6,7 @@ import type { Live, Named } from '../../../api/live.ts';
 import type { Mysql } from '../../../api/mysql.ts';
 import { poolerName, poolerSelector } from '../../../api/names.ts';
 import { poolerReplicas, serverConnectionsOfPod } from '../../../api/pooler.ts';
-import { goingWith, ownedMetadata } from '../../desired/owner.ts';
+import { ownedByDeployment, ownedMetadata } from '../../desired/owner.ts';
 import { service } from '../../desired/services.ts';
 import type { DesiredSettings, PodDefaults } from '../../desired/settings.ts';
 import { poolerPod } from './desired-pod.ts';
@@ -43,7 +43,7 @@ export function poolerDeployment(
  * Legacy (data of ab5f151): Specs and installations of that release may name a pooler image, which is now
  * ignored with a warning.
  */
-export function unusedImageNote({ spec }: Mysql, { poolerImage }: PodDefaults = {}): string | undefined {
+export function unusedImageWarning({ spec }: Mysql, { poolerImage }: PodDefaults = {}): string | undefined {
   const unused = [
     ...(spec.pooler?.image ? ['spec.pooler.image'] : []),
     ...(poolerImage ? ["the operator's poolerImage (POOLER_IMAGE)"] : []),
@@ -55,11 +55,14 @@ export function unusedImageNote({ spec }: Mysql, { poolerImage }: PodDefaults = 
 export function poolerService(mysql: Mysql, deployment: Live<Deployment>): Named<Service> {
   const { name } = mysql.metadata;
   const selector = poolerSelector(name);
-  return goingWith(deployment, service(mysql, poolerName(name), { selector }, mysql.spec.pooler?.service));
+  return ownedByDeployment(
+    deployment,
+    service(mysql, poolerName(name), { selector }, mysql.spec.pooler?.service),
+  );
 }
 
 export const poolerBudget = (mysql: Mysql, deployment: Live<Deployment>): Named<PodDisruptionBudget> =>
-  goingWith(deployment, {
+  ownedByDeployment(deployment, {
     apiVersion: 'policy/v1',
     kind: 'PodDisruptionBudget',
     metadata: ownedMetadata(mysql, poolerName(mysql.metadata.name)),

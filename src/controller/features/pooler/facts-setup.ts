@@ -29,7 +29,7 @@ export interface SetupNeed {
    * Warnings about an incomplete setup, for the PoolerReady message. They omit what the request is about to
    * fix.
    */
-  readonly notes: readonly string[];
+  readonly warnings: readonly string[];
 }
 
 const OLD_SERVER =
@@ -40,17 +40,17 @@ export function setupNeedOf(
   { primary, readOnly, mayDiffer, accountsLock }: PoolerServer,
 ): SetupNeed {
   const { mysql, children } = observed;
-  const answer = primary?.answer;
-  if (answer && !dialectFor(answer.version).users) return { notes: [OLD_SERVER] };
+  const report = primary?.report;
+  if (report && !dialectFor(report.version).users) return { warnings: [OLD_SERVER] };
   const key = valueIn(children.secret, SECRET_KEY.operator);
   const password = valueIn(children.secret, POOLER_KEY);
-  const setup = answer?.poolerSetup;
-  if (!setup || !key || !password) return { notes: [] };
+  const setup = report?.poolerSetup;
+  if (!setup || !key || !password) return { warnings: [] };
 
   const digest = keyedDigest(key, [POOLER_KEY, password]);
   const account = setup.accountDigest === digest ? undefined : { password, digest };
   const lacksGate = !setup.hasGate || account !== undefined;
-  const because = (cause: string): SetupNeed => ({ notes: effectsOf(setup, lacksGate, cause) });
+  const because = (cause: string): SetupNeed => ({ warnings: effectsOf(setup, lacksGate, cause) });
   if (readOnly) return because(mysql.spec.readOnly ? 'spec.readOnly is set' : 'a follower takes no writes');
 
   // A GRANT to an account that exists only on the primary would stop replication on the other members.
@@ -60,7 +60,7 @@ export function setupNeedOf(
   // The request's ID covers these inputs, so that a rejected request is retried only after one of them
   // changes.
   const lacks = [setup.probe, setup.hasGate, account?.digest, grantTo];
-  const id = keyedDigest(key, [lacks, mysql.metadata.generation, answer.version, primary?.pod?.metadata.uid]);
+  const id = keyedDigest(key, [lacks, mysql.metadata.generation, report.version, primary?.pod?.metadata.uid]);
   if (setup.refusal?.requestId === id) return because(`the server refuses: ${setup.refusal.why}`);
   if (accountsLock)
     return {
@@ -69,7 +69,7 @@ export function setupNeedOf(
       ),
       awaitsLock: true,
     };
-  return { request: { id, account, grantTo }, notes: [] };
+  return { request: { id, account, grantTo }, warnings: [] };
 }
 
 function effectsOf(setup: PoolerSetup, lacksGate: boolean, cause: string): readonly string[] {

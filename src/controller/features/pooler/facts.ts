@@ -14,7 +14,7 @@ import { foreignPoolerObject } from '../../desired/owned.ts';
 import { isOurs } from '../../desired/owner.ts';
 import { whyNotReady } from '../../facts/pod-trouble.ts';
 import type { Observed } from '../../observe/observed.ts';
-import { unusedImageNote } from './desired.ts';
+import { unusedImageWarning } from './desired.ts';
 import { serverConnectionsOf } from './desired-pod.ts';
 import { type PoolerServer, setupNeedOf } from './facts-setup.ts';
 
@@ -42,7 +42,7 @@ export interface Pooler {
  * How long the reconciler keeps checking a pooler that does not serve after a change. It allows kube-proxy
  * and DNS to catch up, and the Deployment to report why it has no pods.
  */
-const SETTLING = 30_000;
+const SETTLING_MS = 30_000;
 
 export function poolerOf(observed: Observed, server: PoolerServer): Pooler {
   const { primary } = server;
@@ -53,10 +53,10 @@ export function poolerOf(observed: Observed, server: PoolerServer): Pooler {
   // Keep the recorded settings while the agent is unavailable. Only the agent knows whether it has raised
   // max_connections, and a changed value would replace the pooler's pods.
   const kept = primary?.agent?.isAway ? recorded : undefined;
-  const status = kept ?? primary?.answer?.clientSettings ?? recorded;
-  const { request, notes, awaitsLock } = setupNeedOf(observed, server);
+  const status = kept ?? primary?.report?.clientSettings ?? recorded;
+  const { request, warnings, awaitsLock } = setupNeedOf(observed, server);
   const found = verdictOf(observed, status, primary !== undefined);
-  const verdict = found.holds ? { ...found, message: [found.message, ...notes].join(' ') } : found;
+  const verdict = found.holds ? { ...found, message: [found.message, ...warnings].join(' ') } : found;
   const before = conditionOf(mysql.status, 'PoolerReady');
   const changedAt = Math.max(
     before?.reason === verdict.reason ? millisOf(before.lastTransitionTime) : at.getTime(),
@@ -64,12 +64,12 @@ export function poolerOf(observed: Observed, server: PoolerServer): Pooler {
       millisOf(one?.metadata.creationTimestamp),
     ),
   );
-  const mayPass = primary !== undefined && !observed.sleepNote && verdict.holds !== true;
+  const mayPass = primary !== undefined && !observed.sleepRecord && verdict.holds !== true;
   return {
     status,
     verdict,
     request,
-    isSettling: awaitsLock ?? (mayPass && at.getTime() - changedAt < SETTLING),
+    isSettling: awaitsLock ?? (mayPass && at.getTime() - changedAt < SETTLING_MS),
   };
 }
 
@@ -87,7 +87,7 @@ const NOT_CHECKED: Verdict = {
 };
 
 function verdictOf(observed: Observed, server: MysqlStatus['pooler'], hasPrimary: boolean): Verdict {
-  const { mysql, children, poolers = [], sleepNote } = observed;
+  const { mysql, children, poolers = [], sleepRecord } = observed;
   const foreign = foreignPoolerObject(mysql, children);
   if (foreign)
     return no('NameConflict', `${foreign} belongs to somebody else: remove that object, or spec.pooler.`);
@@ -106,7 +106,7 @@ function verdictOf(observed: Observed, server: MysqlStatus['pooler'], hasPrimary
       return no('LoginFailed', `A login through ${pod.metadata.name} fails: ${login.why}`);
   if (ready.some(({ login }) => login?.is === 'unanswered')) return NO_ANSWER;
   if (!ready.every(({ login }) => login)) {
-    const last = hasPrimary || sleepNote ? conditionOf(mysql.status, 'PoolerReady') : undefined;
+    const last = hasPrimary || sleepRecord ? conditionOf(mysql.status, 'PoolerReady') : undefined;
     // Keep the last failure when no login was tried. A failing pooler lets its Mysql fall asleep, which must
     // not clear the alert.
     if (last?.reason === 'LoginFailed') return no(last.reason, last.message);
@@ -118,7 +118,7 @@ function verdictOf(observed: Observed, server: MysqlStatus['pooler'], hasPrimary
     `${ready.length} of ${Math.max(poolerReplicas(mysql.spec), ready.length)} pods serve, each with up to ${connections} of the primary's ${server.maxConnections} connections.`,
     ...troubles(observed),
     ...certificateFaults(observed),
-    unusedImageNote(mysql, observed.podDefaults),
+    unusedImageWarning(mysql, observed.podDefaults),
   ]
     .filter(Boolean)
     .join(' ');

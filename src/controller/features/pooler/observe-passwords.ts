@@ -6,7 +6,7 @@
 import { POOLER_STATUS_PORT, SQL_PORT } from '../../../api/names.ts';
 import { sendPassword } from '../../../mysql/accounts/pooler-login.ts';
 import type { WantedUser } from '../../../mysql/members.ts';
-import { askPod } from '../../observe/ask-pod.ts';
+import { queryPod } from '../../observe/ask-pod.ts';
 import type { Observed } from '../../observe/observed.ts';
 import type { PoolerPasswords } from './observe.ts';
 
@@ -17,7 +17,7 @@ interface Ports {
 }
 
 const REPORT_TIMEOUT_MS = 500;
-const MOST_REPORT_BYTES = 32_768;
+const MAX_REPORT_BYTES = 32_768;
 
 /**
  * Creates the client that reads which passwords a pooler pod lacks, and sends them. `reach` maps a pod's IP
@@ -28,8 +28,8 @@ export const poolerPasswords = (
 ): PoolerPasswords => ({
   async lacking(address, signal) {
     const { host, status: port } = reach(address);
-    const question = { address: host, port, path: '/', timeout: REPORT_TIMEOUT_MS };
-    const names = (await askPod({ ...question, maxBytes: MOST_REPORT_BYTES }, signal))?.lacksPassword;
+    const request = { address: host, port, path: '/', timeout: REPORT_TIMEOUT_MS };
+    const names = (await queryPod({ ...request, maxBytes: MAX_REPORT_BYTES }, signal))?.lacksPassword;
     return Array.isArray(names) ? names.filter((name) => typeof name === 'string') : undefined;
   },
   send(address, login, { certificates }) {

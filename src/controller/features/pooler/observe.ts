@@ -4,7 +4,11 @@ import { conditionOf, type Mysql } from '../../../api/mysql.ts';
 import { poolerSelector, SQL_PORT } from '../../../api/names.ts';
 import { isReady } from '../../../api/ready.ts';
 import type { Cluster, Live } from '../../../kubernetes/cluster.ts';
-import { type Login, logInThrough, type PoolerLogin } from '../../../mysql/accounts/pooler-login.ts';
+import {
+  logInThrough,
+  type PoolerLogin,
+  type UserCredentials,
+} from '../../../mysql/accounts/pooler-login.ts';
 import type { Access, MemberReport } from '../../../mysql/members.ts';
 
 /**
@@ -13,14 +17,15 @@ import type { Access, MemberReport } from '../../../mysql/members.ts';
  * Legacy (pods of ab5f151): Pooler pods of that release run MySQL Router and serve no report, so a test login
  * through a pod without a report is flagged `mayBeRouter`.
  */
-export type AskPooler = (
+export type TestPoolerLogin = (
   address: string,
   access: Access,
   signal: AbortSignal,
   mayBeRouter: boolean,
 ) => Promise<PoolerLogin>;
 
-export const askPooler: AskPooler = (address, ...rest) => logInThrough(address, SQL_PORT, ...rest);
+export const testPoolerLogin: TestPoolerLogin = (address, ...rest) =>
+  logInThrough(address, SQL_PORT, ...rest);
 
 export interface PoolerPasswords {
   /** Returns the users whose password the pod lacks, or undefined if the pod returns no report. */
@@ -29,7 +34,7 @@ export interface PoolerPasswords {
    * Starts a login that gives the pod a password, and does not wait for it. The login may block until the
    * Mysql wakes, which takes further reconciles.
    */
-  send(address: string, login: Login, access: Access): void;
+  send(address: string, login: UserCredentials, access: Access): void;
 }
 
 export interface SeenPooler {
@@ -59,7 +64,7 @@ interface Seen {
   readonly mysql: Mysql;
   readonly reports: readonly MemberReport[];
   readonly access: Access | undefined;
-  readonly sleepNote: object | undefined;
+  readonly sleepRecord: object | undefined;
 }
 
 /**
@@ -73,13 +78,13 @@ const keepsPrimary = ({ mysql: { status }, reports }: Seen): boolean =>
  * True if the Mysql is awake and no change is in progress. A test login is tried only then, because it would
  * wake a sleeping Mysql or block during a planned change.
  */
-const isAtRest = ({ mysql: { metadata, status }, sleepNote }: Seen): boolean =>
-  !sleepNote &&
+const isSteady = ({ mysql: { metadata, status }, sleepRecord }: Seen): boolean =>
+  !sleepRecord &&
   status?.observedGeneration === metadata.generation &&
   conditionOf(status, 'Progressing')?.status === 'False';
 
 export interface PoolerSources {
-  readonly pooler?: AskPooler | undefined;
+  readonly pooler?: TestPoolerLogin | undefined;
   readonly poolerPasswords?: PoolerPasswords | undefined;
 }
 
@@ -89,11 +94,11 @@ export function tryPoolers(
   { pooler, poolerPasswords }: PoolerSources,
   signal: AbortSignal,
 ): Promise<readonly SeenPooler[]> {
-  const mayAsk = seen.sleepNote !== undefined || keepsPrimary(seen);
-  const access = isAtRest(seen) && seen.access;
+  const mayQuery = seen.sleepRecord !== undefined || keepsPrimary(seen);
+  const access = isSteady(seen) && seen.access;
   return Promise.all(
     pods.map(async (pod) => {
-      const address = mayAsk && isReady(pod) && pod.status?.podIP;
+      const address = mayQuery && isReady(pod) && pod.status?.podIP;
       if (!address) return { pod, login: undefined };
       const lacksPassword = await poolerPasswords?.lacking(address, signal);
       const login = access ? await pooler?.(address, access, signal, lacksPassword === undefined) : undefined;

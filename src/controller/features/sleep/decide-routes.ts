@@ -21,7 +21,7 @@ type Route = Pick<NonNullable<Service['spec']>, 'selector' | 'publishNotReadyAdd
  */
 export function route(facts: Facts): readonly Action[] {
   const { name } = facts;
-  const { mysql, children, sleepNote: note } = facts.observed;
+  const { mysql, children, sleepRecord: record } = facts.observed;
   const patch = (
     live: Live<Service> | undefined,
     { selector = {}, publishNotReadyAddresses = false }: Route = {},
@@ -36,11 +36,14 @@ export function route(facts: Facts): readonly Action[] {
     return [{ do: 'patchSpec', target: identityOf('Service', live), patch: { spec } }];
   };
   const ofClients = (live: Live<Service> | undefined, usual: Route | undefined): Action[] => {
-    if (note) return patch(live, { selector: doorbellSelector(name) });
+    if (record) return patch(live, { selector: doorbellSelector(name) });
     return live?.spec?.selector?.[LABEL.doorbell] ? patch(live, usual) : [];
   };
   return [
-    ...patch(children.awakeService, { selector: awakeSelector(name, note), publishNotReadyAddresses: true }),
+    ...patch(children.awakeService, {
+      selector: awakeSelector(name, record),
+      publishNotReadyAddresses: true,
+    }),
     ...ofClients(children.primaryService, primaryService(mysql).spec),
     ...ofClients(children.readService, {
       ...readService(mysql).spec,

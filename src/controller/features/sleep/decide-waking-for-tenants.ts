@@ -8,30 +8,39 @@ import { timestamp } from '../../../api/timestamp.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Rule } from '../../decide/conclusion.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { writeNote } from './decide-note.ts';
+import { writeSleepRecord } from './decide-note.ts';
 import { causeToWake, isWaking } from './facts.ts';
 
 export function wakeForTenants(facts: Facts): readonly Action[] {
-  const { sleepNote: note, at } = facts.observed;
-  return note
-    ? writeNote(facts, { ...note, phase: 'Waking', since: timestamp(at), forTenants: true }, note.members)
+  const { sleepRecord: record, at } = facts.observed;
+  return record
+    ? writeSleepRecord(
+        facts,
+        { ...record, phase: 'Waking', since: timestamp(at), forTenants: true },
+        record.members,
+      )
     : [];
 }
 
 export const wakingForTenants: Rule = (facts) => {
   const { primary, members, observed, at } = facts;
-  if (observed.sleepNote?.phase !== 'Waking' || !observed.sleepNote.forTenants) return undefined;
-  const { forTenants, ...note } = observed.sleepNote;
+  if (observed.sleepRecord?.phase !== 'Waking' || !observed.sleepRecord.forTenants) return undefined;
+  const { forTenants, ...record } = observed.sleepRecord;
   const step = { transitional: true, allowedWork: 'noObjects' } as const;
   const cause = isWaking(observed) ? causeToWake(facts) : 'the MysqlDatabases take long';
   if (cause)
-    return { ...step, state: 'Waking', message: `Staying awake: ${cause}.`, actions: writeNote(facts, note) };
-  const isWhole = primary && members.every(({ steady, pod }) => steady && pod && isReady(pod));
-  if (!isWhole || !observed.mysql.status?.sharing?.observed) return undefined;
+    return {
+      ...step,
+      state: 'Waking',
+      message: `Staying awake: ${cause}.`,
+      actions: writeSleepRecord(facts, record),
+    };
+  const allMembersServe = primary && members.every(({ steady, pod }) => steady && pod && isReady(pod));
+  if (!allMembersServe || !observed.mysql.status?.sharing?.observed) return undefined;
   return {
     ...step,
     state: 'FallingAsleep',
     message: 'The MysqlDatabases are applied, and no client has come.',
-    actions: writeNote(facts, { ...note, forTenants, phase: 'FallingAsleep', since: timestamp(at) }),
+    actions: writeSleepRecord(facts, { ...record, forTenants, phase: 'FallingAsleep', since: timestamp(at) }),
   };
 };

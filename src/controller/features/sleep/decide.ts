@@ -4,14 +4,14 @@
  * bootstrap the group.
  */
 import { isReady } from '../../../api/ready.ts';
-import type { SleepNote } from '../../../api/sleep.ts';
+import type { SleepRecord } from '../../../api/sleep.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import { contains, parseGtidSet } from '../../../mysql/gtid.ts';
 import type { Conclusion, Rule } from '../../decide/conclusion.ts';
 import { names } from '../../decide/sentences.ts';
 import { resumeWrites, shutdownStep } from '../../decide/shutdown.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { writeNote } from './decide-note.ts';
+import { writeSleepRecord } from './decide-note.ts';
 import { route } from './decide-routes.ts';
 import { causeToWake, isWaking, keptAwakeBy } from './facts.ts';
 
@@ -19,9 +19,9 @@ import { causeToWake, isWaking, keptAwakeBy } from './facts.ts';
  * The wait between routing the Services to the doorbell and stopping the members. It lets kube-proxy update
  * every node, and lets the agents notice a client that connected in the meantime.
  */
-const ROUTE_LAG = 10_000;
+const ROUTE_LAG_MS = 10_000;
 
-const isWhole = ({ members, primary }: Facts): boolean =>
+const allMembersServe = ({ members, primary }: Facts): boolean =>
   primary !== undefined && members.every(({ steady }) => steady);
 
 /** Starts to put an idle, healthy Mysql to sleep. This is the last rule before Healthy. */
@@ -29,9 +29,9 @@ export const startingToSleep: Rule = (facts) => {
   const { spec, size, replicas, at, observed } = facts;
   if (
     !spec.sleep ||
-    observed.sleepNote ||
+    observed.sleepRecord ||
     size !== replicas ||
-    !isWhole(facts) ||
+    !allMembersServe(facts) ||
     keptAwakeBy(facts).length > 0
   )
     return undefined;
@@ -40,7 +40,7 @@ export const startingToSleep: Rule = (facts) => {
     state: 'FallingAsleep',
     message: `No client has connected for ${spec.sleep.afterIdle}.`,
     transitional: true,
-    actions: writeNote(facts, {
+    actions: writeSleepRecord(facts, {
       phase: 'FallingAsleep',
       since: timestamp(at),
       generation,
@@ -52,9 +52,9 @@ export const startingToSleep: Rule = (facts) => {
 export const fallingAsleep: Rule = (facts) => {
   const {
     at,
-    observed: { sleepNote: note },
+    observed: { sleepRecord: record },
   } = facts;
-  if (note?.phase !== 'FallingAsleep') return undefined;
+  if (record?.phase !== 'FallingAsleep') return undefined;
   const step = (message: string, actions: Conclusion['actions'] = []): Conclusion => ({
     state: 'FallingAsleep',
     message,
@@ -62,22 +62,25 @@ export const fallingAsleep: Rule = (facts) => {
     allowedWork: 'noObjects',
     actions,
   });
-  const [obstacle] = isWhole(facts)
+  const [obstacle] = allMembersServe(facts)
     ? [causeToWake(facts) ?? [], keptAwakeBy(facts)].flat()
     : ['a member is not ONLINE'];
   if (obstacle) {
     // Keep the sleep record until the primary is writable again, because without the record the doorbell
     // relays its clients to the primary.
-    const isReadOnly = facts.primary?.answer?.superReadOnly && resumeWrites(facts).length > 0;
-    return step(`Staying awake after all: ${obstacle}.`, isReadOnly ? [] : writeNote(facts, undefined));
+    const isReadOnly = facts.primary?.report?.superReadOnly && resumeWrites(facts).length > 0;
+    return step(
+      `Staying awake after all: ${obstacle}.`,
+      isReadOnly ? [] : writeSleepRecord(facts, undefined),
+    );
   }
 
   const routing = 'Routing new connections to the doorbell before the members stop.';
-  const { routedAt, ...unrouted } = note;
-  if (route(facts).length > 0) return step(routing, routedAt ? writeNote(facts, unrouted) : []);
-  if (!routedAt) return step(routing, writeNote(facts, { ...note, routedAt: at.toISOString() }));
-  if (at.getTime() - millisOf(routedAt) < ROUTE_LAG) return step(routing);
-  if (!facts.observed.mysql.status?.shutdown && !isArchived(facts, note))
+  const { routedAt, ...unrouted } = record;
+  if (route(facts).length > 0) return step(routing, routedAt ? writeSleepRecord(facts, unrouted) : []);
+  if (!routedAt) return step(routing, writeSleepRecord(facts, { ...record, routedAt: at.toISOString() }));
+  if (at.getTime() - millisOf(routedAt) < ROUTE_LAG_MS) return step(routing);
+  if (!facts.observed.mysql.status?.shutdown && !isArchived(facts, record))
     return step('Waiting until the last writes are archived.');
   const { waitsFor, ...last } = shutdownStep(facts);
   if (waitsFor) return { ...step(`Waiting until ${waitsFor}.`), ...last };
@@ -86,7 +89,7 @@ export const fallingAsleep: Rule = (facts) => {
     ...last,
     ...step(
       'Stopping the members; their volumes stay.',
-      writeNote(facts, { ...resting, phase: 'Asleep', since: timestamp(at) }, 0),
+      writeSleepRecord(facts, { ...resting, phase: 'Asleep', since: timestamp(at) }, 0),
     ),
   };
 };
@@ -95,7 +98,7 @@ export const fallingAsleep: Rule = (facts) => {
  * True if archiving is off, or if the archive has been complete since the Mysql began to fall asleep. The
  * archiver then works, so the primary will be read-only only briefly before it stops.
  */
-const isArchived = ({ archive, primary }: Facts, { since }: SleepNote): boolean =>
+const isArchived = ({ archive, primary }: Facts, { since }: SleepRecord): boolean =>
   !archive ||
   millisOf(archive.archiverStatus?.at) > millisOf(since) ||
   (primary !== undefined &&
@@ -103,8 +106,8 @@ const isArchived = ({ archive, primary }: Facts, { since }: SleepNote): boolean 
 
 export const asleep: Rule = (facts) => {
   const { size, replicas, memberViews, foreign, at, observed } = facts;
-  const { sleepNote: note, mysql } = observed;
-  if (note?.phase !== 'Asleep' || size === 0) return undefined;
+  const { sleepRecord: record, mysql } = observed;
+  if (record?.phase !== 'Asleep' || size === 0) return undefined;
   const cause =
     replicas > 0
       ? 'the StatefulSet was scaled up'
@@ -113,7 +116,7 @@ export const asleep: Rule = (facts) => {
         : causeToWake(facts);
   // A spec that changed during sleep has not been validated yet, so no objects are written from it.
   const allowedWork =
-    note.generation === mysql.metadata.generation && foreign.length === 0 ? 'all' : 'noObjects';
+    record.generation === mysql.metadata.generation && foreign.length === 0 ? 'all' : 'noObjects';
   // Wait for all old pods to terminate, or a starting member would find the remains of the old group.
   const ending = replicas > 0 ? [] : memberViews.filter(({ stuck }) => !stuck);
   if (ending.length > 0)
@@ -135,10 +138,10 @@ export const asleep: Rule = (facts) => {
     message: `Starting the members: ${cause}.`,
     transitional: true,
     allowedWork: 'noObjects',
-    actions: writeNote(
+    actions: writeSleepRecord(
       facts,
-      { ...note, phase: 'Waking', since: timestamp(at) },
-      Math.max(note.members, replicas),
+      { ...record, phase: 'Waking', since: timestamp(at) },
+      Math.max(record.members, replicas),
     ),
   };
 };
@@ -151,8 +154,8 @@ export const asleep: Rule = (facts) => {
 export const awake: Rule = (facts) => {
   const { primary, members, observed } = facts;
   if (
-    observed.sleepNote?.phase !== 'Waking' ||
-    observed.sleepNote.forTenants ||
+    observed.sleepRecord?.phase !== 'Waking' ||
+    observed.sleepRecord.forTenants ||
     !primary ||
     (isWaking(observed) &&
       !members.every(({ steady, pod, agent }) => steady && pod && (isReady(pod) || agent?.isAway)))
@@ -163,7 +166,7 @@ export const awake: Rule = (facts) => {
     message: 'Routing new connections to the members again.',
     transitional: true,
     allowedWork: 'noObjects',
-    actions: writeNote(facts, undefined),
+    actions: writeSleepRecord(facts, undefined),
   };
 };
 
@@ -172,7 +175,7 @@ export const awake: Rule = (facts) => {
  * complete.
  */
 export const waking: Rule = ({ observed, primary }) =>
-  primary && observed.sleepNote?.phase === 'Waking'
+  primary && observed.sleepRecord?.phase === 'Waking'
     ? {
         state: 'Waking',
         message: `${primary.name} serves; waiting for the pods to be ready.`,

@@ -16,11 +16,11 @@ import {
   SQL_PORT,
   selectorLabels,
 } from '../../../api/names.ts';
-import type { SleepNote } from '../../../api/sleep.ts';
+import type { SleepRecord } from '../../../api/sleep.ts';
 import { inheritedAnnotations, listOf } from '../../desired/job-placement.ts';
-import { goingWith, ownedMetadata } from '../../desired/owner.ts';
+import { ownedByDeployment, ownedMetadata } from '../../desired/owner.ts';
 import { podSecurity, restricted } from '../../desired/pod-security.ts';
-import { placement, withoutOwn } from '../../desired/pod-template.ts';
+import { placement, withoutOperatorKeys } from '../../desired/pod-template.ts';
 import { quotaLimits } from '../../desired/quota-limits.ts';
 import type { DesiredSettings } from '../../desired/settings.ts';
 
@@ -44,7 +44,7 @@ export function doorbell(mysql: Mysql, image: string, settings: DesiredSettings)
   const { name } = mysql.metadata;
   // The doorbell gets the members' labels, so that the same NetworkPolicies select it.
   const labels = {
-    ...withoutOwn(mysql.spec.podTemplate?.labels),
+    ...withoutOperatorKeys(mysql.spec.podTemplate?.labels),
     ...ownedLabels(name),
     ...doorbellSelector(name),
   };
@@ -115,14 +115,14 @@ function pod(mysql: Mysql, image: string, { notifyUrl, podDefaults = {} }: Desir
  * the Mysql begins to fall asleep, so that a new client triggers a wake instead of reaching a server that is
  * about to stop.
  */
-export const awakeSelector = (cluster: string, note: SleepNote | undefined): Record<string, string> => ({
+export const awakeSelector = (cluster: string, record: SleepRecord | undefined): Record<string, string> => ({
   ...selectorLabels(cluster),
-  [LABEL.role]: note && (note.phase !== 'Waking' || note.forTenants) ? 'none' : 'primary',
+  [LABEL.role]: record && (record.phase !== 'Waking' || record.forTenants) ? 'none' : 'primary',
 });
 
 export function awakeService(mysql: Mysql, owner: Live<Deployment>): Named<Service> {
   const { name } = mysql.metadata;
-  return goingWith(owner, {
+  return ownedByDeployment(owner, {
     apiVersion: 'v1',
     kind: 'Service',
     metadata: ownedMetadata(mysql, awakeServiceName(name)),

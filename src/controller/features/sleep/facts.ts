@@ -1,6 +1,6 @@
 /** Determines a Mysql's sleep phase, and the reasons that keep it awake or wake it. */
 
-import { containersOf } from '../../../api/ended.ts';
+import { containerStatusesOf } from '../../../api/ended.ts';
 import type { MysqlStatus } from '../../../api/mysql.ts';
 import { ANNOTATION, doorbellName } from '../../../api/names.ts';
 import { isReady } from '../../../api/ready.ts';
@@ -20,25 +20,25 @@ import { verificationDue } from '../backup/desired-restore-differs.ts';
 import { idleSettings } from './desired-idle.ts';
 
 /** The time allowed for a wake. It equals the time for which the doorbell holds a client's connection. */
-const WAKE_TIMEOUT = 120_000;
-const MOST_NAMED = 10;
+const WAKE_TIMEOUT_MS = 120_000;
+const MAX_NAMED = 10;
 
 /** Returns the milliseconds since the current sleep phase began. */
-const timeInPhase = ({ sleepNote, at }: Observed): number => at.getTime() - millisOf(sleepNote?.since);
+const timeInPhase = ({ sleepRecord, at }: Observed): number => at.getTime() - millisOf(sleepRecord?.since);
 
 /**
  * True if the Mysql is waking and the wake has not timed out. After the timeout, the status shows the
  * underlying state, and spec changes are applied again.
  */
 export const isWaking = (observed: Observed): boolean =>
-  observed.sleepNote?.phase === 'Waking' && timeInPhase(observed) < WAKE_TIMEOUT;
+  observed.sleepRecord?.phase === 'Waking' && timeInPhase(observed) < WAKE_TIMEOUT_MS;
 
 /**
  * True during the first 30 seconds of a wake while there is no primary. Nearly every wake has a primary by
  * then.
  */
 export const isClientWaiting = ({ observed, primary }: Facts): boolean =>
-  observed.sleepNote?.phase === 'Waking' && !primary && timeInPhase(observed) < 30_000;
+  observed.sleepRecord?.phase === 'Waking' && !primary && timeInPhase(observed) < 30_000;
 
 /**
  * True if every agent has the current sleep settings and reports that no client has connected for
@@ -48,24 +48,24 @@ export const isIdle = ({ spec, members }: Facts): boolean =>
   spec.sleep !== undefined &&
   members.length > 0 &&
   members.every(
-    ({ answer }) =>
-      readValue(answer?.agent, 'idle') && readValue(answer?.agent, 'sleep') === idleSettings(spec),
+    ({ report }) =>
+      readValue(report?.agent, 'idle') && readValue(report?.agent, 'sleep') === idleSettings(spec),
   );
 
 /** Returns a reason why the members must run even if they are idle, or undefined if there is none. */
 export function causeToWake({ observed, protection }: Facts): string | undefined {
-  const { mysql, sleepNote: note, doorbells, jobs, at } = observed;
-  if (doorbells.some(({ answer }) => answer?.ringing)) return 'a client is waiting';
-  if (note && note.generation !== mysql.metadata.generation) return 'the spec has changed';
+  const { mysql, sleepRecord: record, doorbells, jobs, at } = observed;
+  if (doorbells.some(({ response }) => response?.ringing)) return 'a client is waiting';
+  if (record && record.generation !== mysql.metadata.generation) return 'the spec has changed';
   const set = observed.children.statefulSet;
-  if (note && set && !isOwnedBy(mysql, set)) return 'the Mysql was created again';
+  if (record && set && !isOwnedBy(mysql, set)) return 'the Mysql was created again';
   if (mysql.metadata.annotations?.[ANNOTATION.wake] !== undefined)
     return `the annotation ${ANNOTATION.wake} is set`;
   if (!holdsAll(observed.children.secret, givenValues(observed.passwords)))
     return 'a passwordSecret has changed';
   if (runningPods(jobs.pods, 'backup').length > 0) return 'a backup is running';
   const due = protection.status?.due;
-  if (note?.phase === 'Asleep' && due && at.getTime() > millisOf(due)) return 'a backup is overdue';
+  if (record?.phase === 'Asleep' && due && at.getTime() > millisOf(due)) return 'a backup is overdue';
   return doorbellTrouble(observed);
 }
 
@@ -73,7 +73,7 @@ export function causeToWake({ observed, protection }: Facts): string | undefined
  * Returns why the doorbell does not work, or undefined if it does. A Mysql must not sleep without a doorbell,
  * because no client could wake it.
  */
-function doorbellTrouble({ mysql, doorbells, sleepNote, at }: Observed): string | undefined {
+function doorbellTrouble({ mysql, doorbells, sleepRecord, at }: Observed): string | undefined {
   const ready = doorbells.filter(({ pod }) => isReady(pod));
   const name = doorbellName(mysql.metadata.name);
   if (ready.length === 0) {
@@ -81,11 +81,11 @@ function doorbellTrouble({ mysql, doorbells, sleepNote, at }: Observed): string 
     return why ? `the pod of ${name} ${why}` : `Deployment ${name} has no ready pod`;
   }
   const policy = 'check the NetworkPolicies';
-  if (ready.some(({ answer }) => !answer)) return `the operator cannot reach ${name}: ${policy}`;
-  if (sleepNote) return undefined;
-  if (ready.some(({ answer }) => !answer?.reachesPrimary))
+  if (ready.some(({ response }) => !response)) return `the operator cannot reach ${name}: ${policy}`;
+  if (sleepRecord) return undefined;
+  if (ready.some(({ response }) => !response?.reachesPrimary))
     return `${name} cannot reach the primary: ${policy}`;
-  return ready.some(({ answer }) => !answer?.reachesFunction)
+  return ready.some(({ response }) => !response?.reachesFunction)
     ? `${name} cannot reach the operator: ${policy}`
     : undefined;
 }
@@ -95,7 +95,7 @@ function doorbellTrouble({ mysql, doorbells, sleepNote, at }: Observed): string 
  * empty, a healthy Mysql may fall asleep.
  */
 export function keptAwakeBy(facts: Facts): readonly string[] {
-  if (!isIdle(facts) && !facts.observed.sleepNote?.forTenants) return usersOfMembers(facts);
+  if (!isIdle(facts) && !facts.observed.sleepRecord?.forTenants) return usersOfMembers(facts);
   const { spec, members, protection, users, unlogged, observed } = facts;
   return [
     causeToWake(facts),
@@ -128,14 +128,15 @@ const isComparisonAwaited = ({ observed: { mysql, jobs }, protection }: Facts): 
   mysql.spec.backup?.compareRows === true &&
   (verificationDue(mysql, protection.status) !== undefined ||
     runningPods(jobs.pods, 'verify').some(
-      (pod) => !containersOf(pod).some(({ name, state }) => name === CHECKSUM_STEP && state?.terminated),
+      (pod) =>
+        !containerStatusesOf(pod).some(({ name, state }) => name === CHECKSUM_STEP && state?.terminated),
     ));
 
 /**
  * The maximum age at which status.sleep.wakeRequestedAt refers to the current wake annotation. An older value
  * belongs to an earlier request.
  */
-const JUST_RECORDED = 10_000;
+const JUST_RECORDED_MS = 10_000;
 
 const sinceWakeRequest = ({ mysql, at }: Observed): number =>
   at.getTime() - millisOf(mysql.status?.sleep?.wakeRequestedAt);
@@ -150,7 +151,7 @@ export const isWakeUnrecorded = ({ spec, group, observed }: Facts): boolean =>
   spec.size > 0 &&
   !spec.paused &&
   group !== undefined &&
-  sinceWakeRequest(observed) > JUST_RECORDED;
+  sinceWakeRequest(observed) > JUST_RECORDED_MS;
 
 /** Returns the time of the last wake request, or undefined if there was none within spec.sleep.afterIdle. */
 function wakeRequestedAt(facts: Facts): string | undefined {
@@ -161,9 +162,9 @@ function wakeRequestedAt(facts: Facts): string | undefined {
 }
 
 function usersOfMembers({ spec, members }: Facts): readonly string[] {
-  const published = members.flatMap(({ answer }) => readValue(answer?.agent, 'used_by') ?? []);
-  const users = [...new Set(published.map(inWords))].sort();
-  if (users.length > 0) return users.slice(0, MOST_NAMED);
+  const published = members.flatMap(({ report }) => readValue(report?.agent, 'used_by') ?? []);
+  const users = [...new Set(published.map(describeUse))].sort();
+  if (users.length > 0) return users.slice(0, MAX_NAMED);
   return [`the idle time of ${spec.sleep?.afterIdle}, which has not passed yet`];
 }
 
@@ -172,7 +173,7 @@ const NAMELESS: Readonly<Record<Extract<Use, string>, string>> = {
   lost: 'users beyond performance_schema_users_size',
   unknown: 'connections cannot be counted: performance_schema must be on',
 };
-const inWords = (use: Use): string =>
+const describeUse = (use: Use): string =>
   typeof use === 'string' ? NAMELESS[use] : `user ${use.user.slice(0, 128)}`;
 
 /**
@@ -182,9 +183,9 @@ const inWords = (use: Use): string =>
 export function sleepProgress(facts: Facts, state: State): MysqlStatus['sleep'] {
   const {
     spec,
-    observed: { sleepNote: note, children },
+    observed: { sleepRecord: record, children },
   } = facts;
-  if (note) return { phase: note.phase, since: note.since };
+  if (record) return { phase: record.phase, since: record.since };
   if (!spec.sleep || spec.size === 0) return children.doorbell && { keptAwakeBy: [] };
   const requestedAt = wakeRequestedAt(facts);
   return {

@@ -5,53 +5,53 @@
 
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { DOORBELL_PORT, LABEL } from '../../../api/names.ts';
-import type { DoorbellAnswer, SleepNote } from '../../../api/sleep.ts';
+import type { DoorbellStatus, SleepRecord } from '../../../api/sleep.ts';
 import type { Live } from '../../../kubernetes/cluster.ts';
 import type { MemberReport } from '../../../mysql/members.ts';
 import { readValue } from '../../../mysql/protocol/values.ts';
-import { askPod } from '../../observe/ask-pod.ts';
+import { queryPod } from '../../observe/ask-pod.ts';
 
 /**
  * Requests a doorbell's status, and resolves to undefined if it does not respond. With `check`, the doorbell
  * also tests its connections to the primary and the reconciler.
  */
-export type AskDoorbell = (
+export type QueryDoorbell = (
   address: string,
   check: boolean,
   signal: AbortSignal,
-) => Promise<DoorbellAnswer | undefined>;
+) => Promise<DoorbellStatus | undefined>;
 
 export interface SeenDoorbell {
   readonly pod: Live<Pod>;
   /** The doorbell's status, or undefined if it did not respond or was not queried. */
-  readonly answer: DoorbellAnswer | undefined;
+  readonly response: DoorbellStatus | undefined;
 }
 
 /** The timeout of a status request to a doorbell. */
-const TIMEOUT = 1_500;
+const TIMEOUT_MS = 1_500;
 
-export async function askDoorbellAt(
+export async function queryDoorbellAt(
   address: string,
   port: number,
   check: boolean,
   signal: AbortSignal,
-): Promise<DoorbellAnswer | undefined> {
-  const said = await askPod({ address, port, path: check ? '/check' : '/', timeout: TIMEOUT }, signal);
+): Promise<DoorbellStatus | undefined> {
+  const body = await queryPod({ address, port, path: check ? '/check' : '/', timeout: TIMEOUT_MS }, signal);
   return (
-    said && {
-      ringing: said.ringing === true,
-      reachesPrimary: said.reachesPrimary === true,
-      reachesFunction: said.reachesFunction === true,
+    body && {
+      ringing: body.ringing === true,
+      reachesPrimary: body.reachesPrimary === true,
+      reachesFunction: body.reachesFunction === true,
     }
   );
 }
 
-export const askDoorbell: AskDoorbell = (address, check, signal) =>
-  askDoorbellAt(address, DOORBELL_PORT, check, signal);
+export const queryDoorbell: QueryDoorbell = (address, check, signal) =>
+  queryDoorbellAt(address, DOORBELL_PORT, check, signal);
 
 interface Seen {
   readonly pods: readonly Live<Pod>[];
-  readonly note: SleepNote | undefined;
+  readonly sleepRecord: SleepRecord | undefined;
   readonly reports: readonly MemberReport[];
 }
 
@@ -60,13 +60,13 @@ interface Seen {
  * included, because they may still hold a client.
  */
 export function readDoorbells(
-  { pods, note, reports }: Seen,
-  ask: AskDoorbell | undefined,
+  { pods, sleepRecord, reports }: Seen,
+  query: QueryDoorbell | undefined,
   signal: AbortSignal,
 ): Promise<readonly SeenDoorbell[]> {
   const isIdle =
     reports.length > 0 && reports.every((report) => report.answered && readValue(report.agent, 'idle'));
-  const isNeeded = note ? note.phase !== 'Waking' || note.forTenants : isIdle;
+  const isNeeded = sleepRecord ? sleepRecord.phase !== 'Waking' || sleepRecord.forTenants : isIdle;
   return Promise.all(
     pods
       .filter(
@@ -75,7 +75,10 @@ export function readDoorbells(
       )
       .map(async (pod) => {
         const address = pod.status?.podIP;
-        return { pod, answer: isNeeded && address ? await ask?.(address, !note, signal) : undefined };
+        return {
+          pod,
+          response: isNeeded && address ? await query?.(address, !sleepRecord, signal) : undefined,
+        };
       }),
   );
 }

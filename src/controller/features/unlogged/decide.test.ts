@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aCluster, type ClusterBuilder, settings, steps, uuidOf } from '../../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../../api/names.ts';
-import type { MemberAnswer } from '../../../mysql/members.ts';
+import type { SuccessfulReport } from '../../../mysql/members.ts';
 import {
-  type AgentSigns,
+  type AgentEvidence,
   type ComparisonVerdict,
   comparisonRequest,
 } from '../../../mysql/protocol/unlogged.ts';
@@ -15,15 +15,15 @@ import { statusOf } from '../../report/status.ts';
 
 interface Says {
   /** The evidence that the reconciler reads directly from the server. */
-  readonly read?: MemberAnswer['unlogged'];
+  readonly read?: SuccessfulReport['unlogged'];
   /**
    * The evidence that the agent publishes. Null stands for an agent of an earlier release, which publishes
    * none.
    */
-  readonly agent?: AgentSigns | null;
+  readonly agent?: AgentEvidence | null;
   readonly report?: { readonly id: string | undefined; readonly verdict: ComparisonVerdict };
   readonly skips?: boolean;
-  readonly blocker?: MemberAnswer['blocker'];
+  readonly blocker?: SuccessfulReport['blocker'];
 }
 
 const SET = { marks: { set: '1' } };

@@ -11,13 +11,13 @@ import { notWritable, storageDegraded } from '../../decide/not-writable.ts';
 import { rollingOut } from '../../decide/rolling-out.ts';
 import { names } from '../../decide/sentences.ts';
 import { haltingRollout } from '../../decide/sidecars.ts';
-import { wayOut } from '../../decide/tables-differ.ts';
+import { rebuildAdvice } from '../../decide/tables-differ.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { canCloneFrom } from '../../facts/rebuilds.ts';
 import { following } from '../follow/decide.ts';
 import { NO_AGENT } from './facts-comparison.ts';
-import { deferralInWords } from './facts-series.ts';
-import { type Sign, type Suspicion, signsOn } from './facts-signs.ts';
+import { deferralMessage } from './facts-series.ts';
+import { evidenceOn, type Indicator, type IndicatorKind } from './facts-signs.ts';
 
 const OVERRIDE = `annotate with ${ANNOTATION.acceptUnloggedWrites}: "true"`;
 
@@ -25,14 +25,14 @@ const OVERRIDE = `annotate with ${ANNOTATION.acceptUnloggedWrites}: "true"`;
  * Reports suspected unlogged writes, and thereby blocks switchovers, rollouts and scaling, whose rules come
  * later. It does not block a scale-down that removes every differing member.
  */
-export const keepingUncompared: Rule = (facts) => {
+export const holdingUntilCompared: Rule = (facts) => {
   const { unlogged, settings, staying, primary } = facts;
   if (!unlogged.isSuspected || settings.isAccepted || !primary) return undefined;
   const { differing, differences } = unlogged;
   const areLeftOut =
     differing.length === differences.length && !differing.some((one) => staying.includes(one));
   if (differing.length > 0 && areLeftOut) return undefined;
-  return gettingAgent(facts) ?? concluding(facts, 'Switchovers, rollouts and scaling wait.');
+  return rollingOutForAgent(facts) ?? concluding(facts, 'Switchovers, rollouts and scaling wait.');
 };
 
 /**
@@ -47,7 +47,7 @@ export const uncompared: Rule = (facts) =>
  * Legacy (pods of 3b61ee4): Agents of that release cannot compare members, so a rollout may replace one
  * secondary, whose new agent then compares.
  */
-const gettingAgent: Rule = (facts) => {
+const rollingOutForAgent: Rule = (facts) => {
   const { unlogged, staying, primary } = facts;
   const isPossible = staying.some((view) => view.outdated && view !== primary) && !joining(facts);
   return unlogged.obstacle === NO_AGENT && isPossible
@@ -62,9 +62,12 @@ const gettingAgent: Rule = (facts) => {
 function concluding(facts: Facts, ...hold: readonly string[]): Conclusion {
   const absent = joining(facts);
   const other = firstOf(absent ? [notWritable] : [notWritable, storageDegraded, following], facts);
-  if (other && other.state !== 'Following') return hold.length > 0 ? despiteHold(other) : other;
+  if (other && other.state !== 'Following') return hold.length > 0 ? withHoldMessage(other) : other;
   if (facts.unlogged.differences.length > 0) return differ(facts, hold, absent);
-  const suspicion = [`Writes may have bypassed the binary log: ${inWords(facts.unlogged.signs)}.`, ...hold];
+  const suspicion = [
+    `Writes may have bypassed the binary log: ${describeEvidence(facts.unlogged.signs)}.`,
+    ...hold,
+  ];
   if (absent) {
     const wait = `The members are compared once all are ONLINE; to go on without that, ${OVERRIDE}.`;
     return { ...absent, message: [absent.message, ...suspicion, wait].join(' ') };
@@ -77,7 +80,7 @@ function concluding(facts: Facts, ...hold: readonly string[]): Conclusion {
  * Appends to another state's message that planned changes are blocked, because the remedy for that state may
  * be a switchover or a spec change.
  */
-const despiteHold = (other: Conclusion): Conclusion => ({
+const withHoldMessage = (other: Conclusion): Conclusion => ({
   ...other,
   message: `${other.message} Writes may have bypassed the binary log, so switchovers, rollouts and scaling wait; to go on, ${OVERRIDE}.`,
 });
@@ -87,7 +90,7 @@ function nextStep({ name, unlogged, members, agentRelease }: Facts): Conclusion 
   if (deferredUntil)
     return {
       state: 'Unsafe',
-      message: `${deferralInWords(deferredUntil)} The members are compared then; to go on without that, ${OVERRIDE}.`,
+      message: `${deferralMessage(deferredUntil)} The members are compared then; to go on without that, ${OVERRIDE}.`,
       transitional: false,
     };
   if (obstacle) {
@@ -130,11 +133,11 @@ function differ(facts: Facts, hold: readonly string[], absent: Conclusion | unde
   const lists = [...Map.groupBy(differences, ({ from, tables }) => `from ${from} in ${tables}`)].map(
     ([what, members]) => `${names(members)} ${members.length === 1 ? 'differs' : 'differ'} ${what}`,
   );
-  const { sentence, ...candidate } = cure(facts);
+  const { sentence, ...candidate } = remedyFor(facts);
   const sentences = [
     `The members' rows differ: ${lists.join('; ')}.`,
-    ...(signs.length > 0 ? [`Before that, ${inWords(signs)}.`] : []),
-    ...(deferredUntil ? [deferralInWords(deferredUntil)] : []),
+    ...(signs.length > 0 ? [`Before that, ${describeEvidence(signs)}.`] : []),
+    ...(deferredUntil ? [deferralMessage(deferredUntil)] : []),
     ...hold,
     sentence,
     ...(absent ? [absent.message] : []),
@@ -151,7 +154,7 @@ function differ(facts: Facts, hold: readonly string[], absent: Conclusion | unde
  * Returns the advice for members whose rows differ, and the member to rebuild. A member that received the
  * unlogged writes is never the rebuild candidate, because after a failover it has the only copy of them.
  */
-function cure({ unlogged: { differing, signs }, primary }: Facts): {
+function remedyFor({ unlogged: { differing, signs }, primary }: Facts): {
   sentence: string;
   rebuildCandidate?: string;
 } {
@@ -164,15 +167,15 @@ function cure({ unlogged: { differing, signs }, primary }: Facts): {
     return {
       sentence:
         `If ${written.name} has the right rows, ${OVERRIDE}, set spec.primary to ${written.ordinal}, and then rebuild the others. ` +
-        `Otherwise: ${wayOut(primary, written)}`,
+        `Otherwise: ${rebuildAdvice(primary, written)}`,
     };
   return {
-    sentence: wayOut(primary, first),
+    sentence: rebuildAdvice(primary, first),
     ...(canCloneFrom(primary, first) && { rebuildCandidate: first.name }),
   };
 }
 
-const SIGNS: Readonly<Record<string, string>> = {
+const INDICATOR_TEXTS: Readonly<Record<string, string>> = {
   set: 'sql_log_bin was set',
   setSession: 'sql_log_bin was set',
   session: 'sql_log_bin was set',
@@ -183,12 +186,12 @@ const SIGNS: Readonly<Record<string, string>> = {
   skipped: 'a setting let a member skip writes',
   filtered: 'a setting kept writes out of it',
   returned: 'a member is back that the last comparison left out',
-} satisfies Record<Sign, string>;
+} satisfies Record<IndicatorKind, string>;
 
 const listed = (members: readonly string[]): string => names(members.map((name) => ({ name })));
 
-const inWords = (signs: readonly Suspicion[]): string =>
-  [...Map.groupBy(signs, ({ sign }) => SIGNS[sign] ?? sign)]
+const describeEvidence = (signs: readonly Indicator[]): string =>
+  [...Map.groupBy(signs, ({ sign }) => INDICATOR_TEXTS[sign] ?? sign)]
     .map(([what, all]) => {
       const members = [...new Set(all.flatMap(({ member }) => member ?? []))].sort();
       return members.length > 0 ? `${what} on ${listed(members)}` : what;
@@ -199,7 +202,7 @@ const inWords = (signs: readonly Suspicion[]): string =>
  * Wraps the rule of a planned change, so that it acts only once this reconcile has read each member's
  * evidence of unlogged writes directly. The agent's published evidence is some seconds old and is not enough.
  */
-export const onceSignsAreRead =
+export const onceEvidenceIsRead =
   (rule: Rule): Rule =>
   (facts) => {
     const conclusion = rule(facts);
@@ -216,7 +219,7 @@ export const onceSignsAreRead =
   };
 
 export function digestWarnings({ members }: Facts): readonly string[] {
-  const incomplete = members.filter((member) => signsOn(member)?.isIncomplete);
+  const incomplete = members.filter((member) => evidenceOn(member)?.isIncomplete);
   return incomplete.length > 0
     ? [
         `The statement digests of ${names(incomplete)} are full or off, so writes with sql_log_bin = 0 may go unnoticed.`,
@@ -225,8 +228,8 @@ export function digestWarnings({ members }: Facts): readonly string[] {
 }
 
 export function memoryTableWarnings({ members }: Facts): readonly string[] {
-  const holders = members.flatMap(({ name, answer }) => {
-    const table = readValue(answer?.agent, 'unlogged')?.memoryTable;
+  const holders = members.flatMap(({ name, report }) => {
+    const table = readValue(report?.agent, 'unlogged')?.memoryTable;
     return table ? [{ name, table }] : [];
   });
   return [...Map.groupBy(holders, ({ table }) => table)].map(

@@ -4,11 +4,11 @@
  */
 import type { Mysql } from '../../../api/mysql.ts';
 import { millisOf } from '../../../api/timestamp.ts';
-import { type Good, startedAt } from '../backup/desired-due.ts';
+import { type LastSuccessfulBackup, startedAt } from '../backup/desired-due.ts';
 
 export function unloggedAfter(
   until: string | undefined,
-  good: NonNullable<Good>,
+  good: NonNullable<LastSuccessfulBackup>,
 ): { readonly what: string; readonly message: string } | undefined {
   const started = startedAt(good) ?? millisOf(good.time);
   return until && started < millisOf(until)
@@ -19,12 +19,12 @@ export function unloggedAfter(
     : undefined;
 }
 
-export const unsafeSetting = ({ status }: Mysql, good: NonNullable<Good>) =>
+export const unsafeSetting = ({ status }: Mysql, good: NonNullable<LastSuccessfulBackup>) =>
   unloggedAfter(status?.settings?.unloggedUntil, good);
 
 export function bypassedBefore(
   until: string | undefined,
-  good: NonNullable<Good>,
+  good: NonNullable<LastSuccessfulBackup>,
 ): ReturnType<typeof unloggedAfter> {
   return (
     unloggedAfter(until, good) && {
@@ -34,5 +34,5 @@ export function bypassedBefore(
   );
 }
 
-export const unloggedSession = ({ status }: Mysql, good: NonNullable<Good>) =>
+export const unloggedSession = ({ status }: Mysql, good: NonNullable<LastSuccessfulBackup>) =>
   bypassedBefore(status?.unloggedWrites?.backupAfter, good);

@@ -8,10 +8,10 @@ import {
 import { readValue } from '../../../mysql/protocol/values.ts';
 import { andMore } from '../../../util/and-more.ts';
 import { digest } from '../../desired/digest.ts';
-import { type Answering, isAnswering, type MemberView } from '../../facts/member-view.ts';
+import { isResponding, type MemberView, type RespondingMember } from '../../facts/member-view.ts';
 import { copyOf, isReplaced } from '../../facts/tables.ts';
 import type { Observed } from '../../observe/observed.ts';
-import type { Input, Round } from './facts-round.ts';
+import type { EvidenceVersion, UnloggedInput } from './facts-round.ts';
 import type { UnloggedStatus } from './facts-signs.ts';
 
 export type Difference = NonNullable<UnloggedStatus['differences']>[number];
@@ -37,36 +37,37 @@ export interface MemberComparison {
    */
   readonly recorded: Difference[];
   readonly request?: ComparisonRequest;
-  readonly compared?: readonly Answering[];
+  readonly compared?: readonly RespondingMember[];
   readonly progress?: TablesProgress | undefined;
   readonly obstacle?: string | undefined;
 }
 
 export function comparisonOf(
-  input: Input,
+  input: UnloggedInput,
   before: UnloggedStatus,
-  round: Round,
+  evidenceVersion: EvidenceVersion,
   comparer: MemberView | undefined,
 ): MemberComparison {
   const { observed, members, size } = input;
   const known = (before.differences ?? []).filter((entry) => !isReplaced(entry, members));
-  const isWanted = size > 1 && (round.signs.length > 0 || ofPresentMembers(known, input).length > 0);
+  const isWanted =
+    size > 1 && (evidenceVersion.indicators.length > 0 || ofPresentMembers(known, input).length > 0);
   if (!isWanted) return { state: 'needless', recorded: known };
   if (!comparer) return { state: 'waiting', recorded: known, obstacle: missingAgents(input) };
 
   const compared = comparedMembers(input);
-  if (round.state === 'open' || compared.length < 2) return { state: 'waiting', recorded: known };
+  if (evidenceVersion.state === 'open' || compared.length < 2) return { state: 'waiting', recorded: known };
 
-  const request = requestFor(observed, round.number, comparer, compared);
-  const report = readValue(comparer.answer?.agent, 'member_comparison');
-  const verdict = report?.id === request.id ? report.verdict : undefined;
+  const request = requestFor(observed, evidenceVersion.number, comparer, compared);
+  const published = readValue(comparer.report?.agent, 'member_comparison');
+  const verdict = published?.id === request.id ? published.verdict : undefined;
   if (!verdict)
     return {
       state: 'running',
       recorded: known,
       request,
       compared,
-      progress: report?.id === request.id ? report.progress : undefined,
+      progress: published?.id === request.id ? published.progress : undefined,
     };
 
   const found = differencesIn(verdict, compared);
@@ -77,27 +78,36 @@ export function comparisonOf(
   return { state, recorded, request, compared, obstacle: verdict.unknown ?? undefined };
 }
 
-function stateAfter(verdict: ComparisonVerdict, found: readonly Difference[], input: Input): ComparisonState {
+function stateAfter(
+  verdict: ComparisonVerdict,
+  found: readonly Difference[],
+  input: UnloggedInput,
+): ComparisonState {
   if (verdict.unknown !== undefined) return 'incomplete';
   if (found.length > 0) return 'different';
   return verdict.different.length === 0 && unreadMembers(input).length === 0 ? 'equal' : 'incomplete';
 }
 
-const differencesIn = ({ different }: ComparisonVerdict, compared: readonly Answering[]): Difference[] =>
-  compared.flatMap(({ name, answer }) => {
-    const member = different.find(({ uuid }) => uuid === answer.uuid);
+const differencesIn = (
+  { different }: ComparisonVerdict,
+  compared: readonly RespondingMember[],
+): Difference[] =>
+  compared.flatMap(({ name, report }) => {
+    const member = different.find(({ uuid }) => uuid === report.uuid);
     if (!member) return [];
     const tables = andMore(member.tables, member.count);
-    return [{ name, ...copyOf(answer), from: compared[0]?.name ?? '', tables }];
+    return [{ name, ...copyOf(report), from: compared[0]?.name ?? '', tables }];
   });
 
-export const ofPresentMembers = (differences: readonly Difference[], { members }: Input): Difference[] =>
-  differences.filter(({ name }) => members.some((member) => member.name === name));
+export const ofPresentMembers = (
+  differences: readonly Difference[],
+  { members }: UnloggedInput,
+): Difference[] => differences.filter(({ name }) => members.some((member) => member.name === name));
 
-export const unreadMembers = ({ members }: Input): MemberView[] =>
-  members.filter(({ steady, answer, blocker }) => steady && !blocker && answer?.unlogged === 'late');
+export const unreadMembers = ({ members }: UnloggedInput): MemberView[] =>
+  members.filter(({ steady, report, blocker }) => steady && !blocker && report?.unlogged === 'late');
 
-const missingAgents = ({ members, primary }: Input): string | undefined =>
+const missingAgents = ({ members, primary }: UnloggedInput): string | undefined =>
   !primary || members.some(({ agent }) => agent && !agent.failure) ? undefined : NO_AGENT;
 
 /**
@@ -105,10 +115,10 @@ const missingAgents = ({ members, primary }: Input): string | undefined =>
  * else any whose agent supports comparisons.
  */
 export function comparerOf(
-  { members, primary }: Input,
+  { members, primary }: UnloggedInput,
   { request = '' }: UnloggedStatus,
 ): MemberView | undefined {
-  const able = members.filter(({ steady, answer }) => steady && readValue(answer?.agent, 'unlogged'));
+  const able = members.filter(({ steady, report }) => steady && readValue(report?.agent, 'unlogged'));
   const asked = comparisonRequest.read(request)?.by;
   return able.find(({ name }) => name === asked) ?? able.find((member) => member === primary) ?? able[0];
 }
@@ -117,9 +127,9 @@ export function comparerOf(
  * Returns the members to compare, with the primary first. Returns none while a member within spec.size is
  * unavailable, because that member may have the unlogged rows.
  */
-function comparedMembers({ members, staying, primary }: Input): Answering[] {
+function comparedMembers({ members, staying, primary }: UnloggedInput): RespondingMember[] {
   if (!primary?.steady || !staying.every(({ steady }) => steady)) return [];
-  return [...new Set([primary, ...members])].filter(isAnswering).filter(({ steady }) => steady);
+  return [...new Set([primary, ...members])].filter(isResponding).filter(({ steady }) => steady);
 }
 
 /**
@@ -128,10 +138,10 @@ function comparedMembers({ members, staying, primary }: Input): Answering[] {
  */
 function requestFor(
   { mysql }: Observed,
-  round: number,
+  evidenceVersion: number,
   comparer: MemberView,
-  compared: readonly Answering[],
+  compared: readonly RespondingMember[],
 ): ComparisonRequest {
-  const id = digest([mysql.metadata.uid, round, compared.map(({ answer }) => copyOf(answer))]);
-  return { id, by: comparer.name, members: compared.map(({ answer }) => answer.uuid) };
+  const id = digest([mysql.metadata.uid, evidenceVersion, compared.map(({ report }) => copyOf(report))]);
+  return { id, by: comparer.name, members: compared.map(({ report }) => report.uuid) };
 }

@@ -10,10 +10,10 @@ import type { Tables } from '../../facts/tables.ts';
 import type { Observed } from '../../observe/observed.ts';
 import type { Series } from './facts-series.ts';
 import { isTooSoon, seriesAfter } from './facts-series.ts';
-import type { NewSigns } from './facts-signs.ts';
-import { isSameSign, newSigns, type Suspicion, type UnloggedStatus } from './facts-signs.ts';
+import type { NewEvidence } from './facts-signs.ts';
+import { type Indicator, isSameIndicator, newEvidence, type UnloggedStatus } from './facts-signs.ts';
 
-export interface Input {
+export interface UnloggedInput {
   readonly observed: Observed;
   readonly members: readonly MemberView[];
   readonly staying: readonly MemberView[];
@@ -31,10 +31,10 @@ export interface Input {
  * - open: a session has the binary log off, so a comparison would prove nothing.
  * - deferred: indicators keep recurring, so a comparison can find a difference but cannot clear the evidence.
  */
-type RoundState = 'quiet' | 'open' | 'deferred';
+type EvidenceState = 'quiet' | 'open' | 'deferred';
 
-export interface Round {
-  readonly state: RoundState;
+export interface EvidenceVersion {
+  readonly state: EvidenceState;
   /**
    * The version of the evidence, which increases when the evidence changes. It is 0 before the first
    * indicator.
@@ -42,37 +42,50 @@ export interface Round {
   readonly number: number;
   readonly isNew: boolean;
   /** The indicators of unlogged writes: those in the status and those that this reconcile has found. */
-  readonly signs: Suspicion[];
-  readonly marks: NewSigns['marks'];
+  readonly indicators: Indicator[];
+  readonly marks: NewEvidence['marks'];
   readonly openOn: readonly string[];
   readonly series: Series | undefined;
   /** Members that the last comparison left out, and that have not returned. */
   readonly away: string[];
 }
 
-export function roundOf(input: Input, before: UnloggedStatus, hasComparer: boolean): Round {
+export function evidenceVersionOf(
+  input: UnloggedInput,
+  before: UnloggedStatus,
+  hasComparer: boolean,
+): EvidenceVersion {
   const { observed, members, size } = input;
-  const found = newSigns(members, before);
+  const found = newEvidence(members, before);
   const { marks = [], openOn = [] } = isTooSoon(before.series, observed.at) ? before : found;
   const series = seriesAfter(before, found.signs.length > 0, observed.at);
   const deferredUntil = series?.deferredUntil;
   const { away, returned } = leftOutBefore(input, before);
   const others = [...returned, ...(hasComparer && size > 1 ? endedTroubles(input) : [])];
-  const hasNews = before.series?.deferredUntil
+  const hasChanged = before.series?.deferredUntil
     ? !deferredUntil
     : found.signs.length > 0 || !isDeepStrictEqual(openOn, before.openOn ?? []);
-  const isNew = hasNews || others.length > 0;
-  const signs = [...(before.signs ?? []), ...found.signs, ...others].filter(
-    (one, at, all) => all.findIndex((other) => isSameSign(one, other)) === at,
+  const isNew = hasChanged || others.length > 0;
+  const indicators = [...(before.signs ?? []), ...found.signs, ...others].filter(
+    (one, at, all) => all.findIndex((other) => isSameIndicator(one, other)) === at,
   );
   const state = deferredUntil ? 'deferred' : openOn.length > 0 ? 'open' : 'quiet';
-  return { state, number: (before.round ?? 0) + Number(isNew), isNew, signs, marks, openOn, series, away };
+  return {
+    state,
+    number: (before.round ?? 0) + Number(isNew),
+    isNew,
+    indicators,
+    marks,
+    openOn,
+    series,
+    away,
+  };
 }
 
 function leftOutBefore(
-  { claims, staying }: Input,
+  { claims, staying }: UnloggedInput,
   { leftOut = [] }: UnloggedStatus,
-): { away: string[]; returned: Suspicion[] } {
+): { away: string[]; returned: Indicator[] } {
   const kept = leftOut.filter((name) => claims.some((claim) => claim.name === name));
   const away = kept.filter((name) => !staying.some((member) => member.name === name));
   return { away, returned: away.length < kept.length ? [{ sign: 'returned' }] : [] };
@@ -82,7 +95,7 @@ function leftOutBefore(
  * Returns indicators for problems that have just ended, such as differing table definitions or an unsafe
  * setting, because the rows may still differ. Other rules report such problems while they last.
  */
-function endedTroubles({ observed: { mysql }, tables, settings }: Input): Suspicion[] {
+function endedTroubles({ observed: { mysql }, tables, settings }: UnloggedInput): Indicator[] {
   const skips = (all: readonly { name: string }[] = []) => all.some((one) => harmOf(one) === 'skipped');
   const hasStoppedSkipping = skips(mysql.status?.settings?.unsafe) && !skips(settings.status?.unsafe);
   return [

@@ -3,13 +3,17 @@
  * restarts, so the status records a mark for the last occurrence that was handled.
  */
 import type { MysqlStatus } from '../../../api/mysql.ts';
-import { SERVER_SIGNS, type ServerSign, type Signs } from '../../../mysql/protocol/unlogged.ts';
+import {
+  SERVER_INDICATORS,
+  type ServerEvidence,
+  type ServerIndicator,
+} from '../../../mysql/protocol/unlogged.ts';
 import { readValue } from '../../../mysql/protocol/values.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 
 export type UnloggedStatus = NonNullable<MysqlStatus['unloggedWrites']>;
 type Mark = NonNullable<UnloggedStatus['marks']>[number];
-export type Suspicion = NonNullable<UnloggedStatus['signs']>[number];
+export type Indicator = NonNullable<UnloggedStatus['signs']>[number];
 
 /**
  * The kinds of indicator of unlogged writes. The reconciler adds these to the ones that a server shows:
@@ -18,38 +22,38 @@ export type Suspicion = NonNullable<UnloggedStatus['signs']>[number];
  * - filtered: a setting kept writes out of the binary log.
  * - returned: a member that a comparison left out has returned.
  */
-export type Sign = ServerSign | 'definitions' | 'skipped' | 'filtered' | 'returned';
+export type IndicatorKind = ServerIndicator | 'definitions' | 'skipped' | 'filtered' | 'returned';
 
 /**
  * Returns a member's evidence of unlogged writes. It merges what the reconciler has just read with what the
  * agent has published, which may be some seconds old or date from before a server restart.
  */
-export function signsOn({ answer }: MemberView): Signs | undefined {
-  const published = readValue(answer?.agent, 'unlogged');
-  if (!answer?.unlogged || answer.unlogged === 'late') return published;
-  const { setSession, ...certain } = answer.unlogged.marks;
+export function evidenceOn({ report }: MemberView): ServerEvidence | undefined {
+  const published = readValue(report?.agent, 'unlogged');
+  if (!report?.unlogged || report.unlogged === 'late') return published;
+  const { setSession, ...certain } = report.unlogged.marks;
   const isOfUser = setSession && published?.hasOwnSpelling;
-  return { ...answer.unlogged, marks: { ...published?.marks, ...certain, ...(isOfUser && { setSession }) } };
+  return { ...report.unlogged, marks: { ...published?.marks, ...certain, ...(isOfUser && { setSession }) } };
 }
 
-export interface NewSigns {
+export interface NewEvidence {
   readonly marks: readonly Mark[];
-  readonly signs: readonly Suspicion[];
+  readonly signs: readonly Indicator[];
   /** Members on which a session has the binary log off. */
   readonly openOn: readonly string[];
 }
 
-export function newSigns(members: readonly MemberView[], before: UnloggedStatus): NewSigns {
-  const seen = members.map((view) => ({ member: view.name, signs: signsOn(view) }));
+export function newEvidence(members: readonly MemberView[], before: UnloggedStatus): NewEvidence {
+  const seen = members.map((view) => ({ member: view.name, signs: evidenceOn(view) }));
   const recorded = before.marks ?? [];
   const changed = seen
     .flatMap(({ member, signs }) =>
-      SERVER_SIGNS.flatMap((sign) => {
+      SERVER_INDICATORS.flatMap((sign) => {
         const mark = signs?.marks[sign];
         return mark ? [{ member, sign, mark }] : [];
       }),
     )
-    .filter((one) => recorded.find((other) => isSameSign(one, other))?.mark !== one.mark);
+    .filter((one) => recorded.find((other) => isSameIndicator(one, other))?.mark !== one.mark);
   const isSuspect = (name: string) =>
     [...changed, ...(before.signs ?? [])].some(({ member }) => member === name);
   // The operator's scripts also use local sessions with the binary log off, so a local session counts only if
@@ -59,7 +63,7 @@ export function newSigns(members: readonly MemberView[], before: UnloggedStatus)
     .map(({ member }) => member);
   const opened = openOn.filter((member) => !before.openOn?.includes(member));
   return {
-    marks: [...recorded.filter((one) => !changed.some((other) => isSameSign(one, other))), ...changed],
+    marks: [...recorded.filter((one) => !changed.some((other) => isSameIndicator(one, other))), ...changed],
     signs: [
       ...changed.map(({ member, sign }) => ({ member, sign })),
       ...opened.map((member) => ({ member, sign: 'session' })),
@@ -68,4 +72,5 @@ export function newSigns(members: readonly MemberView[], before: UnloggedStatus)
   };
 }
 
-export const isSameSign = (a: Suspicion, b: Suspicion): boolean => a.member === b.member && a.sign === b.sign;
+export const isSameIndicator = (a: Indicator, b: Indicator): boolean =>
+  a.member === b.member && a.sign === b.sign;

@@ -16,15 +16,15 @@ import {
   ofPresentMembers,
   unreadMembers,
 } from './facts-comparison.ts';
-import { type Input, type Round, roundOf } from './facts-round.ts';
-import { deferralInWords } from './facts-series.ts';
-import type { Suspicion, UnloggedStatus } from './facts-signs.ts';
+import { type EvidenceVersion, evidenceVersionOf, type UnloggedInput } from './facts-round.ts';
+import { deferralMessage } from './facts-series.ts';
+import type { Indicator, UnloggedStatus } from './facts-signs.ts';
 
 export interface Unlogged {
   readonly status: UnloggedStatus | undefined;
   /** True if the members of a group may have different rows, or are known to. */
   readonly isSuspected: boolean;
-  readonly signs: readonly Suspicion[];
+  readonly signs: readonly Indicator[];
   readonly openOn: readonly string[];
   /**
    * Set while indicators keep recurring. Until this time, new indicators cause no further comparison or
@@ -44,31 +44,31 @@ export interface Unlogged {
   readonly unread: readonly MemberView[];
 }
 
-export function unloggedOf(input: Input): Unlogged {
+export function unloggedOf(input: UnloggedInput): Unlogged {
   const { observed, members, primary, size, settings } = input;
   const before = observed.mysql.status?.unloggedWrites ?? {};
   const comparer = comparerOf(input, before);
-  const round = roundOf(input, before, comparer !== undefined);
-  const comparison = comparisonOf(input, before, round, comparer);
+  const evidenceVersion = evidenceVersionOf(input, before, comparer !== undefined);
+  const comparison = comparisonOf(input, before, evidenceVersion, comparer);
   const { request, recorded, obstacle } = comparison;
 
   const differences = ofPresentMembers(recorded, input);
   const isWaived = settings.isAccepted && obstacle !== undefined && differences.length === 0;
-  const isCleared = round.state === 'quiet' && (comparison.state === 'equal' || isWaived);
-  const signs = isCleared ? [] : round.signs;
+  const isCleared = evidenceVersion.state === 'quiet' && (comparison.state === 'equal' || isWaived);
+  const signs = isCleared ? [] : evidenceVersion.indicators;
   const isSuspected = size > 1 && (signs.length > 0 || differences.length > 0);
   return {
-    status: statusOf(round, {
+    status: statusOf(evidenceVersion, {
       signs,
       request: isSuspected ? request : undefined,
       recorded,
-      leftOut: comparison.state === 'equal' ? volumesBesides(comparison, input) : round.away,
-      backupAfter: backupAfterOf(before, round, { signs, isSuspected, differences }, observed.at),
+      leftOut: comparison.state === 'equal' ? volumesBesides(comparison, input) : evidenceVersion.away,
+      backupAfter: backupAfterOf(before, evidenceVersion, { signs, isSuspected, differences }, observed.at),
     }),
     isSuspected,
     signs,
-    openOn: round.openOn,
-    deferredUntil: round.series?.deferredUntil,
+    openOn: evidenceVersion.openOn,
+    deferredUntil: evidenceVersion.series?.deferredUntil,
     differences,
     differing: members.filter((member) =>
       differences.some(({ name, from }) => name === member.name && from === primary?.name),
@@ -86,18 +86,18 @@ export function unloggedOf(input: Input): Unlogged {
  */
 function backupAfterOf(
   before: UnloggedStatus,
-  round: Round,
+  evidenceVersion: EvidenceVersion,
   { signs, isSuspected, differences }: Pick<Unlogged, 'signs' | 'isSuspected' | 'differences'>,
   at: Date,
 ): string | undefined {
   const hasEnded = signs.length === 0 && before.signs !== undefined;
-  const kept = round.isNew || hasEnded ? undefined : before.backupAfter;
-  const canBackUp = round.openOn.length === 0 && (!isSuspected || differences.length > 0);
-  return kept ?? (round.number > 0 && canBackUp ? timestamp(at) : undefined);
+  const kept = evidenceVersion.isNew || hasEnded ? undefined : before.backupAfter;
+  const canBackUp = evidenceVersion.openOn.length === 0 && (!isSuspected || differences.length > 0);
+  return kept ?? (evidenceVersion.number > 0 && canBackUp ? timestamp(at) : undefined);
 }
 
 interface Findings {
-  readonly signs: Suspicion[];
+  readonly signs: Indicator[];
   readonly request: ComparisonRequest | undefined;
   readonly recorded: Difference[];
   readonly leftOut: string[];
@@ -105,14 +105,14 @@ interface Findings {
 }
 
 function statusOf(
-  { marks, openOn, number: round, series }: Round,
+  { marks, openOn, number: evidenceVersion, series }: EvidenceVersion,
   { signs, request, recorded, leftOut, backupAfter }: Findings,
 ): UnloggedStatus | undefined {
   const status = {
     ...(marks.length > 0 && { marks: [...marks] }),
     ...(signs.length > 0 && { signs }),
     ...(openOn.length > 0 && { openOn: [...openOn] }),
-    ...(round > 0 && { round }),
+    ...(evidenceVersion > 0 && { round: evidenceVersion }),
     ...(series && { series }),
     ...(request && { request: comparisonRequest.write(request) }),
     ...(recorded.length > 0 && { differences: recorded }),
@@ -126,7 +126,7 @@ function statusOf(
  * Returns the members that have a volume but were not compared. After a scale-down, such a volume may lack
  * rows on which the other members agree, and GTIDs would not reveal that.
  */
-const volumesBesides = ({ compared = [] }: MemberComparison, { claims }: Input): string[] =>
+const volumesBesides = ({ compared = [] }: MemberComparison, { claims }: UnloggedInput): string[] =>
   claims
     .map(({ name }) => name)
     .filter((name) => !compared.some((member) => member.name === name))
@@ -136,7 +136,7 @@ const volumesBesides = ({ compared = [] }: MemberComparison, { claims }: Input):
  * Sets the Protected condition to False after suspected unlogged writes. The binlog archive lacks such
  * writes, so only a later backup contains them.
  */
-export function protectionDespite(
+export function protectionWithUnloggedWrites(
   { status, isSuspected, openOn, deferredUntil }: Unlogged,
   protection: Protection,
 ): Protection {
@@ -148,7 +148,7 @@ export function protectionDespite(
       reason: 'UnloggedWrites',
       message: [
         'Writes may have bypassed the binary log, so a restore may lack them. A backup follows once they have ended and the members agree.',
-        ...(deferredUntil ? [deferralInWords(deferredUntil)] : []),
+        ...(deferredUntil ? [deferralMessage(deferredUntil)] : []),
       ].join(' '),
     };
   const good = protection.status?.lastSuccessfulBackup;

@@ -7,7 +7,7 @@ import type { Mysql } from '../../../api/mysql.ts';
 import { resyncStatus } from '../../report/resync.ts';
 import { reasonToReconcile } from '../due.ts';
 import { Summaries } from '../summary.ts';
-import { doubtAbout } from './converged.ts';
+import { legacyReasonToReconcile } from './converged.ts';
 
 const READY_AT = '2026-01-01T00:00:00Z';
 
@@ -72,7 +72,7 @@ function doubt({ mysql, set, pods }: ReturnType<typeof aCluster>): string | unde
   if (set) summaries.addStatefulSet(set);
   const summary = summaries.get('shop/a');
   const now = new Date('2026-01-02T00:00:00Z');
-  const legacy = doubtAbout(mysql, summary, now);
+  const legacy = legacyReasonToReconcile(mysql, summary, now);
   const status = { ...mysql.status, resync: resyncStatus({ status: {}, ...mysql }, now) };
   assert.equal(reasonToReconcile({ ...mysql, status }, summary, now) === undefined, legacy === undefined);
   return legacy;

@@ -11,10 +11,10 @@ import { poolerReplicas } from '../../../api/pooler.ts';
 import { isAsleep } from '../../../api/sleep.ts';
 import { millisOf } from '../../../api/timestamp.ts';
 import type { Summary } from '../summary.ts';
-import { unanswered } from '../unanswered.ts';
+import { unreconciledEdit } from '../unanswered.ts';
 
 /** Returns why the Mysql may need a reconcile, or undefined if it is known to have converged. */
-export function doubtAbout(
+export function legacyReasonToReconcile(
   mysql: Mysql,
   summary: Summary | undefined,
   now: Date,
@@ -22,8 +22,8 @@ export function doubtAbout(
 ): string | undefined {
   const { metadata, spec, status = {} } = mysql;
   const { name, uid } = metadata;
-  const asked = unanswered(mysql);
-  if (asked) return asked;
+  const edit = unreconciledEdit(mysql);
+  if (edit) return edit;
   if (condition(status, 'Ready')?.status !== 'True') return 'it is not Ready';
   if (condition(status, 'Progressing')?.status === 'True') return 'something is under way';
   if (agentBuild && status.agent?.build !== agentBuild) return 'the operator was upgraded';
@@ -39,9 +39,11 @@ export function doubtAbout(
   // The following checks compare the live objects with the status.
   if (summary?.owner === undefined || summary.owner !== uid) return 'it has no StatefulSet of its own';
   if (summary.convergedReplicas !== size) return 'its StatefulSet is at work';
-  if (!summary.revisions.every((revision) => summary.asAsked.includes(revision))) return 'a pod is outdated';
+  if (!summary.revisions.every((revision) => summary.upToDateRevisions.includes(revision)))
+    return 'a pod is outdated';
   if (summary.agentImages.some((image) => image !== status.agent?.image)) return 'an agent is outdated';
-  if (summary.pods !== size || summary.good !== size) return 'a pod is missing, not ready or without a role';
+  if (summary.pods !== size || summary.servingPods !== size)
+    return 'a pod is missing, not ready or without a role';
   if (size > 0 && summary.primary !== status.primary) return 'the primary is not the labelled one';
   if ((status.nodes?.length ?? 0) !== size) return 'members are not ONLINE';
   // If a server restarted inside its pod and every event was lost, only the pod's readiness time reveals the

@@ -4,7 +4,7 @@ import { LABEL } from '../../../api/names.ts';
 import { type Api, textAt } from '../kubernetes/index.ts';
 import type { GroupModel, Server } from '../mysql/index.ts';
 import { VirtualTime } from '../time/virtual-time.ts';
-import { AgentContainer, type AgentHooks, type Node } from './container.ts';
+import { AgentContainer, type AgentEnvironment, type AgentHooks } from './container.ts';
 import { TICKS_TO_REACT } from './pace.ts';
 import type { Sinks } from './ports/pod.ts';
 
@@ -14,7 +14,7 @@ import type { Sinks } from './ports/pod.ts';
  */
 const CATCH_UP_TICKS = 3 * TICKS_TO_REACT;
 
-export class ModelledAgents implements Node {
+export class ModelledAgents implements AgentEnvironment {
   readonly model: GroupModel;
   readonly ticks: VirtualTime;
   readonly busy = new Set<AgentContainer>();
@@ -29,8 +29,8 @@ export class ModelledAgents implements Node {
     this.model = model;
     this.#api = api;
     this.ticks = new VirtualTime(model.now);
-    model.onChange((server) => this.of(server)?.noteChange());
-    model.onUse((server) => this.of(server)?.noteChange());
+    model.onChange((server) => this.of(server)?.recordChange());
+    model.onUse((server) => this.of(server)?.recordChange());
   }
 
   get api(): Api {

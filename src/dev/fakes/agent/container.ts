@@ -6,9 +6,9 @@ import type { Api, SidecarState } from '../kubernetes/index.ts';
 import type { GroupModel, Server } from '../mysql/index.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 import { mountsOf } from './mounts.ts';
-import { AT_REST_AFTER, nextTickAt, TICKS_TO_REACT } from './pace.ts';
-import type { Mounts, Pod, Sinks } from './ports/pod.ts';
-import { answersLocally } from './ports/session.ts';
+import { AT_REST_AFTER_MS, nextTickAt, TICKS_TO_REACT } from './pace.ts';
+import type { AgentPod, Mounts, Sinks } from './ports/pod.ts';
+import { respondsLocally } from './ports/session.ts';
 import { AgentProcess, type AgentStep } from './process.ts';
 
 /** Callbacks with which a test observes the agents and injects faults. */
@@ -24,7 +24,7 @@ export interface AgentHooks {
 }
 
 /** The state that all agent containers of one embedded cluster share. */
-export interface Node {
+export interface AgentEnvironment {
   readonly model: GroupModel;
   readonly api: Api;
   /** A separate virtual clock on which only the agents' ticks are scheduled. */
@@ -38,17 +38,17 @@ export interface Node {
 }
 
 /** How long the preStop hook, stop.sh, waits in total. */
-const HOOK_TIMEOUT = 45_000;
+const HOOK_TIMEOUT_MS = 45_000;
 /** How long the preStop hook waits for an agent whose loop has stopped. */
-const HOOK_GIVES_UP = 5_000;
+const DEAD_AGENT_TIMEOUT_MS = 5_000;
 
-export class AgentContainer implements Pod {
+export class AgentContainer implements AgentPod {
   readonly server: Server;
   readonly model: GroupModel;
   readonly api: Api;
   /** The number of times that this agent has changed something or posted an event. */
   acts = 0;
-  readonly #node: Node;
+  readonly #node: AgentEnvironment;
   readonly #remembered = new Map<string, string>();
   #process: AgentProcess | undefined;
   #mounts: Mounts | undefined;
@@ -61,7 +61,7 @@ export class AgentContainer implements Pod {
   #next: { readonly at: number; readonly cancel: () => void } | undefined;
   #cancelTimer: (() => void) | undefined;
 
-  constructor(server: Server, node: Node) {
+  constructor(server: Server, node: AgentEnvironment) {
     this.server = server;
     this.model = node.model;
     this.api = node.api;
@@ -101,10 +101,10 @@ export class AgentContainer implements Pod {
    */
   stop(): boolean {
     if (this.#stop) return this.#stop === 'confirmed';
-    if (!this.#process || !answersLocally(this.server)) return true;
+    if (!this.#process || !respondsLocally(this.server)) return true;
     this.#stop = 'requested';
-    this.#cancelTimer = this.model.after(HOOK_TIMEOUT, () => this.confirmStop());
-    this.noteChange();
+    this.#cancelTimer = this.model.after(HOOK_TIMEOUT_MS, () => this.confirmStop());
+    this.recordChange();
     void this.#process.finish();
     return false;
   }
@@ -118,10 +118,10 @@ export class AgentContainer implements Pod {
   async post(sink: keyof Sinks, timeout: number): Promise<number> {
     const { namespace, cluster: name, partitioned } = this.server;
     this.acts += 1;
-    const answer = Promise.withResolvers<number>();
-    const cancel = this.model.after(timeout, () => answer.resolve(0));
+    const timedOut = Promise.withResolvers<number>();
+    const cancel = this.model.after(timeout, () => timedOut.resolve(0));
     const send = partitioned ? undefined : this.#node.sinks?.[sink];
-    const status = await Promise.race([send?.({ namespace, name }) ?? 0, answer.promise]);
+    const status = await Promise.race([send?.({ namespace, name }) ?? 0, timedOut.promise]);
     cancel();
     if (status < 200 || status >= 300) throw new Error(`the answer was ${status}`);
     return status;
@@ -129,7 +129,7 @@ export class AgentContainer implements Pod {
 
   acted(): void {
     this.acts += 1;
-    this.noteChange();
+    this.recordChange();
   }
 
   /**
@@ -139,14 +139,14 @@ export class AgentContainer implements Pod {
     // The kubelet no longer updates the volumes of a terminating pod.
     if (this.#stop) return;
     this.#mounts = undefined;
-    this.noteChange();
+    this.recordChange();
   }
 
   /**
    * Records that something visible to the agent may have changed, so that the agent ticks at its full rate
    * again.
    */
-  noteChange(): void {
+  recordChange(): void {
     if (!this.isRunning) return;
     this.#changedAt = this.model.now;
     this.#ticksSinceChange = 0;
@@ -156,7 +156,7 @@ export class AgentContainer implements Pod {
 
   /** Ticks now, unless the last tick is still under way. */
   tick(mustBeFull = false): void {
-    if (this.model.now - this.#changedAt >= AT_REST_AFTER) this.#node.busy.delete(this);
+    if (this.model.now - this.#changedAt >= AT_REST_AFTER_MS) this.#node.busy.delete(this);
     if (!this.#process || this.#isTicking) return;
     this.#ticksSinceChange += 1;
     this.#isTicking = true;
@@ -174,7 +174,7 @@ export class AgentContainer implements Pod {
     if (!this.isRunning) return;
     this.end();
     this.#cancelTimer = this.#stop
-      ? this.model.after(HOOK_GIVES_UP, () => this.confirmStop())
+      ? this.model.after(DEAD_AGENT_TIMEOUT_MS, () => this.confirmStop())
       : this.model.after(downFor, () => this.#restart());
     this.#node.changed(this.server);
   }
@@ -214,7 +214,7 @@ export class AgentContainer implements Pod {
       log: (message) => this.#node.hooks.log?.(this.server, message),
       onStep: step && ((one) => step(this, one)),
     });
-    this.noteChange();
+    this.recordChange();
   }
 
   #schedule(): void {

@@ -20,8 +20,8 @@ import { managingStorage } from '../../../agent/tasks/storage/storage.ts';
 import { TableFindings } from '../../../agent/tasks/tables/findings.ts';
 import { watchingTables } from '../../../agent/tasks/tables/tables.ts';
 import type { Context, Task } from '../../../agent/tasks/task.ts';
-import { comparing } from '../../../agent/tasks/unlogged/comparing.ts';
-import { watchingSigns } from '../../../agent/tasks/unlogged/signs.ts';
+import { comparingMembers } from '../../../agent/tasks/unlogged/comparing.ts';
+import { watchingEvidence } from '../../../agent/tasks/unlogged/signs.ts';
 import { checkingWritable } from '../../../agent/tasks/writable.ts';
 import { applierPort } from './ports/applier.ts';
 import { followPort } from './ports/follow.ts';
@@ -29,17 +29,17 @@ import { handoverPort } from './ports/handover.ts';
 import { idlePort } from './ports/idle.ts';
 import { initSqlPort } from './ports/init-sql.ts';
 import { notifyPort } from './ports/notify.ts';
-import type { Pod } from './ports/pod.ts';
+import type { AgentPod } from './ports/pod.ts';
 import { routingPort } from './ports/routing.ts';
 import { sessionsPort } from './ports/sessions.ts';
 import { stallPort } from './ports/stall.ts';
 import { archivePort, storagePort } from './ports/storage.ts';
 import { tablesPort } from './ports/tables.ts';
-import { comparingPort, signsPort } from './ports/unlogged.ts';
+import { comparingPort, evidencePort } from './ports/unlogged.ts';
 import { writablePort } from './ports/writable.ts';
 
 interface Ports {
-  readonly pod: Pod;
+  readonly pod: AgentPod;
   readonly session: PublishPort;
   /**
    * Wraps a port so that a test can observe each call and kill the agent at it. Every port must be wrapped.
@@ -47,22 +47,26 @@ interface Ports {
   port<Port extends object>(name: string, port: Port): Port;
 }
 
-interface Member {
+interface AgentTasks {
   readonly tasks: Readonly<Record<string, Task>>;
   readonly finish: () => Promise<void>;
 }
 
-export function memberOf(context: Context, publisher: Publisher, { pod, session, port }: Ports): Member {
+export function agentTasksOf(
+  context: Context,
+  publisher: Publisher,
+  { pod, session, port }: Ports,
+): AgentTasks {
   const sessions = closingSessions(context, port('sessions', sessionsPort(pod)));
   const findings = new TableFindings();
-  const signs = watchingSigns(context, port('signs', signsPort(pod)), findings);
-  const handover = handingOver(context, port('handover', handoverPort(pod)), sessions, signs.finish);
+  const evidence = watchingEvidence(context, port('signs', evidencePort(pod)), findings);
+  const handover = handingOver(context, port('handover', handoverPort(pod)), sessions, evidence.finish);
   const progress = new ArchiveProgress();
   const archiveTiming = { ...ARCHIVE_TIMING, every: (ARCHIVE_TIMING.every * pod.model.times.tick) / 1_000 };
-  const inSteps = (api: RoutingApi) => port('api', api);
+  const instrument = (api: RoutingApi) => port('api', api);
 
   const tasks = {
-    routing: routing(context, port('routing', routingPort(pod, inSteps))),
+    routing: routing(context, port('routing', routingPort(pod, instrument))),
     stall: killingIfStalled(context, port('stall', stallPort(pod))),
     ...(pod.config('init-sql') && { initSql: runningInitSql(context, port('initSql', initSqlPort(pod))) }),
     applier: watchingApplier(context, port('applier', applierPort(pod))),
@@ -72,8 +76,8 @@ export function memberOf(context: Context, publisher: Publisher, { pod, session,
     archive: callingArchiver(context, port('archive', archivePort(pod)), progress, archiveTiming),
     writable: checkingWritable(context, port('writable', writablePort(pod))),
     tables: watchingTables(context, port('tables', tablesPort(pod)), findings),
-    signs: signs.task,
-    comparison: comparing(context, port('comparison', comparingPort(pod))),
+    signs: evidence.task,
+    comparison: comparingMembers(context, port('comparison', comparingPort(pod))),
     idle: watchingIdle(context, port('idle', idlePort(pod))),
     follow: following(context, followPort(pod, port)),
 

@@ -5,12 +5,12 @@
  */
 
 /** The longest pause between two ticks. */
-const LONGEST_PAUSE = 30_000;
+const MAX_PAUSE_MS = 30_000;
 /**
  * The time without a change after which an agent counts as at rest, with only infrequent periodic work left.
  * It exceeds both the shortest `spec.sleep.afterIdle` and the interval of binlog archiving.
  */
-export const AT_REST_AFTER = 65_000;
+export const AT_REST_AFTER_MS = 65_000;
 
 /**
  * The number of ticks that an agent needs to react to a change. The first notices the change, the second
@@ -23,6 +23,6 @@ export const TICKS_TO_REACT = 3;
  * the virtual clock advances in fewer steps.
  */
 export function nextTickAt(now: number, changedAt: number, period: number): number {
-  const pause = Math.max(period, Math.min((now - changedAt) / 3, LONGEST_PAUSE));
+  const pause = Math.max(period, Math.min((now - changedAt) / 3, MAX_PAUSE_MS));
   return Math.floor((now + pause) / period) * period;
 }

@@ -5,8 +5,8 @@
 import { ticking } from '../../../agent/tasks/loop.ts';
 import { Publisher } from '../../../agent/tasks/publisher.ts';
 import { type Clock, type Context, Disconnected, type Tick } from '../../../agent/tasks/task.ts';
-import { memberOf } from './member.ts';
-import type { Pod } from './ports/pod.ts';
+import { agentTasksOf } from './member.ts';
+import type { AgentPod } from './ports/pod.ts';
 import { sessionPort } from './ports/session.ts';
 
 /** The moment just before or after an agent calls a port, at which a test may kill the agent. */
@@ -20,7 +20,7 @@ export interface AgentStep {
 }
 
 export interface ProcessOptions {
-  readonly pod: Pod;
+  readonly pod: AgentPod;
   /** The files in which the agent keeps state across its restarts, as JSON text by name. */
   readonly remembered: Map<string, string>;
   /** Milliseconds between two ticks of a real agent. */
@@ -38,7 +38,7 @@ const SECOND = 1_000;
  * A sleep up to this long counts as polling, and lasts until the next tick instead. Polling can find
  * something new only after a change, and a tick follows every change.
  */
-const LONGEST_POLL = 100;
+const MAX_POLL_MS = 100;
 
 export class AgentProcess {
   /** Runs the agent's graceful shutdown, as SIGTERM does. */
@@ -65,13 +65,13 @@ export class AgentProcess {
       notify,
       remembered: (name) => this.#remembered(name),
     };
-    const session = this.#inSteps('session', sessionPort(pod));
-    const { tasks, finish } = memberOf(context, publisher, {
+    const session = this.#instrumentPort('session', sessionPort(pod));
+    const { tasks, finish } = agentTasksOf(context, publisher, {
       pod,
       session,
-      port: (name, port) => this.#inSteps(name, port),
+      port: (name, port) => this.#instrumentPort(name, port),
     });
-    this.finish = () => finish().catch((error) => this.#failWith(error));
+    this.finish = () => finish().catch((error) => this.#rethrowIfAlive(error));
     this.#newLoop = () => ticking(context, session, tasks);
   }
 
@@ -86,7 +86,7 @@ export class AgentProcess {
       const { isFull, now } = await this.#loop();
       if (isFull) this.#fullAt = now;
     } catch (error) {
-      this.#failWith(error);
+      this.#rethrowIfAlive(error);
     }
   }
 
@@ -102,7 +102,7 @@ export class AgentProcess {
   /**
    * Rethrows an error unless the process was killed, in which case every call to a port is expected to throw.
    */
-  #failWith(error: unknown): void {
+  #rethrowIfAlive(error: unknown): void {
     if (this.#isAlive) throw error;
   }
 
@@ -116,7 +116,7 @@ export class AgentProcess {
           if (signal?.aborted) reject(signal.reason);
           else resolve();
         };
-        if (duration <= LONGEST_POLL) this.#polls.push(wake);
+        if (duration <= MAX_POLL_MS) this.#polls.push(wake);
         else model.after((duration * model.times.tick) / SECOND, wake);
       });
     return { now, date: now, sleep };
@@ -124,7 +124,7 @@ export class AgentProcess {
 
   #remembered<Value>(name: string) {
     const { remembered, pod } = this.#options;
-    const { write } = this.#inSteps(`remembered.${name}`, {
+    const { write } = this.#instrumentPort(`remembered.${name}`, {
       write(text: string | undefined): void {
         if (text === undefined) remembered.delete(name);
         else remembered.set(name, text);
@@ -143,25 +143,25 @@ export class AgentProcess {
     };
   }
 
-  #inSteps<Port extends object>(name: string, port: Port): Port {
+  #instrumentPort<Port extends object>(name: string, port: Port): Port {
     const members = Object.entries(port).map(([key, member]) => [
       key,
-      typeof member === 'function' ? this.#stepped(`${name}.${key}`, member) : member,
+      typeof member === 'function' ? this.#instrumentCall(`${name}.${key}`, member) : member,
     ]);
     return Object.fromEntries(members);
   }
 
-  #stepped(call: string, go: (...args: unknown[]) => unknown): (...args: unknown[]) => unknown {
+  #instrumentCall(call: string, go: (...args: unknown[]) => unknown): (...args: unknown[]) => unknown {
     const { onStep } = this.#options;
-    const pass = (when: AgentStep['when'], args: unknown[], result?: unknown): void => {
+    const reportStep = (when: AgentStep['when'], args: unknown[], result?: unknown): void => {
       if (this.#isAlive) onStep?.({ call, when, args, result });
     };
     return (...args) => {
-      pass('before', args);
+      reportStep('before', args);
       if (!this.#isAlive) throw new Disconnected('the agent was killed');
       const result = go(...args);
       if (!onStep) return result;
-      const after = (outcome: unknown) => pass('after', args, outcome);
+      const after = (outcome: unknown) => reportStep('after', args, outcome);
       // Observe the promise but return the original, so that `onStep` does not change the order in which
       // tasks resume.
       if (result instanceof Promise) result.then(after, after);

@@ -8,27 +8,27 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { toStoreError } from '../../../backup/store/answer.ts';
 import { storeFrom } from '../../../backup/store/from-env.ts';
-import type { Origin } from '../../../backup/store/origin.ts';
+import type { SettingsOrigin } from '../../../backup/store/origin.ts';
 import { type Store, StoreError } from '../../../backup/store/store.ts';
 import { type BlobStorage, inFolder, inMemory, type Memory } from '../store/index.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-interface Refusal {
+interface InjectedFailure {
   readonly status: number;
   readonly code: string;
   /** If true, only writes and deletions fail, and reads still work. */
   readonly writesOnly?: boolean;
 }
 
-const NO_BUCKET: Refusal = { status: 404, code: 'NoSuchBucket' };
-const BY_BUCKET: readonly (readonly [RegExp, Refusal])[] = [
+const NO_BUCKET: InjectedFailure = { status: 404, code: 'NoSuchBucket' };
+const BY_BUCKET: readonly (readonly [RegExp, InjectedFailure])[] = [
   [/^(bad|missing)/, NO_BUCKET],
   [/^refused/, { status: 403, code: 'AccessDenied' }],
   [/^full/, { status: 507, code: 'InsufficientStorage', writesOnly: true }],
 ];
-const BAD_KEY: Refusal = { status: 403, code: 'InvalidAccessKeyId' };
-const AWAY: Refusal = { status: 503, code: 'ServiceUnavailable' };
+const BAD_KEY: InjectedFailure = { status: 403, code: 'InvalidAccessKeyId' };
+const UNAVAILABLE: InjectedFailure = { status: 503, code: 'ServiceUnavailable' };
 
 export class Buckets {
   /** Simulates an outage: a store that is opened while this is true fails every request with 503. */
@@ -66,7 +66,7 @@ export class Buckets {
       : this.#isAbsent(bucket)
         ? NO_BUCKET
         : BY_BUCKET.find(([names]) => names.test(bucket))?.[1];
-    const refusal = this.isAway ? AWAY : lasting;
+    const refusal = this.isAway ? UNAVAILABLE : lasting;
     const origin = { field: env.STORE_FIELD ?? 'spec.backup.store', secret: env.CREDENTIALS_SECRET };
     const prefix = STORE_PREFIX.split('/')
       .filter(Boolean)
@@ -95,39 +95,40 @@ export class Buckets {
   }
 }
 
-interface Place {
+interface BucketAccess {
   readonly bucket: string;
   readonly prefix: string;
-  readonly refusal: Refusal | undefined;
-  readonly origin: Origin;
+  readonly refusal: InjectedFailure | undefined;
+  readonly origin: SettingsOrigin;
 }
 
-function storeOn(storage: BlobStorage, { bucket, prefix, refusal, origin }: Place): Store {
-  const ask = (method: string, key: string): string => {
+function storeOn(storage: BlobStorage, { bucket, prefix, refusal, origin }: BucketAccess): Store {
+  const checkedKey = (method: string, key: string): string => {
     if (refusal && (method !== 'GET' || !refusal.writesOnly)) {
       throw toStoreError(`${method} ${bucket}/${prefix}${key}`, refusal, origin);
     }
     return prefix + key;
   };
-  const write: Store['upload'] = async (key, body) => void (await storage.write(ask('PUT', key), body));
+  const write: Store['upload'] = async (key, body) =>
+    void (await storage.write(checkedKey('PUT', key), body));
   return {
     put: (key, body, signal) => write(key, Readable.from([body]), signal),
     upload: write,
     async *get(key) {
-      const name = ask('GET', key);
+      const name = checkedKey('GET', key);
       if (!(await storage.find(name)))
         throw new StoreError('missing', `GET ${bucket}/${name}: there is no such object`);
       yield* storage.read(name);
     },
     async *list(wanted, _signal, after = '') {
-      const from = ask('GET', wanted);
+      const from = checkedKey('GET', wanted);
       const names = (await storage.names()).filter((name) => name.startsWith(from) && name > prefix + after);
       for (const name of names.sort()) {
         const found = await storage.find(name);
         if (found) yield { key: name.slice(prefix.length), bytes: found.bytes, at: found.at };
       }
     },
-    delete: async (key) => storage.remove(ask('DELETE', key)),
+    delete: async (key) => storage.remove(checkedKey('DELETE', key)),
     // Uploads are atomic here, so there are no incomplete ones to remove.
     sweep: async () => {},
   };

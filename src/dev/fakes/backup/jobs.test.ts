@@ -246,8 +246,8 @@ test('a restore to a moment takes the backup before it and the log up to there, 
     write();
     const { address, host } = server();
     const members = [{ name: 'db-0', ordinal: 0, address, host }];
-    const ask = async () => sourcesIn(members, await cluster.members.report(members));
-    const sources = (await ask()) ?? assert.fail('there is no group');
+    const rereadSources = async () => sourcesIn(members, await cluster.members.report(members));
+    const sources = (await rereadSources()) ?? assert.fail('there is no group');
     const committedAt = (gtid: string) => model.committedAt(gtid);
     await ship(
       {
@@ -257,7 +257,7 @@ test('a restore to a moment takes the backup before it and the log up to there, 
         log: new LogCatalogue(store, DB),
         backups: new Catalogue(store, DB),
         sources,
-        ask,
+        rereadSources,
         read: (member, have, limit) => logOf(member, model, { have, limit, committedAt }),
         clock,
         around: clock(),

@@ -9,7 +9,7 @@ import type { FailureReason, TerminationMessage } from '../../../backup/status/t
 import { Retryable } from '../../../errors.ts';
 import { messageOf } from '../../../util/message-of.ts';
 import {
-  type Ended,
+  type ContainerExit,
   type Environments,
   type JsonObject,
   nameOf,
@@ -23,7 +23,7 @@ import {
 } from '../kubernetes/index.ts';
 import type { GroupModel } from '../mysql/index.ts';
 import type { Buckets } from './buckets.ts';
-import { type Left, STEPS, type Step } from './steps.ts';
+import { STEPS, type Step, type VolumeContents } from './steps.ts';
 
 const FAILURES: Readonly<Record<string, FailureReason>> = {
   backup: 'BackupFailed',
@@ -41,14 +41,14 @@ export interface JobsOptions {
 export class ModelledJobs implements Runtime {
   readonly #options: JobsOptions;
   /** The Job pods by IP address. An entry stays until its pod is deleted. */
-  readonly #runs = new Map<string, Run>();
+  readonly #runs = new Map<string, JobPod>();
   /**
    * The contents of each Job's volume, by the UID of its claim. They outlive a pod, so the Job's next pod
    * finds them.
    */
-  readonly #left = new Map<string, Left>();
+  readonly #volumeContents = new Map<string, VolumeContents>();
   /** The asynchronous work that containers have in progress. */
-  readonly #underWay = new Set<Promise<void>>();
+  readonly #inProgress = new Set<Promise<void>>();
   #changed = (_namespace: string, _pod: string) => {};
 
   constructor(options: JobsOptions) {
@@ -65,9 +65,9 @@ export class ModelledJobs implements Runtime {
     const kind = labels(LABEL.job);
     const cluster = labels(LABEL.jobOf);
     if (!kind || !cluster) return undefined;
-    const left = this.#left.get(volume) ?? {};
-    this.#left.set(volume, left);
-    const run = new Run({
+    const left = this.#volumeContents.get(volume) ?? {};
+    this.#volumeContents.set(volume, left);
+    const run = new JobPod({
       ...this.#options,
       pod,
       environments,
@@ -77,8 +77,8 @@ export class ModelledJobs implements Runtime {
       failure: FAILURES[kind] ?? 'BackupFailed',
       changed: () => this.#changed(namespaceOf(pod), nameOf(pod)),
       begun: (work) => {
-        const ended = work.finally(() => this.#underWay.delete(ended));
-        this.#underWay.add(ended);
+        const ended = work.finally(() => this.#inProgress.delete(ended));
+        this.#inProgress.add(ended);
       },
       gone: () => void this.#runs.delete(address),
     });
@@ -105,13 +105,13 @@ export class ModelledJobs implements Runtime {
    * takes real time but no virtual time.
    */
   async rested(): Promise<boolean> {
-    const wasBusy = this.#underWay.size > 0;
-    while (this.#underWay.size > 0) await Promise.all(this.#underWay);
+    const wasBusy = this.#inProgress.size > 0;
+    while (this.#inProgress.size > 0) await Promise.all(this.#inProgress);
     return wasBusy;
   }
 
   removeVolume(uid: string): void {
-    this.#left.delete(uid);
+    this.#volumeContents.delete(uid);
   }
 
   onChange(changed: (namespace: string, pod: string) => void): void {
@@ -119,11 +119,11 @@ export class ModelledJobs implements Runtime {
   }
 }
 
-interface RunOptions extends JobsOptions {
+interface JobPodOptions extends JobsOptions {
   readonly pod: JsonObject;
   readonly environments: Environments;
   readonly volume: string;
-  readonly left: Left;
+  readonly left: VolumeContents;
   readonly cluster: { readonly namespace: string; readonly name: string };
   readonly failure: FailureReason;
   readonly changed: () => void;
@@ -132,21 +132,21 @@ interface RunOptions extends JobsOptions {
 }
 
 /** The delay before a container retries a step that threw Retryable. */
-const PAUSE = 1_000;
+const RETRY_DELAY_MS = 1_000;
 
-class Run implements Running {
+class JobPod implements Running {
   readonly ready = true;
-  readonly ended: Ended[] = [];
+  readonly ended: ContainerExit[] = [];
   /** The log text of each container, by its name. */
   readonly logs: Record<string, string> = {};
-  readonly #options: RunOptions;
+  readonly #options: JobPodOptions;
   #begun = 0;
   /** The step that the current container is running. */
   #step: Step | undefined;
-  #callOff: (() => void) | undefined;
+  #cancelTimer: (() => void) | undefined;
   #isOver = false;
 
-  constructor(options: RunOptions) {
+  constructor(options: JobPodOptions) {
     this.#options = options;
     this.#begin();
   }
@@ -157,7 +157,7 @@ class Run implements Running {
     if (this.#current?.name !== 'fetch' || !step || step.next) return undefined;
     return Math.min(
       99,
-      Math.floor(((this.#options.model.now - this.#begun) * 100) / this.#scaled(step.takes)),
+      Math.floor(((this.#options.model.now - this.#begun) * 100) / this.#scaled(step.durationMs)),
     );
   }
 
@@ -172,7 +172,7 @@ class Run implements Running {
 
   vanish(): void {
     this.#isOver = true;
-    this.#callOff?.();
+    this.#cancelTimer?.();
     this.#options.gone();
   }
 
@@ -204,11 +204,11 @@ class Run implements Running {
   #begin(step = STEPS[this.#current?.name ?? '']): void {
     this.#begun = this.#options.model.now;
     this.#step = step;
-    if (step) this.#after(step.takes, step);
+    if (step) this.#after(step.durationMs, step);
   }
 
   #after(delay: number, step: Step): void {
-    this.#callOff = this.#options.model.after(this.#scaled(delay), () =>
+    this.#cancelTimer = this.#options.model.after(this.#scaled(delay), () =>
       this.#options.begun(this.#work(step)),
     );
   }
@@ -223,7 +223,7 @@ class Run implements Running {
       this.logs[called] = `${this.logs[called] ?? ''}${time} ${text}\n`;
     };
     const isProgram = textsAt(container, 'command')[0] === 'node';
-    const tell = (outcome: TerminationMessage | undefined) =>
+    const formatOutcome = (outcome: TerminationMessage | undefined) =>
       outcome ? formatTerminationMessage(outcome) : '';
     try {
       const outcome = await step.run({
@@ -235,19 +235,23 @@ class Run implements Running {
         get store() {
           return buckets.open(env);
         },
-        mark: uidOf(pod).replaceAll('-', '').slice(4, 8),
+        nameSuffix: uidOf(pod).replaceAll('-', '').slice(4, 8),
         started: new Date(this.#begun),
         now: new Date(model.now),
         left,
         say,
       });
       if (step.next && !this.#isOver) this.#begin(step.next);
-      else this.#end(outcome && 'failed' in outcome ? 1 : 0, tell(outcome));
+      else this.#end(outcome && 'failed' in outcome ? 1 : 0, formatOutcome(outcome));
     } catch (error) {
       say(messageOf(error));
       const mayRetry = model.now - this.#begun < this.#scaled(step.timeout ?? 0);
-      if (error instanceof Retryable && mayRetry) this.#after(PAUSE, step);
-      else this.#end(1, isProgram ? tell(failureOf(error, failure)) : `${name}.sh: ${messageOf(error)}`);
+      if (error instanceof Retryable && mayRetry) this.#after(RETRY_DELAY_MS, step);
+      else
+        this.#end(
+          1,
+          isProgram ? formatOutcome(failureOf(error, failure)) : `${name}.sh: ${messageOf(error)}`,
+        );
     }
   }
 

@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { type MysqlRef, refKey } from '../../../api/names.ts';
 import { notCompared, verdictOf } from '../../../backup/compare/verdict.ts';
 import type { Checksums, NotCompared, TableSum } from '../../../backup/job/checksums.ts';
-import { type Facts, fixedIn } from '../../../backup/job/facts.ts';
+import { fixedIn, type ServerFacts } from '../../../backup/job/facts.ts';
 import { readSettings } from '../../../backup/job/settings.ts';
 import { Catalogue } from '../../../backup/repository/catalogue.ts';
 import { LogCatalogue } from '../../../backup/repository/log-catalogue.ts';
@@ -16,9 +16,9 @@ import type { Manifest } from '../../../backup/repository/manifest.ts';
 import { folderOf, newName } from '../../../backup/repository/names.ts';
 import { prune } from '../../../backup/repository/prune.ts';
 import { Selection } from '../../../backup/restore/cutoff.ts';
-import { Log } from '../../../backup/restore/log.ts';
+import { ArchiveReader } from '../../../backup/restore/log.ts';
 import { obstacleToOpening } from '../../../backup/restore/obstacle.ts';
-import { inWords, planExactly, planRestore, type RestorePlan } from '../../../backup/restore/plan.ts';
+import { describeRestore, planExactly, planRestore, type RestorePlan } from '../../../backup/restore/plan.ts';
 import type { TerminationMessage } from '../../../backup/status/termination-message.ts';
 import type { Store } from '../../../backup/store/store.ts';
 import { Permanent, Retryable } from '../../../errors.ts';
@@ -27,7 +27,7 @@ import { contains, count, formatGtidSet, parseGtidSet, union } from '../../../my
 import { type GroupModel, type Rows, type Server, versionOf } from '../mysql/index.ts';
 
 /** Everything that a step can use while it runs in a Job's container. */
-export interface Desk {
+export interface StepContext {
   readonly model: GroupModel;
   readonly env: Readonly<Record<string, string>>;
   readonly image: string;
@@ -37,21 +37,21 @@ export interface Desk {
   /** The UID of the volume claim that holds the Job's data. */
   readonly volume: string;
   /** Four characters of the pod's UID, which replace the random suffix of a backup's name. */
-  readonly mark: string;
+  readonly nameSuffix: string;
   readonly started: Date;
   readonly now: Date;
   /** The contents of the Job's volume, through which a container passes its results to the next. */
-  readonly left: Left;
+  readonly left: VolumeContents;
   /** Appends a line to the container's log. */
   readonly say: (text: string) => void;
 }
 
-export interface Left {
+export interface VolumeContents {
   /**
    * The version and settings of the server that the data was cloned from, or of the server that will open the
    * data.
    */
-  facts?: Facts;
+  facts?: ServerFacts;
   data?: Data;
   outcome?: TerminationMessage;
   checksums?: Checksums | NotCompared;
@@ -67,12 +67,12 @@ interface Data {
 
 export interface Step {
   /** The step's duration in milliseconds, as measured with 2 GB of data on two cores. */
-  readonly takes: number;
+  readonly durationMs: number;
   /**
    * For this many milliseconds, a Retryable error makes the step run again instead of failing the container.
    */
   readonly timeout?: number;
-  readonly run: (desk: Desk) => Promise<TerminationMessage | undefined>;
+  readonly run: (context: StepContext) => Promise<TerminationMessage | undefined>;
   /** The step that the same container runs after this one. */
   readonly next?: Step;
 }
@@ -83,25 +83,30 @@ const OBJECT = 'model.json';
  * How long a verification waits for the binlog archive to reach the GTID set at which the live checksums were
  * taken.
  */
-const ARCHIVE_TIMEOUT = 600_000;
+const ARCHIVE_TIMEOUT_MS = 600_000;
 
 /** The first step of each container, by the name of the container's command or script. */
 export const STEPS: Readonly<Record<string, Step>> = {
-  passwd: { takes: 100, run: async () => undefined },
-  check: { takes: 1_000, timeout: 600_000, run: check },
-  clone: { takes: 6_000, timeout: 60_000, run: clone },
-  upload: { takes: 6_000, run: upload },
-  facts: { takes: 1_000, run: facts },
-  checksum: { takes: 2_000, run: checksum },
-  compare: { takes: 5_000, run: compare },
-  fetch: { takes: 1_000, timeout: 2 * ARCHIVE_TIMEOUT, run: find, next: { takes: 12_000, run: fetchBackup } },
-  seed: { takes: 1_000, run: seed, next: { takes: 3_000, run: adopt } },
-  adopt: { takes: 1_500, run: adopt },
+  passwd: { durationMs: 100, run: async () => undefined },
+  check: { durationMs: 1_000, timeout: 600_000, run: check },
+  clone: { durationMs: 6_000, timeout: 60_000, run: clone },
+  upload: { durationMs: 6_000, run: upload },
+  facts: { durationMs: 1_000, run: facts },
+  checksum: { durationMs: 2_000, run: checksum },
+  compare: { durationMs: 5_000, run: compare },
+  fetch: {
+    durationMs: 1_000,
+    timeout: 2 * ARCHIVE_TIMEOUT_MS,
+    run: find,
+    next: { durationMs: 12_000, run: fetchBackup },
+  },
+  seed: { durationMs: 1_000, run: seed, next: { durationMs: 3_000, run: adopt } },
+  adopt: { durationMs: 1_500, run: adopt },
   // Simulated tables have no full-text indexes to rebuild.
-  'full-text': { takes: 100, run: async () => undefined },
+  'full-text': { durationMs: 100, run: async () => undefined },
 };
 
-async function check({ env, store, model, say }: Desk): Promise<undefined> {
+async function check({ env, store, model, say }: StepContext): Promise<undefined> {
   const { cluster } = readSettings(env);
   const probe = `${folderOf(cluster)}probe`;
   await store.put(probe, Buffer.from('mysql-operator has tried whether it can write here\n'), signal);
@@ -113,13 +118,22 @@ async function check({ env, store, model, say }: Desk): Promise<undefined> {
 function donorIn(model: GroupModel, { namespace, name }: MysqlRef): Server {
   const online = model
     .clusterOf(namespace, name)
-    .filter((server) => server.answers && server.state === 'ONLINE' && server.hasMajority);
+    .filter((server) => server.isResponsive && server.state === 'ONLINE' && server.hasMajority);
   const donor = online.find(({ role }) => role === 'SECONDARY') ?? online[0];
   if (!donor) throw new Retryable(`no member of ${namespace}/${name} is ONLINE in a group that works`);
   return donor;
 }
 
-async function clone({ env, model, cluster, image, left, now, started, say }: Desk): Promise<undefined> {
+async function clone({
+  env,
+  model,
+  cluster,
+  image,
+  left,
+  now,
+  started,
+  say,
+}: StepContext): Promise<undefined> {
   const donor = donorIn(
     model,
     env.CLONE_USER === undefined ? cluster : clusterBehind(env.DONORS ?? '', cluster),
@@ -151,7 +165,7 @@ function clusterBehind(donor: string, { namespace }: MysqlRef): MysqlRef {
  * Copies the data of a follower's source, without the preflight checks. Only tests can create a simulated
  * source.
  */
-async function seed({ env, model, image, left }: Desk): Promise<undefined> {
+async function seed({ env, model, image, left }: StepContext): Promise<undefined> {
   const { host = '' } = parseFollowSettings(env.FOLLOW_SOURCE ?? '') ?? {};
   const source = model.channels.sources.get(host);
   if (!source) throw new Permanent('modelled servers cannot follow a source: start again with --mysqld');
@@ -160,11 +174,11 @@ async function seed({ env, model, image, left }: Desk): Promise<undefined> {
   left.outcome = { restored: { message: `Copied ${host}.` } };
 }
 
-async function upload({ env, store, left, mark, now, say }: Desk): Promise<TerminationMessage> {
+async function upload({ env, store, left, nameSuffix, now, say }: StepContext): Promise<TerminationMessage> {
   const { cluster, keep, place } = readSettings(env);
   const { facts: known = new Map<string, string>(), data } = left;
   const started = new Date(known.get('STARTED') ?? now);
-  const name = newName(started).replace(/....$/, mark);
+  const name = newName(started).replace(/....$/, nameSuffix);
   const catalogue = new Catalogue(store, cluster);
   const content = Buffer.from(JSON.stringify(data));
   await store.put(catalogue.key(name, OBJECT), content, signal);
@@ -210,7 +224,7 @@ async function upload({ env, store, left, mark, now, say }: Desk): Promise<Termi
   };
 }
 
-async function facts({ image, left }: Desk): Promise<undefined> {
+async function facts({ image, left }: StepContext): Promise<undefined> {
   left.facts = factsOf(image);
 }
 
@@ -223,15 +237,15 @@ const factsOf = (image: string): Map<string, string> =>
   ]);
 
 /** Plans the restore and discards the plan, so that an impossible restore fails before the download. */
-async function find(desk: Desk): Promise<undefined> {
-  await chosen(desk);
+async function find(context: StepContext): Promise<undefined> {
+  await choosePlan(context);
 }
 
 /**
  * Plans a restore to exactly the GTID set of the live checksums. Returns undefined if there are no checksums
  * or that set cannot be reached. Throws Retryable while the binlog archive may still catch up.
  */
-async function exactly({ env, store, left, now }: Desk): Promise<RestorePlan | undefined> {
+async function planToChecksums({ env, store, left, now }: StepContext): Promise<RestorePlan | undefined> {
   const { checksums } = left;
   if (!checksums || 'why' in checksums) return undefined;
   const plan = await planExactly(
@@ -239,34 +253,35 @@ async function exactly({ env, store, left, now }: Desk): Promise<RestorePlan | u
     parseGtidSet(checksums.executed),
   );
   if (!('why' in plan)) return plan;
-  if (plan.mayCome && now.getTime() - Date.parse(checksums.time) < ARCHIVE_TIMEOUT)
+  if (plan.mayCome && now.getTime() - Date.parse(checksums.time) < ARCHIVE_TIMEOUT_MS)
     throw new Retryable(plan.why);
   left.checksums = { why: plan.why };
   return undefined;
 }
 
-async function chosen(desk: Desk): Promise<RestorePlan> {
-  const { env, store, left, now } = desk;
+async function choosePlan(context: StepContext): Promise<RestorePlan> {
+  const { env, store, left, now } = context;
   const settings = readSettings(env);
   const { targetTime: target } = settings;
   if (left.asked?.target !== target || !left.asked) left.asked = { target, at: now };
-  const choice = (await exactly(desk)) ?? (await planRestore({ settings, store, signal }, left.asked.at));
+  const choice =
+    (await planToChecksums(context)) ?? (await planRestore({ settings, store, signal }, left.asked.at));
   const obstacle = obstacleToOpening(choice.backup, left.facts ?? new Map());
   if (obstacle) throw new Permanent(obstacle);
   return choice;
 }
 
-async function fetchBackup(desk: Desk): Promise<undefined> {
-  const { env, store, left, say } = desk;
+async function fetchBackup(context: StepContext): Promise<undefined> {
+  const { env, store, left, say } = context;
   const settings = readSettings(env);
   // Plan again, because backups may have been deleted since the previous step.
-  const choice = await chosen(desk);
+  const choice = await choosePlan(context);
   const { name, time } = choice.backup;
   const { data, selection } = await replay(settings, store, choice);
   left.data = data;
   left.outcome = settings.verify
     ? { verified: { name, time } }
-    : { restored: { message: inWords(choice, selection) } };
+    : { restored: { message: describeRestore(choice, selection) } };
   say(
     `fetched backup ${name} of ${time} and ${count(selection.taken)} later transactions: ${sizeOf(left.data.executed)}`,
   );
@@ -283,7 +298,7 @@ export async function replay(
 ): Promise<{ readonly data: Data; readonly selection: Selection }> {
   const key = new Catalogue(store, settings.cluster).key(backup.name, OBJECT);
   const base = JSON.parse(await text(store.get(key, signal))) as Data;
-  const log = new Log({ settings, store, signal });
+  const log = new ArchiveReader({ settings, store, signal });
   const rows = { ...base.rows };
   const selection = new Selection(parseGtidSet(backup.gtidExecuted), cutoff, only);
   for (const segment of segments) {
@@ -305,7 +320,7 @@ async function adopt({
   cluster,
   left,
   say,
-}: Desk): Promise<TerminationMessage | undefined> {
+}: StepContext): Promise<TerminationMessage | undefined> {
   if (!left.data) throw new Permanent('the volume holds no copy of a server');
   if (env.ADOPT === 'prepare') return undefined;
   if (env.ADOPT === 'verify') {
@@ -322,7 +337,7 @@ async function adopt({
   return left.outcome;
 }
 
-async function checksum({ model, cluster, left, now, say }: Desk): Promise<undefined> {
+async function checksum({ model, cluster, left, now, say }: StepContext): Promise<undefined> {
   try {
     const { pod, version, volume } = donorIn(model, cluster);
     const data = { executed: formatGtidSet(volume.executed), version, rows: volume.rows ?? {} };
@@ -346,7 +361,7 @@ function tablesOf({ executed, rows = {} }: Data): TableSum[] {
   return [{ schema: 'model', name: 'rows', checksum: JSON.stringify(visible.sort()) }];
 }
 
-async function compare({ left: { data, outcome, checksums } }: Desk): Promise<TerminationMessage> {
+async function compare({ left: { data, outcome, checksums } }: StepContext): Promise<TerminationMessage> {
   if (!data || !checksums || !outcome || !('verified' in outcome))
     throw new Permanent('the volume holds no copy of a server');
   if ('why' in checksums) return notCompared(outcome.verified, checksums.why);

@@ -40,12 +40,12 @@ export interface ForwarderOptions {
  * The delay before each attempt to deliver an event. The real adapter was measured to make six attempts, at
  * 0, 0.1, 0.3, 0.7, 1.5 and 3.1 s.
  */
-export const PAUSES: readonly number[] = [0, 100, 200, 400, 800, 1_600];
+export const ATTEMPT_DELAYS_MS: readonly number[] = [0, 100, 200, 400, 800, 1_600];
 /**
  * The HTTP statuses after which the real adapter was observed to retry. After any other, it drops the event.
  * 0 means that the connection was refused, or reset before the response.
  */
-const RETRIED: ReadonlySet<number> = new Set([0, 404, 413, 425, 429, 502, 503, 504]);
+const RETRIED_STATUSES: ReadonlySet<number> = new Set([0, 404, 413, 425, 429, 502, 503, 504]);
 
 const VERBS = { ADDED: 'add', MODIFIED: 'update', DELETED: 'delete' } as const;
 
@@ -53,7 +53,7 @@ export class Forwarder {
   readonly #options: ForwarderOptions;
   readonly #agent = new Agent({ keepAlive: true });
   /** The delivery of the last queued event of each kind. The next event of that kind waits for it. */
-  readonly #lines = new Map<string, Promise<void>>();
+  readonly #lastDeliveries = new Map<string, Promise<void>>();
   readonly #stopWatching: () => void;
   #stopped = false;
   #pending = 0;
@@ -79,20 +79,20 @@ export class Forwarder {
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#stopWatching();
-    await Promise.all(this.#lines.values());
+    await Promise.all(this.#lastDeliveries.values());
     this.#agent.destroy();
   }
 
   /** Resolves when no event is queued or being delivered. */
   async idle(): Promise<void> {
-    while (this.#pending > 0) await Promise.all(this.#lines.values());
+    while (this.#pending > 0) await Promise.all(this.#lastDeliveries.values());
   }
 
   #enqueue(event: AdapterEvent): void {
     const key = event.kind.kind;
-    const before = this.#lines.get(key) ?? Promise.resolve();
+    const before = this.#lastDeliveries.get(key) ?? Promise.resolve();
     this.#pending += 1;
-    this.#lines.set(
+    this.#lastDeliveries.set(
       key,
       before.then(async () => {
         if (!this.#stopped) await this.#deliver(event);
@@ -108,11 +108,11 @@ export class Forwarder {
     const sent = requestFor(event, { source, mode, namespace, id: randomUUID(), time: clock() });
     let status = 0;
     let tries = 0;
-    for (const milliseconds of PAUSES) {
+    for (const milliseconds of ATTEMPT_DELAYS_MS) {
       if (milliseconds > 0) await pause(milliseconds);
       tries += 1;
       status = await this.post(sent);
-      if (!RETRIED.has(status) || this.#stopped) break;
+      if (!RETRIED_STATUSES.has(status) || this.#stopped) break;
     }
     onForwarded?.({
       kind: event.kind.kind,

@@ -30,7 +30,7 @@ export interface KubernetesOptions extends ApiOptions {
  * The interval at which the controllers run in real time even without a change, so that they notice schedules
  * and deadlines.
  */
-const TICK = 50;
+const TICK_MS = 50;
 
 export class KubernetesCluster {
   readonly api: Api;
@@ -87,7 +87,7 @@ export class KubernetesCluster {
     const stopListening = this.api.onChange(() => {
       soon ??= setImmediate(settle);
     });
-    const timer = setInterval(settle, TICK);
+    const timer = setInterval(settle, TICK_MS);
     return () => {
       stopListening();
       clearInterval(timer);

@@ -2,7 +2,7 @@
 
 import type { Api } from './api/api.ts';
 import { at, type JsonObject, textAt } from './api/json.ts';
-import { isLeaving, isReady } from './api/objects.ts';
+import { isReady, isTerminating } from './api/objects.ts';
 
 /**
  * Returns the IP addresses of a Service's ready pods, or of all its pods if it sets publishNotReadyAddresses.
@@ -14,7 +14,7 @@ export function endpointsOf(api: Api, namespace: string, name: string): string[]
   );
   const isBehind = (pod: JsonObject): boolean =>
     selector.every(([key, value]) => textAt(pod, 'metadata', 'labels', key) === value) &&
-    ((isReady(pod) && !isLeaving(pod)) || at(service, 'spec', 'publishNotReadyAddresses') === true);
+    ((isReady(pod) && !isTerminating(pod)) || at(service, 'spec', 'publishNotReadyAddresses') === true);
   return api
     .list(api.kindOf('v1', 'Pod'), namespace)
     .filter((pod) => selector.length > 0 && isBehind(pod))

@@ -4,7 +4,7 @@ export { Api } from './api/api.ts';
 export type { Exec, ExecRequest, ExecRun } from './api/exec.ts';
 export { at, copy, isObject, type Json, type JsonObject, sorted, textAt } from './api/json.ts';
 export { apiVersionOf, type Kind, resourceKey } from './api/kinds.ts';
-export { isFromHere } from './api/loopback.ts';
+export { isLocalRequest } from './api/loopback.ts';
 export {
   conditionOf,
   isReady,
@@ -28,7 +28,7 @@ export { follow } from './api/watch.ts';
 export { KubernetesCluster, type KubernetesOptions } from './cluster.ts';
 export { type Environments, environmentsOf } from './controllers/environment.ts';
 export { filesOf, type MountedFiles } from './controllers/mounts.ts';
-export type { Ended, Running, Runtime, SidecarState } from './controllers/runtime.ts';
+export type { ContainerExit, Running, Runtime, SidecarState } from './controllers/runtime.ts';
 export { earliest } from './controllers/work.ts';
 export { endpointsOf } from './endpoints.ts';
 export { parseManifest } from './manifest.ts';

@@ -8,7 +8,7 @@ import { type JsonObject, textAt } from './api/json.ts';
 import { nameOf, objectsAt } from './api/objects.ts';
 import { KubernetesCluster } from './cluster.ts';
 import type { Environments } from './controllers/environment.ts';
-import type { Ended, Runtime } from './controllers/runtime.ts';
+import type { ContainerExit, Runtime } from './controllers/runtime.ts';
 
 const START = Date.parse('2026-01-01T00:00:00Z');
 
@@ -17,13 +17,13 @@ function aWorld() {
   let now = START;
   const started: string[] = [];
   const environments: Environments[] = [];
-  const ended = new Map<string, Ended[]>();
+  const ended = new Map<string, ContainerExit[]>();
   let changed = (_namespace: string, _pod: string) => {};
   const runtime: Runtime = {
     start: (pod, _address, volumes, environment) => {
       environments.push(environment);
       started.push(`${nameOf(pod)} on ${volumes.length}`);
-      const own: Ended[] = [];
+      const own: ContainerExit[] = [];
       ended.set(nameOf(pod), own);
       return { ready: true, ended: own, stop: () => true, vanish: () => {} };
     },

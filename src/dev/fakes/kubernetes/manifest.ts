@@ -19,7 +19,7 @@ export function parseManifest(text: string): JsonObject[] {
   const objects = documents.map((document) => document.toJS() as unknown).filter(isObject);
   const misindented = objects.some(hasIndentedKey) && oddSpaceIn(lines);
   if (misindented) throw new Error(misindented);
-  const [notText] = objects.flatMap(marksWithoutText);
+  const [notText] = objects.flatMap(nonStringMetadataErrors);
   if (notText) throw new Error(notText);
   const unnamed = objects.find((object) => !textAt(object, 'metadata', 'name')?.trim());
   if (!unnamed) return objects;
@@ -31,7 +31,7 @@ export function parseManifest(text: string): JsonObject[] {
  * Returns an error message for each label or annotation whose value is not a string. The API server rejects
  * those without naming the key.
  */
-const marksWithoutText = (object: JsonObject): string[] =>
+const nonStringMetadataErrors = (object: JsonObject): string[] =>
   ['labels', 'annotations'].flatMap((field) => {
     const marks = at(object, 'metadata', field);
     return Object.entries(isObject(marks) ? marks : {})

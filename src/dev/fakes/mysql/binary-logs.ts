@@ -6,12 +6,12 @@ import { formatGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import type { Volume } from './server.ts';
 
 /** The size of a binary log file that contains no transactions. */
-const HEADER = 200;
+const HEADER_BYTES = 200;
 
 /** Lists a volume's binary log files, from the oldest to the one being written. */
 export const logsOf = ({ closedLogs = [], openLog = 1 }: Volume) => [
   ...closedLogs.map(({ number, size }) => ({ number, size })),
-  { number: openLog, size: HEADER },
+  { number: openLog, size: HEADER_BYTES },
 ];
 
 export function rotate(volume: Volume, size: number): void {

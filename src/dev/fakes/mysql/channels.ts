@@ -3,7 +3,7 @@
  * source commits it, unless an injected fault prevents that.
  */
 import { contains, EMPTY, type GtidSet, subtract, union } from '../../../mysql/gtid.ts';
-import { OutsideServer } from './outside.ts';
+import { ExternalSource } from './outside.ts';
 import type { Rows, Server, Volume } from './server.ts';
 
 /** MySQL's CR_CONN_HOST_ERROR: the channel cannot connect to its source. */
@@ -55,7 +55,7 @@ interface Faults {
 
 export class Channels {
   /** The external servers that followers can replicate from, by host name. */
-  readonly sources = new Map<string, OutsideServer>();
+  readonly sources = new Map<string, ExternalSource>();
   readonly #channels = new Map<Volume, Channel>();
   readonly #faults: Faults = { isBlocked: false, tooLarge: undefined };
   readonly #options: ChannelsOptions;
@@ -64,14 +64,14 @@ export class Channels {
     this.#options = options;
   }
 
-  addSource(host: string): OutsideServer {
-    const source = new OutsideServer(() => this.#touchAll());
+  addSource(host: string): ExternalSource {
+    const source = new ExternalSource(() => this.#touchAll());
     this.sources.set(host, source);
     return source;
   }
 
   /** Returns the source at `host`, or undefined if `server` cannot connect to it now. */
-  reach(server: Server, host: string): OutsideServer | undefined {
+  reach(server: Server, host: string): ExternalSource | undefined {
     const source = this.sources.get(host);
     return server.partitioned || source?.condition.isAway ? undefined : source;
   }

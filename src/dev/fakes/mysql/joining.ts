@@ -11,7 +11,7 @@ import type { Server } from './server.ts';
 import type { Times } from './times.ts';
 import { isDonor, receiveFrom, type Views } from './views.ts';
 
-export interface JoiningOptions {
+export interface RecoveryOptions {
   readonly time: VirtualTime;
   readonly times: Times;
   readonly views: Views;
@@ -24,15 +24,15 @@ export interface JoiningOptions {
 
 const DONOR_IS_BUSY = 'clone failed: Too many concurrent clone operations. Maximum allowed - 1.';
 
-export class Joining {
-  readonly #options: JoiningOptions;
+export class DistributedRecovery {
+  readonly #options: RecoveryOptions;
   /**
    * The latest clone recipient of each donor. The saved `Server.life` shows whether the recipient has
    * restarted or left the group since.
    */
   readonly #recipients = new WeakMap<Server, { readonly server: Server; readonly life: number }>();
 
-  constructor(options: JoiningOptions) {
+  constructor(options: RecoveryOptions) {
     this.#options = options;
   }
 
@@ -84,7 +84,7 @@ export class Joining {
       if (donor.volume.unloggedTables || server.volume.unloggedTables)
         server.volume.unloggedTables = donor.volume.unloggedTables ?? [];
       server.clonedAt = time.now;
-      server.forget();
+      server.resetGroupState();
       restart(server);
     });
   }
@@ -97,7 +97,8 @@ export class Joining {
   #recoverFromLogs(server: Server): void {
     const { time, times, views, changed } = this.#options;
     server.whileItLives(time, times.recover, () => {
-      const donor = server.talks && server.view?.members.find((one) => one !== server && isDonor(one));
+      const donor =
+        server.isReachableInGroup && server.view?.members.find((one) => one !== server && isDonor(one));
       if (!donor) return views.fail(server, 'found no member to recover from');
       receiveFrom(donor, server);
       server.state = 'ONLINE';

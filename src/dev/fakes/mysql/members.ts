@@ -3,12 +3,12 @@
  * it for real ones.
  */
 import { Permanent, Retryable } from '../../../errors.ts';
-import { type Ending, endOverdue } from '../../../mysql/activity/ending.ts';
+import { type EndSessionsResult, endOverdue } from '../../../mysql/activity/ending.ts';
 import { dialectFor } from '../../../mysql/dialect.ts';
 import { formatGtidSet, isEmpty } from '../../../mysql/gtid.ts';
 import type {
   Access,
-  BeginningData,
+  BootstrapOptions,
   Member,
   MemberReport,
   Members,
@@ -38,8 +38,9 @@ export class ModelMembers implements Members {
   ): Promise<MemberReport[]> {
     return members.map((member) => {
       const report = this.#reportOf(member);
-      const tells = report.answered && report.role === 'PRIMARY' && dialectFor(report.version).users;
-      return withPoolerSetup && tells
+      const reportsPoolerSetup =
+        report.answered && report.role === 'PRIMARY' && dialectFor(report.version).users;
+      return withPoolerSetup && reportsPoolerSetup
         ? { ...report, poolerSetup: this.#model.poolerSetupOf(this.#connect(member)) }
         : report;
     });
@@ -53,7 +54,7 @@ export class ModelMembers implements Members {
   async bootstrap(
     member: Member,
     _access: Access,
-    { expected, history: timeline, standalone, readOnly }: BeginningData,
+    { expected, history: timeline, standalone, readOnly }: BootstrapOptions,
   ): Promise<void> {
     const server = this.#connect(member);
     // The group may have started since the reconciler decided to bootstrap it, and may have new transactions.
@@ -99,7 +100,7 @@ export class ModelMembers implements Members {
   /** Does nothing, because a simulated statement never hangs and so needs no cancelling. */
   async cancel(): Promise<void> {}
 
-  endSessions({ on, wait }: SessionsToEnd): Promise<Ending> {
+  endSessions({ on, wait }: SessionsToEnd): Promise<EndSessionsResult> {
     const servers = on.map(({ member, change }) => ({
       name: member.name,
       change,
@@ -155,7 +156,7 @@ export class ModelMembers implements Members {
 
   #reportOf(member: Member): MemberReport {
     const server = this.#model.serverAt(member.address);
-    if (!server?.answers) {
+    if (!server?.isResponsive) {
       const why = server
         ? server.hangs || server.process === 'paused'
           ? 'does not answer in time'
@@ -194,14 +195,14 @@ export class ModelMembers implements Members {
       users: this.#model.usersOf(server),
       agent: publishedBy(server),
       ...(server.state === 'ONLINE' && {
-        unlogged: server.signs,
+        unlogged: server.unloggedEvidence,
         ...(server.isAdminPortClosed && { lacksAdminInterface: true }),
         activities: server.sessions.activitiesAt(this.#model.now),
       }),
       ...(server.applierError &&
         (server.cloning || !server.volume.halfCloned) && {
           applierError: server.applierError,
-          unlogged: server.signs,
+          unlogged: server.unloggedEvidence,
         }),
       trouble: server.trouble,
     };
@@ -209,7 +210,7 @@ export class ModelMembers implements Members {
 
   #connect(member: Member): Server {
     const server = this.#model.serverAt(member.address);
-    if (!server?.answers) throw new Retryable(`${member.name} does not answer`);
+    if (!server?.isResponsive) throw new Retryable(`${member.name} does not answer`);
     return server;
   }
 }

@@ -55,9 +55,9 @@ describe('a modelled server', () => {
   test('answers after its start, OFFLINE and read-only', () => {
     const { model, start, reconcile } = aModel({ size: 0 });
     const server = start(0);
-    assert.equal(server.answers, false);
+    assert.equal(server.isResponsive, false);
     reconcile(model.times.start);
-    assert.deepEqual([server.answers, server.state, server.believesWritable], [true, 'OFFLINE', false]);
+    assert.deepEqual([server.isResponsive, server.state, server.believesWritable], [true, 'OFFLINE', false]);
   });
 
   test('has data and server_uuid from its volume: the next pod on the volume has both, a pod on another volume neither', () => {
@@ -190,9 +190,9 @@ describe('a clone', () => {
     const { uuid } = server(1).volume;
     assert.deepEqual([server(1).state, server(1).cloning], ['RECOVERING', true]);
     reconcile(model.times.clone);
-    assert.deepEqual([server(1).answers, server(0).view?.members.length], [false, 1]);
+    assert.deepEqual([server(1).isResponsive, server(0).view?.members.length], [false, 1]);
     reconcile(model.times.start);
-    assert.deepEqual([server(1).answers, server(1).state, server(1).cloning], [true, 'OFFLINE', false]);
+    assert.deepEqual([server(1).isResponsive, server(1).state, server(1).cloning], [true, 'OFFLINE', false]);
     assert.deepEqual(server(1).volume.executed, executed(1));
     assert.equal(server(1).volume.uuid, uuid);
     model.join(server(1), seeds);
@@ -239,7 +239,7 @@ describe('a clone', () => {
     const { model, server, reconcile } = aCloner();
     model.kill(server(1));
     reconcile(model.times.clone + model.times.start);
-    assert.deepEqual([server(1).state, server(1).answers], ['OFFLINE', true]);
+    assert.deepEqual([server(1).state, server(1).isResponsive], ['OFFLINE', true]);
     assert.deepEqual(server(1).volume.executed, executed());
   });
 
@@ -297,7 +297,7 @@ describe('failover', () => {
     const { model, server, seeds, reconcile } = aGroup();
     model.kill(server(0));
     reconcile(model.times.start);
-    assert.deepEqual([server(0).answers, server(0).state], [true, 'OFFLINE']);
+    assert.deepEqual([server(0).isResponsive, server(0).state], [true, 'OFFLINE']);
     model.join(server(0), seeds);
     assert.match(server(0).trouble, /earlier incarnation/);
     reconcile(model.times.expel);
@@ -435,7 +435,7 @@ describe('silence that ends', () => {
   test('a paused primary wakes with its old view for about 3 s, then it is in ERROR; its writes are never acknowledged', () => {
     const { model, server, servers, reconcile } = aGroup();
     model.pause(server(0));
-    assert.equal(server(0).answers, false);
+    assert.equal(server(0).isResponsive, false);
     reconcile(10_000);
     model.resume(server(0));
     assert.deepEqual(states(servers), ['ONLINE PRIMARY', 'ONLINE PRIMARY', 'ONLINE SECONDARY']);
@@ -513,10 +513,10 @@ describe('silence that ends', () => {
     const { model, server, reconcile } = aGroup();
     model.hang(server(1));
     reconcile(60_000);
-    assert.equal(server(1).answers, false);
+    assert.equal(server(1).isResponsive, false);
     assert.deepEqual(seenBy(model, server(0)), ['ONLINE', 'ONLINE', 'ONLINE']);
     model.hang(server(1), false);
-    assert.equal(server(1).answers, true);
+    assert.equal(server(1).isResponsive, true);
   });
 });
 

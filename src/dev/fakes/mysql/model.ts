@@ -5,15 +5,15 @@
  */
 
 import { mayBeMadePrimary } from '../../../mysql/dialect.ts';
-import { applierTrouble } from '../../../mysql/group/applier-error.ts';
+import { describeApplierError } from '../../../mysql/group/applier-error.ts';
 import { newTimeline } from '../../../mysql/group/timeline.ts';
 import { contains, formatGtidSet, parseGtidSet, subtract, union } from '../../../mysql/gtid.ts';
-import type { PoolerSetup, SetUsers } from '../../../mysql/members.ts';
+import type { PoolerSetup, SetUsersResult } from '../../../mysql/members.ts';
 import { canOpen } from '../../../mysql/upgrade.ts';
 import { VirtualTime } from '../time/virtual-time.ts';
 import { purgeBefore, rotate } from './binary-logs.ts';
 import { Channels } from './channels.ts';
-import { Joining } from './joining.ts';
+import { DistributedRecovery } from './joining.ts';
 import { Registry } from './registry.ts';
 import { newVolume, restoredVolume, type SavedVolume, Server, savedVolume, type Volume } from './server.ts';
 import { Sessions } from './sessions.ts';
@@ -49,7 +49,7 @@ export class GroupModel {
   readonly times: Times;
   readonly #time: VirtualTime;
   readonly #views: Views;
-  readonly #joining: Joining;
+  readonly #joining: DistributedRecovery;
   readonly #transactions: Transactions;
   readonly #servers = new Registry();
   readonly #volumes: Map<string, Volume>;
@@ -80,7 +80,7 @@ export class GroupModel {
     const changed = (server: Server) => this.#changed(server);
     const common = { time: this.#time, times: this.times, changed };
     this.#views = new Views(common);
-    this.#joining = new Joining({
+    this.#joining = new DistributedRecovery({
       ...common,
       cloneThreshold,
       views: this.#views,
@@ -213,7 +213,7 @@ export class GroupModel {
   /** Kills mysqld as SIGKILL does, and restarts it within the same pod, as the pod's script would. */
   kill(server: Server): void {
     const { view } = server;
-    server.forget();
+    server.resetGroupState();
     // The other members keep the killed server in their view until they expel it.
     if (view) this.#views.fellSilent(server, view);
     this.#boot(server);
@@ -247,7 +247,7 @@ export class GroupModel {
   resume(server: Server): void {
     if (server.process !== 'paused') return;
     server.process = 'running';
-    this.#views.spokeAgain(server, this.times.delusion);
+    this.#views.reconnected(server, this.times.staleView);
   }
 
   /** Cuts the network between the server and all other members. */
@@ -259,7 +259,7 @@ export class GroupModel {
 
   heal(server: Server): void {
     server.cut = false;
-    this.#views.spokeAgain(server, 0);
+    this.#views.reconnected(server, 0);
   }
 
   /**
@@ -289,7 +289,7 @@ export class GroupModel {
     const servers = this.clusterOf(namespace, cluster);
     const outvoted = servers.filter((server) => server.outvoted);
     for (const server of servers) Object.assign(server, { partitioned: false, outvoted: false });
-    for (const server of outvoted) this.#views.spokeAgain(server, 0);
+    for (const server of outvoted) this.#views.reconnected(server, 0);
     for (const server of servers) this.#changed(server);
   }
 
@@ -330,9 +330,9 @@ export class GroupModel {
     if (server.view) return;
     const { unappliable } = server.volume;
     const why = unappliable
-      ? applierTrouble(unappliable)
+      ? describeApplierError(unappliable)
       : this.#unstartable.get(`${server.namespace}/${server.cluster}`);
-    if (standalone || why === undefined) return this.#views.found(server, standalone);
+    if (standalone || why === undefined) return this.#views.bootstrap(server, standalone);
     server.startedAt = this.now;
     this.#refuse(server, why);
   }
@@ -377,7 +377,7 @@ export class GroupModel {
   /** Simulates STOP GROUP_REPLICATION. */
   leave(server: Server): void {
     this.#views.depart(server);
-    server.forget();
+    server.resetGroupState();
     this.#changed(server);
   }
 
@@ -501,7 +501,7 @@ export class GroupModel {
    * Returns the digest of the databases and users that the server applied last, or undefined if it has
    * applied none.
    */
-  usersOf(server: Server): SetUsers | undefined {
+  usersOf(server: Server): SetUsersResult | undefined {
     const digest = this.#transactions.digestOf('users', server);
     return digest === undefined ? undefined : { digest, refused: {} };
   }
@@ -597,7 +597,7 @@ export class GroupModel {
 
   #end(server: Server): void {
     server.process = 'stopped';
-    server.forget();
+    server.resetGroupState();
     this.#servers.remove(server);
     this.#changed(server);
   }

@@ -8,7 +8,7 @@ interface Condition {
   isAway: boolean;
 }
 
-export class OutsideServer {
+export class ExternalSource {
   readonly uuid = '5e11fa47-71ca-11e1-9e33-c80aa9429562';
   readonly serverId = 1;
   /** The server's gtid_executed. The initial transaction represents the creation of its tables. */

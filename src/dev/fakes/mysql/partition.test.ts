@@ -43,7 +43,7 @@ test('a majority behind a partition keeps its group and answers nobody, and the 
   assert.equal(model.write(a, GROUP, 'refused'), false);
   reconcile(30_000);
   assert.deepEqual([a.state, b.role, c.role], ['ERROR', 'PRIMARY', 'SECONDARY']);
-  assert.deepEqual([a.answers, b.answers, c.answers], [true, false, false]);
+  assert.deepEqual([a.isResponsive, b.isResponsive, c.isResponsive], [true, false, false]);
   model.leave(a);
   model.join(a, [b.host]);
   assert.match(a.trouble, /cannot reach/);

@@ -4,7 +4,7 @@
 
 import { EMPTY, formatGtidSet, type GtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import type { ApplierError, MemberRole, MemberState, Peer } from '../../../mysql/members.ts';
-import type { Marks, Signs } from '../../../mysql/protocol/unlogged.ts';
+import type { Marks, ServerEvidence } from '../../../mysql/protocol/unlogged.ts';
 import type { Texts } from '../../../mysql/protocol/values.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 import { Sessions } from './sessions.ts';
@@ -176,11 +176,11 @@ export class Server {
     this.volume = volume;
   }
 
-  get answers(): boolean {
+  get isResponsive(): boolean {
     return this.process === 'running' && !this.hangs && !this.partitioned;
   }
 
-  get signs(): Signs {
+  get unloggedEvidence(): ServerEvidence {
     return {
       marks: this.logSwitches > 0 ? { set: `${this.starts}/${this.logSwitches}` } : {},
       ...(this.isLogOff && { open: 'client' }),
@@ -193,13 +193,13 @@ export class Server {
   }
 
   /** True if the other members can reach this server. */
-  get listens(): boolean {
+  get isReachableByPeers(): boolean {
     return this.process === 'running' && !this.cut && !this.outvoted;
   }
 
   /** True if the server is in a group and the other members can reach it. */
-  get talks(): boolean {
-    return this.listens && this.view !== undefined;
+  get isReachableInGroup(): boolean {
+    return this.isReachableByPeers && this.view !== undefined;
   }
 
   get role(): MemberRole | undefined {
@@ -243,8 +243,8 @@ export class Server {
    */
   get hasMajority(): boolean {
     const { view } = this;
-    if (!view || view.halted || !this.talks) return false;
-    const hearing = view.members.filter((member) => member.talks && member.view === view);
+    if (!view || view.halted || !this.isReachableInGroup) return false;
+    const hearing = view.members.filter((member) => member.isReachableInGroup && member.view === view);
     return hearing.length * 2 > view.members.length;
   }
 
@@ -287,7 +287,7 @@ export class Server {
   }
 
   /** Clears the in-memory state of Group Replication, when mysqld exits or leaves its group. */
-  forget(): void {
+  resetGroupState(): void {
     this.life += 1;
     this.state = 'OFFLINE';
     this.view = undefined;

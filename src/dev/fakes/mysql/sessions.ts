@@ -1,20 +1,20 @@
 /** The sessions of applications on one modelled server, as performance_schema counts them. */
 import type { Activity } from '../../../mysql/activity/activity.ts';
-import { SHORT } from '../../../mysql/activity/grace-period.ts';
+import { SHORT_WORK_SECONDS } from '../../../mysql/activity/grace-period.ts';
 
 export interface Session {
   readonly user: string;
 }
 
 /** A long-running activity, such as a transaction or a DDL statement, that lasts until its session ends. */
-export type Work = Pick<Activity, 'kind'> &
+export type SessionActivity = Pick<Activity, 'kind'> &
   Partial<Pick<Activity, 'statement' | 'isOwn' | 'blocksReadOnly' | 'blocks'>>;
 
 export class Sessions {
   readonly open = new Set<Session>();
   /** The number of logins of each user since the server started. */
   readonly logins = new Map<string, number>();
-  readonly #work = new WeakMap<Session, Work & { readonly id: number; readonly since: number }>();
+  readonly #work = new WeakMap<Session, SessionActivity & { readonly id: number; readonly since: number }>();
   #lastId = 0;
 
   login(user: string): Session {
@@ -25,7 +25,7 @@ export class Sessions {
   }
 
   /** Opens a session that starts a long-running activity at `now`, in milliseconds of virtual time. */
-  begin(user: string, work: Work, now: number): Session {
+  begin(user: string, work: SessionActivity, now: number): Session {
     const session = this.login(user);
     this.#lastId += 1;
     this.#work.set(session, { ...work, id: this.#lastId, since: now });
@@ -38,7 +38,7 @@ export class Sessions {
       if (!work) return [];
       const { since, ...rest } = work;
       const seconds = (now - since) / 1_000;
-      if (seconds < SHORT && work.kind !== 'ddl' && work.kind !== 'lock') return [];
+      if (seconds < SHORT_WORK_SECONDS && work.kind !== 'ddl' && work.kind !== 'lock') return [];
       return [{ user: session.user, seconds, isOwn: false, blocksReadOnly: work.kind === 'ddl', ...rest }];
     });
   }

@@ -3,7 +3,7 @@
  * stored by group name rather than on the volumes, and they have no sessions.
  */
 import { ownersByKey } from '../../../mysql/accounts/owners.ts';
-import type { PlannedAccount, ServerState, Step } from '../../../mysql/tenants/model.ts';
+import type { PlannedAccount, ServerState, TenantStep } from '../../../mysql/tenants/model.ts';
 import { planTenants } from '../../../mysql/tenants/plan.ts';
 import type { Tenants } from '../../../mysql/tenants/port.ts';
 import { runPlan, withoutClaims } from '../../../mysql/tenants/run.ts';
@@ -14,12 +14,12 @@ import { runPlan, withoutClaims } from '../../../mysql/tenants/run.ts';
  */
 export function modelledTenants(
   states: Map<string, ServerState> = new Map(),
-  before?: (step: Step) => void,
+  before?: (step: TenantStep) => void,
 ): Tenants {
   return {
     async apply(_, { groupName }, wanted, mayWrite) {
       const state = () => states.get(groupName) ?? { owners: [], databases: [], accounts: [] };
-      const carryOut = async (step: Step) => {
+      const carryOut = async (step: TenantStep) => {
         before?.(step);
         states.set(groupName, { ...state(), ...effectOf(step, state()) });
       };
@@ -36,7 +36,7 @@ export function modelledTenants(
 }
 
 function effectOf(
-  step: Step,
+  step: TenantStep,
   { owners, databases, accounts, incarnations }: ServerState,
 ): Partial<ServerState> {
   const without = (name: string) => accounts.filter((one) => one.name !== name);

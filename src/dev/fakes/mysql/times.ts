@@ -19,7 +19,7 @@ export interface Times {
   /** The time from the start of a clone until the recipient restarts. */
   readonly clone: number;
   /** How long an expelled member still reports its old group view after SIGCONT. */
-  readonly delusion: number;
+  readonly staleView: number;
   /**
    * How long a member waits for a majority before it goes to ERROR:
    * group_replication_unreachable_majority_timeout.
@@ -35,7 +35,7 @@ const MEASURED: Times = {
   expel: 6_500,
   recover: 2_500,
   clone: 7_000,
-  delusion: 3_000,
+  staleView: 3_000,
   unreachableMajority: 20_000,
   tick: 1_000,
 };
@@ -46,7 +46,7 @@ export const timesAt = (speed: number): Times => ({
   expel: MEASURED.expel / speed,
   recover: MEASURED.recover / speed,
   clone: MEASURED.clone / speed,
-  delusion: MEASURED.delusion / speed,
+  staleView: MEASURED.staleView / speed,
   unreachableMajority: MEASURED.unreachableMajority / speed,
   tick: Math.ceil(MEASURED.tick / speed),
 });

@@ -39,7 +39,7 @@ export class Transactions {
 
   /** `executed` holds the GTID sets of the initial volumes. New transactions are numbered after them. */
   constructor(executed: Iterable<GtidSet>) {
-    for (const set of executed) this.#countOn(set);
+    for (const set of executed) this.#advanceCounterPast(set);
   }
 
   /**
@@ -91,7 +91,7 @@ export class Transactions {
   #send(primary: Server, transaction: GtidSet, now: number, row: string | undefined): void {
     this.#times.set(formatGtidSet(transaction), now);
     for (const member of primary.view?.members ?? []) {
-      if (member === primary || !member.talks || member.view !== primary.view) continue;
+      if (member === primary || !member.isReachableInGroup || member.view !== primary.view) continue;
       if (row !== undefined) member.receiveRows({ [formatGtidSet(transaction)]: row });
       member.volume.received = union(member.volume.received, transaction);
       if (member.state === 'ONLINE' && !member.lags) member.catchUp();
@@ -130,11 +130,11 @@ export class Transactions {
    */
   beginWith(namespace: string, cluster: string, executed: GtidSet): void {
     this.#acknowledged.set(nameOf({ namespace, cluster }), executed);
-    this.#countOn(executed);
+    this.#advanceCounterPast(executed);
   }
 
   /** Advances the transaction counter past this GTID set, so that no number is used twice. */
-  #countOn(executed: GtidSet): void {
+  #advanceCounterPast(executed: GtidSet): void {
     for (const [, last] of [...executed.values()].flat()) this.#last = Math.max(this.#last, last);
   }
 

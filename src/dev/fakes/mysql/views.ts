@@ -5,7 +5,7 @@
  */
 
 import { compareVersions } from '../../../mysql/dialect.ts';
-import { applierTrouble } from '../../../mysql/group/applier-error.ts';
+import { describeApplierError } from '../../../mysql/group/applier-error.ts';
 import type { ApplierError } from '../../../mysql/members.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 import type { Server, View } from './server.ts';
@@ -32,7 +32,7 @@ export class Views {
   }
 
   /** Starts a new group with this server as its only member. */
-  found(server: Server, standalone: boolean): void {
+  bootstrap(server: Server, standalone: boolean): void {
     server.trouble = '';
     server.state = 'ONLINE';
     server.refusals = 0;
@@ -91,7 +91,7 @@ export class Views {
    * Handles a silent server that can communicate again. If the others have expelled it, it goes to ERROR
    * after `staleViewMs`. Otherwise it catches up.
    */
-  spokeAgain(server: Server, delusion: number): void {
+  reconnected(server: Server, staleViewMs: number): void {
     const { view, life } = server;
     // A server that is in no group remains silent to the members that still list it.
     if (!view) return this.#changed(server);
@@ -100,7 +100,7 @@ export class Views {
       const findOut = () => {
         if (server.life === life && server.view === view) this.fail(server, 'was expelled from the group');
       };
-      if (delusion > 0) this.#time.after(delusion, findOut);
+      if (staleViewMs > 0) this.#time.after(staleViewMs, findOut);
       else findOut();
     } else {
       server.silentSince = undefined;
@@ -118,7 +118,7 @@ export class Views {
   fail(server: Server, why: string): void {
     if (server.state === 'RECOVERING') server.refusals += 1;
     this.depart(server);
-    server.forget();
+    server.resetGroupState();
     server.state = 'ERROR';
     server.trouble = why;
     this.#changed(server);
@@ -127,7 +127,7 @@ export class Views {
   failApplier(server: Server, error: ApplierError): void {
     server.volume.unappliable = error;
     server.applierError = error;
-    this.fail(server, applierTrouble(error));
+    this.fail(server, describeApplierError(error));
   }
 
   /**
@@ -166,7 +166,7 @@ export class Views {
     if (!witness?.view) return;
     const { members, primary } = witness.view;
     this.#install(
-      members.filter((member) => member.talks && member.view === witness.view),
+      members.filter((member) => member.isReachableInGroup && member.view === witness.view),
       primary,
     );
   }
@@ -192,14 +192,14 @@ export class Views {
     // An unreachable member learns of the new view later. A restarted member is listed in the view but does
     // not receive it.
     for (const member of members)
-      if (member.view && (member.listens || members.length === 1)) member.view = view;
+      if (member.view && (member.isReachableByPeers || members.length === 1)) member.view = view;
     // A new primary applies its backlog before it accepts writes.
     primary?.catchUp();
     for (const member of members) this.#changed(member);
   }
 }
 
-export const isDonor = (member: Server): boolean => member.talks && member.state === 'ONLINE';
+export const isDonor = (member: Server): boolean => member.isReachableInGroup && member.state === 'ONLINE';
 
 /** Gives the server all of the donor's transactions, and applies them unless the server lags. */
 export function receiveFrom(donor: Server, server: Server): void {

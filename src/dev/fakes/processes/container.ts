@@ -39,11 +39,11 @@ export function spawnGuarded(
 }
 
 const FIRST_BACKOFF_MS = 10_000;
-const LONGEST_BACKOFF_MS = 300_000;
+const MAX_BACKOFF_MS = 300_000;
 
 /** Returns the delay before a container's next restart, given the previous delay, both in milliseconds. */
 export const nextBackoff = (last: number): number =>
-  Math.min(Math.max(2 * last, FIRST_BACKOFF_MS), LONGEST_BACKOFF_MS);
+  Math.min(Math.max(2 * last, FIRST_BACKOFF_MS), MAX_BACKOFF_MS);
 
 export class Container {
   /** Resolves with the exit code of the main process, or with null if a signal killed it. */

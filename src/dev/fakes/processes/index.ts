@@ -3,6 +3,6 @@ export { Container } from './container.ts';
 export { podsFolder } from './folder.ts';
 export { type Installation, installationIn } from './installation.ts';
 export { membersHere } from './members.ts';
-export { freePorts, HERE } from './ports.ts';
+export { freePorts, LOOPBACK_HOST } from './ports.ts';
 export { Processes } from './runtime.ts';
 export { forward, portsOf, type ServicePort } from './service.ts';

@@ -4,20 +4,20 @@
  */
 import { MysqlMembers } from '../../../mysql/client/client.ts';
 import type { Member, MemberReport, Members } from '../../../mysql/members.ts';
-import { HERE, type PortBook, type Ports } from './ports.ts';
+import { LOOPBACK_HOST, type PortRegistry, type Ports } from './ports.ts';
 
-export function membersHere(book: PortBook): Members {
+export function membersHere(book: PortRegistry): Members {
   const ports = new WeakMap<Member, Ports>();
   const here = (member: Member): Member => {
     const announceOn = member.announceOn && { announceOn: here(member.announceOn) };
-    const found = { ...member, address: HERE, host: HERE, ...announceOn };
+    const found = { ...member, address: LOOPBACK_HOST, host: LOOPBACK_HOST, ...announceOn };
     ports.set(found, book.of(member.address));
     return found;
   };
   const members = new MysqlMembers({
     portOf: (member) => ports.get(member)?.sql ?? 0,
     xcomPortOf: (member) => ports.get(member)?.group ?? 0,
-    deadline: DEADLINE,
+    deadline: TIMEOUT_MS,
   });
   /**
    * The members' host names by server_uuid. Entries are never removed, because a group can still list a
@@ -58,4 +58,4 @@ export function membersHere(book: PortBook): Members {
  * The timeout of a request to a member. It is generous, because servers that share one machine can be slower
  * than in a cluster.
  */
-const DEADLINE = 5_000;
+const TIMEOUT_MS = 5_000;

@@ -8,7 +8,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { programPath } from '../../paths.ts';
 import {
   at,
-  type Ended,
+  type ContainerExit,
   type Environments,
   type ExecRequest,
   type ExecRun,
@@ -25,14 +25,14 @@ import {
 import { Container, killGroup, nextBackoff, spawnGuarded } from './container.ts';
 import { Mount } from './mount.ts';
 import type { ProcessesOptions } from './options.ts';
-import { HERE, type PortBook } from './ports.ts';
+import { LOOPBACK_HOST, type PortRegistry } from './ports.ts';
 import { Sidecar } from './sidecar.ts';
 
 export interface PodOptions
   extends Pick<ProcessesOptions, 'installation' | 'folder' | 'resolve' | 'reach' | 'cgroups' | 'env'> {
   readonly pod: JsonObject;
   readonly address: string;
-  readonly book: PortBook;
+  readonly book: PortRegistry;
   /** The directory of the pod's data volume. `volume` is the UID of its claim. */
   readonly data: string;
   readonly volume: string;
@@ -49,7 +49,7 @@ export interface PodOptions
  * Maps each fixed mount path of a container to the environment variable that points scripts and programs to a
  * local directory instead.
  */
-const PLACES: Readonly<Record<string, string>> = {
+const MOUNT_VARIABLES: Readonly<Record<string, string>> = {
   '/etc/mysql-operator': 'CONFIG',
   '/etc/mysql-credentials': 'CREDENTIALS',
   '/etc/mysql-tls': 'TLS',
@@ -78,21 +78,21 @@ const worksOnThisNode = (arg: string): boolean =>
 /**
  * The memory to which a server sizes itself if its Mysql sets no limit. Three such servers fit on a laptop.
  */
-const MEMORY = 512 * 2 ** 20;
+const DEFAULT_MEMORY_BYTES = 512 * 2 ** 20;
 /** The number of characters that are kept from the end of each container's log. */
-const LOG = 1_000_000;
+const MAX_LOG_CHARS = 1_000_000;
 /** The number of characters from the end of a container's log that serve as its termination message. */
-const LAST_WORDS = 2_048;
+const LOG_TAIL_CHARS = 2_048;
 
 export class PodProcesses implements Running {
   readonly volume: string;
   ready = false;
   failure: string | undefined;
-  readonly ended: Ended[] | undefined;
+  readonly ended: ContainerExit[] | undefined;
   readonly #options: PodOptions;
   readonly #mounts = new Map<string, Mount>();
   readonly #logs = new Map<string, string>();
-  readonly #leaving = new AbortController();
+  readonly #terminating = new AbortController();
   /** Resolves when the pod's main containers have exited and will not be restarted. */
   readonly over: Promise<void>;
   #isGone = false;
@@ -110,12 +110,12 @@ export class PodProcesses implements Running {
     this.volume = options.volume;
     if (textAt(options.pod, 'spec', 'restartPolicy') === 'Never') this.ended = [];
     this.refresh();
-    this.over = (this.ended ? this.#work(this.ended) : this.#serve()).catch((error: unknown) => {
-      if (this.#leaving.signal.aborted) return;
+    this.over = (this.ended ? this.#runToCompletion(this.ended) : this.#serve()).catch((error: unknown) => {
+      if (this.#terminating.signal.aborted) return;
       this.failure = String(error);
       options.changed();
     });
-    this.#leaving.signal.addEventListener('abort', () => this.#prepared.resolve());
+    this.#terminating.signal.addEventListener('abort', () => this.#prepared.resolve());
   }
 
   isOf(namespace: string, name: string): boolean {
@@ -140,7 +140,7 @@ export class PodProcesses implements Running {
         ? process.execPath
         : part.replace(
             /^(--[\w-]+=)?(\/.*)$/s,
-            (_, option = '', path) => option + this.#here(container, path),
+            (_, option = '', path) => option + this.#localPath(container, path),
           ),
     );
     // Put the MySQL programs on the PATH, as they are in the image.
@@ -176,12 +176,12 @@ export class PodProcesses implements Running {
       new Sidecar({
         isPrepared: this.#prepared.promise,
         start: () => this.#run(container, command),
-        lastWords: () => this.logOf(name).slice(-LAST_WORDS),
+        logTail: () => this.logOf(name).slice(-LOG_TAIL_CHARS),
         graceSeconds: this.#grace,
         changed,
       });
     this.#sidecars.set(name, sidecar);
-    if (!this.#leaving.signal.aborted) sidecar.runFrom(image);
+    if (!this.#terminating.signal.aborted) sidecar.runFrom(image);
     return sidecar;
   }
 
@@ -198,12 +198,12 @@ export class PodProcesses implements Running {
   }
 
   stop(): boolean {
-    if (!this.#leaving.signal.aborted) void this.end();
+    if (!this.#terminating.signal.aborted) void this.end();
     return this.#isGone;
   }
 
   vanish(): void {
-    this.#leaving.abort();
+    this.#terminating.abort();
     void Promise.all([this.#container?.kill(), this.#endSidecars(0)]).then(() => this.#clear());
   }
 
@@ -212,7 +212,7 @@ export class PodProcesses implements Running {
    * the grace period. If `hasHook` is false, the hook is skipped, so a primary does not hand over its role.
    */
   async end({ hasHook = true, seconds = this.#grace } = {}): Promise<void> {
-    this.#leaving.abort();
+    this.#terminating.abort();
     const { pod } = this.#options;
     const [first, ...others] = objectsAt(pod, 'spec', 'containers');
     const running = this.#container;
@@ -267,7 +267,7 @@ export class PodProcesses implements Running {
    * Runs the first container of a long-running pod, and restarts it with backoff until the pod is deleted.
    */
   async #serve(): Promise<void> {
-    const { signal } = this.#leaving;
+    const { signal } = this.#terminating;
     const [container = {}] = objectsAt(this.#options.pod, 'spec', 'containers');
     for (let backoff = nextBackoff(0); !signal.aborted; backoff = nextBackoff(backoff)) {
       await this.#prepare();
@@ -283,8 +283,8 @@ export class PodProcesses implements Running {
       this.ready = false;
       const lastWords =
         container.terminationMessagePolicy === 'FallbackToLogsOnError' &&
-        this.logOf(String(container.name)).slice(-LAST_WORDS);
-      this.failure = (await this.#reported()) || lastWords || `it ended with ${code ?? 'a signal'}`;
+        this.logOf(String(container.name)).slice(-LOG_TAIL_CHARS);
+      this.failure = (await this.#terminationMessage()) || lastWords || `it ended with ${code ?? 'a signal'}`;
       this.#options.changed();
       await pause(backoff, undefined, { signal, ref: false }).catch(() => undefined);
     }
@@ -293,23 +293,23 @@ export class PodProcesses implements Running {
   /**
    * Runs the init containers of a Job one after the other, until one fails, and then its containers together.
    */
-  async #work(ended: Ended[]): Promise<void> {
+  async #runToCompletion(ended: ContainerExit[]): Promise<void> {
     const { pod, changed } = this.#options;
     this.ready = true;
     const inits = objectsAt(pod, 'spec', 'initContainers').map((container) => [container]);
     for (const containers of [...inits, objectsAt(pod, 'spec', 'containers')]) {
       await this.#prepare();
-      if (this.#leaving.signal.aborted) return;
+      if (this.#terminating.signal.aborted) return;
       const running = containers.map((container) => this.#run(container, textsAt(container, 'command')));
       this.#container = running[0];
       // The first container writes the termination message for all. The others normally exit with it, but
       // must be killed if the pod was deleted before the first had connected to them.
       void running[0]?.ended.then(() => {
-        if (this.#leaving.signal.aborted) for (const one of running.slice(1)) void one.kill();
+        if (this.#terminating.signal.aborted) for (const one of running.slice(1)) void one.kill();
       });
       const codes = await Promise.all(running.map(async (one) => (await one.ended) ?? 137));
-      if (this.#leaving.signal.aborted) return;
-      const message = await this.#reported();
+      if (this.#terminating.signal.aborted) return;
+      const message = await this.#terminationMessage();
       ended.push(
         ...codes.map((exitCode, index) => ({ exitCode, message: index ? '' : message, at: Date.now() })),
       );
@@ -327,7 +327,9 @@ export class PodProcesses implements Running {
     const command = textsAt(container, 'readinessProbe', 'exec', 'command');
     for (let wasReady = false; running.running; ) {
       const isReady =
-        command.length > 0 ? (await this.#run(container, command).ended) === 0 : await this.#answers();
+        command.length > 0
+          ? (await this.#run(container, command).ended) === 0
+          : await this.#passesHttpProbe();
       if (isReady !== this.ready && running.running) {
         this.ready = isReady;
         this.#options.changed();
@@ -338,9 +340,9 @@ export class PodProcesses implements Running {
     }
   }
 
-  #answers(): Promise<boolean> {
+  #passesHttpProbe(): Promise<boolean> {
     const { book, address } = this.#options;
-    return fetch(`http://${HERE}:${book.of(address).progress}/`, {
+    return fetch(`http://${LOOPBACK_HOST}:${book.of(address).progress}/`, {
       method: 'HEAD',
       signal: AbortSignal.timeout(5_000),
     }).then(
@@ -357,16 +359,16 @@ export class PodProcesses implements Running {
     const { folder, address, book, isFree, environments, reach } = this.#options;
     await isFree;
     const [service, namespace] = (environments.doorbell ?? environments.pooler)?.PRIMARY?.split('.') ?? [];
-    if (service && namespace && reach) this.#primary = `${HERE}:${await reach(namespace, service)}`;
+    if (service && namespace && reach) this.#primary = `${LOOPBACK_HOST}:${await reach(namespace, service)}`;
     if (!this.#container) await book.assign(address);
     for (const name of ['run', 'tmp']) await mkdir(join(folder, name), { recursive: true });
     await rm(join(folder, 'run', 'shared.cnf.new'), { force: true });
     await mkdir(join(folder, 'cgroup'), { recursive: true });
-    await writeFile(join(folder, 'cgroup', 'memory.max'), `${MEMORY}`);
+    await writeFile(join(folder, 'cgroup', 'memory.max'), `${DEFAULT_MEMORY_BYTES}`);
     await writeFile(join(folder, 'termination-log'), '');
   }
 
-  #reported(): Promise<string> {
+  #terminationMessage(): Promise<string> {
     return readFile(join(this.#options.folder, 'termination-log'), 'utf8');
   }
 
@@ -376,11 +378,11 @@ export class PodProcesses implements Running {
     return new Container({
       command: [
         program === 'node' ? process.execPath : program,
-        ...args.filter(worksOnThisNode).map((arg) => this.#here(container, arg)),
+        ...args.filter(worksOnThisNode).map((arg) => this.#localPath(container, arg)),
       ],
       env: this.#environment(container),
       cgroup: name === 'mysqld' ? this.#cgroup?.processes : undefined,
-      log: (text) => void this.#logs.set(name, ((this.#logs.get(name) ?? '') + text).slice(-LOG)),
+      log: (text) => void this.#logs.set(name, ((this.#logs.get(name) ?? '') + text).slice(-MAX_LOG_CHARS)),
     });
   }
 
@@ -390,8 +392,8 @@ export class PodProcesses implements Running {
     const given = Object.entries(environments[textAt(container, 'name') ?? ''] ?? {});
     const places = objectsAt(container, 'volumeMounts').flatMap((mount) => {
       const path = textAt(mount, 'mountPath') ?? '';
-      const variable = PLACES[path];
-      return variable ? [[variable, this.#here(container, path)]] : [];
+      const variable = MOUNT_VARIABLES[path];
+      return variable ? [[variable, this.#localPath(container, path)]] : [];
     });
     return {
       PATH: process.env.PATH,
@@ -399,17 +401,21 @@ export class PodProcesses implements Running {
       NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
       ...Object.fromEntries(given.map(([name, value]) => [name, resolve(value)])),
       ...Object.fromEntries(places),
-      POD_IP: HERE,
-      HOST_NAME: HERE,
+      POD_IP: LOOPBACK_HOST,
+      HOST_NAME: LOOPBACK_HOST,
       SQL_PORT: `${ports.sql}`,
       XCOM_PORT: `${ports.group}`,
-      PROGRESS_HOST: HERE,
+      PROGRESS_HOST: LOOPBACK_HOST,
       PROGRESS_PORT: `${ports.progress}`,
-      ...(this.#primary && { PRIMARY: this.#primary, LISTEN_HOST: HERE, STATUS_PORT: `${ports.progress}` }),
+      ...(this.#primary && {
+        PRIMARY: this.#primary,
+        LISTEN_HOST: LOOPBACK_HOST,
+        STATUS_PORT: `${ports.progress}`,
+      }),
       MYSQLD: installation.mysqld,
       MYSQL: installation.mysql,
       MYSQLD_INIT_OPTIONS: installation.options.map((option) => `--${option}`).join(' '),
-      EXTRA_CONFIG: [...installation.options, `bind_address=${HERE}`].join('\n'),
+      EXTRA_CONFIG: [...installation.options, `bind_address=${LOOPBACK_HOST}`].join('\n'),
       CGROUP: this.#cgroup?.mount ?? join(folder, 'cgroup'),
       TERMINATION_LOG: join(folder, 'termination-log'),
       ...env(),
@@ -417,7 +423,7 @@ export class PodProcesses implements Running {
   }
 
   /** Translates a path inside a container to the corresponding local path. */
-  #here(container: JsonObject, path: string): string {
+  #localPath(container: JsonObject, path: string): string {
     const mount = objectsAt(container, 'volumeMounts').find((one) => {
       const within = textAt(one, 'mountPath') ?? '';
       return path === within || path.startsWith(`${within}/`);

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { adminPortOf } from '../../../api/names.ts';
 
-export const HERE = '127.0.0.1';
+export const LOOPBACK_HOST = '127.0.0.1';
 
 export interface Ports {
   readonly sql: number;
@@ -24,7 +24,7 @@ const LAST_PORT = 29_999;
 const BLOCK_PORTS = 50;
 
 function listenOn(port: number): Promise<Server | undefined> {
-  const server = createServer((socket) => socket.destroy()).listen(port, HERE);
+  const server = createServer((socket) => socket.destroy()).listen(port, LOOPBACK_HOST);
   return once(server, 'listening').then(
     () => server,
     () => undefined,
@@ -53,7 +53,7 @@ export async function freePorts(count: number): Promise<number[]> {
   while (ports.length < count) {
     const { value: port = 0 } = await unused.next();
     const server = await listenOn(port);
-    if (!server && port === 0) throw new Error(`there is no free port on ${HERE}`);
+    if (!server && port === 0) throw new Error(`there is no free port on ${LOOPBACK_HOST}`);
     if (!server) continue;
     const found = (server.address() as AddressInfo).port;
     const admin = await listenOn(adminPortOf(found));
@@ -64,14 +64,14 @@ export async function freePorts(count: number): Promise<number[]> {
 }
 
 /** A port on which nothing listens, so that connections to an unknown pod are refused. */
-const NONE = 1;
+const CLOSED_PORT = 1;
 
 /** Maps each pod's cluster IP address to its local ports. */
-export class PortBook {
+export class PortRegistry {
   readonly #known = new Map<string, Ports>();
 
   async assign(address: string): Promise<Ports> {
-    const [sql = NONE, group = NONE, progress = NONE] = await freePorts(3);
+    const [sql = CLOSED_PORT, group = CLOSED_PORT, progress = CLOSED_PORT] = await freePorts(3);
     const ports = { sql, group, progress };
     this.#known.set(address, ports);
     return ports;
@@ -82,6 +82,6 @@ export class PortBook {
   }
 
   of(address: string): Ports {
-    return this.#known.get(address) ?? { sql: NONE, group: NONE, progress: NONE };
+    return this.#known.get(address) ?? { sql: CLOSED_PORT, group: CLOSED_PORT, progress: CLOSED_PORT };
   }
 }

@@ -22,14 +22,14 @@ import {
 } from '../kubernetes/index.ts';
 import type { ProcessesOptions } from './options.ts';
 import { PodProcesses } from './pod.ts';
-import { PortBook } from './ports.ts';
+import { PortRegistry } from './ports.ts';
 
 /** The grace period that pods get when the whole runtime shuts down. */
-const LAST = 5;
+const SHUTDOWN_GRACE_SECONDS = 5;
 
 export class Processes implements Runtime, AsyncDisposable {
   /** The local ports on which each pod listens. */
-  readonly book = new PortBook();
+  readonly book = new PortRegistry();
   readonly #options: ProcessesOptions;
   /** The pods that have been started and not yet cleaned up. */
   readonly #pods = new Set<PodProcesses>();
@@ -51,7 +51,7 @@ export class Processes implements Runtime, AsyncDisposable {
     environments: Environments,
     files: () => MountedFiles,
   ): Running | undefined {
-    if (!isOperators(pod)) return undefined;
+    if (!runsOperatorProgram(pod)) return undefined;
     this.#started += 1;
     const volume = claim || uidOf(pod);
     const data = join(this.#options.volumes, volume);
@@ -104,12 +104,14 @@ export class Processes implements Runtime, AsyncDisposable {
    * and MySQL's data survives a kill.
    */
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([...this.#pods].map((pod) => pod.end({ hasHook: false, seconds: LAST })));
+    await Promise.all(
+      [...this.#pods].map((pod) => pod.end({ hasHook: false, seconds: SHUTDOWN_GRACE_SECONDS })),
+    );
   }
 }
 
 /** True if the pod's first container runs one of the operator's scripts or programs. */
-const isOperators = (pod: JsonObject): boolean => {
+const runsOperatorProgram = (pod: JsonObject): boolean => {
   const command = textsAt(objectsAt(pod, 'spec', 'containers')[0], 'command');
   return (
     /^(\/etc\/mysql-operator\/|\/app\/)/.test(

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import { type Api, endpointsOf } from '../kubernetes/index.ts';
-import { HERE, type PortBook } from './ports.ts';
+import { LOOPBACK_HOST, type PortRegistry } from './ports.ts';
 
 export interface ServicePort extends AsyncDisposable {
   readonly port: number;
@@ -15,7 +15,7 @@ export interface ServicePort extends AsyncDisposable {
 /** Starts a TCP proxy for a Service. It listens on `port`, or on the next free port if that one is taken. */
 export async function forward(
   api: Api,
-  book: PortBook,
+  book: PortRegistry,
   namespace: string,
   service: string,
   port: number,
@@ -25,7 +25,7 @@ export async function forward(
     const ports = portsOf(api, book, namespace, service);
     const port = ports[service.endsWith('-read') ? Math.floor(Math.random() * ports.length) : 0];
     if (!port) return void near.destroy();
-    const far = connect({ port, host: HERE, noDelay: true });
+    const far = connect({ port, host: LOOPBACK_HOST, noDelay: true });
     for (const socket of [near, far]) {
       open.add(socket);
       socket.once('close', () => open.delete(socket));
@@ -35,7 +35,7 @@ export async function forward(
   });
   for (let next = port; ; next += 1) {
     try {
-      await once(server.listen(next, HERE), 'listening');
+      await once(server.listen(next, LOOPBACK_HOST), 'listening');
       break;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE' || next > port + 100) throw error;
@@ -53,5 +53,5 @@ export async function forward(
 }
 
 /** Returns the local MySQL ports of the pods behind a Service. */
-export const portsOf = (api: Api, book: PortBook, namespace: string, name: string): number[] =>
+export const portsOf = (api: Api, book: PortRegistry, namespace: string, name: string): number[] =>
   endpointsOf(api, namespace, name).map((address) => book.of(address).sql);

@@ -17,7 +17,7 @@ function aSidecar(script = 'trap "echo term; exit" TERM; echo up; sleep 60 & wai
   const sidecar = new Sidecar({
     isPrepared: Promise.resolve(),
     start: () => new Container({ command: ['sh', '-c', script], env: { PATH: process.env.PATH }, log }),
-    lastWords: () => '',
+    logTail: () => '',
     graceSeconds: 30,
     changed: () => events.emit('change'),
   });

@@ -10,7 +10,7 @@ export interface SidecarOptions {
   /** Resolves when the pod's directories and ports are set up. */
   readonly isPrepared: Promise<unknown>;
   readonly start: () => Container;
-  readonly lastWords: () => string;
+  readonly logTail: () => string;
   readonly graceSeconds: number;
   readonly changed: () => void;
 }
@@ -65,7 +65,7 @@ export class Sidecar implements SidecarState {
   }
 
   async #keepRunning(signal: AbortSignal): Promise<void> {
-    const { start, lastWords, changed } = this.#options;
+    const { start, logTail, changed } = this.#options;
     for (let backoff = 0; !signal.aborted; backoff = nextBackoff(backoff)) {
       const container = start();
       this.#container = container;
@@ -73,7 +73,7 @@ export class Sidecar implements SidecarState {
       changed();
       const code = await container.ended;
       if (signal.aborted) return;
-      this.failure = lastWords() || `it ended with ${code ?? 'a signal'}`;
+      this.failure = logTail() || `it ended with ${code ?? 'a signal'}`;
       changed();
       await pause(backoff, undefined, { signal }).catch(() => undefined);
     }

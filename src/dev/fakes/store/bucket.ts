@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { element, Refusal } from './refusal.ts';
-import type { BlobStorage, Kept } from './storage.ts';
+import { element, S3Error } from './refusal.ts';
+import type { BlobInfo, BlobStorage } from './storage.ts';
 
 export interface Call {
   readonly method: string;
@@ -23,7 +23,7 @@ export interface Reply {
 /** The key prefix under which the parts of a multipart upload are stored until it is completed or aborted. */
 const PARTS = '.parts/';
 /** The minimum size of each part of a multipart upload except the last. */
-const LEAST_PART = 5 * 1024 * 1024;
+const MIN_PART_BYTES = 5 * 1024 * 1024;
 
 export class Bucket {
   readonly #storage: BlobStorage;
@@ -37,11 +37,11 @@ export class Bucket {
   }
 
   /** Handles one S3 request. Throws S3Error for an error response. */
-  async answer(call: Call): Promise<Reply> {
+  async handle(call: Call): Promise<Reply> {
     const { method, key, query } = call;
     const upload = query.get('uploadId');
     if (upload !== null && this.#uploads.get(upload)?.key !== key)
-      throw new Refusal(404, 'NoSuchUpload', 'The specified multipart upload does not exist.');
+      throw new S3Error(404, 'NoSuchUpload', 'The specified multipart upload does not exist.');
     const does = key ? `${method} object` : `${method} bucket`;
     switch (`${does}${query.has('uploads') ? ' uploads' : ''}${upload === null ? '' : ' upload'}`) {
       case 'GET bucket':
@@ -65,7 +65,7 @@ export class Bucket {
         await this.#forget(upload ?? '');
         return { status: 204 };
       default:
-        throw new Refusal(501, 'NotImplemented', `The fake S3 does not support ${method} ${key}?${query}`);
+        throw new S3Error(501, 'NotImplemented', `The fake S3 does not support ${method} ${key}?${query}`);
     }
   }
 
@@ -78,24 +78,24 @@ export class Bucket {
       }
       const wanted = headers['content-md5'];
       if (wanted !== undefined && wanted !== md5.digest('base64'))
-        throw new Refusal(400, 'BadDigest', 'The Content-MD5 you specified did not match what we received.');
+        throw new S3Error(400, 'BadDigest', 'The Content-MD5 you specified did not match what we received.');
     };
     return { status: 200, headers: { etag: etagOf(await this.#storage.write(name, hashed())) } };
   }
 
   async #get({ key, headers }: Call): Promise<Reply> {
     const found = await this.#storage.find(key);
-    if (!found) throw new Refusal(404, 'NoSuchKey', 'The specified key does not exist.');
+    if (!found) throw new S3Error(404, 'NoSuchKey', 'The specified key does not exist.');
     const etag = etagOf(found);
     if (headers['if-match'] !== undefined && headers['if-match'] !== etag)
-      throw new Refusal(
+      throw new S3Error(
         412,
         'PreconditionFailed',
         'At least one of the pre-conditions you specified did not hold',
       );
     const from = Number(/^bytes=(\d+)-$/.exec(headers.range ?? '')?.[1] ?? 0);
     if (from > 0 && from >= found.bytes)
-      throw new Refusal(416, 'InvalidRange', 'The requested range is not satisfiable');
+      throw new S3Error(416, 'InvalidRange', 'The requested range is not satisfiable');
     return {
       status: headers.range === undefined ? 200 : 206,
       headers: {
@@ -165,9 +165,9 @@ export class Bucket {
     for (const [index, { name, etag }] of wanted.entries()) {
       const part = await this.#storage.find(name);
       if (!part || etagOf(part) !== etag)
-        throw new Refusal(400, 'InvalidPart', 'One or more of the specified parts could not be found.');
-      if (part.bytes < LEAST_PART && index < wanted.length - 1)
-        throw new Refusal(
+        throw new S3Error(400, 'InvalidPart', 'One or more of the specified parts could not be found.');
+      if (part.bytes < MIN_PART_BYTES && index < wanted.length - 1)
+        throw new S3Error(
           400,
           'EntityTooSmall',
           'Your proposed upload is smaller than the minimum allowed size',
@@ -189,7 +189,7 @@ export class Bucket {
   }
 }
 
-const etagOf = ({ tag }: Kept): string => `"${tag}"`;
+const etagOf = ({ tag }: BlobInfo): string => `"${tag}"`;
 
 const xml = (name: string, ...content: readonly string[]): Reply => ({
   status: 200,

@@ -19,7 +19,7 @@
  */
 export type Fault = keyof typeof REFUSALS | 'cut' | 'lost' | 'half' | 'stalled' | 'late' | 'silent' | number;
 
-export interface Asked {
+export interface ReceivedRequest {
   readonly method: string;
   /** The object's key, or '' for a request on the bucket itself. */
   readonly key: string;
@@ -30,7 +30,7 @@ export interface Injection {
   /** How many requests fail. Default: one. */
   readonly times?: number;
   /** Which requests fail. Default: all. */
-  readonly when?: (request: Asked) => boolean;
+  readonly when?: (request: ReceivedRequest) => boolean;
 }
 
 export const REFUSALS = {
@@ -43,7 +43,11 @@ export const REFUSALS = {
 } as const satisfies Record<string, readonly [status: number, code: string, message: string]>;
 
 export class Faults {
-  #injections: { readonly fault: Fault; readonly when: (request: Asked) => boolean; left: number }[] = [];
+  #injections: {
+    readonly fault: Fault;
+    readonly when: (request: ReceivedRequest) => boolean;
+    left: number;
+  }[] = [];
 
   injection(fault: Fault, { times = 1, when = () => true }: Injection): void {
     this.#injections.push({ fault, when, left: times });
@@ -52,7 +56,7 @@ export class Faults {
   /**
    * Returns the first injected fault that matches this request and is not used up, and counts one use of it.
    */
-  next(request: Asked): Fault | undefined {
+  next(request: ReceivedRequest): Fault | undefined {
     const injection = this.#injections.find(({ left, when }) => left > 0 && when(request));
     if (injection) injection.left -= 1;
     return injection?.fault;

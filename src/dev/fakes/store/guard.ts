@@ -4,7 +4,7 @@
 
 import { createHash, createHmac } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import { Refusal } from './refusal.ts';
+import { S3Error } from './refusal.ts';
 
 export interface Key {
   readonly secretAccessKey: string;
@@ -16,24 +16,28 @@ export interface Key {
 export type Keys = ReadonlyMap<string, Key>;
 
 /** Verifies a request's access key, region, session token and signature. Throws S3Error if one is invalid. */
-export function admit({ method = '', url = '', headers }: IncomingMessage, keys: Keys, region: string): void {
+export function authenticate(
+  { method = '', url = '', headers }: IncomingMessage,
+  keys: Keys,
+  region: string,
+): void {
   const { authorization = '' } = headers;
   const [, accessKeyId = '', theirs = '', signed = ''] =
     /Credential=([^/]*)\/\d+\/([^/]*)\/.*SignedHeaders=([^,]*)/.exec(authorization) ?? [];
-  if (!accessKeyId) throw new Refusal(403, 'AccessDenied', 'Access Denied');
+  if (!accessKeyId) throw new S3Error(403, 'AccessDenied', 'Access Denied');
   const key = keys.get(accessKeyId);
   if (!key) {
     const message = 'The AWS Access Key Id you provided does not exist in our records.';
-    throw new Refusal(403, 'InvalidAccessKeyId', message);
+    throw new S3Error(403, 'InvalidAccessKeyId', message);
   }
   if (theirs !== region) {
     const message = `The authorization header is malformed; the region '${theirs}' is wrong; expecting '${region}'`;
-    throw new Refusal(400, 'AuthorizationHeaderMalformed', message, { Region: region });
+    throw new S3Error(400, 'AuthorizationHeaderMalformed', message, { Region: region });
   }
   if (key.sessionToken !== headers['x-amz-security-token'])
-    throw new Refusal(400, 'InvalidToken', 'The provided token is malformed or otherwise invalid.');
+    throw new S3Error(400, 'InvalidToken', 'The provided token is malformed or otherwise invalid.');
   if (key.expires && key.expires.getTime() < Date.now())
-    throw new Refusal(400, 'ExpiredToken', 'The provided token has expired.');
+    throw new S3Error(400, 'ExpiredToken', 'The provided token has expired.');
   // Compute Signature Version 4 independently of the client's signer.
   const [path, search = ''] = url.split('?');
   const canonical = [
@@ -59,6 +63,6 @@ export function admit({ method = '', url = '', headers }: IncomingMessage, keys:
   );
   if (!authorization.endsWith(`Signature=${signature.toString('hex')}`)) {
     const message = 'The request signature we calculated does not match the signature you provided.';
-    throw new Refusal(403, 'SignatureDoesNotMatch', message);
+    throw new S3Error(403, 'SignatureDoesNotMatch', message);
   }
 }

@@ -3,7 +3,7 @@
  * elements.
  */
 
-export class Refusal extends Error {
+export class S3Error extends Error {
   readonly status: number;
   readonly code: string;
   /** Additional XML elements of the error response, such as Region. */

@@ -4,9 +4,9 @@
  */
 import type { Reply } from './bucket.ts';
 import type { Key } from './guard.ts';
-import { element, Refusal } from './refusal.ts';
+import { element, S3Error } from './refusal.ts';
 
-export class Roles {
+export class TokenService {
   readonly #keys: Map<string, Key>;
   readonly #seconds: number;
   #given = 0;
@@ -19,9 +19,9 @@ export class Roles {
 
   assume(form: URLSearchParams): Reply {
     if (form.get('Action') !== 'AssumeRoleWithWebIdentity' || !form.get('RoleArn'))
-      throw new Refusal(400, 'InvalidAction', `Could not find operation ${form.get('Action')}`);
+      throw new S3Error(400, 'InvalidAction', `Could not find operation ${form.get('Action')}`);
     if (!form.get('WebIdentityToken'))
-      throw new Refusal(400, 'InvalidIdentityToken', 'No identity token was given');
+      throw new S3Error(400, 'InvalidIdentityToken', 'No identity token was given');
     this.#given += 1;
     const id = `role-${this.#given}`;
     const expires = new Date(Date.now() + 1_000 * this.#seconds);

@@ -7,10 +7,10 @@ import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Bucket, type Reply } from './bucket.ts';
-import { type Asked, type Fault, Faults, type Injection, REFUSALS } from './faults.ts';
-import { admit, type Key } from './guard.ts';
-import { element, Refusal } from './refusal.ts';
-import { Roles } from './roles.ts';
+import { type Fault, Faults, type Injection, REFUSALS, type ReceivedRequest } from './faults.ts';
+import { authenticate, type Key } from './guard.ts';
+import { element, S3Error } from './refusal.ts';
+import { TokenService } from './roles.ts';
 import { type BlobStorage, inFolder, inMemory } from './storage.ts';
 
 export interface StoreOptions {
@@ -41,7 +41,7 @@ export interface FakeStore extends AsyncDisposable {
   /** Direct access to the stored objects, so that a test can inspect or corrupt them. */
   readonly storage: BlobStorage;
   /** All requests that the server has received, in order. */
-  readonly requests: readonly Asked[];
+  readonly requests: readonly ReceivedRequest[];
   /** Injects a fault into the next request, or into the requests that `injection` selects. */
   fail(fault: Fault, injection?: Injection): void;
   /** Removes all injected faults. */
@@ -72,17 +72,24 @@ export async function serveStore(options: StoreOptions = {}): Promise<FakeStore>
   };
   const faults = new Faults();
   const keys = new Map<string, Key>([[KEY.id, { secretAccessKey: KEY.secret }]]);
-  const roles = new Roles(keys, options.roleSeconds ?? 3_600);
-  const requests: Asked[] = [];
+  const roles = new TokenService(keys, options.roleSeconds ?? 3_600);
+  const requests: ReceivedRequest[] = [];
 
-  const answer = async (request: http.IncomingMessage, response: http.ServerResponse): Promise<void> => {
+  const handleRequest = async (
+    request: http.IncomingMessage,
+    response: http.ServerResponse,
+  ): Promise<void> => {
     const [path = '', search = ''] = (request.url ?? '').split('?');
     // A virtual-hosted-style request names the bucket in its host instead of its path.
     const hosted = request.headers.host?.startsWith(`${BUCKET}.`) ? `/${BUCKET}` : '';
     const [, name = '', ...rest] = (hosted + path).split('/').map(decodeURIComponent);
-    const asked = { method: request.method ?? '', key: rest.join('/'), query: new URLSearchParams(search) };
-    requests.push(asked);
-    const fault = faults.next(asked);
+    const received = {
+      method: request.method ?? '',
+      key: rest.join('/'),
+      query: new URLSearchParams(search),
+    };
+    requests.push(received);
+    const fault = faults.next(received);
     if (fault === 'silent') return;
     if (fault === 'cut') return void request.socket.destroy();
     if (typeof fault === 'number') await pause(fault);
@@ -90,19 +97,19 @@ export async function serveStore(options: StoreOptions = {}): Promise<FakeStore>
     try {
       if (isRefusal(fault)) {
         const [status, code, message] = REFUSALS[fault];
-        throw new Refusal(status, code, message);
+        throw new S3Error(status, code, message);
       }
-      if (fault === 'late') throw new Refusal(200, 'InternalError', 'We encountered an internal error.');
+      if (fault === 'late') throw new S3Error(200, 'InternalError', 'We encountered an internal error.');
       if (name) {
-        if (!options.buckets) admit(request, keys, region);
+        if (!options.buckets) authenticate(request, keys, region);
         const bucket = find(name);
-        if (!bucket) throw new Refusal(404, 'NoSuchBucket', 'The specified bucket does not exist.');
-        reply = await bucket.answer({ ...asked, headers: request.headers, body: request });
+        if (!bucket) throw new S3Error(404, 'NoSuchBucket', 'The specified bucket does not exist.');
+        reply = await bucket.handle({ ...received, headers: request.headers, body: request });
       } else {
         reply = roles.assume(new URLSearchParams(await text(request)));
       }
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
+      if (!(error instanceof S3Error)) throw error;
       reply = refusalReply(error, !name);
     }
     if (fault === 'lost') return void request.socket.destroy();
@@ -110,7 +117,7 @@ export async function serveStore(options: StoreOptions = {}): Promise<FakeStore>
   };
 
   const listener: http.RequestListener = (request, response) => {
-    answer(request, response).catch(() => response.destroy());
+    handleRequest(request, response).catch(() => response.destroy());
   };
   const server = tls ? https.createServer(tls, listener) : http.createServer(listener);
   // Never close idle connections, so that a client that was stalled does not find its connection reset.
@@ -147,7 +154,7 @@ export async function serveStore(options: StoreOptions = {}): Promise<FakeStore>
 const isRefusal = (fault: Fault | undefined): fault is keyof typeof REFUSALS =>
   typeof fault === 'string' && fault in REFUSALS;
 
-function refusalReply({ status, code, message, details }: Refusal, isOfSts: boolean): Reply {
+function refusalReply({ status, code, message, details }: S3Error, isOfSts: boolean): Reply {
   const error = element('Error', { Code: code, Message: message, ...details });
   return {
     status,

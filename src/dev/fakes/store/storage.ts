@@ -8,7 +8,7 @@ import { dirname, join, relative } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 
-export interface Kept {
+export interface BlobInfo {
   readonly bytes: number;
   readonly at: Date;
   /** A value that changes with each write of the object, and serves as its ETag. */
@@ -17,16 +17,16 @@ export interface Kept {
 
 export interface BlobStorage {
   /** Writes an object atomically, so that a failed write leaves no partial object. */
-  write(name: string, body: AsyncIterable<Uint8Array>): Promise<Kept>;
+  write(name: string, body: AsyncIterable<Uint8Array>): Promise<BlobInfo>;
   /** Reads an object's bytes from offset `from` (inclusive) to `to` (exclusive). */
   read(name: string, from?: number, to?: number): AsyncIterable<Uint8Array>;
-  find(name: string): Promise<Kept | undefined>;
+  find(name: string): Promise<BlobInfo | undefined>;
   remove(name: string): Promise<void>;
   names(): Promise<readonly string[]>;
 }
 
 /** The objects of an in-memory bucket, by key. */
-export type Memory = Map<string, Kept & { readonly content: Buffer }>;
+export type Memory = Map<string, BlobInfo & { readonly content: Buffer }>;
 
 export function inMemory(all: Memory = new Map()): BlobStorage {
   let writes = 0;
@@ -52,7 +52,7 @@ export function inMemory(all: Memory = new Map()): BlobStorage {
  * Returns a storage that keeps each object as a file. Unlike S3, it cannot hold both the keys `a` and `a/b`.
  */
 export function inFolder(folder: string): BlobStorage {
-  const find = async (name: string): Promise<Kept | undefined> => {
+  const find = async (name: string): Promise<BlobInfo | undefined> => {
     const found = await stat(join(folder, name), { bigint: true }).catch(() => undefined);
     if (!found?.isFile()) return undefined;
     // Each write replaces the file with a new one, so the inode number changes.
@@ -63,7 +63,7 @@ export function inFolder(folder: string): BlobStorage {
     async write(name, body) {
       const path = join(folder, name);
       writes += 1;
-      const half = join(folder, `${HALF}${process.pid}-${writes}`);
+      const half = join(folder, `${PARTIAL_FILE_PREFIX}${process.pid}-${writes}`);
       await mkdir(dirname(path), { recursive: true });
       try {
         await pipeline(body, createWriteStream(half));
@@ -71,7 +71,7 @@ export function inFolder(folder: string): BlobStorage {
       } finally {
         await rm(half, { force: true });
       }
-      return (await find(name)) as Kept;
+      return (await find(name)) as BlobInfo;
     },
     async *read(name, from = 0, to = Number.POSITIVE_INFINITY) {
       if (to > from) yield* createReadStream(join(folder, name), { start: from, end: to - 1 });
@@ -81,11 +81,11 @@ export function inFolder(folder: string): BlobStorage {
     async names() {
       const entries = await readdir(folder, { recursive: true, withFileTypes: true });
       return entries
-        .filter((entry) => entry.isFile() && !entry.name.startsWith(HALF))
+        .filter((entry) => entry.isFile() && !entry.name.startsWith(PARTIAL_FILE_PREFIX))
         .map((entry) => relative(folder, join(entry.parentPath, entry.name)));
     },
   };
 }
 
 /** The name prefix of a temporary file that is still being written. */
-const HALF = '.half-';
+const PARTIAL_FILE_PREFIX = '.half-';

@@ -13,20 +13,20 @@ import { applyCommand, samplePath } from '../../paths.ts';
  * Performs a button's action on a Mysql, and returns one line that describes what was done. If the action is
  * not possible, it throws an Error that tells the user what to do.
  */
-export type Deed = (ref: MysqlRef) => string | Promise<string>;
+export type ButtonAction = (ref: MysqlRef) => string | Promise<string>;
 
 /** Connects to a Mysql's primary, and resolves to true if a server responded. */
 export type Connect = (ref: MysqlRef) => Promise<boolean>;
 
-const MOST = 9;
+const MAX_MEMBERS = 9;
 /** How long the "Lose events" button stops the event source. */
-const SOURCE_AWAY = 60_000;
+const SOURCE_OUTAGE_MS = 60_000;
 
-export function deedsOn(
+export function buttonActions(
   cluster: EmbeddedCluster,
   connect: Connect,
   loseSource: (milliseconds: number) => Promise<void>,
-): Readonly<Record<string, Deed>> {
+): Readonly<Record<string, ButtonAction>> {
   const { api } = cluster;
   const kind = api.kindOf(API_VERSION, KIND);
   const live = ({ namespace, name }: MysqlRef): Mysql => {
@@ -37,7 +37,7 @@ export function deedsOn(
   const change = ({ namespace, name }: MysqlRef, spec: JsonObject) =>
     api.patch(kind, namespace, name, 'merge', { spec });
   const resize = (ref: MysqlRef, by: number) => {
-    const size = Math.min(MOST, Math.max(0, live(ref).spec.size + by));
+    const size = Math.min(MAX_MEMBERS, Math.max(0, live(ref).spec.size + by));
     change(ref, { size });
     return `kubectl scale mysql ${ref.name} --replicas ${size}`;
   };
@@ -71,7 +71,7 @@ export function deedsOn(
       return `The primary answered after ${((performance.now() - began) / 1_000).toFixed(1)} s.`;
     },
     'lose-source': async () => {
-      await loseSource(SOURCE_AWAY);
+      await loseSource(SOURCE_OUTAGE_MS);
       return 'The event source is stopped for a minute. The reconciler finds missed changes at the next resync, or when a member notifies it.';
     },
     backup: (ref) => {

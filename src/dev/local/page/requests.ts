@@ -5,7 +5,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
-export interface Answered {
+export interface CompletedRequest {
   /** The request's `ce-type` header. Like `subject`, it is empty if the header is missing. */
   readonly type: string;
   readonly subject: string;
@@ -24,7 +24,7 @@ interface Exchange {
  */
 export function followRequests(
   port: number,
-  { begun, answered }: { readonly begun: () => void; readonly answered: (one: Answered) => void },
+  { begun, answered }: { readonly begun: () => void; readonly answered: (one: CompletedRequest) => void },
 ): () => void {
   const times = new WeakMap<IncomingMessage, number>();
   const isEvent = ({ method, socket }: IncomingMessage) => method === 'POST' && socket.localPort === port;

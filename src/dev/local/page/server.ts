@@ -10,17 +10,17 @@ import type { Mysql } from '../../../api/mysql.ts';
 import { API_VERSION, KIND, refKey } from '../../../api/names.ts';
 import type { Members } from '../../../mysql/members.ts';
 import type { EmbeddedCluster } from '../../fakes/cluster.ts';
-import { conditionOf, isFromHere, textAt } from '../../fakes/kubernetes/index.ts';
-import type { Row, Show } from '../show/show.ts';
-import { type Connect, deedsOn } from './deeds.ts';
+import { conditionOf, isLocalRequest, textAt } from '../../fakes/kubernetes/index.ts';
+import type { Printer, Row } from '../show/show.ts';
+import { buttonActions, type Connect } from './deeds.ts';
 import { type Lag, lagOf } from './lag.ts';
-import { type Answered, followRequests } from './requests.ts';
-import { Sleep, WINDOW } from './sleep.ts';
+import { type CompletedRequest, followRequests } from './requests.ts';
+import { IDLE_WINDOW_MS, ScaleToZeroEstimate } from './sleep.ts';
 
 export interface PageOptions {
   readonly cluster: EmbeddedCluster;
   readonly members: Members;
-  readonly show: Show;
+  readonly show: Printer;
   /** The URL to which events for the reconciler are posted. */
   readonly sink: string;
   readonly port: number;
@@ -34,11 +34,11 @@ export interface Page extends AsyncDisposable {
 
 const HTML = new URL('index.html', import.meta.url);
 /** The placeholder in the HTML file that is replaced with the initial state as JSON. */
-const PLACE = '/* picture */';
+const STATE_PLACEHOLDER = '/* picture */';
 /** The delay for which changes are collected into one update of the page. */
-const BURST = 150;
-const LAG_EVERY = 2_000;
-const MOST_ROWS = 200;
+const UPDATE_DELAY_MS = 150;
+const LAG_INTERVAL_MS = 2_000;
+const MAX_ROWS = 200;
 
 const MEANING: Readonly<Record<number, string>> = {
   204: 'done, or still reconciling',
@@ -50,23 +50,23 @@ export async function servePage(options: PageOptions): Promise<Page> {
   const { cluster, members, show, sink } = options;
   const { api } = cluster;
   const kind = api.kindOf(API_VERSION, KIND);
-  const sleep = new Sleep();
+  const sleep = new ScaleToZeroEstimate();
   const rows: (Row & { readonly at: number })[] = [];
   const lags = new Map<string, Lag>();
   const watchers = new Set<ServerResponse>();
   let sourceAwayUntil = 0;
-  const deeds = deedsOn(cluster, options.connect, async (milliseconds) => {
+  const actions = buttonActions(cluster, options.connect, async (milliseconds) => {
     sourceAwayUntil = Date.now() + milliseconds;
     await options.loseSource(milliseconds);
   });
 
-  const picture = () => {
+  const snapshot = () => {
     const now = Date.now();
     return {
       now,
       sink,
       sourceAwayUntil,
-      window: WINDOW,
+      window: IDLE_WINDOW_MS,
       spells: sleep.spells(now),
       rows,
       mysqls: (api.list(kind) as unknown as Mysql[]).map((mysql) => {
@@ -92,63 +92,63 @@ export async function servePage(options: PageOptions): Promise<Page> {
     };
   };
 
-  let soon: NodeJS.Timeout | undefined;
-  const tell = () => {
-    soon ??= setTimeout(() => {
-      soon = undefined;
-      const data = `data: ${JSON.stringify(picture())}\n\n`;
+  let updateTimer: NodeJS.Timeout | undefined;
+  const scheduleUpdate = () => {
+    updateTimer ??= setTimeout(() => {
+      updateTimer = undefined;
+      const data = `data: ${JSON.stringify(snapshot())}\n\n`;
       for (const watcher of watchers) watcher.write(data);
-    }, BURST);
+    }, UPDATE_DELAY_MS);
   };
   const add = (row: Row) => {
     rows.unshift({ ...row, at: Date.now() });
-    rows.length = Math.min(rows.length, MOST_ROWS);
-    tell();
+    rows.length = Math.min(rows.length, MAX_ROWS);
+    scheduleUpdate();
   };
-  const reported = ({ type, subject, status, milliseconds }: Answered): Row => ({
+  const reported = ({ type, subject, status, milliseconds }: CompletedRequest): Row => ({
     what: 'request',
     colour: status === 204 ? 'dim' : 'red',
-    subject: inWords(type, subject),
+    subject: eventLabel(type, subject),
     text: `${status} after ${milliseconds} ms: ${MEANING[status] ?? 'unexpected status'}`,
   });
 
   /** The timer that measures replica lag. It queries the members only while a browser has the page open. */
   const lag = setInterval(async () => {
     if (watchers.size === 0) return;
-    const signal = AbortSignal.timeout(LAG_EVERY);
+    const signal = AbortSignal.timeout(LAG_INTERVAL_MS);
     for (const mysql of api.list(kind) as unknown as Mysql[]) {
       const found = await lagOf(api, members, mysql, signal).catch((): Lag => ({}));
       const key = refKey(mysql.metadata);
       if (JSON.stringify(found) === JSON.stringify(lags.get(key))) continue;
       lags.set(key, found);
-      tell();
+      scheduleUpdate();
     }
-  }, LAG_EVERY);
+  }, LAG_INTERVAL_MS);
 
   const server = createServer((request, response) => {
-    answer(request, response).catch((error: Error) => {
+    handle(request, response).catch((error: Error) => {
       const message = error.message.split('\n')[0];
       if (!response.headersSent) response.writeHead(409, { 'content-type': 'text/plain; charset=utf-8' });
       response.end(message);
     });
   });
-  const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+  const handle = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const { pathname } = new URL(request.url ?? '/', 'http://localhost');
-    if (!isFromHere(request, true)) return void response.writeHead(403).end();
+    if (!isLocalRequest(request, true)) return void response.writeHead(403).end();
     if (request.method === 'GET' && pathname === '/') {
-      const first = JSON.stringify(picture()).replaceAll('<', '\\u003c');
+      const first = JSON.stringify(snapshot()).replaceAll('<', '\\u003c');
       response.writeHead(200, {
         'content-type': 'text/html; charset=utf-8',
         'cache-control': 'no-store',
         // Forbid framing, so that no other site can trick the user into clicking the buttons.
         'content-security-policy': "frame-ancestors 'none'",
       });
-      response.end(readFileSync(HTML, 'utf8').replace(PLACE, () => first));
+      response.end(readFileSync(HTML, 'utf8').replace(STATE_PLACEHOLDER, () => first));
     } else if (request.method === 'GET' && pathname === '/live') {
       response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
       watchers.add(response);
       response.once('close', () => watchers.delete(response));
-      tell();
+      scheduleUpdate();
     } else if (request.method === 'POST' && pathname === '/event') {
       const headers = JSON.parse(await text(request)) as Record<string, string>;
       const { status } = await fetch(sink, { method: 'POST', headers });
@@ -156,10 +156,10 @@ export async function servePage(options: PageOptions): Promise<Page> {
       response.end(`${status}: ${MEANING[status] ?? ''}`);
     } else if (request.method === 'POST' && pathname.startsWith('/do/')) {
       const wanted = pathname.slice(4);
-      const deed = Object.hasOwn(deeds, wanted) ? deeds[wanted] : undefined;
-      if (!deed) return void response.writeHead(404).end();
+      const action = Object.hasOwn(actions, wanted) ? actions[wanted] : undefined;
+      if (!action) return void response.writeHead(404).end();
       const [namespace = '', name = ''] = (await text(request)).split('/');
-      const done = await deed({ namespace, name });
+      const done = await action({ namespace, name });
       add({ what: 'you', colour: 'bold', subject: `Mysql ${namespace}/${name}`, text: done });
       response.writeHead(200, { 'content-type': 'text/plain; charset=utf-8' }).end(done);
     } else {
@@ -175,11 +175,11 @@ export async function servePage(options: PageOptions): Promise<Page> {
       // Skip the rows about delivered events, because `followRequests` below adds a row for every request.
       if (row.what !== 'nudge' && (row.what !== 'event' || row.colour === 'red')) add(row);
     }),
-    api.onChange(tell),
+    api.onChange(scheduleUpdate),
     followRequests(Number(new URL(sink).port), {
       begun: () => {
         sleep.begun(Date.now());
-        tell();
+        scheduleUpdate();
       },
       answered: (one) => {
         sleep.answered(Date.now());
@@ -192,7 +192,7 @@ export async function servePage(options: PageOptions): Promise<Page> {
     async [Symbol.asyncDispose]() {
       for (const stop of stops) stop();
       clearInterval(lag);
-      clearTimeout(soon);
+      clearTimeout(updateTimer);
       const closed = new Promise((resolve) => server.close(resolve));
       server.closeAllConnections();
       await closed;
@@ -204,7 +204,7 @@ export async function servePage(options: PageOptions): Promise<Page> {
  * Returns a short label for a CloudEvent. For example, the subject `/apis/v1/namespaces/default/pods/db-0`
  * becomes `pods default/db-0`.
  */
-function inWords(type: string, subject: string): string {
+function eventLabel(type: string, subject: string): string {
   const [, namespace, resource, name] = /\/namespaces\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(subject) ?? [];
   const about = name ? `${resource} ${namespace}/${name}` : subject;
   return [type.split('.').at(-1), about].filter(Boolean).join(': ') || 'not a CloudEvent';

@@ -6,9 +6,9 @@
 /**
  * The time without a request after which Knative removes the reconciler's pod (knative/base/function.yaml).
  */
-export const WINDOW = 30_000;
+export const IDLE_WINDOW_MS = 30_000;
 
-export interface Spell {
+export interface AwakePeriod {
   readonly from: number;
   /** When the reconciler would have scaled to zero, or undefined if it would still be running. */
   readonly to: number | undefined;
@@ -18,7 +18,7 @@ export interface Spell {
  * Tracks the periods in which the reconciler would have a pod on Knative. All times are in milliseconds since
  * the epoch.
  */
-export class Sleep {
+export class ScaleToZeroEstimate {
   /**
    * The start and the last request activity of each period in which the reconciler was awake, oldest first.
    */
@@ -38,14 +38,14 @@ export class Sleep {
     if (last) last.last = now;
   }
 
-  spells(now: number): readonly Spell[] {
+  spells(now: number): readonly AwakePeriod[] {
     return this.#spells.map(({ from, last }, index) => {
       const isLast = index === this.#spells.length - 1;
-      return { from, to: isLast && !this.#isOver(last, now) ? undefined : last + WINDOW };
+      return { from, to: isLast && !this.#isOver(last, now) ? undefined : last + IDLE_WINDOW_MS };
     });
   }
 
   #isOver(last: number, now: number): boolean {
-    return this.#underWay === 0 && now - last >= WINDOW;
+    return this.#underWay === 0 && now - last >= IDLE_WINDOW_MS;
   }
 }

@@ -26,10 +26,10 @@ export function stepEnds(
     .filter(({ name }) => !known.has(name))
     .map(({ name, state }) => {
       const failed = at(state, 'terminated', 'exitCode') !== 0;
-      const words = wordsFor(textAt(state, 'terminated', 'message') ?? '');
+      const description = describeOutcome(textAt(state, 'terminated', 'message') ?? '');
       // Fall back to the last log line, without the timestamp at its start.
       const lastLine = logOf(namespaceOf(pod), nameOf(pod), String(name)).trim().split('\n').at(-1);
-      const text = words || lastLine?.replace(/^\S+ /, '') || 'done';
+      const text = description || lastLine?.replace(/^\S+ /, '') || 'done';
       return { subject: `Pod ${namespaceOf(pod)}/${nameOf(pod)}`, text: `${String(name)}: ${text}`, failed };
     });
 }
@@ -39,7 +39,7 @@ const endedIn = (pod: JsonObject | undefined): JsonObject[] =>
     .flatMap((field) => objectsAt(pod, 'status', field))
     .filter(({ state }) => at(state, 'terminated') !== undefined);
 
-function wordsFor(message: string): string {
+function describeOutcome(message: string): string {
   const outcome = parseTerminationMessage(message);
   if (!outcome) return message;
   if ('failed' in outcome) return `${outcome.failed.reason}: ${outcome.failed.message}`;

@@ -37,7 +37,7 @@ const ACCEPTED = 204;
 const readiness = (ready: boolean): Pick<Row, 'what' | 'colour'> =>
   ready ? { what: 'ready', colour: 'green' } : { what: 'wait', colour: 'yellow' };
 
-export class Show {
+export class Printer {
   readonly #format: Format;
   readonly #print: (line: string) => void;
   readonly #started = performance.now();
@@ -45,7 +45,7 @@ export class Show {
    * The last line for a reconcile of each Mysql. A reconcile that wrote nothing and would repeat that line is
    * not shown.
    */
-  readonly #said = new Map<string, string>();
+  readonly #lastLines = new Map<string, string>();
   /** The `mysql` command line that connects to each primary or pooler, by the Service's `namespace/name`. */
   readonly clients = new Map<string, string>();
   readonly #listeners = new Set<(row: Row) => void>();
@@ -119,9 +119,9 @@ export class Show {
     if (isDispatch && !failure) return;
     const colour = failure ? 'red' : state === 'Healthy' ? 'green' : 'yellow';
     const text = `${state}: ${message}${failure ? ` (${failure.message})` : ''}`;
-    const isRepeat = this.#said.get(key) === text;
+    const isRepeat = this.#lastLines.get(key) === text;
     if (writes === 0 && isRepeat) return;
-    this.#said.set(key, text);
+    this.#lastLines.set(key, text);
     this.#row(
       { what: 'state', colour, subject: isDispatch ? 'MysqlDatabases' : `Mysql ${key}`, text },
       { pass: key, state, message, writes, ...(failure ? { failure: failure.message } : {}) },

@@ -7,21 +7,21 @@ import { type SqlSession, toBinary, toText } from '../../client/sql-session.ts';
 import type { RowOptions } from './options.ts';
 
 /** A table with its columns. The names are binary strings (latin1), like all results of a SqlSession. */
-export type Table = TableName & { readonly columns: readonly Column[] };
+export type ExportedTable = TableName & { readonly columns: readonly Column[] };
 
 export const tablesOf = (
   session: SqlSession,
   database: string | undefined,
   names: readonly string[],
-): Promise<readonly Table[]> => listColumns({ query: (sql) => session.rows(sql) }, database, names);
+): Promise<readonly ExportedTable[]> => listColumns({ query: (sql) => session.rows(sql) }, database, names);
 
 /**
  * The character sets that convert to UTF-8 and back without loss. In others, some byte sequences have no
  * Unicode character, or share one.
  */
-const CONVERTIBLE = [undefined, 'utf8mb4', 'utf8mb3', 'latin1'];
+const LOSSLESS_CHARSETS = [undefined, 'utf8mb4', 'utf8mb3', 'latin1'];
 export const mayLoseBytes = ({ charset, type }: Column): boolean =>
-  !CONVERTIBLE.includes(charset) && type !== 'enum' && type !== 'set';
+  !LOSSLESS_CHARSETS.includes(charset) && type !== 'enum' && type !== 'set';
 
 /** Returns an SQL condition that is true if converting the column's value to UTF-8 and back changes it. */
 export const losesBytes = ({ name, charset }: Column): string =>
@@ -31,7 +31,7 @@ export const losesBytes = ({ name, charset }: Column): string =>
  * True if the plugin must write the table's rows itself, because mysqldump could change values: it rounds a
  * FLOAT to six digits, and converts text to UTF-8.
  */
-export const needsOwnRows = ({ columns }: Table): boolean =>
+export const needsOwnRows = ({ columns }: ExportedTable): boolean =>
   columns.some((column) => !column.generated && (column.type === 'float' || mayLoseBytes(column)));
 
 interface Loss {
@@ -104,7 +104,7 @@ function missingCharacters(column: Column, { charset }: RowOptions): readonly Lo
  */
 export async function inexactColumns(
   session: SqlSession,
-  tables: readonly Table[],
+  tables: readonly ExportedTable[],
   options: RowOptions,
 ): Promise<readonly string[]> {
   const lines: string[] = [];

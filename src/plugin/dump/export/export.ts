@@ -12,11 +12,11 @@ import { compareVersions } from '../../../mysql/dialect.ts';
 import { quoteTable, SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { lockTimeoutFor } from '../../../mysql/sql/lock-timeouts.ts';
 import { NO_LIMITS, NO_SLOW_LOG } from '../../../mysql/sql/preamble.ts';
-import { CommandError, type Kubectl, type Running } from '../../client/kubectl.ts';
-import { size, withProgress } from '../../client/progress.ts';
-import { LOGIN, primaryOf, SqlSession, toBinary, toText } from '../../client/sql-session.ts';
+import { CommandError, type Kubectl, type PodProcess } from '../../client/kubectl.ts';
+import { formatBytes, withProgress } from '../../client/progress.ts';
+import { LOGIN_OPTIONS, primaryOf, SqlSession, toBinary, toText } from '../../client/sql-session.ts';
 import { asCommandError } from '../parse/source.ts';
-import { inexactColumns, needsOwnRows, type Table, tablesOf } from './columns.ts';
+import { type ExportedTable, inexactColumns, needsOwnRows, tablesOf } from './columns.ts';
 import { type RowOptions, refusalOf, rowOptionsOf } from './options.ts';
 import { replacedTable, type Tablespaces, tablespacesOf } from './renames.ts';
 import { cutAtRows, ROW_CLIENT, WITHOUT_ROWS, withRows } from './rows.ts';
@@ -29,7 +29,7 @@ export interface Selection {
 }
 
 /** The number of bytes at the end of a dump that is sure to include its "Dump completed" line. */
-const TAIL = 100;
+const TAIL_BYTES = 100;
 
 class Export {
   bytes = 0;
@@ -39,7 +39,7 @@ class Export {
   #session: SqlSession;
   readonly #selection: Selection;
   readonly #rowOptions: RowOptions;
-  readonly #programs: Running[] = [];
+  readonly #programs: PodProcess[] = [];
 
   constructor(kubectl: Kubectl, pod: string, selection: Selection, rowOptions: RowOptions) {
     this.#kubectl = kubectl;
@@ -57,7 +57,7 @@ class Export {
     for await (const chunk of this.#dump()) {
       this.bytes += chunk.length;
       const both = Buffer.concat([held, chunk]);
-      const lastLine = Math.max(both.lastIndexOf('\n', -2) + 1, both.length - TAIL);
+      const lastLine = Math.max(both.lastIndexOf('\n', -2) + 1, both.length - TAIL_BYTES);
       held = both.subarray(lastLine);
       yield both.subarray(0, lastLine);
     }
@@ -69,25 +69,25 @@ class Export {
   }
 
   async *#dump(): AsyncIterable<Buffer> {
-    const { database, tables: names, options: words } = this.#selection;
+    const { database, tables: names, options: userOptions } = this.#selection;
     const options = this.#rowOptions;
     await this.#session.rows(`SET ${lockTimeoutFor('exportTables')}`);
     const all = options.hasRows ? await tablesOf(this.#session, database, names) : [];
     const tables = all.filter((table) => !options.ignored.includes(toText(`${table.schema}.${table.name}`)));
     this.inexact = await inexactColumns(this.#session, tables, options);
     const tablespaces = tables.length > 0 ? await tablespacesOf(this.#session) : undefined;
-    if (options.foreign.length > 0 || !tables.some(needsOwnRows)) yield* this.#mysqldump(words);
+    if (options.foreign.length > 0 || !tables.some(needsOwnRows)) yield* this.#mysqldump(userOptions);
     else {
-      const frame = await buffer(this.#mysqldump([...words, WITHOUT_ROWS]));
+      const dumpWithoutRows = await buffer(this.#mysqldump([...userOptions, WITHOUT_ROWS]));
       if (JSON.stringify(await tablesOf(this.#session, database, names)) !== JSON.stringify(all))
         throw new CommandError('tables were created, altered or dropped during the export: export again');
-      const parts = await cutAtRows(frame, database && toBinary(database), all);
+      const parts = await cutAtRows(dumpWithoutRows, database && toBinary(database), all);
       yield* withRows(this.#start(ROW_CLIENT), parts, options);
     }
     if (tablespaces) await this.#demandSameTables(tables, tablespaces);
   }
 
-  async #demandSameTables(tables: readonly Table[], before: Tablespaces): Promise<void> {
+  async #demandSameTables(tables: readonly ExportedTable[], before: Tablespaces): Promise<void> {
     // Reconnect, because the session may have been dropped while it was idle during a long dump.
     await this.#session.close();
     this.#session = new SqlSession(this.#kubectl, this.#session.pod);
@@ -102,7 +102,7 @@ class Export {
     const { database, tables } = this.#selection;
     const dump = this.#start([
       'mysqldump',
-      ...LOGIN,
+      ...LOGIN_OPTIONS,
       ...['--single-transaction', '--set-gtid-purged=OFF', '--no-tablespaces', '--hex-blob'],
       ...(tables.length > 0 ? [] : ['--routines', '--events']),
       ...(await this.#withoutLimits()),
@@ -113,11 +113,11 @@ class Export {
     ]);
     let tail = '';
     for await (const chunk of dump.stdout as AsyncIterable<Buffer>) {
-      tail = (tail + chunk.subarray(-TAIL).toString('latin1')).slice(-TAIL);
+      tail = (tail + chunk.subarray(-TAIL_BYTES).toString('latin1')).slice(-TAIL_BYTES);
       yield chunk;
     }
-    const trouble = await dump.ended;
-    if (trouble) throw trouble;
+    const exitError = await dump.ended;
+    if (exitError) throw exitError;
     // Check the last line, because kubectl can exit with 0 after its connection was cut.
     if (!/\n(-- Dump completed.*|<\/mysqldump>)\n$/.test(tail))
       throw new CommandError(`the output of mysqldump on ${this.#session.pod} ended early`);
@@ -146,7 +146,7 @@ class Export {
     return own.map(toText);
   }
 
-  #start(command: readonly string[]): Running {
+  #start(command: readonly string[]): PodProcess {
     const program = this.#kubectl.exec(this.#session.pod, command);
     this.#programs.push(program);
     return program;
@@ -154,7 +154,7 @@ class Export {
 }
 
 /** Writes to a temporary file and renames it to `path`, so that `path` never holds a partial dump. */
-async function writeWhole(path: string, write: (file: Writable) => Promise<void>): Promise<void> {
+async function writeAtomically(path: string, write: (file: Writable) => Promise<void>): Promise<void> {
   const partial = `${path}.${process.pid}.partial`;
   const interrupted = (signal: NodeJS.Signals): void => {
     rmSync(partial, { force: true });
@@ -188,11 +188,11 @@ export async function exportDump(
   const whole = run.chunks();
   try {
     await withProgress(
-      () => `Exporting: ${size(run.bytes)}`,
+      () => `Exporting: ${formatBytes(run.bytes)}`,
       () =>
         path === '-'
           ? pipeline(whole, process.stdout, { end: false })
-          : writeWhole(path, (file) =>
+          : writeAtomically(path, (file) =>
               /\.gz$/i.test(path) ? pipeline(whole, createGzip(), file) : pipeline(whole, file),
             ),
     );
@@ -206,5 +206,5 @@ export async function exportDump(
   } finally {
     await run.stop();
   }
-  return [...run.inexact, `Exported ${size(run.bytes)} of SQL from ${pod}.`].join('\n');
+  return [...run.inexact, `Exported ${formatBytes(run.bytes)} of SQL from ${pod}.`].join('\n');
 }

@@ -21,7 +21,7 @@ export interface RowOptions {
  * Matches the mysqldump options that do not affect how or where the rows are written, so the plugin can still
  * write them itself.
  */
-const OF_DEFINITIONS =
+const ROW_NEUTRAL_OPTION =
   /^(-[tnREq]|--no-(create-(info|db)|tablespaces)|--(single-transaction|hex-blob|set-gtid-purged=OFF|default-character-set=utf8mb4|max-allowed-packet=.*)|--(skip-)?(triggers|routines|events|add-drop-(table|database|trigger)|add-locks|lock-tables|dump-date|comments|quick|column-statistics)(=\w+)?)$/;
 const SHORT: Readonly<Record<string, string>> = {
   '-d': '--no-data',
@@ -34,15 +34,15 @@ const SHORT: Readonly<Record<string, string>> = {
  * standard output and end with its closing line, which is the only proof that the dump is complete.
  */
 export function refusalOf({ foreign }: RowOptions): string | undefined {
-  const elsewhere = foreign.find((word) => /^(-[rTV?]|--(result[-_]file|tab|help|version)(=|$))/.test(word));
+  const elsewhere = foreign.find((arg) => /^(-[rTV?]|--(result[-_]file|tab|help|version)(=|$))/.test(arg));
   if (elsewhere) return `with ${elsewhere}, mysqldump sends no dump: export without it`;
-  const compact = foreign.findLast((word) => /^--([a-z]+[-_])?compact(=|$)/.test(word));
-  const isXml = foreign.some((word) => /^(--xml|-[a-zA-Z]*X)/.test(word));
+  const compact = foreign.findLast((arg) => /^--([a-z]+[-_])?compact(=|$)/.test(arg));
+  const isXml = foreign.some((arg) => /^(--xml|-[a-zA-Z]*X)/.test(arg));
   if (!compact || isXml || /^--(skip|disable)|=(0|off|false)$/i.test(compact)) return undefined;
   return '--compact omits the last line, which shows that a dump is complete. For a shorter dump, use --skip-add-drop-table and --skip-add-locks';
 }
 
-export function rowOptionsOf(words: readonly string[]): Readonly<RowOptions> {
+export function rowOptionsOf(args: readonly string[]): Readonly<RowOptions> {
   const options: RowOptions = {
     hasRows: true,
     verb: 'INSERT',
@@ -53,9 +53,9 @@ export function rowOptionsOf(words: readonly string[]): Readonly<RowOptions> {
     charset: 'utf8mb4',
     foreign: [],
   };
-  const rest = [...words];
-  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
-    const option = SHORT[word] ?? word.replace(/^--[\w-]+/, (name) => name.replaceAll('_', '-'));
+  const rest = [...args];
+  for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
+    const option = SHORT[arg] ?? arg.replace(/^--[\w-]+/, (name) => name.replaceAll('_', '-'));
     const [, name, attached] =
       /^(--where|--ignore-table)(?:=(.*))?$/s.exec(option) ?? /^(-w)(.+)?$/s.exec(option) ?? [];
     if (name === '--ignore-table') options.ignored.push(attached ?? rest.shift() ?? '');
@@ -65,7 +65,7 @@ export function rowOptionsOf(words: readonly string[]): Readonly<RowOptions> {
     else if (option === '--insert-ignore') options.verb = 'INSERT IGNORE';
     else if (option === '--complete-insert') options.namesColumns = true;
     else if (/^--(skip-)?extended-insert$/.test(option)) options.isExtended = !option.includes('skip');
-    else if (!OF_DEFINITIONS.test(option)) options.foreign.push(word);
+    else if (!ROW_NEUTRAL_OPTION.test(option)) options.foreign.push(arg);
     const charset = option === '--default-character-set' ? `${option}=${rest[0]}` : option;
     options.charset = /^--default-character-set=(\w+)$/.exec(charset)?.[1]?.toLowerCase() ?? options.charset;
   }

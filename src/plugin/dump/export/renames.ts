@@ -4,7 +4,7 @@
  */
 
 import type { SqlSession } from '../../client/sql-session.ts';
-import type { Table } from './columns.ts';
+import type { ExportedTable } from './columns.ts';
 
 /** Maps the tablespace id of each table or partition to the table's name, as `database/table`. */
 export type Tablespaces = ReadonlyMap<string, string>;
@@ -29,10 +29,10 @@ export async function tablespacesOf(session: SqlSession): Promise<Tablespaces> {
  * MySQL refuses to read it in an older snapshot.
  */
 export function replacedTable(
-  tables: readonly Table[],
+  tables: readonly ExportedTable[],
   before: Tablespaces,
   now: Tablespaces,
-): Table | undefined {
+): ExportedTable | undefined {
   const taken = new Set(
     [...now].filter(([id, name]) => (before.get(id) ?? name) !== name).map(([, name]) => name),
   );

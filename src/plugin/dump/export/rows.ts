@@ -8,10 +8,10 @@ import { type Column, exactFloat, isFloat, quoteTable } from '../../../mysql/sql
 import { lockTimeoutFor } from '../../../mysql/sql/lock-timeouts.ts';
 import { CLIENT_PREAMBLE } from '../../../mysql/sql/preamble.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
-import { CommandError, type Running } from '../../client/kubectl.ts';
-import { LOGIN, toText } from '../../client/sql-session.ts';
+import { CommandError, type PodProcess } from '../../client/kubectl.ts';
+import { LOGIN_OPTIONS, toText } from '../../client/sql-session.ts';
 import { DumpReader, tableOf } from '../parse/read.ts';
-import { losesBytes, mayLoseBytes, type Table, whereOf } from './columns.ts';
+import { type ExportedTable, losesBytes, mayLoseBytes, whereOf } from './columns.ts';
 import type { RowOptions } from './options.ts';
 
 const NO_ROWS = '0 AND 0x726f7773';
@@ -26,7 +26,7 @@ export const WITHOUT_ROWS = `--where=${NO_ROWS}`;
  */
 export const ROW_CLIENT: readonly string[] = [
   'mysql',
-  ...LOGIN,
+  ...LOGIN_OPTIONS,
   ...[
     '--batch',
     '--skip-column-names',
@@ -42,13 +42,13 @@ const SNAPSHOT = `${CLIENT_PREAMBLE}, ${lockTimeoutFor('exportTables')}, net_wri
 START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY;
 SAVEPOINT unlocked;`;
 /** The size at which a multi-row INSERT ends and a new one begins, as in mysqldump. */
-const STATEMENT = 1_000_000;
+const MAX_INSERT_BYTES = 1_000_000;
 
 /**
  * How to export a column: the expressions to select, and a function that turns their values into an SQL
  * literal.
  */
-interface Form {
+interface ColumnFormat {
   readonly selected: readonly string[];
   readonly literal: (fields: readonly string[]) => string;
 }
@@ -57,7 +57,7 @@ const ESCAPES: Readonly<Record<string, string>> = { "'": "\\'", '\r': '\\r', '\x
 const SPECIAL = new RegExp(`[${Object.keys(ESCAPES).join('')}]`, 'g');
 const quoted = (field = ''): string => `'${field.replace(SPECIAL, (char) => ESCAPES[char] ?? char)}'`;
 
-function formOf(column: Column): Form {
+function formatOf(column: Column): ColumnFormat {
   const name = quoteName(column.name);
   const { type } = column;
   // Negative zero needs an exponent, or the server would read it as the integer 0.
@@ -88,29 +88,29 @@ function formOf(column: Column): Form {
 export class RowWriter {
   readonly select: string;
   readonly #head: string;
-  readonly #forms: readonly Form[];
-  readonly #longest: number;
+  readonly #formats: readonly ColumnFormat[];
+  readonly #maxBytes: number;
   /** The length in bytes of the INSERT that is being written, or 0 if none is open. */
   #length = 0;
 
-  constructor(table: Table, options: RowOptions) {
+  constructor(table: ExportedTable, options: RowOptions) {
     const stored = table.columns.filter(({ generated }) => !generated);
     const isNamed =
       options.namesColumns || table.columns.some((column) => column.generated || column.isInvisible);
     const names = isNamed ? ` (${stored.map(({ name }) => quoteName(name)).join(', ')})` : '';
     this.#head = `${options.verb} INTO ${quoteName(table.name)}${names} VALUES `;
-    this.#forms = stored.map(formOf);
-    this.#longest = options.isExtended ? STATEMENT : 0;
-    const selected = this.#forms.flatMap((form) => form.selected).join() || '0';
+    this.#formats = stored.map(formatOf);
+    this.#maxBytes = options.isExtended ? MAX_INSERT_BYTES : 0;
+    const selected = this.#formats.flatMap((form) => form.selected).join() || '0';
     // Select the database, because the user's --where condition may refer to its other tables.
     this.select = `USE ${quoteName(table.schema)};\nSELECT ${selected} FROM ${quoteTable(table)} ${whereOf(options)}`;
   }
 
   row(line: string): string {
     const fields = line.split('\t');
-    const row = `(${this.#forms.map(({ selected, literal }) => literal(fields.splice(0, selected.length)))})`;
+    const row = `(${this.#formats.map(({ selected, literal }) => literal(fields.splice(0, selected.length)))})`;
     const before =
-      this.#length > 0 && this.#length + row.length < this.#longest ? ',' : this.end() + this.#head;
+      this.#length > 0 && this.#length + row.length < this.#maxBytes ? ',' : this.end() + this.#head;
     this.#length += before.length + row.length;
     return before + row;
   }
@@ -127,15 +127,15 @@ export class RowWriter {
  * `texts[i]` and `texts[i + 1]`.
  */
 export async function cutAtRows(
-  frame: Buffer,
+  dumpWithoutRows: Buffer,
   database: string | undefined,
-  known: readonly Table[],
-): Promise<{ readonly texts: readonly string[]; readonly tables: readonly Table[] }> {
+  known: readonly ExportedTable[],
+): Promise<{ readonly texts: readonly string[]; readonly tables: readonly ExportedTable[] }> {
   const byName = new Map(known.map((table) => [`${table.schema}.${table.name}`, table]));
-  const lines = frame.toString('latin1').split(/(?<=\n)/);
+  const lines = dumpWithoutRows.toString('latin1').split(/(?<=\n)/);
   const starts: number[] = [0];
-  const tables: Table[] = [];
-  for await (const statement of new DumpReader(database).statements([frame])) {
+  const tables: ExportedTable[] = [];
+  for await (const statement of new DumpReader(database).statements([dumpWithoutRows])) {
     if (statement.kind !== 'alter table' || !statement.sql.is(/\bENABLE KEYS\s*$/)) continue;
     const name = tableOf(statement);
     const table = byName.get(name) ?? byName.get(name.toLowerCase());
@@ -157,7 +157,7 @@ export async function cutAtRows(
  * one snapshot. `client` must be running ROW_CLIENT.
  */
 export async function* withRows(
-  client: Running,
+  client: PodProcess,
   { texts, tables }: Awaited<ReturnType<typeof cutAtRows>>,
   options: RowOptions,
 ): AsyncIterable<Buffer> {

@@ -11,7 +11,7 @@ import { EXISTS_ADVICE, NO_DATABASE_ADVICE } from './advice.ts';
 import { programKind } from './programs.ts';
 import { PROGRAM } from './targets.ts';
 
-export interface Contents {
+export interface ServerObjects {
   /** The default collation of each database. The entry with an empty name is the server's default. */
   readonly collations: readonly (readonly [database: string, collation: string])[];
   /** The server's tables and views, each as `database.name`. */
@@ -50,7 +50,7 @@ export class Catalog {
   readonly #chosen: string | undefined;
   #isCertain = true;
 
-  constructor({ collations, tables, functions, database }: Contents) {
+  constructor({ collations, tables, functions, database }: ServerObjects) {
     this.#chosen = database;
     this.#defaults = new Map(collations.map(([name, collation]) => [name, `COLLATE ${collation}`]));
     this.#tables = new Set(tables);

@@ -7,10 +7,10 @@ import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { dumpFixture } from '../../../../test/support/plugin.ts';
 import { DumpReader } from '../parse/read.ts';
-import { Check } from './check.ts';
+import { DryRun } from './check.ts';
 import { LateKeys } from './keys.ts';
-import { Notes } from './notes.ts';
-import { Probe } from './probe.ts';
+import { ImportMessages } from './notes.ts';
+import { TrialRun } from './probe.ts';
 import { Rewriter } from './rewrite.ts';
 
 const SERVER = {
@@ -37,8 +37,8 @@ const dumped = (sql: string): string => `-- MySQL dump 10\n${sql};\n-- Dump comp
 async function checked(dump: string, database = 'shop') {
   const statements = () => new DumpReader(database).statements([Buffer.from(dump, 'latin1')]);
   const keys = new LateKeys();
-  const notes = new Notes();
-  const obstacles = new Notes();
+  const notes = new ImportMessages();
+  const obstacles = new ImportMessages();
   for await (const statement of statements()) keys.see(statement);
   const variables = new Map<string, string>();
   const parsed: string[] = [];
@@ -52,7 +52,7 @@ async function checked(dump: string, database = 'shop') {
       executed.push((sql.startsWith('EXECUTE') ? text : sql).replace(/mysql\.import_\w+/, 'scratch'));
   }
   const rewriter = new Rewriter({ ...SERVER, database: undefined, users: [] }, keys, notes);
-  await new Check(SERVER, rewriter, new Probe({ errorOf }), obstacles).run(statements());
+  await new DryRun(SERVER, rewriter, new TrialRun({ errorOf }), obstacles).run(statements());
   return { keys, parsed, executed, notes: notes.lines().join('\n'), obstacles: obstacles.lines() };
 }
 
@@ -204,7 +204,7 @@ test('a value is left out only where it is certain that its column is generated'
     const rewriter = new Rewriter(
       { database: undefined, accounts: [], users: [], transactionLimitBytes: Infinity },
       new LateKeys(),
-      new Notes(),
+      new ImportMessages(),
     );
     return statements.flatMap((statement) => rewriter.rewrite(statement)).at(-1);
   }

@@ -5,21 +5,21 @@
 
 import { withTimeout } from '../../../util/with-timeout.ts';
 import { CommandError } from '../../client/kubectl.ts';
-import { size } from '../../client/progress.ts';
+import { formatBytes } from '../../client/progress.ts';
 import type { Statement } from '../parse/read.ts';
 import { longValueBytes } from '../parse/rows.ts';
-import { AtLine } from '../parse/split.ts';
+import { DumpLineError } from '../parse/split.ts';
 import { pattern } from '../parse/sql.ts';
 import { ADVICE, LIMIT_ADVICE, PACKET_ADVICE } from './advice.ts';
-import { Catalog, type Contents } from './catalog.ts';
-import { missingFeatures, type Setup } from './features.ts';
-import type { Notes } from './notes.ts';
-import type { Probe, ServerError } from './probe.ts';
+import { Catalog, type ServerObjects } from './catalog.ts';
+import { missingFeatures, type ServerFeatures } from './features.ts';
+import type { ImportMessages } from './notes.ts';
+import type { ServerError, TrialRun } from './probe.ts';
 import { programKind } from './programs.ts';
 import { refusalsOf } from './refusals.ts';
 import { isSystemSchema, type Rewriter } from './rewrite.ts';
 
-export interface Server extends Contents, Setup {
+export interface DryRunServer extends ServerObjects, ServerFeatures {
   /** The server's max_allowed_packet in bytes, which limits the length of a statement. */
   readonly longest: number;
   /**
@@ -32,33 +32,33 @@ export interface Server extends Contents, Setup {
 }
 
 /** The maximum number of statements whose trial run is in flight. Pipelining saves a round trip for each. */
-const WINDOW = 32;
+const MAX_IN_FLIGHT = 32;
 /**
  * How long to wait for the result of a trial run. A timeout is needed because with `--force`, the mysql
  * client silently continues after it has lost its connection.
  */
-const TIMEOUT = 120_000;
+const TRIAL_TIMEOUT_MS = 120_000;
 /**
  * The size of the largest statement that gets a trial run. Longer ones hold data, which is not worth sending
  * twice.
  */
-const LONGEST_JUDGED = 1e6;
+const MAX_TRIAL_BYTES = 1e6;
 const BUILT_IN = pattern`(?<![\w$.@])([a-z]\w*)\(`;
 
-export class Check {
-  readonly #server: Server;
+export class DryRun {
+  readonly #server: DryRunServer;
   readonly #catalog: Catalog;
   readonly #rewriter: Rewriter;
-  readonly #probe: Pick<Probe, 'judge' | 'lacksFunction'>;
-  readonly #obstacles: Notes;
+  readonly #probe: Pick<TrialRun, 'judge' | 'lacksFunction'>;
+  readonly #obstacles: ImportMessages;
   readonly #outstanding: Promise<unknown>[] = [];
   readonly #functions = new Map<string, Promise<boolean>>();
 
   constructor(
-    server: Server,
+    server: DryRunServer,
     rewriter: Rewriter,
-    probe: Pick<Probe, 'judge' | 'lacksFunction'>,
-    obstacles: Notes,
+    probe: Pick<TrialRun, 'judge' | 'lacksFunction'>,
+    obstacles: ImportMessages,
   ) {
     this.#server = server;
     this.#catalog = new Catalog(server);
@@ -70,7 +70,7 @@ export class Check {
   async run(statements: AsyncIterable<Statement>): Promise<void> {
     for await (const statement of statements) {
       this.#see(statement);
-      await this.#drain(WINDOW);
+      await this.#drain(MAX_IN_FLIGHT);
     }
     await this.#drain(0);
   }
@@ -80,13 +80,13 @@ export class Check {
     const found = isSystemSchema(database) ? [] : [...refusalsOf(statement)];
     const all = this.#rewritten(statement, found);
     const sent = kind === 'rows' ? all.findLast((one) => one !== 'COMMIT') : all.at(-1);
-    const isJudged = found.length === 0 && kind !== 'rows' && sql.text.length <= LONGEST_JUDGED;
+    const getsTrial = found.length === 0 && kind !== 'rows' && sql.text.length <= MAX_TRIAL_BYTES;
     const own = sql.with(sent ?? sql.text);
     if (!isSystemSchema(database)) found.push(...this.#catalog.see({ ...statement, sql: own }));
     if (sent) found.push(...missingFeatures(statement, this.#server));
     found.push(...all.flatMap((text) => this.#exceededLimits({ ...statement, sql: sql.with(text) })));
     for (const why of found) this.#obstacles.add(why, line);
-    if (!sent || !isJudged) return;
+    if (!sent || !getsTrial) return;
     const verdict = this.#probe.judge(own, statement, this.#catalog.defaultsOf(database));
     const judged = verdict.then((error) => error && this.#obstacles.add(described(error, statement), line));
     // Keep a rejection as a value. #drain throws it when it reaches this entry.
@@ -99,10 +99,10 @@ export class Check {
     const { longest, transactionLimitBytes: limit } = this.#server;
     const found: string[] = [];
     if (sql.text.length >= longest)
-      found.push(`this statement is longer than ${size(longest)}. ${PACKET_ADVICE}`);
+      found.push(`this statement is longer than ${formatBytes(longest)}. ${PACKET_ADVICE}`);
     if (kind === 'rows' && sql.text.length > limit && longValueBytes(sql) > limit)
       found.push(
-        `its values exceed the ${size(limit)} that the group takes in one transaction: ${LIMIT_ADVICE}`,
+        `its values exceed the ${formatBytes(limit)} that the group takes in one transaction: ${LIMIT_ADVICE}`,
       );
     return found;
   }
@@ -115,7 +115,7 @@ export class Check {
     try {
       return this.#rewriter.rewrite(statement);
     } catch (error) {
-      if (!(error instanceof AtLine)) throw error;
+      if (!(error instanceof DumpLineError)) throw error;
       if (!found.includes(error.why)) found.push(error.why);
       return [];
     }
@@ -146,17 +146,17 @@ export class Check {
   async #drain(left: number): Promise<void> {
     while (this.#outstanding.length > left) {
       const timedOut = new CommandError('the server has stopped answering');
-      const outcome = await withTimeout(this.#outstanding.shift(), TIMEOUT, timedOut);
+      const outcome = await withTimeout(this.#outstanding.shift(), TRIAL_TIMEOUT_MS, timedOut);
       if (outcome instanceof Error) throw outcome;
     }
   }
 }
 
 function described({ errno, message }: ServerError, { table }: Statement): string {
-  const said = message
+  const summary = message
     .replace(/^You have an error in your SQL syntax.*? to use near/, 'Syntax error near')
     .replace(/ at line (\d+)$/, (_, line) => (line === '1' ? '' : ` in line ${line} of the statement`))
     .replace(/\s+/g, ' ')
     .replace(/\.$/, '');
-  return `${table ? `${table}: ` : ''}${said} (error ${errno}). ${ADVICE[errno] ?? 'Change it in the dump, or on the source.'}`;
+  return `${table ? `${table}: ` : ''}${summary} (error ${errno}). ${ADVICE[errno] ?? 'Change it in the dump, or on the source.'}`;
 }

@@ -8,31 +8,32 @@ import { quoteName } from '../../../mysql/sql/quote.ts';
 import { columnsAt, type Statement, tableOf } from '../parse/read.ts';
 import { IDENTIFIER, NAME, pattern, type Sql } from '../parse/sql.ts';
 import { COLUMN, columnOf, columnsOf, indexesOf, withItems } from '../parse/table.ts';
-import type { Note } from './definitions.ts';
+import type { ReportChange } from './definitions.ts';
 
 const IGNORED = pattern`(\)[^()]*?)\b(NOT )?IGNORED\b(?=[^()]*$)`;
 const CHECK = pattern`(?:\bCONSTRAINT\b\s*(?:${NAME}\s*)??)?\bCHECK\s*\(`;
 
-export function withMysqlConstraints(create: Sql, note: Note): Sql {
+export function withMysqlConstraints(create: Sql, report: ReportChange): Sql {
   const from = columnsAt(create);
   if (!from) return create;
   const names = columnsOf(create).map(({ name }) => name);
   const adapted = create.mapList(from, (item) => {
     const column = columnOf(item);
-    if (column) return withOwnCheck(item, (name) => name !== column.name && names.includes(name), note);
+    if (column)
+      return withTableLevelCheck(item, (name) => name !== column.name && names.includes(name), report);
     return item.replace(IGNORED, ([, before, not]) => {
-      note('changed an IGNORED index to INVISIBLE');
+      report('changed an IGNORED index to INVISIBLE');
       return `${before}${not ? 'VISIBLE' : 'INVISIBLE'}`;
     });
   });
-  return withCounterIndex(adapted, note);
+  return withAutoIncrementIndex(adapted, report);
 }
 
 /**
  * Turns a column's CHECK into a table constraint if it refers to other columns, which MySQL allows only
  * there.
  */
-function withOwnCheck(column: Sql, isOther: (name: string) => boolean, note: Note): Sql {
+function withTableLevelCheck(column: Sql, isOther: (name: string) => boolean, report: ReportChange): Sql {
   const at = column.mask.search(CHECK);
   if (at < 0) return column;
   const check = column.slice(at);
@@ -40,7 +41,7 @@ function withOwnCheck(column: Sql, isOther: (name: string) => boolean, note: Not
   const named = check.slice(0, end).matches(pattern`${IDENTIFIER}(?![\w$(])`);
   if (check.slice(end + 1).is(/\S/) || !named.some(([name = '']) => isOther(unquoted(name).toLowerCase())))
     return column;
-  note('moved a CHECK that names other columns from its column to the table');
+  report('moved a CHECK that names other columns from its column to the table');
   return column.with(`${column.text.slice(0, at)}, ${check.text}`);
 }
 
@@ -49,13 +50,13 @@ function withOwnCheck(column: Sql, isOther: (name: string) => boolean, note: Not
  * a key, and numbers the rows separately for each key prefix. InnoDB needs an index that begins with the
  * column.
  */
-function withCounterIndex(create: Sql, note: Note): Sql {
+function withAutoIncrementIndex(create: Sql, report: ReportChange): Sql {
   const counter = columnsOf(create).find(({ definition }) => definition.is(/\bAUTO_INCREMENT\b/i));
   if (!counter) return create;
   const places = indexesOf(create).map(({ parts }) => parts.findIndex(({ name }) => name === counter.name));
   if (places.includes(0) || !places.some((place) => place > 0)) return create;
   const name = counter.definition.match(COLUMN)[2];
-  note(
+  report(
     `added an index on the AUTO_INCREMENT column ${name}: new rows are numbered through the table, not within each group`,
   );
   return withItems(create, ` KEY (${name})`);
@@ -71,7 +72,7 @@ export interface Constraint {
 const NAMED = pattern`(\bCONSTRAINT\s*)(${IDENTIFIER})(?=\s*\b(CHECK|FOREIGN)\b)`;
 const DROPPED = pattern`\bDROP (?:CHECK|CONSTRAINT|FOREIGN KEY)\s*(${IDENTIFIER})`;
 /** The maximum length of a MySQL identifier. */
-const MOST_NAME_CHARS = 64;
+const MAX_NAME_CHARS = 64;
 
 /**
  * Tracks the names of CHECK and foreign key constraints, and renames duplicates. MySQL requires a name to be
@@ -99,18 +100,18 @@ export class ConstraintNames {
       for (const type of ['CHECK', 'FOREIGN']) this.#taken.delete(keyOf(database, type, unquoted(name)));
   }
 
-  withUniqueNames(sql: Sql, { database, table }: Statement, note: Note): Sql {
+  withUniqueNames(sql: Sql, { database, table }: Statement, report: ReportChange): Sql {
     if (sql.is(/^\s*CREATE\s+TEMPORARY\b/i)) return sql;
     return sql.replace(NAMED, ([all = '', keyword, quoted = '', type = '']) => {
       const wanted = unquoted(quoted);
       let name = wanted;
       for (let attempt = 1; this.#taken.has(keyOf(database, type, name)); attempt += 1) {
         const long = `${table}_${wanted}`;
-        name = attempt === 1 && long.length <= MOST_NAME_CHARS ? long : `constraint_${attempt}`;
+        name = attempt === 1 && long.length <= MAX_NAME_CHARS ? long : `constraint_${attempt}`;
       }
       this.#take({ database, table, name, type });
       if (name === wanted) return all;
-      note(`renamed the constraint ${wanted} of ${table} to ${name}: another table has one of that name`);
+      report(`renamed the constraint ${wanted} of ${table} to ${name}: another table has one of that name`);
       return `${keyword}${quoteName(name)}`;
     });
   }

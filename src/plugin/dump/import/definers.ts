@@ -6,12 +6,12 @@
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
 import { ACCOUNT, type Statement, tableOf } from '../parse/read.ts';
-import { atLine } from '../parse/split.ts';
+import { errorAtLine } from '../parse/split.ts';
 import { IDENTIFIER, pattern, type Sql } from '../parse/sql.ts';
-import type { Note } from './definitions.ts';
-import type { Privilege, Rights } from './rights.ts';
+import type { ReportChange } from './definitions.ts';
+import type { AccountPrivileges, Privilege } from './rights.ts';
 
-export interface Accounts {
+export interface DefinerContext {
   /** The accounts that exist on the server, each as `user@host`. */
   readonly accounts: readonly string[];
   /** The users in the Mysql's spec.users, with the databases that each owns. */
@@ -19,7 +19,7 @@ export interface Accounts {
   /**
    * The privileges of the server's accounts. If absent, every account is assumed to have those that it needs.
    */
-  readonly rights?: Rights;
+  readonly rights?: AccountPrivileges;
   /** The tables that exist on the server, each as `database.name`. */
   readonly tables?: readonly string[];
   readonly functions?: readonly string[];
@@ -54,7 +54,7 @@ export const accountName = (user: string, host: string): string =>
 const isPlaceholder = (sql: Sql): boolean =>
   sql.text.startsWith('/*!50001 CREATE VIEW') && !sql.is(/\b(FROM|TABLE)\b|[(;]/i);
 
-function changeInWords(named: string | undefined, exists: boolean, chosen: string): string {
+function describeChange(named: string | undefined, exists: boolean, chosen: string): string {
   const change = named ? `changed the ${exists ? '' : 'unknown '}DEFINER ${named}` : 'set a missing DEFINER';
   return `${change} to ${chosen}${chosen === ROOT ? ', who has all privileges' : ''}`;
 }
@@ -68,13 +68,13 @@ interface Program {
 }
 
 export class Definers {
-  readonly #server: Accounts;
+  readonly #server: DefinerContext;
   readonly #accounts: Set<string>;
   /** The accounts that the dump creates or grants privileges to. Their privileges are assumed to suffice. */
-  readonly #ofDump = new Set<string>();
+  readonly #dumpAccounts = new Set<string>();
   readonly #objects: Set<string>;
 
-  constructor(server: Accounts) {
+  constructor(server: DefinerContext) {
     this.#server = server;
     this.#accounts = new Set(server.accounts);
     this.#objects = new Set([...(server.tables ?? []), ...(server.functions ?? [])]);
@@ -83,7 +83,7 @@ export class Definers {
   /** Records that the dump creates the account or grants privileges to it. */
   seeAccount(account: string): void {
     this.#accounts.add(account);
-    this.#ofDump.add(account);
+    this.#dumpAccounts.add(account);
   }
 
   seeTable(statement: Statement): void {
@@ -94,7 +94,7 @@ export class Definers {
    * Returns the statement with the chosen DEFINER. Throws CommandError if the definer would lack privileges,
    * or if an object in a tenant's database would run as root.
    */
-  rewrite({ sql, line, database: current }: Statement, note: Note): Sql {
+  rewrite({ sql, line, database: current }: Statement, report: ReportChange): Sql {
     if (isPlaceholder(sql)) return sql;
     let isInBody = false;
     return sql.replace(HEAD, ([all = '', start, user = '', host = '', keyword = '', qualifier = '']) => {
@@ -105,7 +105,7 @@ export class Definers {
       const known = named && [named, accountName(user, '')].find((one) => this.#accounts.has(one));
       const chosen = this.#choose(known, { sql, line, kind, database: unquoted(qualifier) || current });
       if (chosen === named) return all;
-      note(changeInWords(named, named === known, chosen));
+      report(describeChange(named, named === known, chosen));
       return `${start}DEFINER=${quoteName(chosen.replace(/@%$/, ''))}@\`%\` `;
     });
   }
@@ -114,22 +114,23 @@ export class Definers {
   #choose(known: string | undefined, program: Program): string {
     const { users, rights, keepsDefiners } = this.#server;
     const { line, kind, database } = program;
-    const refusal = (why: string) => atLine(line, `${why}, or pass --keep-definers`);
-    const team = rights?.tenantOwners(database);
+    const refusal = (why: string) => errorAtLine(line, `${why}, or pass --keep-definers`);
+    const tenantOwnerAccounts = rights?.tenantOwners(database);
     const declared = users.filter(({ owner }) => owner?.includes(database)).map(({ name }) => `${name}@%`);
-    const owners = team ?? declared.filter((one) => this.#accounts.has(one));
+    const owners = tenantOwnerAccounts ?? declared.filter((one) => this.#accounts.has(one));
     const [owner] = owners;
     if (keepsDefiners) return known ?? owner ?? ROOT;
     if (known && owners.includes(known)) return known;
-    if (!owner && team)
+    if (!owner && tenantOwnerAccounts)
       throw refusal(`the MysqlDatabase of ${database} has no owner to be the DEFINER: add one`);
     if (!owner && known && !this.#canRun(known, program))
       throw refusal(
         `the DEFINER ${known} lacks rights on ${database}: declare an owner of ${database} first`,
       );
     if (!owner) return known ?? ROOT;
-    if (known && !team && !rights?.isAdministrator(known) && this.#canRun(known, program)) return known;
-    const other = this.#outOfReach(owner, program);
+    if (known && !tenantOwnerAccounts && !rights?.isAdministrator(known) && this.#canRun(known, program))
+      return known;
+    const other = this.#inaccessibleObject(owner, program);
     if (other)
       throw refusal(
         `this ${kind} would run as the owner ${owner}, who has no rights on ${other}: change the dump, grant those rights`,
@@ -142,14 +143,16 @@ export class Definers {
   }
 
   #mayHave(account: string, database: string, privilege?: Privilege): boolean {
-    return this.#ofDump.has(account) || (this.#server.rights?.mayHave(account, database, privilege) ?? true);
+    return (
+      this.#dumpAccounts.has(account) || (this.#server.rights?.mayHave(account, database, privilege) ?? true)
+    );
   }
 
   /**
    * Returns the first table or function in another database that the program uses but `account` cannot
    * access. A qualified name that is no known table or function is taken to be a column.
    */
-  #outOfReach(account: string, { sql, database }: Program): string | undefined {
+  #inaccessibleObject(account: string, { sql, database }: Program): string | undefined {
     if (sql.is(AS_INVOKER)) return undefined;
     return sql
       .matches(QUALIFIED)

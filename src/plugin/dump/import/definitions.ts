@@ -9,7 +9,7 @@ import { NAME, pattern, type Sql } from '../parse/sql.ts';
 import { COLUMN, columnOf } from '../parse/table.ts';
 
 /** A callback that reports to the user a change that the import made to the dump. */
-export type Note = (change: string) => void;
+export type ReportChange = (change: string) => void;
 
 const ENGINE = pattern`\b(ENGINE\b\s*=?\s*)(MyISAM|Aria|MEMORY|HEAP|ARCHIVE|CSV|TokuDB|RocksDB)\b`;
 const OPTION = pattern`(?<![\w$])(${NAME})\s*=\s*('_*'|\w+)|\b(?:DATA|INDEX) DIRECTORY\s*=?\s*'_*'`;
@@ -20,7 +20,7 @@ const OPTION = pattern`(?<![\w$])(${NAME})\s*=\s*('_*'|\w+)|\b(?:DATA|INDEX) DIR
 const STORAGE =
   /^((PAGE_CHECKSUM|TRANSACTIONAL|PAGE_COMPRESSED|PAGE_COMPRESSION_LEVEL|ENCRYPTION_KEY_ID|IETF_QUOTES)=.*|ROW_FORMAT=(FIXED|PAGE)|ENCRYPTED=(NO|DEFAULT))$/i;
 
-export function withInnoDb(sql: Sql, note: Note): Sql {
+export function withInnoDb(sql: Sql, report: ReportChange): Sql {
   // Search only the table options. In the column list or a SELECT, words such as ENGINE are column names.
   const columns = columnsAt(sql);
   const [from, end] = columns
@@ -32,12 +32,12 @@ export function withInnoDb(sql: Sql, note: Note): Sql {
   const isForeign = (name: string): boolean => /^KEY_BLOCK_SIZE$/i.test(name) && own.is(ENGINE);
   const options = own
     .replace(ENGINE, ([, keyword, engine]) => {
-      note(`changed ENGINE=${engine} to InnoDB`);
+      report(`changed ENGINE=${engine} to InnoDB`);
       return `${keyword}InnoDB`;
     })
     .replace(OPTION, ([option = '', name = '', value = '']) => {
       if (name && !isForeign(name) && !STORAGE.test(`${unquoted(name)}=${unquoted(value)}`)) return option;
-      note(`removed the table option ${option}`);
+      report(`removed the table option ${option}`);
       return '';
     });
   return sql.with(sql.text.slice(0, from) + options.text + sql.text.slice(end));
@@ -53,20 +53,20 @@ const TYPES: ReadonlyMap<string, string> = new Map([
   ['inet6', 'varchar(45)'],
 ]);
 
-export function mysqlType(type: string, note: Note): string {
+export function mysqlType(type: string, report: ReportChange): string {
   const mysql = TYPES.get(type.toLowerCase());
-  if (mysql) note(`changed the type ${type.toLowerCase()} to ${mysql}, which takes any text`);
+  if (mysql) report(`changed the type ${type.toLowerCase()} to ${mysql}, which takes any text`);
   return mysql ?? type;
 }
 
-export function withMysqlColumns(create: Sql, note: Note): Sql {
+export function withMysqlColumns(create: Sql, report: ReportChange): Sql {
   const from = columnsAt(create);
   if (!from) return create;
   return create.mapList(from, (item) => {
     const type = columnOf(item)?.type;
     if (!type) return item;
-    const column = item.replace(COLUMN, ([, before, , own = '']) => `${before}${mysqlType(own, note)}`);
-    return withMysqlDefault(column, type, note);
+    const column = item.replace(COLUMN, ([, before, , own = '']) => `${before}${mysqlType(own, report)}`);
+    return withMysqlDefault(column, type, report);
   });
 }
 
@@ -82,7 +82,7 @@ const NOW = /^(current_timestamp|now|localtime(stamp)?)$/i;
  * Puts a column's default in parentheses where MySQL requires them: around an expression, and around any
  * default of a TEXT, BLOB, JSON or spatial column.
  */
-function withMysqlDefault(column: Sql, type: string, note: Note): Sql {
+function withMysqlDefault(column: Sql, type: string, report: ReportChange): Sql {
   const [all, before = '', called, , literal] = column.match(DEFAULT);
   if (!all || (literal && !WITHOUT_LITERAL.test(type))) return column;
   const end = called ? column.list(all.length).end + 1 : all.length;
@@ -90,7 +90,7 @@ function withMysqlDefault(column: Sql, type: string, note: Note): Sql {
   const digits = (text = ''): number => Number(/^\w*\s*\((\d+)\)/.exec(text)?.[1] ?? 0);
   const own = digits(column.text.slice(column.match(COLUMN)[1]?.length));
   if (NOW.test(called ?? '') && /^(timestamp|datetime)$/.test(type) && digits(value) === own) return column;
-  note('put a DEFAULT expression in parentheses');
+  report('put a DEFAULT expression in parentheses');
   return column.with(`${before}(${value})${column.text.slice(end)}`);
 }
 
@@ -106,13 +106,13 @@ const COLLATIONS: readonly (readonly [RegExp, string])[] = [
   [/^utf8mb4_(general|unicode|unicode_520)_nopad_ci$/, 'utf8mb4_0900_ai_ci'],
 ];
 
-export const withMysqlCollations = (sql: Sql, note: Note): Sql =>
+export const withMysqlCollations = (sql: Sql, report: ReportChange): Sql =>
   sql.replace(COLLATION, ([all = '', keyword, quoted = '']) => {
     const name = unquoted(quoted).toLowerCase();
     const rule = COLLATIONS.find(([from]) => from.test(name));
     if (!rule) return all;
     const padding =
       name.startsWith('utf8mb4') && !name.includes('nopad') ? ', in which trailing spaces count' : '';
-    note(`changed the collation ${name} to ${name.replace(...rule)}${padding}`);
+    report(`changed the collation ${name} to ${name.replace(...rule)}${padding}`);
     return `${keyword} ${name.replace(...rule)}`;
   });

@@ -7,7 +7,7 @@ import { unquoted } from '../../../mysql/sql/lexer.ts';
 import type { Statement } from '../parse/read.ts';
 import { NAME, pattern } from '../parse/sql.ts';
 
-export interface Setup {
+export interface ServerFeatures {
   /** The names of the server's active plugins, in lower case. */
   readonly plugins: readonly string[];
   readonly tablespaces: readonly string[];
@@ -22,7 +22,10 @@ const ENCRYPTION = pattern`\bENCRYPTION\b\s*=?\s*('_')(?=[^()]*(?:$|\bPARTITION\
  * Returns a message with a remedy for each feature that the statement needs and the server lacks. Only the
  * output of dump tools is checked, because a handwritten script may install what it needs.
  */
-export function missingFeatures({ kind, sql, isInDump }: Statement, setup: Setup): readonly string[] {
+export function missingFeatures(
+  { kind, sql, isInDump }: Statement,
+  setup: ServerFeatures,
+): readonly string[] {
   if (!isInDump || kind === 'rows') return [];
   const found = sql
     .matches(PLUGIN)

@@ -4,14 +4,14 @@ import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { type Statement, tableOf } from '../parse/read.ts';
 import { ROWS_HEAD } from '../parse/rows.ts';
 import type { Sql } from '../parse/sql.ts';
-import { type Column, columnsOf } from '../parse/table.ts';
-import type { Note } from './definitions.ts';
+import { type ColumnDefinition, columnsOf } from '../parse/table.ts';
+import type { ReportChange } from './definitions.ts';
 
-const isGenerated = ({ definition }: Column): boolean => definition.is(/\bAS\s*\(/i);
+const isGenerated = ({ definition }: ColumnDefinition): boolean => definition.is(/\bAS\s*\(/i);
 
 export class GeneratedColumns {
   /** The full column list of each table that has a generated column, keyed by `database.table`. */
-  readonly #tables = new Map<string, readonly Column[]>();
+  readonly #tables = new Map<string, readonly ColumnDefinition[]>();
 
   see(statement: Statement): void {
     const { kind, sql } = statement;
@@ -26,7 +26,7 @@ export class GeneratedColumns {
       this.#tables.delete(tableOf(statement));
   }
 
-  withoutValues(statement: Statement, note: Note): Sql {
+  withoutValues(statement: Statement, report: ReportChange): Sql {
     const { sql, isInDump, table } = statement;
     const columns = isInDump ? this.#tables.get(tableOf(statement)) : undefined;
     const [head, listed] = columns ? sql.match(ROWS_HEAD) : [];
@@ -40,7 +40,7 @@ export class GeneratedColumns {
       : columns.filter(({ definition }) => !definition.is(/\bINVISIBLE\b/i)).map(({ name }) => name);
     const dropped = names.map((name) => generated.includes(name));
     if (!dropped.includes(true)) return sql;
-    note(`left out the values of the generated columns of ${table}: MySQL computes them`);
+    report(`left out the values of the generated columns of ${table}: MySQL computes them`);
     return sql.mapList(head.length, (row) => {
       const from = row.mask.indexOf('(') + 1;
       const { items, end } = row.list(from);

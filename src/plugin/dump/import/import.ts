@@ -3,18 +3,18 @@
 import type { Mysql } from '../../../api/mysql.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
 import { CommandError, type Kubectl } from '../../client/kubectl.ts';
-import { counted, size, withProgress } from '../../client/progress.ts';
-import { FOR_USERS_SQL, primaryOf, SqlSession, toBinary } from '../../client/sql-session.ts';
+import { counted, formatBytes, withProgress } from '../../client/progress.ts';
+import { primaryOf, SqlSession, toBinary, USER_SQL_OPTION } from '../../client/sql-session.ts';
 import { DumpReader, type Statement } from '../parse/read.ts';
-import { asCommandError, openSource, type Source } from '../parse/source.ts';
+import { asCommandError, type DumpInput, openDumpInput } from '../parse/source.ts';
 import { KEY_ADVICE } from './advice.ts';
-import { Check } from './check.ts';
+import { DryRun } from './check.ts';
 import { LateKeys } from './keys.ts';
 import { Loader } from './load.ts';
-import { Notes } from './notes.ts';
-import { Probe } from './probe.ts';
+import { ImportMessages } from './notes.ts';
+import { TrialRun } from './probe.ts';
 import { type Destination, isSystemSchema, Rewriter, refuseUnreadable } from './rewrite.ts';
-import { describeTarget, type Target } from './server.ts';
+import { describeTarget, type ImportTarget } from './server.ts';
 
 /**
  * The session settings of an import. The last one allows foreign keys that refer to part of a key. MySQL 8.4
@@ -34,7 +34,7 @@ const mayBeUnlogged = ({ kind, sql }: Statement): boolean =>
 type Wanted = Pick<Destination, 'users' | 'keepsDefiners'>;
 
 class Import {
-  readonly notes = new Notes();
+  readonly messages = new ImportMessages();
   bytes = 0;
   statements = 0;
   /**
@@ -53,18 +53,18 @@ class Import {
   }
 
   progress(): string {
-    if (!this.loader) return `Checking the dump: ${size(this.bytes)}`;
+    if (!this.loader) return `Checking the dump: ${formatBytes(this.bytes)}`;
     const share = this.#total
-      ? ` of ${size(this.#total)} (${Math.floor((100 * this.bytes) / this.#total)}%)`
+      ? ` of ${formatBytes(this.#total)} (${Math.floor((100 * this.bytes) / this.#total)}%)`
       : '';
-    return `Importing: ${size(this.bytes)}${share}, line ${this.loader.line}`;
+    return `Importing: ${formatBytes(this.bytes)}${share}, line ${this.loader.line}`;
   }
 
   /**
    * Reads the dump once without the server, to verify that it is complete and to find keys that it adds after
    * the rows.
    */
-  async survey(source: Source): Promise<void> {
+  async survey(source: DumpInput): Promise<void> {
     for await (const statement of new DumpReader(this.#database).statements(this.#counting(source))) {
       refuseUnreadable(statement);
       this.#keys.see(statement);
@@ -77,14 +77,14 @@ class Import {
    * Does a dry run, and throws a CommandError that lists all problems. A dump drops tables before it refills
    * them, so problems must be found before loading. `session` needs `--force`, so that it survives errors.
    */
-  async check(source: Source, session: SqlSession, target: Target, wanted: Wanted): Promise<void> {
+  async check(source: DumpInput, session: SqlSession, target: ImportTarget, wanted: Wanted): Promise<void> {
     const database = this.#database;
-    const obstacles = new Notes();
+    const obstacles = new ImportMessages();
     for (const { table, line } of target.needsKeys ? this.#keys.keyless.values() : [])
       obstacles.add(`there are rows but no primary key in ${table}. ${KEY_ADVICE}`, line);
     await session.run(SETTINGS);
-    const rewriter = new Rewriter({ ...target, ...wanted, database }, this.#keys, new Notes());
-    await new Check({ ...target, database }, rewriter, new Probe(session), obstacles).run(
+    const rewriter = new Rewriter({ ...target, ...wanted, database }, this.#keys, new ImportMessages());
+    await new DryRun({ ...target, database }, rewriter, new TrialRun(session), obstacles).run(
       new DumpReader(database).statements(this.#counting(source)),
     );
     const lines = obstacles.lines();
@@ -94,11 +94,11 @@ class Import {
       );
   }
 
-  async load(source: Source, session: SqlSession, target: Target, wanted: Wanted): Promise<void> {
+  async load(source: DumpInput, session: SqlSession, target: ImportTarget, wanted: Wanted): Promise<void> {
     const database = this.#database;
     await session.run(SETTINGS);
-    const rewriter = new Rewriter({ ...target, ...wanted, database }, this.#keys, this.notes);
-    const loader = new Loader(session, this.notes);
+    const rewriter = new Rewriter({ ...target, ...wanted, database }, this.#keys, this.messages);
+    const loader = new Loader(session, this.messages);
     this.loader = loader;
     const statements = new DumpReader(database).statements(this.#counting(source), (comment) =>
       rewriter.comment(comment),
@@ -123,7 +123,7 @@ class Import {
     await loader.requireCommitted();
   }
 
-  async *#counting(source: Source): AsyncIterable<Buffer> {
+  async *#counting(source: DumpInput): AsyncIterable<Buffer> {
     this.bytes = 0;
     for await (const chunk of source.read()) {
       this.bytes += chunk.length;
@@ -144,15 +144,15 @@ export async function importDump(
     throw new CommandError(`--database: ${database} is a system schema, choose another`);
   const pod = primaryOf(kubectl, mysql);
   const run = new Import(database);
-  let source: Source | undefined;
+  let source: DumpInput | undefined;
   let session: SqlSession | undefined;
   try {
     await withProgress(
       () => run.progress(),
       async () => {
-        source = await openSource(path);
+        source = await openDumpInput(path);
         await run.survey(source);
-        const options = [FOR_USERS_SQL, '--show-warnings'];
+        const options = [USER_SQL_OPTION, '--show-warnings'];
         session = run.needsDigests
           ? new SqlSession(kubectl, pod, options)
           : await SqlSession.outOfDigests(kubectl, pod, options);
@@ -160,7 +160,7 @@ export async function importDump(
         const target = await describeTarget(own).finally(() => own.close());
         const wanted = { users: mysql.spec.users ?? [], keepsDefiners };
         const probing = await SqlSession.outOfDigests(kubectl, pod, [
-          FOR_USERS_SQL,
+          USER_SQL_OPTION,
           '--force',
           '--database=performance_schema',
         ]);
@@ -175,13 +175,13 @@ export async function importDump(
       ? 'The import is incomplete. What it has committed stays.'
       : 'Nothing was imported.';
     const failure = `${path === '-' ? 'standard input' : path}: ${error.message}`;
-    throw new CommandError([...run.notes.lines(run.loader?.line), failure, outcome].join('\n'), { cause });
+    throw new CommandError([...run.messages.lines(run.loader?.line), failure, outcome].join('\n'), { cause });
   } finally {
     await session?.close();
     await source?.close();
   }
   return [
-    ...run.notes.lines(),
-    `Imported ${counted(run.statements, 'statement')} (${size(run.bytes)}) into ${pod}.`,
+    ...run.messages.lines(),
+    `Imported ${counted(run.statements, 'statement')} (${formatBytes(run.bytes)}) into ${pod}.`,
   ].join('\n');
 }

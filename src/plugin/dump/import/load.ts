@@ -7,18 +7,18 @@ import { quoteName } from '../../../mysql/sql/quote.ts';
 import { CommandError } from '../../client/kubectl.ts';
 import { type SqlSession, toText } from '../../client/sql-session.ts';
 import type { Statement } from '../parse/read.ts';
-import { atLine } from '../parse/split.ts';
+import { errorAtLine } from '../parse/split.ts';
 import { ADVICE } from './advice.ts';
-import type { Notes } from './notes.ts';
+import type { ImportMessages } from './notes.ts';
 
 /**
  * The maximum size of the statements that are sent but not yet executed. This much fits into the mysql
  * client's input pipe in the pod, so a slow statement does not block the connection and kubectl's keepalives.
  * A larger statement is sent alone.
  */
-const WINDOW = 60_000;
+const MAX_IN_FLIGHT_BYTES = 60_000;
 /** The size of the delimiters and the marker query that SqlSession sends after each statement. */
-const OVERHEAD = 140;
+const OVERHEAD_BYTES = 140;
 
 /** Matches the warnings that the server stored a different value than the dump has. */
 const ALTERED = /^Warning \(Code (1048|1263|1264|1366|1406)\)/;
@@ -43,22 +43,22 @@ export class Loader {
   /** The line in the dump of the last statement that succeeded, or of the one that failed. */
   line = 0;
   readonly #session: SqlSession;
-  readonly #notes: Notes;
+  readonly #messages: ImportMessages;
   readonly #unconfirmed: { readonly bytes: number; readonly settled: Promise<void> }[] = [];
   readonly #columns = new Map<string, Promise<string[][]>>();
   #bytes = 0;
   #failure: CommandError | undefined;
 
-  constructor(session: SqlSession, notes: Notes) {
+  constructor(session: SqlSession, messages: ImportMessages) {
     this.#session = session;
-    this.#notes = notes;
+    this.#messages = messages;
   }
 
   /** Sends a statement without waiting for its result. Throws if an earlier statement has failed. */
   async send(sql: string, statement: Statement): Promise<void> {
     const { line } = statement;
-    const bytes = sql.length + OVERHEAD;
-    await this.drain(WINDOW - bytes);
+    const bytes = sql.length + OVERHEAD_BYTES;
+    await this.drain(MAX_IN_FLIGHT_BYTES - bytes);
     this.#bytes += bytes;
     const warnings: string[] = [];
     const settled = this.#session
@@ -69,7 +69,7 @@ export class Loader {
           warnings.push(output),
       )
       .then(async () => {
-        for (const warning of warnings) await this.#judge(warning, statement);
+        for (const warning of warnings) await this.#handleWarning(warning, statement);
         if (!this.#failure) this.line = Math.max(this.line, line);
       })
       .catch((error: CommandError) => this.#fail(line, error.message));
@@ -98,17 +98,17 @@ export class Loader {
     });
   }
 
-  async #judge(warning: string, statement: Statement): Promise<void> {
+  async #handleWarning(warning: string, statement: Statement): Promise<void> {
     const column = TRUNCATED.exec(warning)?.[1];
     const key = NON_STANDARD_KEY.exec(warning)?.[1];
     if (key)
-      this.#notes.add(
+      this.#messages.add(
         `kept the foreign key ${key}, which refers to no whole unique key: MySQL deprecates that`,
         statement.line,
       );
-    else if (NOTABLE.test(warning)) this.#notes.add(warning.replace(VALUE, ''), statement.line);
+    else if (NOTABLE.test(warning)) this.#messages.add(warning.replace(VALUE, ''), statement.line);
     else if (column && statement.table && (await this.#isEnum(statement, column)))
-      this.#notes.add(`the ENUM ${statement.table}.${column} got the error value ''`, statement.line);
+      this.#messages.add(`the ENUM ${statement.table}.${column} got the error value ''`, statement.line);
     else throw new CommandError(`the server did not store a value as it is in the dump. ${toText(warning)}`);
   }
 
@@ -123,6 +123,6 @@ export class Loader {
     if (this.#failure) return;
     const advice = ADVICE[/(?:^ERROR|\(Code) (\d+)/.exec(why)?.[1] ?? ''];
     this.line = line;
-    this.#failure = atLine(line, advice ? `${why}\n${advice}` : why);
+    this.#failure = errorAtLine(line, advice ? `${why}\n${advice}` : why);
   }
 }

@@ -4,7 +4,7 @@
  */
 import { toText } from '../../client/sql-session.ts';
 
-export class Notes {
+export class ImportMessages {
   readonly #seen = new Map<string, { readonly line: number; count: number }>();
 
   add(message: string, line: number): void {

@@ -15,7 +15,7 @@ export interface ServerError {
   readonly errno: number;
   readonly message: string;
 }
-export type ProbeResult = Promise<ServerError | undefined>;
+export type TrialResult = Promise<ServerError | undefined>;
 
 const PARSE_ERROR = 1064;
 const NOT_PREPARABLE = 1295;
@@ -24,12 +24,12 @@ const NO_SUCH_FUNCTION = 1305;
  * The errors that depend only on a statement's text, and not on objects that earlier statements would have
  * created: bad syntax, and unknown or overlong names.
  */
-const OF_THE_TEXT = [PARSE_ERROR, 1059, 1115, 1149, 1166, 1193, 1253, 1273];
+const TEXT_ONLY_ERRORS = [PARSE_ERROR, 1059, 1115, 1149, 1166, 1193, 1253, 1273];
 /**
  * Matches errors about table names that the server resolves while parsing. They are ignored, because the
  * trial run has a different default database than the dump.
  */
-const OF_THE_DATABASE = /in MULTI DELETE|in locking clause/;
+const NAME_RESOLUTION_ERROR = /in MULTI DELETE|in locking clause/;
 const BOILERPLATE =
   /^\s*((UN)?LOCK\s+TABLES?|COMMIT|USE|DROP\s+(TABLE|VIEW))\b[^;]*$|\b(DIS|EN)ABLE\s+KEYS\s*$/i;
 
@@ -39,7 +39,7 @@ const USER_VARIABLE = String.raw`(?<!@)@(?:[\w$.]+|${NAME})`;
  * variables, or settings that affect how a definition is interpreted. Others, such as gtid_next, could make
  * the trial run write.
  */
-const READING = pattern`^\s*(?:(?:NAMES|CHARACTER SET|CHARSET)\b|(?:SESSION |@@(?:SESSION\.)?)?(${USER_VARIABLE}|sql_mode|time_zone|character_set_\w+|collation_\w+|default_collation_for_utf8mb4|innodb_strict_mode|explicit_defaults_for_timestamp|sql_(?:require|generate_invisible)_primary_key)\s*:?=)`;
+const SAFE_ASSIGNMENT = pattern`^\s*(?:(?:NAMES|CHARACTER SET|CHARSET)\b|(?:SESSION |@@(?:SESSION\.)?)?(${USER_VARIABLE}|sql_mode|time_zone|character_set_\w+|collation_\w+|default_collation_for_utf8mb4|innodb_strict_mode|explicit_defaults_for_timestamp|sql_(?:require|generate_invisible)_primary_key)\s*:?=)`;
 const MENTIONED = pattern`${USER_VARIABLE}`;
 /**
  * Matches any parenthesis except that of CONCAT or REPLACE. It may call a stored function, which could write.
@@ -55,9 +55,9 @@ const REPEATABLE_CHANGE =
  * The maximum number of ALTER TABLE statements to try for one table. Each trial creates the table again and
  * repeats all earlier changes.
  */
-const MOST_CHANGES = 8;
+const MAX_CHANGES = 8;
 
-export class Probe {
+export class TrialRun {
   readonly #session: Pick<SqlSession, 'errorOf'>;
   readonly #scratch = `mysql.import_${randomBytes(6).toString('hex')}`;
   /** For each table whose definition is known, the statements that create its temporary copy. */
@@ -80,9 +80,9 @@ export class Probe {
    * Tries a statement on the server, and resolves with its error, if any. `sql` is the statement after
    * rewriting, and `defaults` is its database's character set, as table options. Calls may overlap.
    */
-  judge(sql: Sql, statement: Statement, defaults: string): ProbeResult {
+  judge(sql: Sql, statement: Statement, defaults: string): TrialResult {
     const { kind, isInDump } = statement;
-    if (kind === 'set' && !sql.is(/;/)) return first([this.#parse(sql, isInDump), this.#set(sql)]);
+    if (kind === 'set' && !sql.is(/;/)) return firstError([this.#parse(sql, isInDump), this.#set(sql)]);
     if (sql.is(BOILERPLATE) && isInDump) return Promise.resolve(undefined);
     if (!isInDump && !programKind(sql)) for (const name of variablesIn(sql)) this.#unknown.add(name);
     // Skip the trial while a setting such as the SQL mode is unknown, because the result could be wrong.
@@ -99,27 +99,28 @@ export class Probe {
       !programKind(sql)
     )
       this.#tables.clear();
-    return steps ? first([parsed, this.#build(steps)]) : parsed;
+    return steps ? firstError([parsed, this.#build(steps)]) : parsed;
   }
 
   async lacksFunction(name: string): Promise<boolean> {
     return (await this.#prepare(`DO ${name}()`))?.errno === NO_SUCH_FUNCTION;
   }
 
-  async #parse(sql: Sql, isInDump: boolean): ProbeResult {
+  async #parse(sql: Sql, isInDump: boolean): TrialResult {
     const error = await this.#prepare(sql.text);
-    if (!error || error.errno === NOT_PREPARABLE || OF_THE_DATABASE.test(error.message)) return undefined;
+    if (!error || error.errno === NOT_PREPARABLE || NAME_RESOLUTION_ERROR.test(error.message))
+      return undefined;
     const kind = programKind(sql);
     // Ignore a syntax error right after a semicolon. With a custom DELIMITER, a script can send several
     // statements at once, but PREPARE accepts only one.
     if (error.errno === PARSE_ERROR && !(kind && isInDump) && isAfterStatement(sql, error)) return undefined;
     // Every error in a stored program counts, because the server checks only its text and looks up no tables.
-    return (kind && kind !== 'VIEW') || OF_THE_TEXT.includes(error.errno) ? error : undefined;
+    return (kind && kind !== 'VIEW') || TEXT_ONLY_ERRORS.includes(error.errno) ? error : undefined;
   }
 
-  async #set(set: Sql): ProbeResult {
+  async #set(set: Sql): TrialResult {
     const known = set.list(set.mask.search(/SET/i) + 3).items.filter((item) => {
-      const [head, variable = ''] = item.match(READING);
+      const [head, variable = ''] = item.match(SAFE_ASSIGNMENT);
       if (!head) return false;
       const isKnown =
         !item.is(MAY_WRITE) && !variablesIn(item.slice(head.length)).some((name) => this.#unknown.has(name));
@@ -148,7 +149,7 @@ export class Probe {
       ];
     }
     const earlier = statement.kind === 'alter table' && this.#tables.get(tableOf(statement));
-    if (!earlier || earlier.length > MOST_CHANGES) return undefined;
+    if (!earlier || earlier.length > MAX_CHANGES) return undefined;
     const { items } = sql.list(sql.match(ALTER_TABLE)[0]?.length ?? 0);
     if (!items.every((item) => item.is(REPEATABLE_CHANGE))) return undefined;
     return [...earlier, `ALTER TABLE ${this.#scratch} ${forTemporary(items)}`];
@@ -158,7 +159,7 @@ export class Probe {
    * Runs `steps` on a temporary table and returns the error of the last one. Errors of earlier steps were
    * already reported.
    */
-  async #build(steps: readonly string[]): ProbeResult {
+  async #build(steps: readonly string[]): TrialResult {
     const results = steps.map((step) => this.#execute(step));
     const dropped = this.#session.errorOf(`DROP TEMPORARY TABLE IF EXISTS ${this.#scratch}`);
     const errors = (await Promise.all([dropped, ...results])).slice(1);
@@ -174,23 +175,23 @@ export class Probe {
    * Executes `sql` through PREPARE, which rejects a second statement after the first. It uses a different
    * statement name than #parse, so that a failed PREPARE can never lead to executing a statement of the dump.
    */
-  #execute(sql: string): ProbeResult {
-    return first([this.#prepare(sql, 'import_run'), this.#session.errorOf('EXECUTE import_run')]);
+  #execute(sql: string): TrialResult {
+    return firstError([this.#prepare(sql, 'import_run'), this.#session.errorOf('EXECUTE import_run')]);
   }
 
   /**
    * Prepares `sql` without executing it. The text is sent in hexadecimal, so that no SQL mode or character
    * set changes it.
    */
-  #prepare(sql: string, name = 'import_parse'): ProbeResult {
-    return first([
+  #prepare(sql: string, name = 'import_parse'): TrialResult {
+    return firstError([
       this.#session.errorOf(`SET @${name} = ${quoteBytes(sql, 'latin1')}`),
       this.#session.errorOf(`PREPARE ${name} FROM @${name}`),
     ]);
   }
 }
 
-const first = async (verdicts: readonly ProbeResult[]): ProbeResult =>
+const firstError = async (verdicts: readonly TrialResult[]): TrialResult =>
   (await Promise.all(verdicts)).find(Boolean);
 
 const variableName = (variable: string): string => variable.replace(/['"`]/g, '').toLowerCase();

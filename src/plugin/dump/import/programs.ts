@@ -1,7 +1,7 @@
 /** Replaces MariaDB's data types and unavailable storage engines inside routines, triggers and events. */
 
 import { IDENTIFIER, pattern, type Sql } from '../parse/sql.ts';
-import { mysqlType, type Note } from './definitions.ts';
+import { mysqlType, type ReportChange } from './definitions.ts';
 import { PROGRAM } from './targets.ts';
 
 const TYPE = String.raw`(uuid|inet4|inet6)\b(?!\s*\()`;
@@ -18,16 +18,16 @@ const ENGINE = pattern`\b(ENGINE\b\s*=?\s*)(MyISAM|Aria|ARCHIVE|TokuDB|RocksDB)\
 export const programKind = (sql: Sql): string | undefined =>
   /\w+$/.exec(sql.match(PROGRAM)[0] ?? '')?.[0].toUpperCase();
 
-export function withMysqlProgram(sql: Sql, note: Note): Sql {
+export function withMysqlProgram(sql: Sql, report: ReportChange): Sql {
   const kind = programKind(sql);
   if (!kind || kind === 'VIEW') return sql;
-  const retyped = ([, before, type = '']: readonly string[]): string => `${before}${mysqlType(type, note)}`;
+  const retyped = ([, before, type = '']: readonly string[]): string => `${before}${mysqlType(type, report)}`;
   const parameters = sql.mask.indexOf('(', sql.match(PROGRAM)[0]?.length) + 1;
   const isRoutine = parameters > 0 && (kind === 'PROCEDURE' || kind === 'FUNCTION');
   // Only report an ENGINE option inside a string literal, because the string may be data and not SQL.
   for (const [text = ''] of sql.matches(pattern`'_+'|"_+"`))
     for (const [, , engine] of text.matchAll(ENGINE))
-      note(
+      report(
         `left ENGINE=${engine} in a string of this ${kind.toLowerCase()}: if it runs that as SQL, change it to InnoDB`,
       );
   return (isRoutine ? sql.mapList(parameters, (parameter) => parameter.replace(PARAMETER, retyped)) : sql)
@@ -36,7 +36,7 @@ export function withMysqlProgram(sql: Sql, note: Note): Sql {
       TABLE,
       ([table = '']) =>
         sql.with(table).replace(ENGINE, ([, keyword, engine]) => {
-          note(`changed ENGINE=${engine} to InnoDB in a ${kind.toLowerCase()}`);
+          report(`changed ENGINE=${engine} to InnoDB in a ${kind.toLowerCase()}`);
           return `${keyword}InnoDB`;
         }).text,
     );

@@ -8,7 +8,7 @@ import { dumpFixture } from '../../../../test/support/plugin.ts';
 import fc from '../../../../test/support/property.ts';
 import { DumpReader } from '../parse/read.ts';
 import { LateKeys } from './keys.ts';
-import { Notes } from './notes.ts';
+import { ImportMessages } from './notes.ts';
 import { Rewriter } from './rewrite.ts';
 
 const DESTINATION = {
@@ -26,7 +26,7 @@ async function sent(
   const chunks = ends.map((end, index) => Buffer.from(dump.slice(ends[index - 1] ?? 0, end), 'latin1'));
   const keys = new LateKeys();
   for await (const statement of new DumpReader('shop').statements(chunks)) keys.see(statement);
-  const rewriter = new Rewriter({ ...DESTINATION, database }, keys, new Notes());
+  const rewriter = new Rewriter({ ...DESTINATION, database }, keys, new ImportMessages());
   const all: [number, string][] = [];
   for await (const statement of new DumpReader('shop').statements(chunks))
     for (const sql of rewriter.rewrite(statement))

@@ -16,21 +16,21 @@ import { quoteName } from '../../../mysql/sql/quote.ts';
 import { toText } from '../../client/sql-session.ts';
 import { ACCOUNT, ALTER_DATABASE, type Statement, tableOf } from '../parse/read.ts';
 import { inBatches } from '../parse/rows.ts';
-import { atLine, type Piece, TOOL_WARNING } from '../parse/split.ts';
+import { errorAtLine, type Piece, TOOL_WARNING } from '../parse/split.ts';
 import { NAME, pattern, type Sql } from '../parse/sql.ts';
 import { withItems } from '../parse/table.ts';
 import { type Constraint, ConstraintNames, withMysqlConstraints } from './constraints.ts';
-import { type Accounts, accountName, Definers } from './definers.ts';
-import { type Note, withInnoDb, withMysqlCollations, withMysqlColumns } from './definitions.ts';
+import { accountName, type DefinerContext, Definers } from './definers.ts';
+import { type ReportChange, withInnoDb, withMysqlCollations, withMysqlColumns } from './definitions.ts';
 import { GeneratedColumns } from './generated.ts';
 import type { LateKeys } from './keys.ts';
-import type { Notes } from './notes.ts';
+import type { ImportMessages } from './notes.ts';
 import { withMysqlProgram } from './programs.ts';
 import { refusalsOf } from './refusals.ts';
 import { withSafeSettings } from './settings.ts';
-import { HIDDEN, targetsOf } from './targets.ts';
+import { targetsOf, UNKNOWN_DATABASE } from './targets.ts';
 
-export interface Destination extends Accounts {
+export interface Destination extends DefinerContext {
   /** The database given with --database. */
   readonly database: string | undefined;
   /** The CHECK and foreign key constraints that already exist on the server. */
@@ -51,7 +51,7 @@ const CHARACTER_SET = pattern`^\s*SET (?:NAMES|CHARACTER SET|CHARSET) (${NAME})`
  * The amount of SQL after which the import adds a COMMIT. Rows can take several times as much space in the
  * binary log, and a group whose members have 1Gi of memory rejects transactions above 16 MiB.
  */
-const COMMIT_AFTER = 1e6;
+const COMMIT_AFTER_BYTES = 1e6;
 /**
  * The size above which an INSERT is split, as a fraction of the transaction size limit. mysqldump's INSERTs
  * are small enough to stay whole.
@@ -72,7 +72,7 @@ export function refuseUnreadable({ kind, sql, line }: Statement): void {
   // In these character sets, the second byte of a character can equal a backslash.
   const characterSet = kind === 'set' ? unquoted(sql.match(CHARACTER_SET)[1] ?? '') : '';
   if (/^(big5|cp932|gbk|gb18030|sjis)$/i.test(characterSet))
-    throw atLine(
+    throw errorAtLine(
       line,
       `a dump in ${characterSet} cannot be read safely: dump again with --default-character-set=utf8mb4`,
     );
@@ -86,7 +86,7 @@ export function refuseUnsafe(statement: Statement, chosen: string | undefined): 
   refuseUnreadable(statement);
   if (chosen) refuseOthers(statement, chosen);
   const [why] = isSystemSchema(statement.database) ? [] : refusalsOf(statement);
-  if (why) throw atLine(statement.line, why);
+  if (why) throw errorAtLine(statement.line, why);
 }
 
 function refuseOthers({ kind, sql, line, database }: Statement, chosen: string): void {
@@ -96,9 +96,9 @@ function refuseOthers({ kind, sql, line, database }: Statement, chosen: string):
     (name) => name !== chosen && !(isSystemSchema(name) && isSystemSchema(database)),
   );
   if (other === undefined) return;
-  throw atLine(
+  throw errorAtLine(
     line,
-    other === HIDDEN
+    other === UNKNOWN_DATABASE
       ? 'this statement does not show which database it writes to. Leave out --database'
       : `the dump would write to the database ${toText(other)}, not to ${toText(chosen)}. Remove that name from the dump, or leave out --database`,
   );
@@ -114,7 +114,7 @@ const redirected = (sql: Sql, chosen: string): Sql =>
 export class Rewriter {
   readonly #destination: Destination;
   readonly #keys: LateKeys;
-  readonly #notes: Notes;
+  readonly #messages: ImportMessages;
   readonly #definers: Definers;
   readonly #withoutEnum = new Set<string>();
   readonly #constraints: ConstraintNames;
@@ -123,89 +123,89 @@ export class Rewriter {
   #usesTransactions = false;
   #uncommitted = 0;
 
-  constructor(destination: Destination, keys: LateKeys, notes: Notes) {
+  constructor(destination: Destination, keys: LateKeys, messages: ImportMessages) {
     this.#destination = destination;
     this.#keys = keys;
-    this.#notes = notes;
+    this.#messages = messages;
     this.#definers = new Definers(destination);
     this.#constraints = new ConstraintNames(destination.constraints ?? []);
   }
 
   comment({ text, line }: Piece): void {
-    if (/^\/\*M?!/.test(text)) this.#notes.add('skipped a command that is only for MariaDB', line);
-    if (TOOL_WARNING.test(text)) this.#notes.add('skipped a warning of mysqldump', line);
+    if (/^\/\*M?!/.test(text)) this.#messages.add('skipped a command that is only for MariaDB', line);
+    if (TOOL_WARNING.test(text)) this.#messages.add('skipped a warning of mysqldump', line);
   }
 
   /** Returns the statements to send in place of `statement`. The list is empty if it is skipped. */
   rewrite(statement: Statement): readonly string[] {
     refuseUnsafe(statement, this.#destination.database);
     const { kind, sql, line, database } = statement;
-    const note: Note = (change) => this.#notes.add(change, line);
-    if (kind === 'other' && sql.is(ABOUT_ACCOUNTS)) return this.#account(sql, note);
+    const report: ReportChange = (change) => this.#messages.add(change, line);
+    if (kind === 'other' && sql.is(ABOUT_ACCOUNTS)) return this.#account(sql, report);
     if (isSystemSchema(database) && kind !== 'set' && !(kind === 'other' && sql.is(SESSION_CONTROL))) {
-      note(
+      report(
         `skipped the system schema ${database}${database === 'mysql' ? ' with its accounts: declare those in spec.users' : ''}`,
       );
       // Switch to a read-only database, so that later statements cannot write to the previously selected one.
       return kind === 'use' ? ['USE information_schema'] : [];
     }
-    if (kind === 'rows') return this.#rows(statement, note);
+    if (kind === 'rows') return this.#rows(statement, report);
     this.#constraints.see(statement);
     this.#generated.see(statement);
     if (this.#keys.moved.has(statement.number)) {
-      note('moved keys from ALTER TABLE into CREATE TABLE');
+      report('moved keys from ALTER TABLE into CREATE TABLE');
       return [];
     }
     if (sql.is(REPLICATION)) {
-      note('skipped a replication command');
+      report('skipped a replication command');
       return [];
     }
     if (sql.is(/^\s*(START\s+TRANSACTION|BEGIN)\b|\bautocommit\s*=\s*(0|OFF)/i))
       this.#usesTransactions = true;
-    return [...this.#addModes(''), withMysqlCollations(this.#definition(statement, note), note).text];
+    return [...this.#addModes(''), withMysqlCollations(this.#definition(statement, report), report).text];
   }
 
-  #definition(statement: Statement, note: Note): Sql {
+  #definition(statement: Statement, report: ReportChange): Sql {
     const { kind, sql, number, database } = statement;
-    if (kind === 'set') return withSafeSettings(sql, note);
+    if (kind === 'set') return withSafeSettings(sql, report);
     const { database: chosen } = this.#destination;
     if (kind === 'alter database' && chosen && database !== chosen) {
-      note(`changed ALTER DATABASE ${database} to ${chosen}`);
+      report(`changed ALTER DATABASE ${database} to ${chosen}`);
       return redirected(sql, chosen);
     }
     if (kind === 'alter table')
-      return this.#constraints.withUniqueNames(withInnoDb(sql, note), statement, note);
+      return this.#constraints.withUniqueNames(withInnoDb(sql, report), statement, report);
     if (kind !== 'create table')
-      return this.#definers.rewrite({ ...statement, sql: withMysqlProgram(sql, note) }, note);
+      return this.#definers.rewrite({ ...statement, sql: withMysqlProgram(sql, report) }, report);
     this.#definers.seeTable(statement);
     if (sql.is(/\bENUM\b/i)) this.#withoutEnum.delete(tableOf(statement));
     else this.#withoutEnum.add(tableOf(statement));
-    const create = withMysqlColumns(withInnoDb(sql, note), note);
+    const create = withMysqlColumns(withInnoDb(sql, report), report);
     const keys = this.#keys.definitions.get(number);
-    const whole = withMysqlConstraints(keys ? withItems(create, keys) : create, note);
-    return this.#constraints.withUniqueNames(whole, statement, note);
+    const whole = withMysqlConstraints(keys ? withItems(create, keys) : create, report);
+    return this.#constraints.withUniqueNames(whole, statement, report);
   }
 
-  #rows(statement: Statement, note: Note): readonly string[] {
-    const sql = this.#generated.withoutValues(statement, note);
+  #rows(statement: Statement, report: ReportChange): readonly string[] {
+    const sql = this.#generated.withoutValues(statement, report);
     // Do without strict mode if the rows may hold an ENUM's error value '', which strict mode rejects.
     const isStrict = this.#withoutEnum.has(tableOf(statement)) || !sql.text.includes("''");
     const modes = this.#addModes(isStrict ? STRICT : LAX);
     // Do not split the statements or transactions of a handwritten script, which may rely on their atomicity.
     if (!statement.isInDump) return [...modes, sql.text];
     const batches = inBatches(sql, this.#destination.transactionLimitBytes * BATCH_SHARE);
-    if (batches.length > 1) note('split a long INSERT to keep its transactions small');
-    return [...modes, ...batches.flatMap((batch) => this.#withCommits(batch, note))];
+    if (batches.length > 1) report('split a long INSERT to keep its transactions small');
+    return [...modes, ...batches.flatMap((batch) => this.#withCommits(batch, report))];
   }
 
-  #withCommits(rows: string, note: Note): readonly string[] {
+  #withCommits(rows: string, report: ReportChange): readonly string[] {
     if (!this.#usesTransactions) return [rows];
     // Commit before a large statement, because its row may need the whole transaction size limit.
-    const sent = this.#uncommitted > 0 && rows.length >= COMMIT_AFTER ? ['COMMIT', rows] : [rows];
+    const sent = this.#uncommitted > 0 && rows.length >= COMMIT_AFTER_BYTES ? ['COMMIT', rows] : [rows];
     this.#uncommitted += rows.length;
-    if (this.#uncommitted < COMMIT_AFTER) return sent;
+    if (this.#uncommitted < COMMIT_AFTER_BYTES) return sent;
     this.#uncommitted = 0;
-    note('added a COMMIT to keep the transaction small');
+    report('added a COMMIT to keep the transaction small');
     return [...sent, 'COMMIT'];
   }
 
@@ -221,10 +221,10 @@ export class Rewriter {
     ];
   }
 
-  #account(sql: Sql, note: Note): readonly string[] {
+  #account(sql: Sql, report: ReportChange): readonly string[] {
     // Skip grants on the pooler's stored procedure, which exists only on a Mysql with a pooler.
     if (unquoted(sql.match(ON_PROCEDURE)[1] ?? '') === OWNERS_SCHEMA) {
-      note("skipped a grant on the pooler's probe, which the operator manages");
+      report("skipped a grant on the pooler's probe, which the operator manages");
       return [];
     }
     const named = sql.with(sql.text.slice(sql.match(ABOUT_ACCOUNTS)[0]?.length)).matches(LISTED_ACCOUNT);
@@ -236,7 +236,7 @@ export class Rewriter {
         /^(CURRENT_)?USER$/i.test(user) ||
         declared.includes(account)
       ) {
-        note(`skipped a statement on the account ${account}, which the operator manages`);
+        report(`skipped a statement on the account ${account}, which the operator manages`);
         return [];
       }
     }

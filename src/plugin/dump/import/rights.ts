@@ -6,7 +6,7 @@ import { OWNERS_SCHEMA, OWNERS_TABLE } from '../../../api/accounts.ts';
 import type { SqlSession } from '../../client/sql-session.ts';
 
 /** Looks up the privileges of the server's accounts. An account is written as `user@host`. */
-export interface Rights {
+export interface AccountPrivileges {
   /**
    * Returns the owner accounts of a tenant's database, unlocked ones first, or undefined if the database
    * belongs to no MysqlDatabase.
@@ -49,7 +49,7 @@ const asRegExp = (pattern: string): string =>
     part === '%' ? '.*' : part === '_' ? '.' : part.slice(-1).replace(/\W/, '\\$&'),
   );
 
-export async function readRights(session: Pick<SqlSession, 'rows'>): Promise<Rights> {
+export async function readAccountPrivileges(session: Pick<SqlSession, 'rows'>): Promise<AccountPrivileges> {
   const [[ignoresCase, isLiteral, hasTenants] = []] = await session.rows(
     `SELECT @@lower_case_table_names > 0, 0 /*!80016 OR @@partial_revokes */, COUNT(*) FROM information_schema.TABLES
       WHERE TABLE_SCHEMA = '${OWNERS_SCHEMA}' AND TABLE_NAME = '${OWNERS_TABLE}'`,
@@ -70,12 +70,12 @@ export async function readRights(session: Pick<SqlSession, 'rows'>): Promise<Rig
   const grantsOf = (account: string) => grants.filter((grant) => grant.account === account);
   return {
     tenantOwners(database) {
-      const team = namespaces.get(`database ${database.toLowerCase()}`);
-      if (!team) return undefined;
+      const tenantNamespace = namespaces.get(`database ${database.toLowerCase()}`);
+      if (!tenantNamespace) return undefined;
       return grants
         .filter(
           ({ namespace, on, privileges }) =>
-            namespace === team && on.test(database) && privileges.includes('Trigger'),
+            namespace === tenantNamespace && on.test(database) && privileges.includes('Trigger'),
         )
         .map(({ account }) => account);
     },

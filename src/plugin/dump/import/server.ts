@@ -1,14 +1,14 @@
 /** Reads the accounts, objects and limits of the server into which a dump is to be imported. */
 
 import type { SqlSession } from '../../client/sql-session.ts';
-import type { Server } from './check.ts';
+import type { DryRunServer } from './check.ts';
 import type { Constraint } from './constraints.ts';
-import { type Rights, readRights } from './rights.ts';
+import { type AccountPrivileges, readAccountPrivileges } from './rights.ts';
 
-export interface Target extends Server {
+export interface ImportTarget extends DryRunServer {
   /** The accounts that exist on the server, each as `user@host`. */
   readonly accounts: readonly string[];
-  readonly rights: Rights;
+  readonly rights: AccountPrivileges;
   readonly constraints: readonly Constraint[];
   /**
    * True if the dump's tables need primary keys: the server is in a group, and generates no invisible ones.
@@ -25,7 +25,7 @@ const TRANSACTION_LIMIT =
 const IS_IN_GROUP =
   "EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE')";
 
-export async function describeTarget(session: SqlSession): Promise<Target> {
+export async function describeTarget(session: SqlSession): Promise<ImportTarget> {
   const from = (view: string, fields: string) =>
     session.rows(`SELECT ${fields} FROM information_schema.${view}`);
   const [
@@ -58,7 +58,7 @@ export async function describeTarget(session: SqlSession): Promise<Target> {
   ]);
   return {
     accounts: accounts.map((row) => row.join('@')),
-    rights: await readRights(session),
+    rights: await readAccountPrivileges(session),
     collations: [['', collation], ...schemas.map(([name = '', its = '']) => [name, its] as const)],
     tables: tables.map((row) => row.join('.')),
     functions: functions.map((row) => row.join('.')),

@@ -2,7 +2,7 @@
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { NAME, pattern, type Sql } from '../parse/sql.ts';
-import type { Note } from './definitions.ts';
+import type { ReportChange } from './definitions.ts';
 
 const VARIABLE = pattern`^\s*(?:@@)?(?:(GLOBAL|PERSIST|PERSIST_ONLY|SESSION|LOCAL)(?:\.| ))?(${NAME}(?:\.\w+)?)\s*:?=`;
 /**
@@ -21,7 +21,7 @@ function removal(name: string, isGlobal: boolean, assignment: Sql): string | und
   return undefined;
 }
 
-export function withSafeSettings(set: Sql, note: Note): Sql {
+export function withSafeSettings(set: Sql, report: ReportChange): Sql {
   // A scope keyword such as GLOBAL also applies to the later assignments of the statement.
   let keyword = '';
   return set.mapList(set.mask.search(/SET/i) + 3, (assignment) => {
@@ -32,14 +32,14 @@ export function withSafeSettings(set: Sql, note: Note): Sql {
     if (!hasOwnScope) keyword = scope || keyword;
     const why = removal(name, /GLOBAL|PERSIST/i.test(hasOwnScope ? scope : keyword), assignment);
     if (why) {
-      note(why);
+      report(why);
       return assignment.with(' @import_removed = NULL');
     }
     if (name !== 'sql_mode') return assignment;
     return assignment.replace(pattern`'_+'|"_+"`, ([literal = '']) => {
       const modes = unquoted(literal).split(',');
       const unknown = modes.filter((mode) => UNKNOWN_MODE.test(mode.trim()));
-      for (const mode of unknown) note(`removed ${mode} from sql_mode`);
+      for (const mode of unknown) report(`removed ${mode} from sql_mode`);
       return unknown.length > 0 ? `'${modes.filter((mode) => !unknown.includes(mode))}'` : literal;
     });
   });

@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { dumpFixture } from '../../../../test/support/plugin.ts';
 import { DumpReader } from '../parse/read.ts';
 import { LateKeys } from './keys.ts';
-import { Notes } from './notes.ts';
+import { ImportMessages } from './notes.ts';
 import { Rewriter, refuseUnsafe } from './rewrite.ts';
 
 const statementsOf = (dump: string, chosen?: string) =>
@@ -30,7 +30,7 @@ async function sent(sql: string, database: string | undefined): Promise<string> 
   const rewriter = new Rewriter(
     { database, accounts: [], users: [], transactionLimitBytes: Infinity },
     new LateKeys(),
-    new Notes(),
+    new ImportMessages(),
   );
   return (await statementsOf(script(sql), database))
     .flatMap((one) => rewriter.rewrite(one))

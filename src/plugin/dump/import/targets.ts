@@ -10,7 +10,7 @@ import { IDENTIFIER, pattern, type Sql } from '../parse/sql.ts';
 import { type Token, tokensOf } from '../parse/tokens.ts';
 
 /** The placeholder for a target database that cannot be determined from the statement's text. */
-export const HIDDEN = '';
+export const UNKNOWN_DATABASE = '';
 
 /** Matches the start of an INSERT or REPLACE as dump tools write it, and captures the database, if named. */
 const PLAIN_ROWS = /^(?:INSERT|REPLACE)(?: IGNORE)? +INTO (?:`(\w+)`\.)?`[^`]+` (?:\(|VALUES\b)/;
@@ -95,7 +95,7 @@ function written(sql: Sql): readonly string[] {
     }
     case 'BINLOG':
     case 'IMPORT':
-      return [HIDDEN];
+      return [UNKNOWN_DATABASE];
     default:
       return qualifiers([...rest].filter((_, at, all) => all[at - 1]?.word !== 'REFERENCES'));
   }

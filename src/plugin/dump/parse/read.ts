@@ -5,7 +5,7 @@
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { CommandError } from '../../client/kubectl.ts';
-import { atLine, type Piece, Splitter } from './split.ts';
+import { errorAtLine, type Piece, Splitter } from './split.ts';
 import { IDENTIFIER, NAME, pattern, Sql } from './sql.ts';
 
 export interface Statement {
@@ -97,7 +97,7 @@ export class DumpReader {
   }
 
   #truncated(): CommandError {
-    return atLine(
+    return errorAtLine(
       this.#splitter.line,
       'the dump is truncated: its closing lines are missing. If you shortened it on purpose, end it with the line "-- Dump completed"',
     );

@@ -8,7 +8,7 @@ import { pattern, type Sql } from './sql.ts';
 
 /** Matches an INSERT up to its first row, and captures the column list. */
 export const ROWS_HEAD: RegExp = pattern`^[^(]*?(?:\(([^)]*)\)\s*)?\bVALUES\s*(?=\()`;
-const LONGEST_HEAD_BYTES = 100_000;
+const MAX_HEAD_BYTES = 100_000;
 /**
  * The minimum length of a literal that counts towards a row's estimated size. A shorter string may be a date,
  * a number or an ENUM value, which take less space when stored.
@@ -59,7 +59,7 @@ function rowAt(sql: Sql, from: number): Row | undefined {
  * the statement has anything but plain values; the caller must then discard the rows visited so far.
  */
 function visitRows(sql: Sql, visit: (from: number, row: Row) => void): string | undefined {
-  const [head] = sql.with(sql.text.slice(0, LONGEST_HEAD_BYTES)).match(ROWS_HEAD);
+  const [head] = sql.with(sql.text.slice(0, MAX_HEAD_BYTES)).match(ROWS_HEAD);
   if (!head || !sql.isPlainFrom(head.length)) return undefined;
   for (let at = head.length; at < sql.text.length; at = SEPARATOR.lastIndex) {
     const row = rowAt(sql, at);
@@ -75,12 +75,12 @@ function visitRows(sql: Sql, visit: (from: number, row: Row) => void): string | 
  * Splits an INSERT into several, each with at most `maxBytes` of rows or a single row. A statement with
  * anything but plain values stays whole.
  */
-export function inBatches(sql: Sql, mostBytes: number): readonly string[] {
-  if (sql.text.length <= mostBytes) return [sql.text];
+export function inBatches(sql: Sql, maxBytes: number): readonly string[] {
+  if (sql.text.length <= maxBytes) return [sql.text];
   const batches: { readonly from: number; end: number }[] = [];
   const head = visitRows(sql, (from, { end }) => {
     const last = batches.at(-1);
-    if (last && end - last.from <= mostBytes) last.end = end;
+    if (last && end - last.from <= maxBytes) last.end = end;
     else batches.push({ from, end });
   });
   return head && batches.length > 1

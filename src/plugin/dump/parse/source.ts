@@ -9,7 +9,7 @@ import { CommandError } from '../../client/kubectl.ts';
 
 type Chunks = AsyncIterable<Buffer>;
 
-export interface Source {
+export interface DumpInput {
   /** Returns the uncompressed bytes of the dump. Each call starts from the beginning. */
   read(): Chunks;
   close(): Promise<void>;
@@ -69,7 +69,7 @@ async function* unpacked(chunks: Chunks): Chunks {
   yield* magic.startsWith('1f8b') ? unpacked(pipeline(all, createGunzip(), () => undefined)) : all;
 }
 
-function fromFile(file: FileHandle): Source {
+function fromFile(file: FileHandle): DumpInput {
   async function* chunks(): Chunks {
     for (let position = 0; ; ) {
       const { buffer, bytesRead } = await file.read({ buffer: Buffer.allocUnsafe(1 << 16), position });
@@ -85,7 +85,7 @@ function fromFile(file: FileHandle): Source {
  * Saves piped input to a temporary file, because the whole dump is checked before it is loaded. The file is
  * compressed, since the temporary folder may be in memory.
  */
-async function fromPipe(pipe: Readable): Promise<Source> {
+async function fromPipe(pipe: Readable): Promise<DumpInput> {
   let file: FileHandle | undefined;
   try {
     const path = join(tmpdir(), `kubectl-mysql-${randomUUID()}`);
@@ -110,7 +110,7 @@ async function fromPipe(pipe: Readable): Promise<Source> {
 }
 
 /** Opens the dump at `path`, or standard input if `path` is `-`. */
-export async function openSource(path: string): Promise<Source> {
+export async function openDumpInput(path: string): Promise<DumpInput> {
   if (path === '-') return fromPipe(process.stdin);
   const file = await open(path);
   return (await file.stat()).isFile() ? fromFile(file) : fromPipe(file.createReadStream());

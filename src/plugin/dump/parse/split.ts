@@ -15,7 +15,7 @@ export interface Piece {
   readonly line: number;
 }
 
-export class AtLine extends CommandError {
+export class DumpLineError extends CommandError {
   readonly why: string;
 
   constructor(line: number, why: string) {
@@ -24,9 +24,9 @@ export class AtLine extends CommandError {
   }
 }
 
-export const atLine = (line: number, why: string): CommandError => new AtLine(line, why);
+export const errorAtLine = (line: number, why: string): CommandError => new DumpLineError(line, why);
 
-const MOST_STATEMENT_BYTES = 256 * 2 ** 20;
+const MAX_STATEMENT_BYTES = 256 * 2 ** 20;
 const OPENS_COMMENT = new RegExp(`^${PLAIN_COMMENT}`);
 /** Matches mysqldump's warnings, which `2>&1` or `docker exec -t` mixes into a dump. */
 export const TOOL_WARNING =
@@ -58,8 +58,8 @@ export class Splitter {
     for (let from = 0; from < chunk.length; ) {
       const end = chunk.indexOf(0x0a, from) + 1;
       this.#partialLine += chunk.toString('latin1', from, end || chunk.length);
-      if (this.#partialLine.length + (this.#piece?.text.length ?? 0) > MOST_STATEMENT_BYTES)
-        throw atLine(
+      if (this.#partialLine.length + (this.#piece?.text.length ?? 0) > MAX_STATEMENT_BYTES)
+        throw errorAtLine(
           this.#piece?.line ?? this.line + 1,
           'this statement is longer than 256 MiB, or a quote is not closed',
         );
@@ -72,7 +72,7 @@ export class Splitter {
   *end(): Generator<Piece> {
     if (this.#partialLine) yield* this.#scanLine();
     if (this.#piece)
-      throw atLine(
+      throw errorAtLine(
         this.#piece.line,
         `the file ends inside this ${this.#piece.kind}: it is truncated, or a closing quote or semicolon is missing`,
       );
@@ -94,7 +94,7 @@ export class Splitter {
         if (!rest || this.#setsDelimiter(rest)) return;
         if (/^(--|#)/.test(rest) || TOOL_WARNING.test(rest)) {
           if (/\r[^\r\n]/.test(rest))
-            throw atLine(
+            throw errorAtLine(
               line,
               'lines end with CR alone, so this comment would hide statements: convert them to LF',
             );

@@ -4,14 +4,14 @@ import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { columnsAt } from './read.ts';
 import { NAME, pattern, type Sql } from './sql.ts';
 
-export interface Column {
+export interface ColumnDefinition {
   /** The column's name. Both the name and the type are in lower case. */
   readonly name: string;
   readonly type: string;
   readonly definition: Sql;
 }
 
-export interface Index {
+export interface IndexDefinition {
   readonly kind: 'primary' | 'unique' | 'other';
   /** The indexed columns, in order. A key part that is an expression has an empty name. */
   readonly parts: readonly { readonly name: string; readonly isPrefix: boolean }[];
@@ -43,22 +43,22 @@ export function withItems(create: Sql, added: string): Sql {
   return create.with(`${create.text.slice(0, end)},${added}${create.text.slice(end)}`);
 }
 
-export function columnOf(definition: Sql): Column | undefined {
+export function columnOf(definition: Sql): ColumnDefinition | undefined {
   const [, , name, type] = definition.match(COLUMN);
   return name && type
     ? { name: unquoted(name).toLowerCase(), type: type.toLowerCase(), definition }
     : undefined;
 }
 
-export const columnsOf = (create: Sql): readonly Column[] =>
+export const columnsOf = (create: Sql): readonly ColumnDefinition[] =>
   itemsOf(create).flatMap((item) => columnOf(item) ?? []);
 
 /**
  * Returns a table's indexes, including those declared in a column definition and those implied by foreign
  * keys.
  */
-export const indexesOf = (create: Sql): readonly Index[] =>
-  itemsOf(create).flatMap((item): Index | never[] => {
+export const indexesOf = (create: Sql): readonly IndexDefinition[] =>
+  itemsOf(create).flatMap((item): IndexDefinition | never[] => {
     const column = columnOf(item);
     if (column) {
       const kind = item.is(/(?<!\bUNIQUE\s+)\bKEY\b/i)

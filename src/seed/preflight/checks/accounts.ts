@@ -1,7 +1,7 @@
 /** Checks that the source's accounts will be able to log in on the follower. */
 import { knowsNativePassword } from '../../../mysql/source/versions.ts';
 import type { OwnServer } from './facts.ts';
-import { type Check, type Finding, judge, naming, note, obstacle } from './finding.ts';
+import { type Check, type Finding, judge, naming, obstacle, warning } from './finding.ts';
 import { failedRead } from './privileges.ts';
 
 function nativePasswords(accounts: readonly string[], own: OwnServer): readonly Finding[] {
@@ -22,11 +22,11 @@ export const checkAccounts: Check = ({ source, own }) =>
   );
 
 export const checkLogins: Check = ({ source }) =>
-  judge('its logins', source.shutOut, note, (differences) =>
+  judge('its logins', source.shutOut, warning, (differences) =>
     [...Map.groupBy(differences, ({ detail }) => detail)].flatMap(([detail, accounts]) =>
       naming(
         accounts.map(({ name }) => name),
-        (list) => note(`For ${list}, ${detail}`),
+        (list) => warning(`For ${list}, ${detail}`),
       ),
     ),
   );

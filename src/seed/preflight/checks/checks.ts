@@ -4,7 +4,7 @@
  */
 
 import { checkAccounts, checkLogins } from './accounts.ts';
-import type { Facts } from './facts.ts';
+import type { PreflightFacts } from './facts.ts';
 import type { Check, Finding } from './finding.ts';
 import { checkLeftOut } from './left-out.ts';
 import { checkLog, checkLogFilters, checkReplica } from './log.ts';
@@ -48,4 +48,5 @@ const CHECKS: readonly Check[] = [
   checkClonePlugin,
 ];
 
-export const findingsOf = (facts: Facts): readonly Finding[] => CHECKS.flatMap((check) => check(facts));
+export const findingsOf = (facts: PreflightFacts): readonly Finding[] =>
+  CHECKS.flatMap((check) => check(facts));

@@ -72,7 +72,7 @@ export interface OwnServer {
   readonly hasNativePassword: boolean;
 }
 
-export interface Facts {
+export interface PreflightFacts {
   readonly source: SourceFacts;
   readonly own: OwnServer;
   readonly user: string;

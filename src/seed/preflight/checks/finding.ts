@@ -4,17 +4,17 @@
  */
 
 import { andMore } from '../../../util/and-more.ts';
-import type { Facts, Reading } from './facts.ts';
+import type { PreflightFacts, Reading } from './facts.ts';
 
 export interface Finding {
   readonly kind: 'obstacle' | 'note';
   readonly text: string;
 }
 
-export type Check = (facts: Facts) => readonly Finding[];
+export type Check = (facts: PreflightFacts) => readonly Finding[];
 
 export const obstacle = (text: string): Finding => ({ kind: 'obstacle', text });
-export const note = (text: string): Finding => ({ kind: 'note', text });
+export const warning = (text: string): Finding => ({ kind: 'note', text });
 
 /**
  * Runs `check` on a value that was read. If the read failed, reports that `subject` could not be checked;
@@ -30,10 +30,10 @@ export const judge = <Value>(
     ? check(reading.value)
     : [unchecked(`The check of ${subject} has failed: ${reading.failure}`)];
 
-const MOST_NAMES = 8;
+const MAX_NAMES = 8;
 
 /** Returns one finding that lists the names, or no finding if the list is empty. */
 export function naming(names: readonly string[], finding: (list: string) => Finding): readonly Finding[] {
   if (names.length === 0) return [];
-  return [finding(andMore(names.slice(0, MOST_NAMES), names.length))];
+  return [finding(andMore(names.slice(0, MAX_NAMES), names.length))];
 }

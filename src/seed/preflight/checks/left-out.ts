@@ -2,13 +2,13 @@
  * Warns about the user's accounts and objects that a copy by SQL omits. No later comparison would detect that
  * they are missing.
  */
-import { type Check, judge, naming, note } from './finding.ts';
+import { type Check, judge, naming, warning } from './finding.ts';
 import { canClone } from './version.ts';
 
 export const checkLeftOut: Check = (facts) =>
-  judge('what the copy leaves out', facts.source.leftOut, note, (names) =>
+  judge('what the copy leaves out', facts.source.leftOut, warning, (names) =>
     naming(names, (list) =>
-      note(
+      warning(
         `${canClone(facts) ? 'If the clone fails, the' : 'The'} copy leaves out ${list}: create what you need after the promotion`,
       ),
     ),

@@ -3,14 +3,14 @@
 import { excludedSchemasOf } from '../../../mysql/source/providers.ts';
 import { shownName } from '../../../mysql/sql/quote.ts';
 import { type SourceFacts, valueIn } from './facts.ts';
-import { type Check, type Finding, naming, note, obstacle } from './finding.ts';
+import { type Check, type Finding, naming, obstacle, warning } from './finding.ts';
 import { includes, isGrantedOn } from './grants.ts';
 
 const ON_SCHEMAS = ['SELECT', 'SHOW VIEW', 'TRIGGER', 'EVENT', 'LOCK TABLES'];
 const PRIVILEGES = [...ON_SCHEMAS, 'REPLICATION SLAVE', 'REPLICATION CLIENT'];
 /** The privileges without which the server silently hides objects instead of returning an error. */
 const REVEALING = ['SELECT', 'TRIGGER', 'EVENT'];
-const LONGEST_PASSWORD_BYTES = 32;
+const MAX_PASSWORD_BYTES = 32;
 
 /**
  * True if the privilege is granted on every schema separately, as DigitalOcean documents for its
@@ -35,14 +35,14 @@ const missingPrivileges = (source: SourceFacts): readonly string[] =>
  * if SELECT is missing, because the missing privilege is already an obstacle.
  */
 export const failedRead = (source: SourceFacts): ((text: string) => Finding) =>
-  missingPrivileges(source).includes('SELECT') ? note : obstacle;
+  missingPrivileges(source).includes('SELECT') ? warning : obstacle;
 
 export const checkPrivileges: Check = ({ source }) => {
   const missing = missingPrivileges(source);
   if (missing.length === 0)
     return notGlobal(source).length === 0
       ? []
-      : [note(`${source.grantee} has its privileges by database: grant them on each new database too`)];
+      : [warning(`${source.grantee} has its privileges by database: grant them on each new database too`)];
   const grant = `GRANT ${missing.join(', ')} ON *.* TO ${source.grantee}`;
   const otherwise = valueIn(source.provider)
     ? '. If your administrator may not grant that, ask the provider, or use kubectl mysql import'
@@ -62,10 +62,10 @@ export const checkRevokes: Check = ({ source, user }) => {
 };
 
 export const checkPassword: Check = ({ passwordBytes }) =>
-  passwordBytes > LONGEST_PASSWORD_BYTES
+  passwordBytes > MAX_PASSWORD_BYTES
     ? [
         obstacle(
-          `Replication takes passwords of at most ${LONGEST_PASSWORD_BYTES} bytes: give the account a shorter one`,
+          `Replication takes passwords of at most ${MAX_PASSWORD_BYTES} bytes: give the account a shorter one`,
         ),
       ]
     : [];

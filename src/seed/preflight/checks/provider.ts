@@ -3,7 +3,7 @@
  */
 import { shownTable } from '../../../mysql/sql/catalog.ts';
 import { valueIn } from './facts.ts';
-import { type Check, judge, naming, note } from './finding.ts';
+import { type Check, judge, naming, warning } from './finding.ts';
 import { failedRead } from './privileges.ts';
 import { canClone } from './version.ts';
 
@@ -11,9 +11,9 @@ export const checkProvider: Check = (facts) => {
   const { source } = facts;
   return judge('its provider', source.provider, failedRead(source), (provider) => {
     if (!provider || canClone(facts)) return [];
-    return judge("its provider's accounts", source.providerAccounts, note, (users) => {
+    return judge("its provider's accounts", source.providerAccounts, warning, (users) => {
       const own = [...provider.schemas.map((schema) => `the database ${schema}`), ...users];
-      return [note(`Left out, as they belong to ${provider.name}: ${own.join(', ')}`)];
+      return [warning(`Left out, as they belong to ${provider.name}: ${own.join(', ')}`)];
     });
   });
 };
@@ -21,16 +21,16 @@ export const checkProvider: Check = (facts) => {
 export const checkProviderTables: Check = (facts) =>
   canClone(facts)
     ? []
-    : judge("its provider's tables", facts.source.providerTables, note, (tables) =>
+    : judge("its provider's tables", facts.source.providerTables, warning, (tables) =>
         naming(tables.map(shownTable), (list) =>
-          note(`A write to a table that is left out stops replication: ${list}`),
+          warning(`A write to a table that is left out stops replication: ${list}`),
         ),
       );
 
 export const checkReadOnly: Check = ({ source }) =>
   valueIn(source.provider)?.hasReadOnly === false
     ? [
-        note(
+        warning(
           'It cannot be made read-only: for the cutover, stop all its writers, then run kubectl mysql promote NAME --writers-stopped SECONDS',
         ),
       ]
@@ -41,11 +41,11 @@ export const checkReadOnly: Check = ({ source }) =>
  * at the cutover.
  */
 export const checkHeartbeats: Check = ({ source }) =>
-  judge('heartbeats', source.heartbeats, note, (tables) => [
+  judge('heartbeats', source.heartbeats, warning, (tables) => [
     ...naming(tables.filter(({ schema }) => schema !== 'mysql').map(shownTable), (list) =>
-      note(`A heartbeat holds up the promotion: at the cutover, stop whatever writes ${list}`),
+      warning(`A heartbeat holds up the promotion: at the cutover, stop whatever writes ${list}`),
     ),
     ...naming(tables.filter(({ schema }) => schema === 'mysql').map(shownTable), (list) =>
-      note(`The heartbeat in ${list} is not replicated, and may go on during the cutover`),
+      warning(`The heartbeat in ${list} is not replicated, and may go on during the cutover`),
     ),
   ]);

@@ -3,7 +3,7 @@
  * only after the copy, which would be wasted.
  */
 import { type SourceFacts, type Variables, valueIn } from './facts.ts';
-import { type Check, type Finding, judge, note, obstacle } from './finding.ts';
+import { type Check, type Finding, judge, obstacle, warning } from './finding.ts';
 
 const HOUR_SECONDS = 3_600;
 const DAY_SECONDS = 24 * HOUR_SECONDS;
@@ -36,16 +36,16 @@ function judgeSeconds({ dataBytes }: SourceFacts, seconds: number, remedy: strin
   if (seconds < bytes / FASTEST_COPY)
     return [obstacle(`${kept}, too short to copy ${Math.round(bytes / 1e9)} GB: ${remedy}`)];
   if (seconds < Math.max(HOUR_SECONDS, bytes / SLOWEST_COPY))
-    return [note(`${kept}, and a copy that takes longer may be lost: ${remedy}`)];
-  return judge('its size against the retention of its binary log', dataBytes, note, () => []);
+    return [warning(`${kept}, and a copy that takes longer may be lost: ${remedy}`)];
+  return judge('its size against the retention of its binary log', dataBytes, warning, () => []);
 }
 
 /** Checks the binlog retention of Amazon RDS, which has its own setting and ignores the server variables. */
 const checkRds = (source: SourceFacts): readonly Finding[] =>
-  judge(SUBJECT, source.rdsRetentionHours, note, (hours) => {
+  judge(SUBJECT, source.rdsRetentionHours, warning, (hours) => {
     if (hours) return judgeSeconds(source, hours * HOUR_SECONDS, ON_RDS);
     return source.variables.has('aurora_version')
-      ? [note(`Aurora may purge its binary log at any time: ${ON_RDS}`)]
+      ? [warning(`Aurora may purge its binary log at any time: ${ON_RDS}`)]
       : [obstacle(`Amazon RDS purges its binary log at once: ${ON_RDS}`)];
   });
 
@@ -55,7 +55,7 @@ export const checkRetention: Check = ({ source }) => {
   if (provider === 'rds') return checkRds(source);
   if (provider === 'aiven')
     return [
-      note(
+      warning(
         `The source does not report ${SUBJECT}: set the service's binlog_retention_period to longer than the copy takes`,
       ),
     ];

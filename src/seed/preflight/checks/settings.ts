@@ -1,7 +1,7 @@
 /** Checks that the follower's settings give the source's data and DDL the same meaning. */
 import { REPLAY_VARIABLES } from '../../../mysql/config/replay-settings.ts';
 import { differingSettings } from '../../../mysql/source/settings.ts';
-import { type Check, judge, note, obstacle } from './finding.ts';
+import { type Check, judge, obstacle, warning } from './finding.ts';
 
 export const checkTableNames: Check = ({ source, own }) => {
   const theirs = source.variables.get('lower_case_table_names');
@@ -63,9 +63,11 @@ export const checkZone: Check = ({ source: { variables, clocks }, own, now }) =>
  * that affect replication are obstacles in `checkReplayVariables` instead.
  */
 export const checkResults: Check = ({ source, own }) =>
-  judge('its settings', source.settings, note, (theirs) => {
-    const cures = differingSettings(theirs, own.settings)
+  judge('its settings', source.settings, warning, (theirs) => {
+    const remedies = differingSettings(theirs, own.settings)
       .filter(({ name }) => !REPLAY_VARIABLES.has(name))
       .map(({ name, detail }) => (detail.includes(name) ? detail : `${name}: ${detail}`));
-    return cures.length === 0 ? [] : [note(`Its clients would get other results here: ${cures.join('; ')}`)];
+    return remedies.length === 0
+      ? []
+      : [warning(`Its clients would get other results here: ${remedies.join('; ')}`)];
   });

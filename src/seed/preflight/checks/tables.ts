@@ -3,7 +3,7 @@
  * created.
  */
 import { shownTable } from '../../../mysql/sql/catalog.ts';
-import { type Check, judge, naming, note, obstacle } from './finding.ts';
+import { type Check, judge, naming, obstacle, warning } from './finding.ts';
 import { failedRead } from './privileges.ts';
 import { canClone } from './version.ts';
 
@@ -26,9 +26,9 @@ export const checkKeys: Check = ({ source }) =>
  * clone copies them as they are.
  */
 export const checkViews: Check = (facts) =>
-  judge('its views', facts.source.staleViews, note, (views) =>
+  judge('its views', facts.source.staleViews, warning, (views) =>
     naming(views.map(shownTable), (list) =>
-      (canClone(facts) ? note : obstacle)(
+      (canClone(facts) ? warning : obstacle)(
         `Some views use a table, column or function that is gone: repair or drop ${list}`,
       ),
     ),

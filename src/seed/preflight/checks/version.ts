@@ -1,7 +1,7 @@
 /** Checks whether the MySQL versions of source and follower allow replication and cloning. */
 import { canCloneFrom, canReplicateFrom } from '../../../mysql/source/versions.ts';
-import { type Facts, valueIn } from './facts.ts';
-import { type Check, judge, note, obstacle } from './finding.ts';
+import { type PreflightFacts, valueIn } from './facts.ts';
+import { type Check, judge, obstacle, warning } from './finding.ts';
 import { includes } from './grants.ts';
 
 export const checkVersion: Check = ({ source, own }) =>
@@ -13,11 +13,11 @@ export const checkVersion: Check = ({ source, own }) =>
         ),
       ];
 
-const mayClone = ({ source, own }: Facts): boolean =>
+const mayClone = ({ source, own }: PreflightFacts): boolean =>
   includes(source.grants.global, 'BACKUP_ADMIN') && canCloneFrom(source.version, own.version);
 
-export const canClone = (facts: Facts): boolean =>
+export const canClone = (facts: PreflightFacts): boolean =>
   mayClone(facts) && valueIn(facts.source.hasClonePlugin) === true;
 
 export const checkClonePlugin: Check = (facts) =>
-  mayClone(facts) ? judge('its clone plugin', facts.source.hasClonePlugin, note, () => []) : [];
+  mayClone(facts) ? judge('its clone plugin', facts.source.hasClonePlugin, warning, () => []) : [];

@@ -11,7 +11,7 @@ import type { ReconcileResult } from '../../../../src/controller/result.ts';
 import type { JsonObject } from '../../../../src/dev/fakes/kubernetes/index.ts';
 import { type Embedded, startEmbedded } from '../../../../src/dev/local/embedded.ts';
 import { parseOptions } from '../../../../src/dev/local/options.ts';
-import { Show } from '../../../../src/dev/local/show/show.ts';
+import { Printer } from '../../../../src/dev/local/show/show.ts';
 import { NOTIFICATION } from '../../../../src/runtime/event/concern.ts';
 import { type Post, poster } from '../../../../src/runtime/event/post.ts';
 import { eventually } from '../../../support/eventually.ts';
@@ -27,7 +27,7 @@ interface Kinds {
 }
 
 /** Keeps what `npm start` would print, by the name of the Mysql. */
-class Recorder extends Show {
+class Recorder extends Printer {
   readonly reconciles = new Map<string, ReconcileResult[]>();
   readonly ports = new Map<string, number>();
 

@@ -12,7 +12,7 @@ export const applier: readonly Guard[] = [
   {
     name: 'applier-next-clone',
     against: 'recurring DDL ends each attempt of a clone',
-    find: ' && !(one.isClone && sparesClones)',
+    find: ' && !(one.isClone && areClonesExempt)',
     replace: '',
     ...BLOCKERS,
   },
@@ -76,7 +76,7 @@ export const applier: readonly Guard[] = [
   {
     name: 'applier-short-query',
     against: 'a lagging member ends ordinary queries',
-    find: 'now - since >= LEAST_WAIT_MS && ',
+    find: 'now - since >= MIN_WAIT_MS && ',
     replace: '',
     ...BLOCKERS,
   },

@@ -6,7 +6,7 @@ export const archive: readonly Guard[] = [
     name: 'fork-asked-again',
     against: 'two functions at once seem to be a fork, and the archive begins anew',
     file: 'src/backup/archiver/fork.ts',
-    find: 'const now = await ask();',
+    find: 'const now = await rereadSources();',
     replace: 'const now = { known, members };',
     killers: ['src/backup/archiver/run.test.ts'],
   },

@@ -15,7 +15,7 @@ export const memberChanges: readonly Guard[] = [
     against:
       'a member that the group refuses every time is told to join for ever, and the function never sleeps',
     file: 'src/controller/decide/non-disruptive.ts',
-    find: '      !mustWait(answer) &&\n',
+    find: '      !mustWait(report) &&\n',
     replace: '',
     killers: ['src/controller/decide/joining.test.ts'],
   },
@@ -79,8 +79,8 @@ export const memberChanges: readonly Guard[] = [
     name: 'scale-beside-group',
     against: 'members are removed while there is no group to tell what they hold',
     file: 'src/controller/decide/scaling-down.ts',
-    find: 'if (!group || doomed.length === 0) return undefined;',
-    replace: 'if (doomed.length === 0) return undefined;',
+    find: 'if (!group || surplus.length === 0) return undefined;',
+    replace: 'if (surplus.length === 0) return undefined;',
     killers: ['src/controller/decide/scaling.test.ts', 'src/controller/decide/invariants.test.ts'],
   },
   {
@@ -103,7 +103,7 @@ export const memberChanges: readonly Guard[] = [
     name: 'outdated-first',
     against: 'a bad image takes down one running member after the other',
     file: 'src/controller/decide/rolling-out.ts',
-    find: 'facts.group ? isProven(facts) :',
+    find: 'facts.group ? isNewRevisionServing(facts) :',
     replace: 'facts.group ? true :',
     killers: ['src/controller/decide/rolling-out.test.ts'],
   },

@@ -91,7 +91,7 @@ export const pointInTime: readonly Guard[] = [
     name: 'full-text-rebuilt',
     against: 'searches miss rows after a restore',
     file: 'src/backup/restore/full-text.ts',
-    find: 'attempts >= MOST_ATTEMPTS',
+    find: 'attempts >= MAX_ATTEMPTS',
     replace: 'true',
     killers: ['test/mysqld/backup/full-text.test.ts'],
     testPattern: 'finds all rows after a restore',

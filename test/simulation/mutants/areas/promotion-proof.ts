@@ -54,7 +54,7 @@ export const promotionProof: readonly Guard[] = [
     name: 'proof-of-restored-source',
     against: 'a proof outlasts the restore of its source',
     file: 'src/agent/tasks/follow/follower.ts',
-    find: 'if (isOfOtherData(this.report))',
+    find: 'if (hasDiverged(this.report))',
     replace: 'if (false)',
     killers: ['src/agent/tasks/follow/promotion-gate.test.ts'],
   },

@@ -89,7 +89,7 @@ export const requests: readonly Guard[] = [
     name: 'request-one-promotion',
     against: 'a later promotion is not compared',
     file: 'src/controller/facts/lapsed-requests.ts',
-    find: '[isCalledOff]',
+    find: '[isPromotionCancelled]',
     replace: '[]',
     killers: FACTS,
   },

@@ -6,7 +6,7 @@ export const routing: readonly Guard[] = [
     name: 'stale-primary',
     against: 'a primary without a majority takes the label',
     file: 'src/agent/adapters/routing.ts',
-    find: `\${PROOF} \${ONLINE_MEMBERS}`,
+    find: `\${CONSISTENT_READ} \${ONLINE_MEMBERS}`,
     replace: `\${ONLINE_MEMBERS}`,
     killers: ['test/mysqld/group/routing.test.ts'],
     testPattern: 'is confirmed by each member|had no agent|follows a failover|cannot prove its role',

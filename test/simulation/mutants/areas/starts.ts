@@ -22,7 +22,7 @@ export const starts: readonly Guard[] = [
     name: 'growth-relay-log',
     against: 'a member serves alone without the writes that its group has received',
     file: 'src/controller/decide/growth.ts',
-    find: '!hasAppliedAll(starter)',
+    find: '!hasAppliedAll(bootstrapMember)',
     replace: 'false',
     killers: ['src/controller/decide/growth.test.ts'],
   },

@@ -81,7 +81,7 @@ export const unsafe: readonly Guard[] = [
     name: 'import-not-as-root',
     against: "an import lets a team's view run as root",
     file: 'src/plugin/dump/import/definers.ts',
-    find: ' && !team && !rights?.isAdministrator(known)',
+    find: ' && !tenantOwnerAccounts && !rights?.isAdministrator(known)',
     replace: '',
     killers: ['src/plugin/dump/import/definers.test.ts'],
   },

@@ -42,7 +42,7 @@ export const velero: readonly Guard[] = [
     name: 'restored-empty',
     against: 'a Mysql that was restored without its data becomes Ready',
     file: 'src/controller/decide/waiting-for-velero.ts',
-    find: 'everything.size === 0',
+    find: 'allTransactions.size === 0',
     replace: 'everything.size < 0',
     killers: ['src/controller/reconcile.velero.test.ts'],
     testPattern: 'empty volumes',

@@ -46,7 +46,7 @@ export const versions: readonly Guard[] = [
     name: 'newer-view',
     against: 'a member whose answer is newer than those of the others is told to leave its group',
     file: 'src/controller/decide/rules.ts',
-    find: '\n  askingAgain,',
+    find: '\n  awaitingConsistentView,',
     replace: '',
     killers: ['src/controller/decide/joining.test.ts'],
   },

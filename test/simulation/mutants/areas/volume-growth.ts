@@ -14,7 +14,7 @@ export const volumeGrowth: readonly Guard[] = [
     name: 'fresh-usage',
     against: 'volumes grow again for a usage from before the last expansion',
     file: 'src/controller/desired/volume-size.ts',
-    find: ' && usage.bytes >= has * USABLE',
+    find: ' && usage.bytes >= has * MIN_USABLE_FRACTION',
     replace: '',
     killers: ['src/controller/storage.test.ts'],
   },

@@ -3,14 +3,14 @@
 import type { ApplierPort } from '../../../../agent/tasks/applier/port.ts';
 import { count, subtract } from '../../../../mysql/gtid.ts';
 import { REPLICATION_KEY, replicationSettingsIn } from '../../../../mysql/protocol/applier.ts';
-import type { Pod } from './pod.ts';
+import type { AgentPod } from './pod.ts';
 import { connected } from './session.ts';
 
 /**
  * Returns the port of the applier task. It reports no blockers, because no simulated session blocks an
  * applier.
  */
-export const applierPort = (pod: Pod): ApplierPort => ({
+export const applierPort = (pod: AgentPod): ApplierPort => ({
   settings: () => replicationSettingsIn(pod.config(REPLICATION_KEY)),
   isFollower: () => false,
   async backlog() {

@@ -11,14 +11,14 @@ import {
   type Setup,
   SourceError,
   type SourcePort,
-  type Start,
+  type StartResult,
 } from '../../../../agent/tasks/follow/port.ts';
 import { parseFollowKeys, REPLICAS_KEY } from '../../../../mysql/config/follow-settings.ts';
 import { followerGroupIn, promotionSource } from '../../../../mysql/group/follower.ts';
 import { contains, count, subtract } from '../../../../mysql/gtid.ts';
 import { storageSettingsLine } from '../../../../mysql/protocol/storage.ts';
 import { PURGED, TOO_LARGE, UNREACHABLE } from '../../mysql/index.ts';
-import type { Pod } from './pod.ts';
+import type { AgentPod } from './pod.ts';
 import { connected } from './session.ts';
 import { stallPort } from './stall.ts';
 
@@ -26,14 +26,14 @@ import { stallPort } from './stall.ts';
 const TRANSACTION_BYTES = 1_000;
 const PORT = 3306;
 /** The longest delay of the source's response. It equals the timeout of the real adapter. */
-const SLOWEST_ANSWER = 5_000;
+const MAX_RESPONSE_DELAY_MS = 5_000;
 
 const SETUP: Setup = {
   accounts: { all: new Map(), privileges: new Map() },
   settings: new Map([['event_scheduler', 'ON']]),
 };
 
-function channelStatus({ server, model }: Pod): ChannelStatus | undefined {
+function channelStatus({ server, model }: AgentPod): ChannelStatus | undefined {
   const channel = model.channels.of(server);
   if (!channel) return undefined;
   const { host, received, receiverError, failed } = channel;
@@ -51,7 +51,7 @@ function channelStatus({ server, model }: Pod): ChannelStatus | undefined {
   };
 }
 
-function memberPort(pod: Pod): MemberPort {
+function memberPort(pod: AgentPod): MemberPort {
   const { server, model } = pod;
   return {
     async status() {
@@ -90,11 +90,11 @@ function memberPort(pod: Pod): MemberPort {
   };
 }
 
-function channelPort(pod: Pod): ChannelPort {
+function channelPort(pod: AgentPod): ChannelPort {
   const { server } = pod;
   const { channels } = pod.model;
   let workers = 4;
-  async function start(work: () => void): Promise<Start> {
+  async function start(work: () => void): Promise<StartResult> {
     if (!connected(pod).believesWritable) return 'held';
     work();
     pod.acted();
@@ -142,14 +142,14 @@ function channelPort(pod: Pod): ChannelPort {
   };
 }
 
-function sourcePort(pod: Pod): SourcePort {
+function sourcePort(pod: AgentPod): SourcePort {
   const { server, model } = pod;
   let last = { state: '', since: model.now };
   return {
     async status({ host }) {
       // A pending promotion polls the source four times a second, possibly for hours. To keep the simulation
       // fast, the responses get slower while nothing changes, as the ticks do.
-      const delay = Math.min((model.now - last.since) / 3, SLOWEST_ANSWER);
+      const delay = Math.min((model.now - last.since) / 3, MAX_RESPONSE_DELAY_MS);
       if (delay >= 1_000 && (pod.config('promotion') || !pod.config('follow').startsWith('follow')))
         await new Promise<void>((resolve) => model.after(Math.floor(delay), resolve));
       const source = model.channels.reach(server, host);
@@ -174,7 +174,7 @@ function sourcePort(pod: Pod): SourcePort {
  * Only transactions that both servers have are compared, because the real adapter waits for the others to
  * arrive.
  */
-function rowsPort(pod: Pod): RowsPort {
+function rowsPort(pod: AgentPod): RowsPort {
   const table = { schema: 'app', name: 't' };
   return {
     async compare({ connection, onProgress }) {
@@ -192,18 +192,18 @@ function rowsPort(pod: Pod): RowsPort {
   };
 }
 
-type InSteps = <Port extends object>(name: string, port: Port) => Port;
+type Instrument = <Port extends object>(name: string, port: Port) => Port;
 
 /** Returns the port of the follow task. `instrument` wraps the port and each of its nested ports. */
-export const followPort = (pod: Pod, inSteps: InSteps = (_, port) => port): FollowPort =>
-  inSteps('follow', {
+export const followPort = (pod: AgentPod, instrument: Instrument = (_, port) => port): FollowPort =>
+  instrument('follow', {
     followerGroup: () => followerGroupIn(pod.config('my.cnf')),
     settings: () => parseFollowKeys(pod.config('follow'), pod.config('promotion')),
     login: () => ({ user: 'mover', password: 'modelled' }),
     volumeBytes: () => storageSettingsLine.read(pod.config('storage'))?.claimBytes ?? 0,
     replicas: () => Number(pod.config(REPLICAS_KEY)),
-    member: inSteps('follow.member', memberPort(pod)),
-    channel: inSteps('follow.channel', channelPort(pod)),
-    source: inSteps('follow.source', sourcePort(pod)),
-    rows: inSteps('follow.rows', rowsPort(pod)),
+    member: instrument('follow.member', memberPort(pod)),
+    channel: instrument('follow.channel', channelPort(pod)),
+    source: instrument('follow.source', sourcePort(pod)),
+    rows: instrument('follow.rows', rowsPort(pod)),
   });

@@ -3,19 +3,19 @@
  */
 
 import type { HandoverPort } from '../../../../agent/tasks/handover.ts';
-import { DEFAULT_GRACE_PERIOD, GRACE_PERIOD_KEY } from '../../../../mysql/activity/grace-period.ts';
+import { DEFAULT_GRACE_PERIOD_SECONDS, GRACE_PERIOD_KEY } from '../../../../mysql/activity/grace-period.ts';
 import { modelledSessions, type Server } from '../../mysql/index.ts';
-import type { Pod } from './pod.ts';
+import type { AgentPod } from './pod.ts';
 import { connected } from './session.ts';
 
 function reached(peer: Server): Server {
-  if (!peer.answers) throw new Error(`${peer.pod} does not answer`);
+  if (!peer.isResponsive) throw new Error(`${peer.pod} does not answer`);
   return peer;
 }
 
-export const handoverPort = (pod: Pod): HandoverPort => ({
+export const handoverPort = (pod: AgentPod): HandoverPort => ({
   self: { name: pod.server.pod, sessions: modelledSessions(pod.model, () => connected(pod)) },
-  gracePeriod: () => Number(pod.config(GRACE_PERIOD_KEY) || DEFAULT_GRACE_PERIOD),
+  gracePeriod: () => Number(pod.config(GRACE_PERIOD_KEY) || DEFAULT_GRACE_PERIOD_SECONDS),
   isStopRequested: () => pod.isStopRequested,
   confirmStop: () => pod.confirmStop(),
   stopEventScheduler: async () => void connected(pod),

@@ -1,10 +1,10 @@
 /** Gives the agent's idle task the logins and open sessions of a simulated server. */
 
 import type { IdlePort } from '../../../../agent/tasks/idle.ts';
-import type { Pod } from './pod.ts';
+import type { AgentPod } from './pod.ts';
 import { connected } from './session.ts';
 
-export const idlePort = (pod: Pod): IdlePort => ({
+export const idlePort = (pod: AgentPod): IdlePort => ({
   settings: () => pod.config('sleep'),
   async connections() {
     const { open, logins } = connected(pod).sessions;

@@ -1,7 +1,7 @@
 /** Connects the agent's task for `spec.initSql` to a simulated server. */
 
-import { type InitSqlPort, WHOLE } from '../../../../agent/tasks/init-sql/port.ts';
-import type { Pod } from './pod.ts';
+import { type InitSqlPort, OVERALL_ENTRY } from '../../../../agent/tasks/init-sql/port.ts';
+import type { AgentPod } from './pod.ts';
 import { connected } from './session.ts';
 
 const noSql = (): Promise<never> => Promise.reject(new Error('a modelled server runs no SQL'));
@@ -10,13 +10,13 @@ const noSql = (): Promise<never> => Promise.reject(new Error('a modelled server 
  * Returns a port that always reports the `spec.initSql` files as skipped, because a simulated server runs no
  * SQL.
  */
-export const initSqlPort = (pod: Pod): InitSqlPort => ({
+export const initSqlPort = (pod: AgentPod): InitSqlPort => ({
   isSecret: false,
   settings: () => ({ when: 'now', database: '' }),
   isWritable: async () => pod.server.believesWritable && !pod.server.isReadOnly,
   async record() {
     connected(pod);
-    return new Map([[WHOLE, { state: 'skipped', error: '' }]]);
+    return new Map([[OVERALL_ENTRY, { state: 'skipped', error: '' }]]);
   },
   markJoined: async () => undefined,
   markOld: async () => undefined,

@@ -24,7 +24,7 @@ export interface Mounts {
   readonly token: string;
 }
 
-export interface Pod {
+export interface AgentPod {
   readonly server: Server;
   readonly model: GroupModel;
   readonly api: Api;

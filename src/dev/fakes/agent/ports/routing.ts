@@ -7,19 +7,19 @@ import { ApiError, type RoutingApi } from '../../../../agent/tasks/relabel.ts';
 import type { RoutingPort } from '../../../../agent/tasks/routing.ts';
 import { API_VERSION, agentName, KIND } from '../../../../api/names.ts';
 import { at, type JsonObject, objectsAt, StatusError, textAt, textsAt } from '../../kubernetes/index.ts';
-import type { Pod } from './pod.ts';
-import { answersLocally, connected } from './session.ts';
+import type { AgentPod } from './pod.ts';
+import { connected, respondsLocally } from './session.ts';
 
 /** The timeout of a request to the API server, as in the real adapter. */
-const REQUEST_TIMEOUT = 5_000;
+const REQUEST_TIMEOUT_MS = 5_000;
 
 /**
  * Returns the port of the routing task. `instrument` wraps the API client that `withApi` passes to its
  * callback.
  */
-export function routingPort(pod: Pod, inSteps: (api: RoutingApi) => RoutingApi): RoutingPort {
+export function routingPort(pod: AgentPod, instrument: (api: RoutingApi) => RoutingApi): RoutingPort {
   const { server } = pod;
-  const api = inSteps(apiOf(pod));
+  const api = instrument(apiOf(pod));
   const group = () => connected(pod).view?.id.split(':')[0];
   return {
     cluster: server.cluster,
@@ -28,7 +28,7 @@ export function routingPort(pod: Pod, inSteps: (api: RoutingApi) => RoutingApi):
     token: () => pod.mounts.token,
     group: async () => group(),
     async provenView() {
-      if (!answersLocally(server) || !server.hasMajority) return undefined;
+      if (!respondsLocally(server) || !server.hasMajority) return undefined;
       const online = server
         .peersAt(pod.model.now, pod.model.times.unreachable)
         .filter(({ state, host }) => state === 'ONLINE' && host !== server.host);
@@ -39,12 +39,12 @@ export function routingPort(pod: Pod, inSteps: (api: RoutingApi) => RoutingApi):
   };
 }
 
-function apiOf(pod: Pod): RoutingApi {
+function apiOf(pod: AgentPod): RoutingApi {
   const { api, model } = pod;
   const { namespace, cluster } = pod.server;
   const pods = api.kindOf('v1', 'Pod');
   const roles = api.kindOf('rbac.authorization.k8s.io/v1', 'Role');
-  const noAnswer = () => new ApiError('no answer', undefined);
+  const noResponse = () => new ApiError('no answer', undefined);
 
   /**
    * Simulates a request that reaches the API server after `delay` milliseconds. The request takes effect even
@@ -59,10 +59,10 @@ function apiOf(pod: Pod): RoutingApi {
           reject(error instanceof StatusError ? new ApiError(error.message, error.code) : error);
         }
       };
-      if (pod.server.partitioned) return reject(noAnswer());
+      if (pod.server.partitioned) return reject(noResponse());
       if (delay === 0) return arrive();
       model.after(delay, arrive);
-      if (delay > REQUEST_TIMEOUT) model.after(REQUEST_TIMEOUT, () => reject(noAnswer()));
+      if (delay > REQUEST_TIMEOUT_MS) model.after(REQUEST_TIMEOUT_MS, () => reject(noResponse()));
     });
 
   /**

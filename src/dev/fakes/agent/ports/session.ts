@@ -5,24 +5,24 @@ import type { StatusPort } from '../../../../agent/tasks/loop.ts';
 import type { PublishPort } from '../../../../agent/tasks/publisher.ts';
 import { Disconnected } from '../../../../agent/tasks/task.ts';
 import type { Server } from '../../mysql/index.ts';
-import type { Pod } from './pod.ts';
+import type { AgentPod } from './pod.ts';
 
 /**
  * True if the server responds to its own agent. The agent uses the Unix socket, so a network partition does
  * not matter.
  */
-export const answersLocally = ({ process, hangs }: Server): boolean => process === 'running' && !hangs;
+export const respondsLocally = ({ process, hangs }: Server): boolean => process === 'running' && !hangs;
 
 /**
  * Returns the pod's server so that a port can run a statement on it. Throws Disconnected if the server does
  * not respond.
  */
-export function connected({ server }: Pod): Server {
-  if (!answersLocally(server)) throw new Disconnected(`${server.pod} does not answer`);
+export function connected({ server }: AgentPod): Server {
+  if (!respondsLocally(server)) throw new Disconnected(`${server.pod} does not answer`);
   return server;
 }
 
-export function sessionPort(pod: Pod): StatusPort & PublishPort {
+export function sessionPort(pod: AgentPod): StatusPort & PublishPort {
   const { server, model } = pod;
   let connection = 0;
   /**
@@ -33,7 +33,7 @@ export function sessionPort(pod: Pod): StatusPort & PublishPort {
 
   return {
     async status() {
-      if (!answersLocally(server)) {
+      if (!respondsLocally(server)) {
         openIn = undefined;
         server.published = {};
         const nothing = { role: undefined, total: 0, unreachable: 0, standalone: false, version: '' };

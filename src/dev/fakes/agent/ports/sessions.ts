@@ -1,14 +1,14 @@
 /** Lets the agent's sessions task close the client sessions of a simulated server. */
 
 import type { SessionsPort } from '../../../../agent/tasks/sessions.ts';
-import type { Pod } from './pod.ts';
+import type { AgentPod } from './pod.ts';
 import { connected } from './session.ts';
 
 /**
  * Returns the port of the sessions task. It reports no refused writes, because simulated writes belong to no
  * session.
  */
-export const sessionsPort = (pod: Pod): SessionsPort => ({
+export const sessionsPort = (pod: AgentPod): SessionsPort => ({
   routeLag: 2_000,
   roleLabel: () => pod.mounts.role,
   refusedWrites: async () => undefined,

@@ -2,10 +2,10 @@
 
 import type { StallPort } from '../../../../agent/tasks/stall.ts';
 import { dialectFor } from '../../../../mysql/dialect.ts';
-import type { Pod } from './pod.ts';
+import type { AgentPod } from './pod.ts';
 import { connected } from './session.ts';
 
-export const stallPort = (pod: Pod): StallPort => ({
+export const stallPort = (pod: AgentPod): StallPort => ({
   async isHalted() {
     const { version, view } = connected(pod);
     return view?.halted === true && dialectFor(version).halted !== undefined;

@@ -7,23 +7,23 @@ import { type FileSystem, MIB, sizeOf } from '../../../../agent/tasks/storage/vo
 import { formatGtidSet } from '../../../../mysql/gtid.ts';
 import { storageSettingsLine } from '../../../../mysql/protocol/storage.ts';
 import { logsOf } from '../../mysql/index.ts';
-import type { Pod } from './pod.ts';
+import type { AgentPod } from './pod.ts';
 import { connected } from './session.ts';
 
 const DEFAULT_SIZES: FileSizes = { max_binlog_size: 1_024 * MIB, innodb_max_undo_log_size: 1_024 * MIB };
 
-const hasArchive = (pod: Pod): boolean => pod.config('archive-url') !== '';
+const hasArchive = (pod: AgentPod): boolean => pod.config('archive-url') !== '';
 
 /**
  * Returns the size and free space of a simulated volume. It has the size that the operator requests, and only
  * binary logs use space on it.
  */
-export function fileSystemOf(pod: Pod): FileSystem {
+export function fileSystemOf(pod: AgentPod): FileSystem {
   const size = storageSettingsLine.read(pod.config('storage'))?.claimBytes ?? 0;
   return { size, free: Math.max(size - sizeOf(logsOf(pod.server.volume)), 0) };
 }
 
-export const archivePort = (pod: Pod): ArchivePort => ({
+export const archivePort = (pod: AgentPod): ArchivePort => ({
   hasArchive: () => hasArchive(pod),
   executed: async () => formatGtidSet(connected(pod).volume.executed),
   async callArchiver(timeout) {
@@ -36,7 +36,7 @@ export const archivePort = (pod: Pod): ArchivePort => ({
  * Returns the port of the storage task. In the simulation, no reader keeps a binary log open, and neither the
  * file size settings nor the reserved space have any effect.
  */
-export function storagePort(pod: Pod): StoragePort {
+export function storagePort(pod: AgentPod): StoragePort {
   const { volume } = pod.server;
   let sizes = DEFAULT_SIZES;
   return {

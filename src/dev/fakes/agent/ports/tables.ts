@@ -3,19 +3,19 @@
 import type { TablesPort } from '../../../../agent/tasks/tables/scanner.ts';
 import { formatGtidSet } from '../../../../mysql/gtid.ts';
 import type { FaultyTable } from '../../../../mysql/protocol/tables.ts';
-import type { Pod } from './pod.ts';
+import type { AgentPod } from './pod.ts';
 import { connected } from './session.ts';
 
 /** The summary of table definitions that every member reports, since the simulation has no definitions. */
 const DEFINITIONS = { count: 0, digest: '0', databases: [] };
-const MOST_NAMED = 5;
+const MAX_LISTED_TABLES = 5;
 
 function withoutKey(table: string): FaultyTable {
   const [database = '', name = ''] = table.split('.');
   return { fault: 'key', database, name };
 }
 
-export const tablesPort = (pod: Pod): TablesPort => ({
+export const tablesPort = (pod: AgentPod): TablesPort => ({
   async counters(asksForRunningDdl) {
     const { volume, ddlCount, isDdlRunning } = connected(pod);
     return {
@@ -34,7 +34,7 @@ export const tablesPort = (pod: Pod): TablesPort => ({
       executedBefore: executed,
       executedAfter: executed,
       definitions: DEFINITIONS,
-      incompatible: { count: tables.length, tables: tables.slice(0, MOST_NAMED) },
+      incompatible: { count: tables.length, tables: tables.slice(0, MAX_LISTED_TABLES) },
       isIncompatible: (name) => tables.some((table) => table.name === name),
       isLocked: false,
       duration: 0,

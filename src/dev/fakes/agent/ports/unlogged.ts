@@ -1,17 +1,23 @@
 /** Lets the agent find evidence of unlogged writes on a simulated server, and compare the members' tables. */
 
-import type { ComparingPort } from '../../../../agent/tasks/unlogged/comparing.ts';
-import type { SignsPort } from '../../../../agent/tasks/unlogged/signs.ts';
+import type { MemberComparisonPort } from '../../../../agent/tasks/unlogged/comparing.ts';
+import type { EvidencePort } from '../../../../agent/tasks/unlogged/signs.ts';
 import { formatGtidSet } from '../../../../mysql/gtid.ts';
-import type { Pod } from './pod.ts';
+import type { AgentPod } from './pod.ts';
 import { connected } from './session.ts';
 
-export const signsPort = (pod: Pod): SignsPort => ({
+export const evidencePort = (pod: AgentPod): EvidencePort => ({
   memoryTables: async () => [],
   statementCount: () => String(pod.server.logSwitches),
   async scan() {
-    const { signs, starts } = connected(pod);
-    return { ...signs, start: String(starts), hasOwnSpelling: true, isCounting: true, reservedAt: '0' };
+    const { unloggedEvidence, starts } = connected(pod);
+    return {
+      ...unloggedEvidence,
+      start: String(starts),
+      hasOwnSpelling: true,
+      isCounting: true,
+      reservedAt: '0',
+    };
   },
   loadMarks: async () => pod.server.volume.marks ?? {},
   async saveMarks(marks) {
@@ -20,13 +26,14 @@ export const signsPort = (pod: Pod): SignsPort => ({
   },
 });
 
-export const comparingPort = (pod: Pod): ComparingPort => ({
+export const comparingPort = (pod: AgentPod): MemberComparisonPort => ({
   self: () => pod.server.pod,
   request: () => pod.config('member-comparison'),
   executed: async () => formatGtidSet(connected(pod).volume.executed),
   async compare(uuids) {
     const { view } = connected(pod);
-    const online = view?.members.filter(({ state, talks }) => state === 'ONLINE' && talks) ?? [];
+    const online =
+      view?.members.filter(({ state, isReachableInGroup }) => state === 'ONLINE' && isReachableInGroup) ?? [];
     const [original, ...copies] = uuids.flatMap((uuid) =>
       online.filter(({ volume }) => volume.uuid === uuid),
     );

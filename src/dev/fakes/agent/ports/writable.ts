@@ -1,7 +1,7 @@
 /** Lets the agent check whether a simulated primary accepts writes. */
 
 import type { WritablePort } from '../../../../agent/tasks/writable.ts';
-import type { Pod } from './pod.ts';
+import type { AgentPod } from './pod.ts';
 import { connected } from './session.ts';
 import { fileSystemOf } from './storage.ts';
 
@@ -9,7 +9,7 @@ import { fileSystemOf } from './storage.ts';
  * Returns a port that detects a read-only primary and a full volume. It reports no blocked commits, because
  * simulated commits never wait.
  */
-export const writablePort = (pod: Pod): WritablePort => ({
+export const writablePort = (pod: AgentPod): WritablePort => ({
   async checkPrimary() {
     const { isReadOnly, volume } = connected(pod);
     return { obstacle: isReadOnly && !volume.fenced ? 'PrimaryReadOnly' : undefined, committed: undefined };

@@ -21,9 +21,9 @@ import {
   toManagedFields,
   withManager,
 } from './managers.ts';
-import { isLeaving, timestamp } from './objects.ts';
+import { isTerminating, timestamp } from './objects.ts';
 import { jsonMergePatch, jsonPatch, strategicMergePatch } from './patch.ts';
-import { checkAbsent, checkAddress, checkDelete, checkPatch, checkUpdate } from './preconditions.ts';
+import { checkAbsent, checkDelete, checkMatchesUrl, checkPatch, checkUpdate } from './preconditions.ts';
 import { alreadyExists, notFound, StatusError } from './status-error.ts';
 import { type Change, Store, type Stored } from './store.ts';
 
@@ -113,7 +113,7 @@ export class Api {
 
   create(kind: Kind, namespace: string, body: JsonObject, options: WriteOptions = {}): JsonObject {
     checkType(kind, body);
-    checkAddress(kind, namespace, undefined, body);
+    checkMatchesUrl(kind, namespace, undefined, body);
     const object = copy(body);
     const metadata = metadataOf(object);
     if (metadata.resourceVersion)
@@ -143,7 +143,7 @@ export class Api {
     options: WriteOptions = {},
   ): JsonObject {
     checkType(kind, body);
-    checkAddress(kind, namespace, name, body);
+    checkMatchesUrl(kind, namespace, name, body);
     const stored = this.#stored(kind, namespace, name);
     checkUpdate(kind, stored, body);
     return this.#replace(kind, stored, body, options);
@@ -167,7 +167,7 @@ export class Api {
           ? jsonMergePatch(live, body)
           : strategicMergePatch(live, body, shapeOf(kind));
     if (!isObject(patched)) throw new StatusError('BadRequest', 'a patch must leave an object');
-    checkAddress(kind, namespace, name, patched);
+    checkMatchesUrl(kind, namespace, name, patched);
     if (isObject(body)) checkPatch(kind, stored, body);
     return this.#replace(kind, stored, patched, options);
   }
@@ -204,7 +204,7 @@ export class Api {
       throw new StatusError('Invalid', `PatchOptions.meta.k8s.io "" is invalid: ${why}`);
     }
     checkType(kind, body);
-    checkAddress(kind, namespace, name, body);
+    checkMatchesUrl(kind, namespace, name, body);
     if (metadataOf(body).managedFields)
       throw new StatusError('BadRequest', 'metadata.managedFields must be nil');
     const intent = partOf(kind, body, options.subresource);
@@ -251,7 +251,7 @@ export class Api {
       ? { ...stored.object, ...part }
       : { ...part, ...(kind.status ? pick(stored.object, 'status') : {}) };
     const { managedFields, ...metadata } = metadataOf(options.subresource ? stored.object : body);
-    for (const field of OF_THE_SERVER) {
+    for (const field of SERVER_OWNED_METADATA) {
       const value = at(stored.object, 'metadata', field);
       if (value === undefined) delete metadata[field];
       else metadata[field] = value;
@@ -289,7 +289,7 @@ export class Api {
     if (options.dryRun) return final;
     // Removing the last finalizer of a terminating object deletes it. As observed on a real API server,
     // watchers get DELETED without a preceding MODIFIED.
-    const ends = isLeaving(final) && !hasFinalizers(final) && kind.kind !== 'Namespace';
+    const ends = isTerminating(final) && !hasFinalizers(final) && kind.kind !== 'Namespace';
     if (before && ends && !(kind.kind === 'Pod' && this.nodePresent)) {
       this.#deletion.remove(before);
       return final;
@@ -343,7 +343,7 @@ export class Api {
     if (!kind.namespaced) return;
     const found = this.store.get('namespaces.', '', namespace);
     if (!found) throw notFound('namespaces', '', namespace);
-    if (isLeaving(found.object)) {
+    if (isTerminating(found.object)) {
       throw new StatusError(
         'Forbidden',
         `unable to create new content in namespace ${namespace} because it is being terminated`,
@@ -357,7 +357,7 @@ export class Api {
 }
 
 /** The metadata fields that an update cannot change. Their values in the request body are ignored. */
-const OF_THE_SERVER = [
+const SERVER_OWNED_METADATA = [
   'uid',
   'creationTimestamp',
   'deletionTimestamp',

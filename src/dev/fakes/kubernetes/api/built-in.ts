@@ -6,22 +6,22 @@ import { quantity } from '../../../../kubernetes/quantity.ts';
 import { at, isObject, type Json, type JsonObject, same, textAt } from './json.ts';
 import type { Kind } from './kinds.ts';
 import { scheduleFault } from './schedule.ts';
-import { type Fault, StatusError } from './status-error.ts';
+import { type FieldError, StatusError } from './status-error.ts';
 
 /**
  * Returns the validation errors of a built-in object. Throws BadRequest for an object that a real API server
  * could not decode.
  */
-export function builtInFaults(kind: Kind, object: JsonObject, before: JsonObject | undefined): Fault[] {
+export function builtInFaults(kind: Kind, object: JsonObject, before: JsonObject | undefined): FieldError[] {
   switch (kind.kind) {
     case 'StatefulSet':
       return [...required(object, 'spec.selector', 'spec.template'), ...statefulSetChanges(object, before)];
     case 'PersistentVolumeClaim':
       return [...required(object, 'spec.accessModes'), ...claimChanges(object, before)];
     case 'Job':
-      return [...restarting(object, 'spec.template'), ...jobChanges(object, before)];
+      return [...restartPolicyFaults(object, 'spec.template'), ...jobChanges(object, before)];
     case 'CronJob':
-      return [...scheduleFaults(object), ...restarting(object, 'spec.jobTemplate.spec.template')];
+      return [...scheduleFaults(object), ...restartPolicyFaults(object, 'spec.jobTemplate.spec.template')];
     case 'Service':
       return required(object, 'spec.ports');
     case 'Event':
@@ -31,7 +31,7 @@ export function builtInFaults(kind: Kind, object: JsonObject, before: JsonObject
   }
 }
 
-const required = (object: JsonObject, ...fields: readonly string[]): Fault[] =>
+const required = (object: JsonObject, ...fields: readonly string[]): FieldError[] =>
   fields
     .filter((field) => [undefined, ''].includes(at(object, ...field.split('.')) as undefined | ''))
     .map((field) => ({ field, message: 'Required value', reason: 'FieldValueRequired' }));
@@ -47,7 +47,7 @@ const MUTABLE = [
   'minReadySeconds',
 ];
 
-function statefulSetChanges(object: JsonObject, before: JsonObject | undefined): Fault[] {
+function statefulSetChanges(object: JsonObject, before: JsonObject | undefined): FieldError[] {
   const frozen = ({ spec }: JsonObject) =>
     withoutDefaults(
       Object.fromEntries(
@@ -74,7 +74,7 @@ const withoutDefaults = (value: Json): Json => {
   );
 };
 
-function claimChanges(object: JsonObject, before: JsonObject | undefined): Fault[] {
+function claimChanges(object: JsonObject, before: JsonObject | undefined): FieldError[] {
   const size = (of: JsonObject) =>
     quantity(textAt(of, 'spec', 'resources', 'requests', 'storage') ?? '') ?? 0;
   if (!before || size(object) === size(before)) return [];
@@ -92,14 +92,14 @@ function claimChanges(object: JsonObject, before: JsonObject | undefined): Fault
  * Returns an error unless a Job's pod template has the restartPolicy OnFailure or Never, which lets the Job
  * finish.
  */
-function restarting(object: JsonObject, template: string): Fault[] {
+function restartPolicyFaults(object: JsonObject, template: string): FieldError[] {
   const field = `${template}.spec.restartPolicy`;
   if (['OnFailure', 'Never'].includes(textAt(object, ...field.split('.')) ?? '')) return [];
   const message = 'Required value: valid values: "OnFailure", "Never"';
   return [{ field, message, reason: 'FieldValueRequired' }];
 }
 
-function jobChanges(object: JsonObject, before: JsonObject | undefined): Fault[] {
+function jobChanges(object: JsonObject, before: JsonObject | undefined): FieldError[] {
   if (!before) return [];
   return ['completions', 'selector', 'template', 'completionMode']
     .map((name) => ({ name, value: at(object, 'spec', name) ?? null }))
@@ -111,7 +111,7 @@ function jobChanges(object: JsonObject, before: JsonObject | undefined): Fault[]
     }));
 }
 
-function scheduleFaults(cronJob: JsonObject): Fault[] {
+function scheduleFaults(cronJob: JsonObject): FieldError[] {
   const schedule = textAt(cronJob, 'spec', 'schedule');
   if (!schedule) return required(cronJob, 'spec.schedule');
   const why = scheduleFault(schedule);
@@ -121,13 +121,13 @@ function scheduleFaults(cronJob: JsonObject): Fault[] {
 }
 
 const MICROSECONDS = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z$/;
-const LONGEST_NOTE = 1_024;
+const MAX_NOTE_CHARS = 1_024;
 
 /**
  * Validates an events.k8s.io Event as a real API server was observed to: its time needs microseconds, the
  * reporter and reason are required, and an update may change only the series.
  */
-function eventFaults(event: JsonObject, before: JsonObject | undefined): Fault[] {
+function eventFaults(event: JsonObject, before: JsonObject | undefined): FieldError[] {
   const time = textAt(event, 'eventTime') ?? '';
   if (!MICROSECONDS.test(time)) {
     throw new StatusError(
@@ -136,18 +136,18 @@ function eventFaults(event: JsonObject, before: JsonObject | undefined): Fault[]
     );
   }
   const { note = '' } = event;
-  const long = String(note).length > LONGEST_NOTE;
+  const long = String(note).length > MAX_NOTE_CHARS;
   const changed = ['note', 'reason', 'action', 'type', 'regarding', 'eventTime'].filter(
     (field) => before && !same(event[field], before[field]),
   );
-  const faulty = (field: string, message: string): Fault => ({
+  const faulty = (field: string, message: string): FieldError => ({
     field,
     reason: 'FieldValueInvalid',
     message: `Invalid value: ${message}`,
   });
   return [
     ...required(event, 'reportingController', 'reportingInstance', 'action', 'reason'),
-    ...(long ? [faulty('note', `can have at most ${LONGEST_NOTE} characters`)] : []),
+    ...(long ? [faulty('note', `can have at most ${MAX_NOTE_CHARS} characters`)] : []),
     ...changed.map((field) => faulty(field, `${JSON.stringify(event[field])}: field is immutable`)),
   ];
 }

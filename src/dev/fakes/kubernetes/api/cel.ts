@@ -6,7 +6,7 @@ import { type CelInput, CelScalar, celEnv, celFunc, celMethod, isCelError, parse
 import { quantity } from '../../../../kubernetes/quantity.ts';
 import { isObject, type Json, typeOf } from './json.ts';
 import { propertyOf, type Rule, type Schema } from './schema.ts';
-import type { Fault } from './status-error.ts';
+import type { FieldError } from './status-error.ts';
 
 /**
  * The CEL environment with the quantity functions. A double is enough to represent a quantity, because rules
@@ -44,7 +44,7 @@ function compiled(rule: string): Program {
  */
 const lastValid = new WeakMap<Schema, string>();
 
-export function celFaults(schema: Schema, value: Json, before: Json | undefined, path: string): Fault[] {
+export function celFaults(schema: Schema, value: Json, before: Json | undefined, path: string): FieldError[] {
   if (!schema['x-kubernetes-validations']) return childFaults(schema, value, before, path);
   const input = JSON.stringify({ value, before });
   if (lastValid.get(schema) === input) return [];
@@ -57,10 +57,10 @@ export function celFaults(schema: Schema, value: Json, before: Json | undefined,
  * Evaluates the CEL rules of a value and its children. As in Kubernetes, a rule that mentions oldSelf runs
  * only if there is an old value.
  */
-function ruleFaults(schema: Schema, value: Json, before: Json | undefined, path: string): Fault[] {
+function ruleFaults(schema: Schema, value: Json, before: Json | undefined, path: string): FieldError[] {
   const { 'x-kubernetes-validations': rules = [] } = schema;
   const self = toCel(value);
-  const own = rules.flatMap((rule): Fault[] => {
+  const own = rules.flatMap((rule): FieldError[] => {
     const transition = /\boldSelf\b/.test(rule.rule);
     if (transition && before === undefined) return [];
     const variables = {
@@ -84,7 +84,7 @@ function messageOf({ rule, message, messageExpression }: Rule, variables: Record
   return typeof said === 'string' ? said : (message ?? `failed rule: ${rule}`);
 }
 
-function childFaults(schema: Schema, value: Json, before: Json | undefined, path: string): Fault[] {
+function childFaults(schema: Schema, value: Json, before: Json | undefined, path: string): FieldError[] {
   const { items, properties } = schema;
   if (Array.isArray(value) && items) {
     return value.flatMap((item, index) => celFaults(items, item, undefined, `${path}[${index}]`));

@@ -30,7 +30,7 @@ export function builtInDefaults({ kind }: Kind, object: JsonObject, before: Json
         spec.revisionHistoryLimit ??= 10;
         spec.persistentVolumeClaimRetentionPolicy ??= { whenDeleted: 'Retain', whenScaled: 'Retain' };
         object.status ??= { replicas: 0 };
-        nameAccountTwice(at(spec, 'template', 'spec'));
+        syncServiceAccountAlias(at(spec, 'template', 'spec'));
       }
       break;
     case 'Job':
@@ -43,7 +43,7 @@ export function builtInDefaults({ kind }: Kind, object: JsonObject, before: Json
         spec.suspend ??= false;
         spec.successfulJobsHistoryLimit ??= 3;
         spec.failedJobsHistoryLimit ??= 1;
-        nameAccountTwice(at(spec, 'jobTemplate', 'spec', 'template', 'spec'));
+        syncServiceAccountAlias(at(spec, 'jobTemplate', 'spec', 'template', 'spec'));
       }
       object.status ??= {};
       break;
@@ -85,7 +85,7 @@ function jobDefaults(job: JsonObject, spec: JsonObject, isNew: boolean): void {
   spec.podReplacementPolicy ??= spec.podFailurePolicy ? 'Failed' : 'TerminatingOrFailed';
   spec.manualSelector ??= false;
   const { template } = spec;
-  nameAccountTwice(at(template, 'spec'));
+  syncServiceAccountAlias(at(template, 'spec'));
   if (!isObject(template)) return;
   if (isNew && !spec.manualSelector) {
     const { uid = '', name = '' } = metadataOf(job);
@@ -109,7 +109,7 @@ const labelsOf = (object: JsonObject): JsonObject => {
  * Sets both `serviceAccountName` and its deprecated alias `serviceAccount` if either is given, as a real API
  * server does.
  */
-function nameAccountTwice(podSpec: Json | undefined): void {
+function syncServiceAccountAlias(podSpec: Json | undefined): void {
   if (!isObject(podSpec)) return;
   const account = podSpec.serviceAccountName || podSpec.serviceAccount;
   if (account) Object.assign(podSpec, { serviceAccountName: account, serviceAccount: account });

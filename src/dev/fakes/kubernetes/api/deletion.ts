@@ -4,7 +4,7 @@
  */
 import { at, type JsonObject, metadataOf, textAt } from './json.ts';
 import { customKinds, type Kind, resourceKey } from './kinds.ts';
-import { isLeaving, timestamp, uidOf } from './objects.ts';
+import { isTerminating, timestamp, uidOf } from './objects.ts';
 import { ownerUids, type Store, type Stored } from './store.ts';
 
 export interface DeleteOptions {
@@ -16,17 +16,17 @@ export interface DeleteOptions {
 }
 
 /** The part of the API that deletion needs. */
-interface Surroundings {
+interface DeletionContext {
   readonly store: Store;
   readonly nodePresent: boolean;
   kinds(): readonly Kind[];
 }
 
 export class Deletion {
-  readonly #api: Surroundings;
+  readonly #api: DeletionContext;
   readonly #now: () => string;
 
-  constructor(api: Surroundings, now: () => string) {
+  constructor(api: DeletionContext, now: () => string) {
     this.#api = api;
     this.#now = now;
   }
@@ -47,7 +47,7 @@ export class Deletion {
     if (options.propagation === 'Foreground') this.#deleteDependents(stored);
     const current = store.get(stored.resource, stored.namespace, stored.name);
     if (!current) return undefined;
-    const marked = isLeaving(current.object)
+    const marked = isTerminating(current.object)
       ? current
       : this.#mark(current, running ? grace : 0, held || kind.kind === 'Pod');
     if (held || running) return marked.object;
@@ -63,7 +63,7 @@ export class Deletion {
     const kinds = stored.resource.startsWith('customresourcedefinitions.') ? customKinds(stored.object) : [];
     for (const kind of kinds) for (const one of store.list(resourceKey(kind), undefined)) this.remove(one);
     const namespace = store.get('namespaces.', '', stored.namespace);
-    if (namespace && isLeaving(namespace.object)) this.#removeEmptyNamespace(namespace);
+    if (namespace && isTerminating(namespace.object)) this.#removeEmptyNamespace(namespace);
   }
 
   /** Deletes all objects whose owners are gone; returns how many there were. */
@@ -118,7 +118,7 @@ export class Deletion {
    * it is empty.
    */
   #deleteNamespace(stored: Stored): JsonObject | undefined {
-    if (isLeaving(stored.object)) return stored.object;
+    if (isTerminating(stored.object)) return stored.object;
     const object = { ...stored.object, status: { phase: 'Terminating' } };
     const marked = this.#mark({ ...stored, object }, 0, true);
     // The real namespace controller may delete the Secrets first. The operator has to cope with that, so it

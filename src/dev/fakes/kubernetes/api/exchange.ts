@@ -6,7 +6,7 @@ import type { ServerResponse } from 'node:http';
 import { send } from './answer.ts';
 import type { Api, WriteOptions } from './api.ts';
 import { defaultPropagation } from './deletion.ts';
-import type { Inquiry } from './inquiry.ts';
+import type { ParsedRequest } from './inquiry.ts';
 import { isObject, type JsonObject, metadataOf, textAt } from './json.ts';
 import { apiVersionOf, type Kind } from './kinds.ts';
 import { listPage, type Page } from './list.ts';
@@ -19,7 +19,7 @@ import { StatusError } from './status-error.ts';
 import { toTable } from './table.ts';
 import { bookmark, type WatchEvent, watch } from './watch.ts';
 
-export interface ExchangeOptions {
+export interface ResourceHandlerOptions {
   readonly clock?: () => Date;
   /** Returns a container's log for `kubectl logs`. */
   readonly logOf?: (namespace: string, pod: string, container: string) => string;
@@ -31,28 +31,28 @@ export interface ExchangeOptions {
  */
 const WATCH_SECONDS = 1_800;
 
-export class Exchange {
+export class ResourceHandler {
   readonly #api: Api;
-  readonly #options: ExchangeOptions;
+  readonly #options: ResourceHandlerOptions;
   readonly #kind: Kind;
   readonly #route: Route;
-  readonly #asked: Inquiry;
+  readonly #request: ParsedRequest;
   readonly #response: ServerResponse;
   readonly #warnings: string[] = [];
 
   constructor(
     api: Api,
-    options: ExchangeOptions,
+    options: ResourceHandlerOptions,
     kind: Kind,
     route: Route,
-    asked: Inquiry,
+    request: ParsedRequest,
     response: ServerResponse,
   ) {
     this.#api = api;
     this.#options = options;
     this.#kind = kind;
     this.#route = route;
-    this.#asked = asked;
+    this.#request = request;
     this.#response = response;
   }
 
@@ -80,7 +80,7 @@ export class Exchange {
 
   #collection(method: string): void {
     const { namespace } = this.#route;
-    if (method === 'GET' && /^(true|1)$/.test(this.#asked.query.get('watch') ?? '')) this.#watch();
+    if (method === 'GET' && /^(true|1)$/.test(this.#request.query.get('watch') ?? '')) this.#watch();
     else if (method === 'GET') this.#list();
     else if (method === 'POST') this.#create(namespace ?? '');
     else if (method === 'DELETE') this.#deleteCollection(namespace);
@@ -88,38 +88,38 @@ export class Exchange {
   }
 
   #create(namespace: string): void {
-    this.#answer(this.#api.create(this.#kind, namespace, this.#asked.object, this.#writeOptions()), 201);
+    this.#respond(this.#api.create(this.#kind, namespace, this.#request.object, this.#writeOptions()), 201);
   }
 
   #deleteCollection(namespace: string | undefined): void {
-    const gone = this.#api.list(this.#kind, namespace).filter(this.#asked.selector ?? everything);
-    const options = this.#asked.deleteOptions();
+    const gone = this.#api.list(this.#kind, namespace).filter(this.#request.selector ?? everything);
+    const options = this.#request.deleteOptions();
     for (const object of gone) {
       const { namespace: space, name } = metadataOf(object);
       this.#api.delete(this.#kind, String(space ?? ''), String(name), options);
     }
     const resourceVersion = `${this.#api.store.version}`;
-    this.#answerList({ items: gone, resourceVersion, next: undefined, remaining: undefined });
+    this.#respondWithList({ items: gone, resourceVersion, next: undefined, remaining: undefined });
   }
 
   #list(): void {
-    this.#answerList(
+    this.#respondWithList(
       listPage(this.#api, this.#kind, {
         namespace: this.#route.namespace,
-        matches: this.#asked.selector,
-        limit: Number(this.#asked.query.get('limit') ?? 0),
-        continueToken: this.#asked.query.get('continue') ?? undefined,
+        matches: this.#request.selector,
+        limit: Number(this.#request.query.get('limit') ?? 0),
+        continueToken: this.#request.query.get('continue') ?? undefined,
       }),
     );
   }
 
-  #answerList({ items, resourceVersion, next, remaining }: Page): void {
+  #respondWithList({ items, resourceVersion, next, remaining }: Page): void {
     const metadata: JsonObject = {
       resourceVersion,
       ...(next ? { continue: next } : {}),
       ...(remaining === undefined ? {} : { remainingItemCount: remaining }),
     };
-    const list = this.#asked.wantsTable
+    const list = this.#request.wantsTable
       ? toTable(this.#kind, items, metadata, this.#now())
       : {
           kind: `${this.#kind.kind}List`,
@@ -133,17 +133,17 @@ export class Exchange {
   #watch(): void {
     const query = {
       namespace: this.#route.namespace,
-      matches: this.#asked.selector ?? everything,
-      resourceVersion: this.#asked.query.get('resourceVersion') ?? '',
-      initialEvents: this.#asked.query.get('sendInitialEvents') === 'true',
+      matches: this.#request.selector ?? everything,
+      resourceVersion: this.#request.query.get('resourceVersion') ?? '',
+      initialEvents: this.#request.query.get('sendInitialEvents') === 'true',
     };
-    const bookmarks = this.#asked.query.get('allowWatchBookmarks') === 'true';
+    const bookmarks = this.#request.query.get('allowWatchBookmarks') === 'true';
     const write = ({ type, object }: WatchEvent) => this.#writeLine(type, this.#shown(object));
     this.#response.writeHead(200, { 'content-type': 'application/json' });
     this.#response.flushHeaders();
     try {
       const stop = watch(this.#api, this.#kind, query, write);
-      const seconds = Number(this.#asked.query.get('timeoutSeconds') ?? WATCH_SECONDS);
+      const seconds = Number(this.#request.query.get('timeoutSeconds') ?? WATCH_SECONDS);
       const timer = setTimeout(() => {
         if (bookmarks) write(bookmark(this.#api, this.#kind));
         this.#response.end();
@@ -168,20 +168,20 @@ export class Exchange {
   #get(name: string): void {
     const live = this.#live(name);
     if (this.#route.subresource === 'scale') this.#send(200, toScale(this.#kind, live));
-    else this.#answer(live);
+    else this.#respond(live);
   }
 
   #put(name: string): void {
     const { namespace = '', subresource } = this.#route;
-    const body = this.#asked.object;
+    const body = this.#request.object;
     if (subresource === 'scale') this.#scale(name, body);
-    else this.#answer(this.#api.update(this.#kind, namespace, name, body, this.#writeOptions()));
+    else this.#respond(this.#api.update(this.#kind, namespace, name, body, this.#writeOptions()));
   }
 
   #patch(name: string): void {
     const { namespace = '', subresource } = this.#route;
-    const type = this.#asked.patchType;
-    const { body } = this.#asked;
+    const type = this.#request.patchType;
+    const { body } = this.#request;
     if (subresource === 'scale') {
       const current = toScale(this.#kind, this.#live(name));
       const { spec } = isObject(body) ? body : {};
@@ -189,8 +189,8 @@ export class Exchange {
       return;
     }
     const created = this.#api.find(this.#kind, namespace, name) === undefined;
-    const force = this.#asked.query.get('force') === 'true';
-    this.#answer(
+    const force = this.#request.query.get('force') === 'true';
+    this.#respond(
       this.#api.patch(this.#kind, namespace, name, type, body, { ...this.#writeOptions(), force }),
       created ? 201 : 200,
     );
@@ -206,11 +206,12 @@ export class Exchange {
   #delete(name: string): void {
     const { namespace = '' } = this.#route;
     const { uid } = metadataOf(this.#live(name));
-    const options = this.#asked.deleteOptions();
-    if (!options.propagation && defaultPropagation(this.#kind) === 'Orphan') this.#warnings.push(LEFT_BEHIND);
+    const options = this.#request.deleteOptions();
+    if (!options.propagation && defaultPropagation(this.#kind) === 'Orphan')
+      this.#warnings.push(ORPHANED_PODS_WARNING);
     const left = this.#api.delete(this.#kind, namespace, name, options);
     if (left) {
-      this.#answer(left);
+      this.#respond(left);
       return;
     }
     const { group, plural } = this.#kind;
@@ -221,7 +222,7 @@ export class Exchange {
   #log(): void {
     const { namespace = '', name = '' } = this.#route;
     const first = textAt(objectsAt(this.#live(name), 'spec', 'containers')[0], 'name');
-    const container = this.#asked.query.get('container') ?? first ?? '';
+    const container = this.#request.query.get('container') ?? first ?? '';
     this.#response
       .writeHead(200, { 'content-type': 'text/plain' })
       .end(this.#options.logOf?.(namespace, name, container) ?? '');
@@ -232,7 +233,7 @@ export class Exchange {
   }
 
   #writeOptions(): WriteOptions {
-    const options = this.#asked.writeOptions((text) => this.#warnings.push(text));
+    const options = this.#request.writeOptions((text) => this.#warnings.push(text));
     return this.#route.subresource === 'status' ? { ...options, subresource: 'status' } : options;
   }
 
@@ -246,12 +247,12 @@ export class Exchange {
 
   /** Returns an object in the form that the client requested: as a Table, or in full. */
   #shown(object: JsonObject): JsonObject {
-    if (!this.#asked.wantsTable) return this.#withManagedFields(object);
+    if (!this.#request.wantsTable) return this.#withManagedFields(object);
     const metadata = { resourceVersion: textAt(object, 'metadata', 'resourceVersion') ?? '' };
     return toTable(this.#kind, [object], metadata, this.#now());
   }
 
-  #answer(object: JsonObject, status = 200): void {
+  #respond(object: JsonObject, status = 200): void {
     this.#send(status, this.#shown(object));
   }
 
@@ -265,7 +266,7 @@ export class Exchange {
   }
 }
 
-const LEFT_BEHIND =
+const ORPHANED_PODS_WARNING =
   'child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning';
 
 const notAllowed = (): StatusError =>

@@ -5,7 +5,7 @@
 import type { Server } from 'node:http';
 import type { Readable, Writable } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { isFromHere } from './loopback.ts';
+import { isLocalRequest } from './loopback.ts';
 
 export interface ExecRequest {
   readonly namespace: string;
@@ -41,7 +41,7 @@ export function serveExec(server: Server, exec: Exec): void {
     socket.on('error', () => socket.destroy());
     const refuse = (status: string) =>
       void socket.end(`HTTP/1.1 ${status}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`);
-    if (!isFromHere(request)) return refuse('403 Forbidden');
+    if (!isLocalRequest(request)) return refuse('403 Forbidden');
     const url = URL.parse(request.url ?? '', 'http://embedded');
     const [, namespace, pod] = PATH.exec(url?.pathname ?? '') ?? [];
     if (!url || !namespace || !pod || request.headers.upgrade?.toLowerCase() !== 'websocket')

@@ -10,7 +10,7 @@ import { fromProtobuf, PROTOBUF } from './protobuf.ts';
 import { fieldSelector, labelSelector, type Selector } from './selectors.ts';
 import { invalid, StatusError } from './status-error.ts';
 
-const MEDIA: Readonly<Record<string, PatchType>> = {
+const PATCH_MEDIA_TYPES: Readonly<Record<string, PatchType>> = {
   'application/apply-patch+yaml': 'apply',
   'application/json-patch+json': 'json',
   'application/merge-patch+json': 'merge',
@@ -18,9 +18,9 @@ const MEDIA: Readonly<Record<string, PatchType>> = {
 };
 
 /** The media types in which a client may send a complete object, as opposed to a patch. */
-const WHOLE = ['application/json', 'application/yaml', PROTOBUF];
+const OBJECT_MEDIA_TYPES = ['application/json', 'application/yaml', PROTOBUF];
 
-export class Inquiry {
+export class ParsedRequest {
   readonly query: URLSearchParams;
   readonly #kind: Kind;
   readonly #headers: IncomingHttpHeaders;
@@ -43,9 +43,11 @@ export class Inquiry {
    */
   get patchType(): PatchType {
     const media = this.#media;
-    const type = MEDIA[media];
+    const type = PATCH_MEDIA_TYPES[media];
     // As on a real API server, custom resources do not support strategic merge patches.
-    const accepted = Object.keys(MEDIA).filter((one) => !this.#kind.schema || MEDIA[one] !== 'strategic');
+    const accepted = Object.keys(PATCH_MEDIA_TYPES).filter(
+      (one) => !this.#kind.schema || PATCH_MEDIA_TYPES[one] !== 'strategic',
+    );
     if (type && accepted.includes(media)) return type;
     throw unknownFormat(accepted);
   }
@@ -80,7 +82,7 @@ export class Inquiry {
   /** The request body as a complete object. Throws UnsupportedMediaType or BadRequest if it is not one. */
   get object(): JsonObject {
     const media = this.#media;
-    if (media && !WHOLE.includes(media)) throw unknownFormat(WHOLE);
+    if (media && !OBJECT_MEDIA_TYPES.includes(media)) throw unknownFormat(OBJECT_MEDIA_TYPES);
     const { body } = this;
     if (!isObject(body)) throw new StatusError('BadRequest', 'the body of the request must be an object');
     return body;
@@ -94,7 +96,8 @@ export class Inquiry {
     const validation = this.query.get('fieldValidation');
     // As on a real API server, an apply must name its field manager, while other writes default to the
     // client's User-Agent.
-    const agent = MEDIA[this.#media] === 'apply' ? undefined : this.#headers['user-agent']?.split('/')[0];
+    const agent =
+      PATCH_MEDIA_TYPES[this.#media] === 'apply' ? undefined : this.#headers['user-agent']?.split('/')[0];
     const manager = this.query.get('fieldManager') ?? agent;
     return {
       ...(manager ? { manager } : {}),

@@ -1,7 +1,7 @@
 /** Validates the name, labels and annotations of every object, with the same messages as Kubernetes. */
 import { at, isObject, type JsonObject, metadataOf } from './json.ts';
 import type { Kind } from './kinds.ts';
-import { type Fault, StatusError } from './status-error.ts';
+import { type FieldError, StatusError } from './status-error.ts';
 
 const FIELDS: ReadonlySet<string> = new Set([
   'annotations',
@@ -69,7 +69,7 @@ const LABEL_VALUE: Form = {
   rule: "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')",
 };
 
-export function metadataFaults(kind: Kind, object: JsonObject): Fault[] {
+export function metadataFaults(kind: Kind, object: JsonObject): FieldError[] {
   const labels = at(object, 'metadata', 'labels');
   return [
     ...faultsOf('metadata.name', metadataOf(object).name, kind.kind === 'Service' ? LABEL : SUBDOMAIN),
@@ -79,7 +79,7 @@ export function metadataFaults(kind: Kind, object: JsonObject): Fault[] {
   ];
 }
 
-function faultsOf(field: string, value: unknown, { pattern, longest, rule }: Form): Fault[] {
+function faultsOf(field: string, value: unknown, { pattern, longest, rule }: Form): FieldError[] {
   const text = String(value ?? '');
   const why = [
     ...(text.length > longest ? [`must be no more than ${longest} characters`] : []),

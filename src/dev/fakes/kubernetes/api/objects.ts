@@ -4,7 +4,7 @@ import { at, isObject, type Json, type JsonObject, textAt } from './json.ts';
 export const nameOf = (object: JsonObject): string => textAt(object, 'metadata', 'name') ?? '';
 export const namespaceOf = (object: JsonObject): string => textAt(object, 'metadata', 'namespace') ?? '';
 export const uidOf = (object: JsonObject): string => textAt(object, 'metadata', 'uid') ?? '';
-export const isLeaving = (object: JsonObject): boolean =>
+export const isTerminating = (object: JsonObject): boolean =>
   at(object, 'metadata', 'deletionTimestamp') !== undefined;
 
 /** Returns the objects in the list at `path`, or an empty array if there is no list. */

@@ -14,7 +14,7 @@ const MODIFIED =
 const CONDITIONAL: ReadonlySet<string> = new Set(['PodDisruptionBudget', 'CustomResourceDefinition']);
 
 /** Throws BadRequest if the name or namespace in the request body differs from the URL's. */
-export function checkAddress(
+export function checkMatchesUrl(
   kind: Kind,
   namespace: string,
   name: string | undefined,

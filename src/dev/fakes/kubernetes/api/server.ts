@@ -14,16 +14,16 @@ import { messageOf } from '../../../../util/message-of.ts';
 import { send } from './answer.ts';
 import type { Api } from './api.ts';
 import { coreVersions, group, groupList, resourceList, version } from './discovery.ts';
-import { Exchange, type ExchangeOptions } from './exchange.ts';
+import { ResourceHandler, type ResourceHandlerOptions } from './exchange.ts';
 import { type Exec, serveExec } from './exec.ts';
-import { Inquiry } from './inquiry.ts';
+import { ParsedRequest } from './inquiry.ts';
 import type { JsonObject } from './json.ts';
-import { isFromHere } from './loopback.ts';
+import { isLocalRequest } from './loopback.ts';
 import { document, EMPTY_V2, index } from './openapi.ts';
 import { parseRoute } from './route.ts';
 import { StatusError } from './status-error.ts';
 
-export interface ServerOptions extends ExchangeOptions {
+export interface ServerOptions extends ResourceHandlerOptions {
   /** Runs the commands of `kubectl exec`. Without this option, such requests get a 501. */
   readonly exec?: Exec;
   readonly port?: number;
@@ -58,7 +58,7 @@ export interface ApiServer {
 export async function serveApi(api: Api, options: ServerOptions = {}): Promise<ApiServer> {
   const handler = handlerFor(api, options);
   const server = createServer((request, response) => {
-    if (isFromHere(request)) handler(request, response);
+    if (isLocalRequest(request)) handler(request, response);
     else
       send(response, 403, { kind: 'Status', status: 'Failure', message: 'only for clients on this machine' });
   });
@@ -131,7 +131,7 @@ async function serve(
     return;
   }
   const body = await readBody(request);
-  const general = method === 'GET' ? generalAnswer(api, url) : undefined;
+  const general = method === 'GET' ? nonResourceResponse(api, url) : undefined;
   if (general !== undefined) {
     if (typeof general === 'string') response.writeHead(200, { 'content-type': 'text/plain' }).end(general);
     else send(response, 200, general);
@@ -140,11 +140,11 @@ async function serve(
   const route = parseRoute(url.pathname);
   if (!route) throw new StatusError('NotFound', 'the server could not find the requested resource');
   const kind = api.kind(route.group, route.version, route.plural);
-  const asked = new Inquiry(kind, url.searchParams, request.headers, body);
-  new Exchange(api, options, kind, route, asked, response).serve(method);
+  const parsed = new ParsedRequest(kind, url.searchParams, request.headers, body);
+  new ResourceHandler(api, options, kind, route, parsed, response).serve(method);
 }
 
-function generalAnswer(api: Api, { pathname }: URL): JsonObject | string | undefined {
+function nonResourceResponse(api: Api, { pathname }: URL): JsonObject | string | undefined {
   const path = pathname.replace(/\/$/, '');
   const kinds = api.kinds();
   if (path === '/healthz' || path === '/readyz' || path === '/livez') return 'ok';

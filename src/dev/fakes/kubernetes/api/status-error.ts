@@ -64,7 +64,7 @@ export class StatusError extends Error {
 }
 
 /** A validation error in one field of an object. */
-export interface Fault {
+export interface FieldError {
   readonly field: string;
   readonly message: string;
   readonly reason:
@@ -78,7 +78,12 @@ export interface Fault {
     | 'FieldValueDuplicate';
 }
 
-export function invalid(kind: string, group: string, name: string, faults: readonly Fault[]): StatusError {
+export function invalid(
+  kind: string,
+  group: string,
+  name: string,
+  faults: readonly FieldError[],
+): StatusError {
   const list = faults.map(({ field, message }) => `${field}: ${message}`);
   const causes: Json = faults.map(({ field, message, reason }) => ({ reason, message, field }));
   const what = group ? `${kind}.${group}` : kind;

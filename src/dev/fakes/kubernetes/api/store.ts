@@ -89,7 +89,7 @@ export class Store {
     const metadata = { ...(next.object.metadata as JsonObject), resourceVersion: `${this.#version}` };
     const stored = { ...next, object: deepFreeze({ ...next.object, metadata }) };
     this.#index(before, stored);
-    this.#tell({
+    this.#emit({
       type: before ? 'MODIFIED' : 'ADDED',
       version: this.#version,
       stored,
@@ -104,7 +104,7 @@ export class Store {
     const metadata = { ...(before.object.metadata as JsonObject), resourceVersion: `${this.#version}` };
     const stored = { ...before, object: deepFreeze({ ...before.object, metadata }) };
     this.#index(before, undefined);
-    this.#tell({ type: 'DELETED', version: this.#version, stored, before: before.object });
+    this.#emit({ type: 'DELETED', version: this.#version, stored, before: before.object });
   }
 
   /** Calls `listener` synchronously for every change. Returns a function that unsubscribes it. */
@@ -156,7 +156,7 @@ export class Store {
     else this.#uids.delete(uid);
   }
 
-  #tell(change: Change): void {
+  #emit(change: Change): void {
     this.#history.push(change);
     if (this.#history.length > this.#historyLimit) {
       const gone = this.#history.splice(0, this.#history.length - this.#historyLimit);

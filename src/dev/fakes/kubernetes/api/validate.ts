@@ -5,41 +5,41 @@ import { celFaults } from './cel.ts';
 import { isObject, type Json, type JsonObject, same, typeOf } from './json.ts';
 import { itemKey } from './list-types.ts';
 import { propertyOf, type Schema } from './schema.ts';
-import type { Fault } from './status-error.ts';
+import type { FieldError } from './status-error.ts';
 
 /**
  * Returns all validation errors of a value. As in Kubernetes, CEL rules run only if there is no other error.
  */
-export function validate(schema: Schema, value: Json, before: Json | undefined): Fault[] {
+export function validate(schema: Schema, value: Json, before: Json | undefined): FieldError[] {
   const faults = check(schema, value, '');
   if (faults.length === 0) return celFaults(schema, value, before, '');
   return faults.some(({ reason }) => BLOCKING.has(reason)) ? [...faults, UNCHECKED] : faults;
 }
 
 /** The types of validation error after which Kubernetes adds a message that it skipped the CEL rules. */
-const BLOCKING: ReadonlySet<Fault['reason']> = new Set([
+const BLOCKING: ReadonlySet<FieldError['reason']> = new Set([
   'FieldValueRequired',
   'FieldValueNotSupported',
   'FieldValueTypeInvalid',
   'FieldValueTooLong',
   'FieldValueTooMany',
 ]);
-const UNCHECKED: Fault = {
+const UNCHECKED: FieldError = {
   field: '<nil>',
   reason: 'FieldValueInvalid',
   message:
     'Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation',
 };
 
-const fault = (field: string, reason: Fault['reason'], message: string): Fault => ({
+const fault = (field: string, reason: FieldError['reason'], message: string): FieldError => ({
   field: field || '<nil>',
   reason,
   message,
 });
-const should = (path: string, value: Json, what: string): Fault =>
+const should = (path: string, value: Json, what: string): FieldError =>
   fault(path, 'FieldValueInvalid', `Invalid value: ${shown(value)}: ${path} in body should ${what}`);
 
-function check(schema: Schema, value: Json, path: string): Fault[] {
+function check(schema: Schema, value: Json, path: string): FieldError[] {
   if (value === null && schema.nullable) return [];
   const wrongType = checkType(schema, value, path);
   if (wrongType) return [wrongType];
@@ -52,7 +52,7 @@ function check(schema: Schema, value: Json, path: string): Fault[] {
   ];
 }
 
-function checkType(schema: Schema, value: Json, path: string): Fault | undefined {
+function checkType(schema: Schema, value: Json, path: string): FieldError | undefined {
   const type = typeOf(value);
   const wanted = schema['x-kubernetes-int-or-string'] ? 'integer,string' : schema.type;
   if (wanted === undefined || wanted.split(',').includes(type)) return undefined;
@@ -61,7 +61,7 @@ function checkType(schema: Schema, value: Json, path: string): Fault | undefined
   return fault(path, 'FieldValueTypeInvalid', message);
 }
 
-function checkEnum(schema: Schema, value: Json, path: string): Fault[] {
+function checkEnum(schema: Schema, value: Json, path: string): FieldError[] {
   if (!schema.enum || schema.enum.some((one) => same(one, value))) return [];
   const allowed = schema.enum.map(shown).join(', ');
   return [
@@ -69,7 +69,7 @@ function checkEnum(schema: Schema, value: Json, path: string): Fault[] {
   ];
 }
 
-function checkNumber({ minimum, maximum }: Schema, value: number, path: string): Fault[] {
+function checkNumber({ minimum, maximum }: Schema, value: number, path: string): FieldError[] {
   return [
     ...(minimum !== undefined && value < minimum
       ? [should(path, value, `be greater than or equal to ${minimum}`)]
@@ -80,7 +80,7 @@ function checkNumber({ minimum, maximum }: Schema, value: number, path: string):
   ];
 }
 
-function checkText(schema: Schema, value: string, path: string): Fault[] {
+function checkText(schema: Schema, value: string, path: string): FieldError[] {
   const { minLength = 0, maxLength = Number.POSITIVE_INFINITY, pattern, format } = schema;
   return [
     ...(value.length < minLength ? [should(path, value, `be at least ${minLength} chars long`)] : []),
@@ -96,7 +96,7 @@ function checkText(schema: Schema, value: string, path: string): Fault[] {
   ];
 }
 
-function checkList(schema: Schema, value: readonly Json[], path: string): Fault[] {
+function checkList(schema: Schema, value: readonly Json[], path: string): FieldError[] {
   const { items, minItems = 0, maxItems = Number.POSITIVE_INFINITY } = schema;
   return [
     ...tooMany(value.length, maxItems, path),
@@ -106,7 +106,7 @@ function checkList(schema: Schema, value: readonly Json[], path: string): Fault[
   ];
 }
 
-const tooMany = (count: number, most: number, path: string): Fault[] =>
+const tooMany = (count: number, most: number, path: string): FieldError[] =>
   count > most
     ? [fault(path, 'FieldValueTooMany', `Too many: ${count}: must have at most ${most} items`)]
     : [];
@@ -115,7 +115,7 @@ const tooMany = (count: number, most: number, path: string): Fault[] =>
  * Returns an error for each repeated item in a list of type `set`, and each repeated key in a list of type
  * `map`.
  */
-function duplicates(schema: Schema, value: readonly Json[], path: string): Fault[] {
+function duplicates(schema: Schema, value: readonly Json[], path: string): FieldError[] {
   const type = schema['x-kubernetes-list-type'] ?? 'atomic';
   if (type === 'atomic') return [];
   const keyOf = (item: Json) =>
@@ -128,7 +128,7 @@ function duplicates(schema: Schema, value: readonly Json[], path: string): Fault
   );
 }
 
-function checkObject(schema: Schema, value: JsonObject, path: string): Fault[] {
+function checkObject(schema: Schema, value: JsonObject, path: string): FieldError[] {
   const within = (key: string) => (path ? `${path}.${key}` : key);
   const { required = [], maxProperties = Number.POSITIVE_INFINITY } = schema;
   return [

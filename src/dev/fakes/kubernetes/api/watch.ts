@@ -44,7 +44,7 @@ export function watch(
   listener: (event: WatchEvent) => void,
 ): () => void {
   const { namespace, matches, resourceVersion } = query;
-  const tell = (change: Change): void => {
+  const emit = (change: Change): void => {
     const event = seenAs(change, kind, namespace, matches);
     if (event) listener(event);
   };
@@ -53,9 +53,9 @@ export function watch(
     if (query.initialEvents)
       listener(bookmark(api, kind, { annotations: { 'k8s.io/initial-events-end': 'true' } }));
   } else {
-    for (const change of api.store.since(versionOf(resourceVersion))) tell(change);
+    for (const change of api.store.since(versionOf(resourceVersion))) emit(change);
   }
-  return api.onChange(tell);
+  return api.onChange(emit);
 }
 
 function versionOf(text: string): number {

@@ -5,12 +5,12 @@
 import type { Api } from '../api/api.ts';
 import { at, isObject, type JsonObject, same, textAt } from '../api/json.ts';
 import type { Kind } from '../api/kinds.ts';
-import { isLeaving, nameOf, namespaceOf, objectsAt, timestamp, uidOf } from '../api/objects.ts';
+import { isTerminating, nameOf, namespaceOf, objectsAt, timestamp, uidOf } from '../api/objects.ts';
 import { scheduleOf } from '../api/schedule.ts';
 import { endOf } from './job-status.ts';
 import { controllerOf, fromTemplate, reference } from './owner.ts';
-import { record } from './record.ts';
-import { Work } from './work.ts';
+import { recordEvent } from './record.ts';
+import { WorkQueue } from './work.ts';
 
 const MANAGER = { manager: 'kube-controller-manager' };
 
@@ -23,7 +23,7 @@ interface Start {
 export class CronJobController {
   readonly #api: Api;
   readonly #clock: () => Date;
-  readonly #work = new Work((key) => this.#sync(key));
+  readonly #work = new WorkQueue((key) => this.#sync(key));
   readonly #kinds: { readonly cronJob: Kind; readonly job: Kind };
 
   constructor(api: Api, clock: () => Date) {
@@ -51,7 +51,7 @@ export class CronJobController {
   #sync(key: string): void {
     const [namespace = '', name = ''] = key.split('/');
     const cronJob = this.#api.find(this.#kinds.cronJob, namespace, name);
-    if (!cronJob || isLeaving(cronJob)) return;
+    if (!cronJob || isTerminating(cronJob)) return;
     const jobs = this.#api
       .list(this.#kinds.job, namespace)
       .filter((job) => controllerOf(job)?.uid === uidOf(cronJob));
@@ -93,8 +93,8 @@ export class CronJobController {
     const policy = textAt(cronJob, 'spec', 'concurrencyPolicy');
     if (policy === 'Forbid' && active.length > 0) {
       const message = 'Not starting job because prior execution is running and concurrency policy is Forbid';
-      const remark = { component: 'cronjob-controller', reason: 'JobAlreadyActive', message } as const;
-      record(this.#api, cronJob, { ...MANAGER, ...remark, type: 'Normal' }, now);
+      const event = { component: 'cronjob-controller', reason: 'JobAlreadyActive', message } as const;
+      recordEvent(this.#api, cronJob, { ...MANAGER, ...event, type: 'Normal' }, now);
       return { active };
     }
     if (policy === 'Replace')

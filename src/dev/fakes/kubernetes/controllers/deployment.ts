@@ -5,16 +5,16 @@
 import { hash } from 'node:crypto';
 import type { Api } from '../api/api.ts';
 import { at, type JsonObject, same } from '../api/json.ts';
-import { isLeaving, isReady, nameOf, uidOf } from '../api/objects.ts';
+import { isReady, isTerminating, nameOf, uidOf } from '../api/objects.ts';
 import { controllerOf, fromTemplate } from './owner.ts';
 import { revisionOf } from './statefulset-forms.ts';
-import { Work } from './work.ts';
+import { WorkQueue } from './work.ts';
 
 const MANAGER = { manager: 'kube-controller-manager' };
 
 export class DeploymentController {
   readonly #api: Api;
-  readonly #work = new Work((key) => this.#sync(key));
+  readonly #work = new WorkQueue((key) => this.#sync(key));
 
   constructor(api: Api) {
     this.#api = api;
@@ -36,11 +36,11 @@ export class DeploymentController {
     const kind = api.kindOf('apps/v1', 'Deployment');
     const podKind = api.kindOf('v1', 'Pod');
     const deployment = api.find(kind, namespace, name);
-    if (!deployment || isLeaving(deployment)) return;
+    if (!deployment || isTerminating(deployment)) return;
     const owned = api.store
       .ownedBy(uidOf(deployment))
       .flatMap(({ resource, object }) => (resource === 'pods.' ? [object] : []));
-    const pods = owned.filter((pod) => !isLeaving(pod));
+    const pods = owned.filter((pod) => !isTerminating(pod));
     const prefix = `${revisionOf(deployment)}-`;
     const replicas = Number(at(deployment, 'spec', 'replicas') ?? 1);
     const current = pods.filter((pod) => nameOf(pod).startsWith(prefix)).slice(0, replicas);

@@ -2,7 +2,7 @@
  * Resolves the environment variables of containers from literal values, pod fields and Secret keys, as the
  * kubelet does.
  */
-import { at, type JsonObject, textAt } from '../api/json.ts';
+import { at, type Json, type JsonObject, textAt } from '../api/json.ts';
 import { namespaceOf, objectsAt } from '../api/objects.ts';
 
 /** The environment variables of each container of a pod, by container name. */
@@ -49,4 +49,4 @@ export function environmentsOf(
   return trouble[0] ?? environments;
 }
 
-const textOrEmpty = (object: JsonObject, field: string): string => textAt(object, field) ?? '';
+const textOrEmpty = (object: Json, field: string): string => textAt(object, field) ?? '';

@@ -1,10 +1,10 @@
 /** Computes a Job's status and conditions from its pods. */
 import { at, isObject, type JsonObject, textAt } from '../api/json.ts';
-import { conditionOf, isLeaving, isReady, objectsAt, textsAt, timestamp, uidOf } from '../api/objects.ts';
+import { conditionOf, isReady, isTerminating, objectsAt, textsAt, timestamp, uidOf } from '../api/objects.ts';
 import { hasEnded, phaseOf } from './pod-status.ts';
 
 /** The finalizer that keeps a Job's pod, even a deleted one, until the Job controller has counted it. */
-export const TRACKING = 'batch.kubernetes.io/job-tracking';
+export const TRACKING_FINALIZER = 'batch.kubernetes.io/job-tracking';
 
 /** A Job's pods, grouped by how they affect its next status. */
 export interface Tally {
@@ -19,7 +19,7 @@ export interface Tally {
 }
 
 export const isTracked = (pod: JsonObject): boolean =>
-  textsAt(pod, 'metadata', 'finalizers').includes(TRACKING);
+  textsAt(pod, 'metadata', 'finalizers').includes(TRACKING_FINALIZER);
 
 /** Whether the Job's podFailurePolicy keeps this failed pod from being counted. */
 export const isIgnored = (job: JsonObject, pod: JsonObject): boolean =>
@@ -32,11 +32,11 @@ export const isIgnored = (job: JsonObject, pod: JsonObject): boolean =>
 export function tallyOf(pods: readonly JsonObject[]): Tally {
   const uncounted = pods.filter(isTracked);
   return {
-    active: pods.filter((pod) => !hasEnded(pod) && !isLeaving(pod)),
-    terminating: pods.filter((pod) => !hasEnded(pod) && isLeaving(pod)),
+    active: pods.filter((pod) => !hasEnded(pod) && !isTerminating(pod)),
+    terminating: pods.filter((pod) => !hasEnded(pod) && isTerminating(pod)),
     succeeded: uncounted.filter((pod) => phaseOf(pod) === 'Succeeded'),
     // A deleted pod counts as failed, because it may never report a final phase.
-    failed: uncounted.filter((pod) => phaseOf(pod) !== 'Succeeded' && (hasEnded(pod) || isLeaving(pod))),
+    failed: uncounted.filter((pod) => phaseOf(pod) !== 'Succeeded' && (hasEnded(pod) || isTerminating(pod))),
   };
 }
 

@@ -6,7 +6,7 @@
 import type { Api } from '../api/api.ts';
 import { at, type JsonObject, metadataOf, same, textAt } from '../api/json.ts';
 import type { Kind } from '../api/kinds.ts';
-import { isLeaving, nameOf, namespaceOf, textsAt, uidOf } from '../api/objects.ts';
+import { isTerminating, nameOf, namespaceOf, textsAt, uidOf } from '../api/objects.ts';
 import {
   deadlineOf,
   endOf,
@@ -16,26 +16,26 @@ import {
   outcomeOf,
   statusesOf,
   type Tally,
-  TRACKING,
+  TRACKING_FINALIZER,
   tallyOf,
 } from './job-status.ts';
 import { controllerOf, fromTemplate } from './owner.ts';
 import { quotaExceeded } from './quota.ts';
-import { record } from './record.ts';
-import { Work } from './work.ts';
+import { recordEvent } from './record.ts';
+import { WorkQueue } from './work.ts';
 
 const MANAGER = { manager: 'kube-controller-manager' };
 /** The delay between a Job's first failed pod and its replacement. It doubles with each further failure. */
-const PAUSE = 10_000;
-const PAUSE_MOST = 600_000;
+const INITIAL_BACKOFF_MS = 10_000;
+const MAX_BACKOFF_MS = 600_000;
 
 export class JobController {
   readonly #api: Api;
   readonly #clock: () => Date;
-  readonly #work = new Work((key) => this.#sync(key));
+  readonly #work = new WorkQueue((key) => this.#sync(key));
   readonly #kinds: { readonly job: Kind; readonly pod: Kind };
   /** The end and length of each Job's current backoff after failed pods, by the Job's UID. */
-  readonly #pauses = new Map<string, { readonly until: number; readonly length: number }>();
+  readonly #backoffs = new Map<string, { readonly until: number; readonly length: number }>();
 
   constructor(api: Api, clock: () => Date) {
     this.#api = api;
@@ -62,7 +62,7 @@ export class JobController {
   #sync(key: string): void {
     const [namespace = '', name = ''] = key.split('/');
     const job = this.#api.find(this.#kinds.job, namespace, name);
-    const isLive = job !== undefined && !isLeaving(job);
+    const isLive = job !== undefined && !isTerminating(job);
     const pods = this.#api.list(this.#kinds.pod, namespace).filter((pod) => jobOf(pod) === name);
     const own = pods.filter((pod) => isLive && controllerOf(pod)?.uid === uidOf(job));
     // The pods of a deleted Job will never be counted, so remove their tracking finalizer.
@@ -79,19 +79,19 @@ export class JobController {
     for (const pod of ignored) this.#release(pod);
     const found = { ...all, failed: all.failed.filter((pod) => !ignored.includes(pod)) };
     const outcome = outcomeOf(job, found, now);
-    const tally = outcome ? this.#endAll(found) : this.#fill(key, job, found);
+    const tally = outcome ? this.#endAll(found) : this.#createMissingPods(key, job, found);
     const [noted, counted] = statusesOf(job, tally, outcome, now);
     const ended = [...tally.succeeded, ...tally.failed];
     if (ended.length > 0) this.#writeStatus(job, noted);
     for (const pod of ended) this.#release(pod);
     this.#writeStatus(job, counted);
     if (outcome?.type !== 'FailureTarget' || endOf({ status: counted }) === undefined) return;
-    const remark = {
+    const event = {
       component: 'job-controller',
       reason: `${outcome.reason}`,
       message: `${outcome.message}`,
     };
-    record(this.#api, job, { ...MANAGER, ...remark }, now);
+    recordEvent(this.#api, job, { ...MANAGER, ...event }, now);
   }
 
   /** Deletes the active pods of a Job whose outcome is decided, and counts them as failed. */
@@ -106,7 +106,7 @@ export class JobController {
   }
 
   /** Creates a Job's missing pods, unless it is backing off after a failure or a quota forbids them. */
-  #fill(key: string, job: JsonObject, tally: Tally): Tally {
+  #createMissingPods(key: string, job: JsonObject, tally: Tally): Tally {
     const now = this.#clock();
     const resume = this.#resumeAfter(tally, uidOf(job));
     const missing =
@@ -116,13 +116,13 @@ export class JobController {
     if (due < Number.POSITIVE_INFINITY) this.#work.addAt(key, due);
     const refusal = missing > 0 && !waits && quotaExceeded(this.#api, namespaceOf(job), `${nameOf(job)}-`);
     if (refusal) {
-      const remark = {
+      const event = {
         component: 'job-controller',
         reason: 'FailedCreate',
         message: `Error creating: ${refusal}`,
       };
-      record(this.#api, job, { ...MANAGER, ...remark }, now);
-      this.#work.addAt(key, now.getTime() + PAUSE);
+      recordEvent(this.#api, job, { ...MANAGER, ...event }, now);
+      this.#work.addAt(key, now.getTime() + INITIAL_BACKOFF_MS);
       return tally;
     }
     const made = Array.from({ length: waits ? 0 : Math.max(0, missing) }, () => this.#createPod(job));
@@ -133,17 +133,17 @@ export class JobController {
    * Updates a Job's backoff, and returns when its next pod may be created, in milliseconds since the epoch.
    */
   #resumeAfter({ succeeded, failed }: Tally, uid: string): number {
-    const before = this.#pauses.get(uid);
-    if (succeeded.length > 0) this.#pauses.delete(uid);
+    const before = this.#backoffs.get(uid);
+    if (succeeded.length > 0) this.#backoffs.delete(uid);
     else if (failed.length > 0) {
-      const length = before ? Math.min(before.length * 2, PAUSE_MOST) : PAUSE;
-      this.#pauses.set(uid, { length, until: this.#clock().getTime() + length });
+      const length = before ? Math.min(before.length * 2, MAX_BACKOFF_MS) : INITIAL_BACKOFF_MS;
+      this.#backoffs.set(uid, { length, until: this.#clock().getTime() + length });
     }
-    return this.#pauses.get(uid)?.until ?? 0;
+    return this.#backoffs.get(uid)?.until ?? 0;
   }
 
   #createPod(job: JsonObject): JsonObject {
-    const metadata = { generateName: `${nameOf(job)}-`, finalizers: [TRACKING] };
+    const metadata = { generateName: `${nameOf(job)}-`, finalizers: [TRACKING_FINALIZER] };
     const pod = fromTemplate(at(job, 'spec', 'template'), job, metadata);
     return this.#api.create(this.#kinds.pod, namespaceOf(job), pod, MANAGER);
   }
@@ -153,7 +153,7 @@ export class JobController {
     const name = textAt(metadata, 'name') ?? '';
     const pod = this.#api.find(this.#kinds.pod, namespace, name);
     if (!pod || !isTracked(pod)) return;
-    const finalizers = textsAt(pod, 'metadata', 'finalizers').filter((one) => one !== TRACKING);
+    const finalizers = textsAt(pod, 'metadata', 'finalizers').filter((one) => one !== TRACKING_FINALIZER);
     const released = { ...pod, metadata: { ...metadataOf(pod), finalizers } };
     this.#api.update(this.#kinds.pod, namespace, name, released, MANAGER);
   }
@@ -167,7 +167,7 @@ export class JobController {
 
   /** Deletes a finished Job and its pods once ttlSecondsAfterFinished has passed. */
   #expire(key: string, job: JsonObject): void {
-    this.#pauses.delete(uidOf(job));
+    this.#backoffs.delete(uidOf(job));
     const seconds = at(job, 'spec', 'ttlSecondsAfterFinished');
     if (seconds === undefined) return;
     const due = Date.parse(textAt(endOf(job), 'lastTransitionTime') ?? '') + Number(seconds) * 1_000;

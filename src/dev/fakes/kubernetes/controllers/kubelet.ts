@@ -5,15 +5,22 @@
 import type { Api } from '../api/api.ts';
 import { at, type JsonObject, same, textAt } from '../api/json.ts';
 import type { Kind } from '../api/kinds.ts';
-import { isLeaving, nameOf, namespaceOf, objectsAt, uidOf } from '../api/objects.ts';
+import { isTerminating, nameOf, namespaceOf, objectsAt, uidOf } from '../api/objects.ts';
 import { environmentsOf } from './environment.ts';
 import { claimNameOf, makeEphemeralClaims, mayUse } from './ephemeral-claims.ts';
 import { filesOf, missingConfigMap, mountFailure } from './mounts.ts';
-import { hasEnded, isOurs, isToEnd, lacksImage, type PodPlace, podStatus } from './pod-status.ts';
-import { record } from './record.ts';
-import type { Ended, Running, Runtime } from './runtime.ts';
+import {
+  hasEnded,
+  lacksImage,
+  type PodStartState,
+  podStatus,
+  runsToCompletion,
+  usesDefaultScheduler,
+} from './pod-status.ts';
+import { recordEvent } from './record.ts';
+import type { ContainerExit, Running, Runtime } from './runtime.ts';
 import { syncSidecars } from './sidecars.ts';
-import { Work } from './work.ts';
+import { WorkQueue } from './work.ts';
 
 const MANAGER = { manager: 'kubelet' };
 const STATUS = { ...MANAGER, subresource: 'status' } as const;
@@ -39,8 +46,8 @@ export class Kubelet {
   readonly #claim: Kind;
   readonly #secret: Kind;
   readonly #configMap: Kind;
-  readonly #pods = new Work((key) => this.#syncPod(key));
-  readonly #claims = new Work((key) => this.#bind(key));
+  readonly #pods = new WorkQueue((key) => this.#syncPod(key));
+  readonly #claims = new WorkQueue((key) => this.#bind(key));
   readonly #firstOctet: number;
   #addresses: number;
 
@@ -59,7 +66,7 @@ export class Kubelet {
         const key = `${namespace}/${name}`;
         if (type === 'DELETED') this.#vanish(key);
         else this.#pods.add(key);
-        if (type === 'MODIFIED' && !isLeaving(object)) this.#running.get(key)?.refresh?.();
+        if (type === 'MODIFIED' && !isTerminating(object)) this.#running.get(key)?.refresh?.();
       }
       if (resource === 'persistentvolumeclaims.') {
         if (type === 'DELETED') this.#runtime?.removeVolume(volumeOf(object));
@@ -84,7 +91,7 @@ export class Kubelet {
     const [namespace = '', name = ''] = key.split('/');
     const pod = this.#api.find(this.#pod, namespace, name);
     if (!pod) return;
-    if (isLeaving(pod)) {
+    if (isTerminating(pod)) {
       const ended = this.#running.get(key)?.stop() ?? true;
       if (!ended) return;
       this.#running.delete(key);
@@ -92,8 +99,8 @@ export class Kubelet {
       return;
     }
     makeEphemeralClaims(this.#api, pod);
-    if (!isOurs(pod) || hasEnded(pod)) return;
-    const status = podStatus(pod, this.#placeOf(pod), this.#clock());
+    if (!usesDefaultScheduler(pod) || hasEnded(pod)) return;
+    const status = podStatus(pod, this.#tryStart(pod), this.#clock());
     if (!same(pod.status, status)) this.#api.update(this.#pod, namespace, name, { ...pod, status }, STATUS);
   }
 
@@ -101,20 +108,20 @@ export class Kubelet {
    * Schedules and starts the pod if possible, and returns how far it got. A pod keeps an IP address that it
    * already has.
    */
-  #placeOf(pod: JsonObject): PodPlace {
+  #tryStart(pod: JsonObject): PodStartState {
     const placed = textAt(pod, 'status', 'podIP');
-    const hindrance = placed ? undefined : this.#hindranceOf(pod);
+    const hindrance = placed ? undefined : this.#unschedulableReasonOf(pod);
     if (hindrance) return { is: 'unschedulable', why: hindrance };
     const failure = placed ? undefined : this.#mountFailureOf(pod);
     if (failure) {
-      const remark = { component: 'kubelet', reason: 'FailedMount', message: failure };
-      record(this.#api, pod, { ...MANAGER, ...remark }, this.#clock());
+      const event = { component: 'kubelet', reason: 'FailedMount', message: failure };
+      recordEvent(this.#api, pod, { ...MANAGER, ...event }, this.#clock());
       return { is: 'creating' };
     }
     const address = placed ?? this.#nextAddress();
     const running = lacksImage(pod) ? undefined : this.#runningOf(pod, address);
     if (typeof running === 'string') return { is: 'placed', address, ready: false, trouble: running };
-    const ended = running ? running.ended : this.#endOfNothing(pod);
+    const ended = running ? running.ended : this.#immediateExits(pod);
     const sidecars = ended || lacksImage(pod) ? undefined : syncSidecars(pod, running, this.#clock());
     const ready = !lacksImage(pod) && (running?.ready ?? true);
     return { is: 'placed', address, ready, failure: running?.failure, ended, sidecars };
@@ -143,13 +150,13 @@ export class Kubelet {
    * Returns an immediate successful exit for each container of a run-to-completion pod that no runtime runs.
    * Returns undefined for a long-running pod.
    */
-  #endOfNothing(pod: JsonObject): Ended[] | undefined {
-    if (!isToEnd(pod)) return undefined;
+  #immediateExits(pod: JsonObject): ContainerExit[] | undefined {
+    if (!runsToCompletion(pod)) return undefined;
     const containers = [...objectsAt(pod, 'spec', 'initContainers'), ...objectsAt(pod, 'spec', 'containers')];
     return containers.map(() => ({ exitCode: 0, message: '', at: this.#clock().getTime() }));
   }
 
-  #hindranceOf(pod: JsonObject): string | undefined {
+  #unschedulableReasonOf(pod: JsonObject): string | undefined {
     if (objectsAt(pod, 'spec', 'schedulingGates').length > 0)
       return 'Scheduling is blocked due to non-empty scheduling gates';
     if (this.#claimsOf(pod).some((claim) => textAt(claim, 'status', 'phase') !== 'Bound'))

@@ -3,10 +3,10 @@ import { at, type Json, type JsonObject, textAt } from '../api/json.ts';
 import { conditionOf, objectsAt, timestamp } from '../api/objects.ts';
 import { imageTrouble } from './images.ts';
 import { progressOf } from './progress.ts';
-import type { Ended } from './runtime.ts';
+import type { ContainerExit } from './runtime.ts';
 import { CRASHING, CREATING, failedWith } from './sidecars.ts';
 
-export type PodPlace =
+export type PodStartState =
   | { readonly is: 'unschedulable'; readonly why: string }
   /** The pod is scheduled, but its volumes are not mounted yet. */
   | { readonly is: 'creating' }
@@ -19,7 +19,7 @@ export type PodPlace =
       /** The termination message of the pod's first container, if that container is in a crash loop. */
       readonly failure?: string | undefined;
       /** The exits of the containers that have finished. It is only set for a pod that runs to completion. */
-      readonly ended?: readonly Ended[] | undefined;
+      readonly ended?: readonly ContainerExit[] | undefined;
       /**
        * The statuses of all containers but the first. If undefined, they have the same state as the first.
        */
@@ -27,7 +27,7 @@ export type PodPlace =
     };
 
 /** True if the pod uses the default scheduler. The fake kubelet does not start other pods. */
-export const isOurs = (pod: JsonObject): boolean => {
+export const usesDefaultScheduler = (pod: JsonObject): boolean => {
   const scheduler = textAt(pod, 'spec', 'schedulerName');
   return scheduler === undefined || scheduler === 'default-scheduler';
 };
@@ -37,7 +37,7 @@ export const hasEnded = (pod: JsonObject): boolean => ['Succeeded', 'Failed'].in
 
 const troubleOf = (container: JsonObject) => imageTrouble(textAt(container, 'image') ?? '');
 
-export const isToEnd = (pod: JsonObject): boolean =>
+export const runsToCompletion = (pod: JsonObject): boolean =>
   ['Never', 'OnFailure'].includes(textAt(pod, 'spec', 'restartPolicy') ?? '');
 
 /**
@@ -45,13 +45,13 @@ export const isToEnd = (pod: JsonObject): boolean =>
  * sidecar's image is missing.
  */
 export function lacksImage(pod: JsonObject): boolean {
-  const needed = objectsAt(pod, 'spec', 'containers').slice(0, isToEnd(pod) ? undefined : 1);
+  const needed = objectsAt(pod, 'spec', 'containers').slice(0, runsToCompletion(pod) ? undefined : 1);
   return [...objectsAt(pod, 'spec', 'initContainers'), ...needed].some(
     (container) => troubleOf(container) !== undefined,
   );
 }
 
-export function podStatus(pod: JsonObject, place: PodPlace, now: Date): JsonObject {
+export function podStatus(pod: JsonObject, place: PodStartState, now: Date): JsonObject {
   const condition = (type: string, holds: boolean, more: JsonObject = {}): Json => {
     const status = holds ? 'True' : 'False';
     const before = conditionOf(pod, type);

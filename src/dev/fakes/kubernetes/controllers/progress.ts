@@ -5,7 +5,7 @@
  */
 import { type JsonObject, textAt } from '../api/json.ts';
 import { objectsAt, timestamp } from '../api/objects.ts';
-import type { Ended } from './runtime.ts';
+import type { ContainerExit } from './runtime.ts';
 
 export type Phase = 'Pending' | 'Running' | 'Succeeded' | 'Failed';
 
@@ -13,7 +13,7 @@ export type Phase = 'Pending' | 'Running' | 'Succeeded' | 'Failed';
  * Returns a pod's phase and container statuses. `ended` lists the exits so far in container order, and
  * `started` is the pod's start time in milliseconds since the epoch.
  */
-export function progressOf(pod: JsonObject, ended: readonly Ended[], started: number) {
+export function progressOf(pod: JsonObject, ended: readonly ContainerExit[], started: number) {
   const inits = objectsAt(pod, 'spec', 'initContainers');
   const containers = objectsAt(pod, 'spec', 'containers');
   const hasFailed = ended.some(({ exitCode }) => exitCode !== 0);
@@ -48,7 +48,7 @@ export function progressOf(pod: JsonObject, ended: readonly Ended[], started: nu
   };
 }
 
-const terminated = ({ exitCode, message, at }: Ended, begun: number): JsonObject => ({
+const terminated = ({ exitCode, message, at }: ContainerExit, begun: number): JsonObject => ({
   exitCode,
   reason: exitCode === 0 ? 'Completed' : 'Error',
   ...(message ? { message } : {}),

@@ -7,7 +7,7 @@ import { type JsonObject, textAt } from '../api/json.ts';
 import { nameOf, namespaceOf, timestamp, uidOf } from '../api/objects.ts';
 import { reference } from './owner.ts';
 
-export interface Remark {
+export interface EventDetails {
   readonly manager: string;
   /** The name of the controller that reports the Event. */
   readonly component: string;
@@ -17,10 +17,10 @@ export interface Remark {
   readonly message: string;
 }
 
-export function record(
+export function recordEvent(
   api: Api,
   about: JsonObject,
-  { manager, component, type = 'Warning', reason, message }: Remark,
+  { manager, component, type = 'Warning', reason, message }: EventDetails,
   at: Date,
 ): void {
   const kind = api.kindOf('v1', 'Event');

@@ -35,7 +35,7 @@ export interface Runtime {
 }
 
 /** The result of a terminated container. */
-export interface Ended {
+export interface ContainerExit {
   readonly exitCode: number;
   /** The container's termination message. */
   readonly message: string;
@@ -63,7 +63,7 @@ export interface Running {
    * The exits of the containers that have finished, in the order in which they run. It is undefined for a
    * long-running pod.
    */
-  readonly ended?: readonly Ended[] | undefined;
+  readonly ended?: readonly ContainerExit[] | undefined;
   /**
    * Makes the named sidecar run from `image`, or stops it if `image` is undefined. The kubelet repeats the
    * call after each change. Returns undefined if the runtime has nothing to run for the sidecar, which then

@@ -6,18 +6,18 @@
 import type { Api } from '../api/api.ts';
 import { at, type JsonObject, metadataOf, same, textAt } from '../api/json.ts';
 import type { Kind } from '../api/kinds.ts';
-import { isLeaving, isReady, nameOf, namespaceOf, objectsAt, uidOf } from '../api/objects.ts';
+import { isReady, isTerminating, nameOf, namespaceOf, objectsAt, uidOf } from '../api/objects.ts';
 import { quotaExceeded } from './quota.ts';
-import { record } from './record.ts';
+import { recordEvent } from './record.ts';
 import { claimsFor, podFor, revisionOf, revisionOfPod, withOwners } from './statefulset-forms.ts';
-import { Work } from './work.ts';
+import { WorkQueue } from './work.ts';
 
 const MANAGER = { manager: 'kube-controller-manager' };
 
 export class StatefulSetController {
   readonly #api: Api;
   readonly #clock: () => Date;
-  readonly #work = new Work((key) => this.#sync(key));
+  readonly #work = new WorkQueue((key) => this.#sync(key));
   /**
    * The StatefulSets that lack pods because of a quota. They are synced again when a quota changes or a pod
    * is deleted.
@@ -61,14 +61,15 @@ export class StatefulSetController {
     this.#held.delete(key);
     const [namespace = '', name = ''] = key.split('/');
     const set = this.#api.find(this.#kinds.set, namespace, name);
-    if (!set || isLeaving(set)) return;
+    if (!set || isTerminating(set)) return;
     const replicas = Number(at(set, 'spec', 'replicas') ?? 0);
     const pods = this.#podsOf(set);
     for (const ordinal of new Set([...pods.keys(), ...Array(replicas).keys()])) {
       this.#keepClaims(set, ordinal, pods.get(ordinal), ordinal < replicas);
     }
     for (const [ordinal, pod] of pods) {
-      if (ordinal >= replicas && !isLeaving(pod)) this.#api.delete(this.#kinds.pod, namespace, nameOf(pod));
+      if (ordinal >= replicas && !isTerminating(pod))
+        this.#api.delete(this.#kinds.pod, namespace, nameOf(pod));
     }
     for (let ordinal = 0; ordinal < replicas; ordinal += 1) {
       if (!pods.has(ordinal) && !this.#ensurePod(set, ordinal)) {
@@ -115,8 +116,8 @@ export class StatefulSetController {
     const refusal = quotaExceeded(this.#api, namespaceOf(set), nameOf(pod));
     if (refusal) {
       const message = `create Pod ${nameOf(pod)} in StatefulSet ${nameOf(set)} failed error: ${refusal}`;
-      const remark = { component: 'statefulset-controller', reason: 'FailedCreate', message };
-      record(this.#api, set, { ...MANAGER, ...remark }, this.#clock());
+      const event = { component: 'statefulset-controller', reason: 'FailedCreate', message };
+      recordEvent(this.#api, set, { ...MANAGER, ...event }, this.#clock());
       return false;
     }
     this.#api.create(this.#kinds.pod, namespaceOf(set), pod, MANAGER);
@@ -130,7 +131,7 @@ export class StatefulSetController {
   #adopt(there: JsonObject, set: JsonObject, wanted: JsonObject): void {
     const selector = Object.entries(at(set, 'spec', 'selector', 'matchLabels') ?? {});
     const isSelected = selector.every(([key, value]) => at(there, 'metadata', 'labels', key) === value);
-    if (!isSelected || isLeaving(there) || at(there, 'metadata', 'ownerReferences')) return;
+    if (!isSelected || isTerminating(there) || at(there, 'metadata', 'ownerReferences')) return;
     const ownerReferences = at(wanted, 'metadata', 'ownerReferences') ?? [];
     const adopted = { ...there, metadata: { ...metadataOf(there), ownerReferences } };
     this.#api.update(this.#kinds.pod, namespaceOf(set), nameOf(there), adopted, MANAGER);

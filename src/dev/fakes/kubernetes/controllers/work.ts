@@ -3,7 +3,7 @@
  * is called, so a test controls the timing.
  */
 
-export class Work {
+export class WorkQueue {
   readonly #dirty = new Set<string>();
   /** The time at which each delayed key must be synced, even if its object has not changed. */
   readonly #due = new Map<string, number>();
