@@ -67,7 +67,7 @@ export const EXCLUDED_FILES: readonly Exclusion[] = [
       'test/mysqld/agent/agent-container.test.ts',
       'test/mysqld/config/config-group.test.ts',
       'test/mysqld/config/session-memory.test.ts',
-      'test/mysqld/group/spare.test.ts',
+      'test/mysqld/group/reserved-connection.test.ts',
       'test/mysqld/pod/exporter.test.ts',
       'test/mysqld/pooler/pooler-follower.test.ts',
       'test/mysqld/pooler/pooler.test.ts',

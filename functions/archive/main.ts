@@ -2,14 +2,14 @@
  * Entry point of the archiver. It reads its configuration from the environment, creates the Kubernetes and
  * MySQL clients, and serves events until SIGTERM.
  */
-import { startArchive } from '../../src/backup/archiver/function.ts';
+import { startArchive } from '../../src/backup/archiver/start-server.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { credentialsFor } from '../../src/kubernetes/credentials.ts';
 import { sender } from '../../src/kubernetes/request.ts';
 import { MysqlMembers } from '../../src/mysql/client/client.ts';
 import { archiveVariables, help, readArchiveConfig, readFlags } from '../../src/runtime/config.ts';
 import { createLog } from '../../src/runtime/log.ts';
-import { run } from '../../src/runtime/run.ts';
+import { run } from '../../src/runtime/run-main.ts';
 import { ownNamespace, serve } from '../../src/runtime/serve.ts';
 
 const HELP = `The archiver of mysql-operator: accepts CloudEvents on POST /, and uploads the new binary log

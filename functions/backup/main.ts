@@ -3,14 +3,14 @@
  * as one container of the Job's pod.
  */
 import { existsSync, writeFileSync } from 'node:fs';
-import { checksum } from '../../src/backup/compare/checksum.ts';
+import { checksum } from '../../src/backup/compare/checksum-command.ts';
 import { compare } from '../../src/backup/compare/compare.ts';
-import { check } from '../../src/backup/full/check.ts';
+import { check } from '../../src/backup/full/preflight.ts';
 import { upload } from '../../src/backup/full/upload.ts';
+import { emptyScratch } from '../../src/backup/job/empty-scratch-volume.ts';
 import { failureOf, formatTerminationMessage, isExpected } from '../../src/backup/job/failure.ts';
 import type { Job } from '../../src/backup/job/job.ts';
 import { passedProxy } from '../../src/backup/job/proxy.ts';
-import { emptyScratch } from '../../src/backup/job/scratch.ts';
 import { readSettings, settingsHelp, volumeIn } from '../../src/backup/job/settings.ts';
 import { fetchBackup } from '../../src/backup/restore/fetch.ts';
 import { writeFullTextRebuild } from '../../src/backup/restore/full-text.ts';
@@ -18,7 +18,7 @@ import type { FailureReason, TerminationMessage } from '../../src/backup/status/
 import { storeFrom } from '../../src/backup/store/from-env.ts';
 import { Retryable } from '../../src/errors.ts';
 import { InvalidConfig } from '../../src/runtime/config.ts';
-import { run } from '../../src/runtime/run.ts';
+import { run } from '../../src/runtime/run-main.ts';
 
 const HELP = `backup COMMAND
 

@@ -8,12 +8,12 @@ import { resync } from '../../src/controller/resync/resync.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { credentialsFor } from '../../src/kubernetes/credentials.ts';
 import { sender } from '../../src/kubernetes/request.ts';
-import { agentBuild } from '../../src/runtime/agent-build.ts';
+import { agentBuild } from '../../src/runtime/agent-build-digest.ts';
 import { help, readFlags, readResyncConfig, resyncVariables } from '../../src/runtime/config.ts';
-import { RESYNC } from '../../src/runtime/event/concern.ts';
 import { poster } from '../../src/runtime/event/post.ts';
+import { RESYNC } from '../../src/runtime/event/route-to-mysql.ts';
 import { createLog } from '../../src/runtime/log.ts';
-import { run } from '../../src/runtime/run.ts';
+import { run } from '../../src/runtime/run-main.ts';
 
 const HELP = `The resync of mysql-operator: posts an event to the reconciler for each Mysql that may need work,
 and for every Mysql once an hour. The archiver gets an event for each Mysql whose binary log archive is behind.

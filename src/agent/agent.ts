@@ -1,13 +1,13 @@
 /** Runs the agent of a member. */
 import { once } from 'node:events';
+import { checkUid } from './adapters/check-uid.ts';
 import { clock } from './adapters/clock.ts';
 import { rememberedIn } from './adapters/files.ts';
-import type { PodContext } from './adapters/pod.ts';
-import { LocalServer } from './adapters/server.ts';
+import { LocalServer } from './adapters/local-server.ts';
+import type { PodContext } from './adapters/pod-context.ts';
+import { Tools } from './adapters/run-mysql-tools.ts';
 import type { AgentSettings } from './adapters/settings.ts';
-import { Tools } from './adapters/tools.ts';
-import { checkUid } from './adapters/uid.ts';
-import { agentTasksOf } from './member.ts';
+import { agentTasksOf } from './task-list.ts';
 import { ticking } from './tasks/loop.ts';
 import { Publisher } from './tasks/publisher.ts';
 import type { Context } from './tasks/task.ts';

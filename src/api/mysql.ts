@@ -3,7 +3,7 @@
  * generate`).
  */
 import type { ObjectMeta } from 'kubernetes-types/meta/v1.d.ts';
-import type { Live } from './live.ts';
+import type { Live } from './kubernetes-object.ts';
 import type { MysqlSpec, MysqlStatus } from './mysql.generated.ts';
 
 export type { MysqlSpec, MysqlStatus } from './mysql.generated.ts';

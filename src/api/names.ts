@@ -2,7 +2,7 @@
  * The object names, labels, annotations and ports of a Mysql. They are defined only here, so that the code
  * that creates an object, selects it, or maps its events back to the Mysql always agrees.
  */
-import type { Named } from './live.ts';
+import type { Named } from './kubernetes-object.ts';
 
 /** The API group and version that this operator serves (crds/mysql.yaml). */
 export const GROUP = 'example.com';
@@ -134,7 +134,8 @@ export const ANNOTATION = {
    */
   certificate: 'mysql.example.com/certificate',
   /**
-   * On the StatefulSet: the earlier template revisions whose pods need not be replaced (see revisions.ts).
+   * On the StatefulSet: the earlier template revisions whose pods need not be replaced (see
+   * statefulset-revisions.ts).
    */
   revisions: 'mysql.example.com/revisions',
   /**
@@ -175,7 +176,7 @@ export const ANNOTATION = {
   archived: 'mysql.example.com/archived',
   /**
    * On members' pods: the name of the newly elected primary whose agent moved the role labels, and the time
-   * of the move (see src/agent/tasks/relabel.ts).
+   * of the move (see src/agent/tasks/role-labels.ts).
    */
   routedBy: 'mysql.example.com/routed-by',
   /** Set by the user on a Mysql: the pod name of an errant member whose data is to be replaced by a clone. */

@@ -3,10 +3,10 @@
  * writes and the plugin reads.
  */
 
-import { andMore } from '../util/and-more.ts';
+import { andMore } from '../util/abbreviate-list.ts';
+import { requested } from './consent-annotations.ts';
 import type { Mysql, MysqlStatus } from './mysql.ts';
 import { ANNOTATION, LOST_SOURCE } from './names.ts';
-import { requested } from './requests.ts';
 
 export const isSourceDeclaredLost = (mysql: Mysql): boolean =>
   (requested(mysql, ANNOTATION.acceptDataLoss) ?? '').split(',').some((one) => one.trim() === LOST_SOURCE);

@@ -2,7 +2,7 @@
  * The sleep record, which tracks a Mysql that is falling asleep, asleep or waking. It is an annotation on the
  * StatefulSet, so that one write changes both the record and the replicas (docs/adr/0032).
  */
-import type { KubernetesObject } from './live.ts';
+import type { KubernetesObject } from './kubernetes-object.ts';
 import { conditionOf, type Mysql } from './mysql.ts';
 import { ANNOTATION } from './names.ts';
 

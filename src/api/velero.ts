@@ -1,5 +1,5 @@
 /** The Velero labels that the operator reads or sets (docs/user/velero.md). */
-import type { KubernetesObject } from './live.ts';
+import type { KubernetesObject } from './kubernetes-object.ts';
 
 /** The label that Velero puts on every object that it restores, and never removes. */
 export const RESTORE_LABEL = 'velero.io/restore-name';

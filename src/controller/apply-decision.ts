@@ -3,7 +3,7 @@ import type { Action } from './actions/action.ts';
 import { type Applied, apply } from './apply/apply.ts';
 import { decide } from './decide/decide.ts';
 import { factsOf } from './facts/facts.ts';
-import { untilPrimary } from './observe/until-primary.ts';
+import { untilPrimary } from './observe/wait-for-primary.ts';
 import type { Decided } from './observe-and-decide.ts';
 import type { Ports } from './ports.ts';
 

@@ -7,7 +7,7 @@ import { describe, test } from 'node:test';
 import { editObject } from '../../test/support/hands.ts';
 import { aStage, REF, type Stage } from '../../test/support/stage.ts';
 import { ANNOTATION, API_VERSION, agentName, claimName, KIND, LABEL } from '../api/names.ts';
-import { groupName } from './desired/secret.ts';
+import { groupName } from './desired/credentials-secret.ts';
 
 const LOST = [1, 2];
 

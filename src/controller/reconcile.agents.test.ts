@@ -8,7 +8,7 @@ import { agentContainerOf } from '../api/agent-container.ts';
 import { agentStatusOf } from '../api/agent-image.ts';
 import { ANNOTATION } from '../api/names.ts';
 import { endpointsOf } from '../dev/fakes/kubernetes/index.ts';
-import type { Texts } from '../mysql/protocol/values.ts';
+import type { Texts } from '../mysql/protocol/published-values.ts';
 
 const MINUTE = 60_000;
 const OLD = 'operator:1';

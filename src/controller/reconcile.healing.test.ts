@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { applyMysql } from '../../test/support/hands.ts';
 import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';
 import { ANNOTATION } from '../api/names.ts';
-import { groupName } from './desired/secret.ts';
+import { groupName } from './desired/credentials-secret.ts';
 
 const GROUP = groupName(REF.namespace, REF.name);
 

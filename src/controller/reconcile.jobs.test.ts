@@ -5,7 +5,7 @@ import { deleteObject, editObject, runNow } from '../../test/support/hands.ts';
 import { aConvergedStage, aStage, REF, type Stage, signal } from '../../test/support/stage.ts';
 import { conditionOf, type MysqlSpec, type MysqlStatus } from '../api/mysql.ts';
 import { ANNOTATION, API_VERSION, claimName, KIND } from '../api/names.ts';
-import { recordEvent } from '../dev/fakes/kubernetes/controllers/record.ts';
+import { recordEvent } from '../dev/fakes/kubernetes/controllers/record-event.ts';
 import { type JsonObject, nameOf, uidOf } from '../dev/fakes/kubernetes/index.ts';
 import { startServer } from '../runtime/server/start.ts';
 import { jobOwnerFrom } from './observe/job-owner.ts';

@@ -14,7 +14,7 @@ import type { Cluster } from '../kubernetes/cluster.ts';
 import { decide } from './decide/decide.ts';
 import type { JobKind } from './desired/job-step.ts';
 import { factsOf } from './facts/facts.ts';
-import { runningPods } from './facts/runs.ts';
+import { runningPods } from './facts/job-runs.ts';
 import { restoreJob } from './features/backup/desired-restore.ts';
 import { readIdleJobs } from './observe/idle-jobs.ts';
 

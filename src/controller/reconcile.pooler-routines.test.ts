@@ -9,8 +9,8 @@ import type { MysqlSpec } from '../api/mysql.ts';
 import { POOLER_KEY, textIn } from '../api/secrets.ts';
 import { modelledTenants } from '../dev/fakes/mysql/index.ts';
 import type { Member, PoolerRequest, PoolerSetup } from '../mysql/members.ts';
+import { issue } from './certificate-issuer.ts';
 import type { PoolerPasswords } from './features/pooler/observe.ts';
-import { issue } from './issuer.ts';
 
 const LATE = { user: 'late', host: '%' };
 

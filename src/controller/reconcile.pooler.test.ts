@@ -15,9 +15,9 @@ import { textIn } from '../api/secrets.ts';
 import type { PoolerLogin } from '../mysql/accounts/pooler-login.ts';
 import { details } from '../plugin/status.ts';
 import { settingsFrom } from '../pooler/settings.ts';
+import { issue } from './certificate-issuer.ts';
 import { poolerDeployment } from './features/pooler/desired.ts';
 import { nodeFlagsWithin, poolerResources } from './features/pooler/desired-resources.ts';
-import { issue } from './issuer.ts';
 import { reconcile } from './reconcile.ts';
 
 const APP = { size: 1, databases: [{ name: 'shop' }], users: [{ name: 'app', owner: ['shop'] }] };

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { annotateMysql, applyMysql, deleteObject } from '../../test/support/hands.ts';
 import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';
 import { ANNOTATION, API_VERSION, KIND } from '../api/names.ts';
-import { unreconciledEdit } from './resync/unanswered.ts';
+import { unreconciledEdit } from './resync/unreconciled-edits.ts';
 
 const REBUILD = { [ANNOTATION.rebuild]: 'db-1' };
 const LOSS = { [ANNOTATION.acceptDataLoss]: 'db-2' };

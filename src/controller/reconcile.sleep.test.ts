@@ -12,7 +12,7 @@ import { archiverStatusOn } from '../backup/status/archiver-status.ts';
 import { archiveOn } from '../dev/fakes/archive.ts';
 import { identityOf } from '../kubernetes/cluster.ts';
 import { formatGtidSet } from '../mysql/gtid.ts';
-import { issue } from './issuer.ts';
+import { issue } from './certificate-issuer.ts';
 
 const sleep = { afterIdle: '1m', ignoreUsers: ['monitor'] };
 const MINUTE = 60_000;

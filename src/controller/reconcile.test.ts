@@ -4,7 +4,7 @@ import { deleteObject } from '../../test/support/hands.ts';
 import { aConvergedStage, aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import { API_VERSION, LABEL } from '../api/names.ts';
 import type { MemberReport, Members } from '../mysql/members.ts';
-import { groupName } from './desired/secret.ts';
+import { groupName } from './desired/credentials-secret.ts';
 import { reconcile } from './reconcile.ts';
 
 describe('a new Mysql', () => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';
-import { issue } from './issuer.ts';
+import { issue } from './certificate-issuer.ts';
 
 async function userSecret({ cluster: { api } }: Stage): Promise<string> {
   const now = new Date('2026-01-01T00:00:00Z');

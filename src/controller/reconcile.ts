@@ -7,12 +7,12 @@
 import type { MysqlRef } from '../api/names.ts';
 import type { Failure } from '../errors.ts';
 import { applyDecision } from './apply-decision.ts';
-import { runWritesAfterActions } from './later-writes.ts';
-import { pollForChangesSince } from './observe/news.ts';
+import { pollForChangesSince } from './observe/poll-members.ts';
 import { observeAndDecide, updateCache } from './observe-and-decide.ts';
 import type { Ports } from './ports.ts';
 import { planRequeue } from './requeue-plan.ts';
 import type { ReconcileResult } from './result.ts';
+import { runWritesAfterActions } from './writes-after-actions.ts';
 
 const GONE: ReconcileResult = {
   state: 'Gone',

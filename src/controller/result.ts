@@ -1,6 +1,6 @@
 /** Defines the result of one reconcile, which the HTTP server and the log use. */
 import type { State } from '../api/reasons.ts';
-import type { ReconcileResult as ServedResult } from '../runtime/server/result.ts';
+import type { ReconcileResult as ServedResult } from '../runtime/server/reconcile-result.ts';
 
 export interface ReconcileResult extends ServedResult {
   /**

@@ -5,9 +5,9 @@ import type { PersistentVolumeClaimStatus } from 'kubernetes-types/core/v1.d.ts'
 import { aCluster, secondsAgo, settings } from '../../test/support/cluster.ts';
 import type { MysqlSpec, MysqlStatus } from '../api/mysql.ts';
 import { decide } from './decide/decide.ts';
-import { changes } from './desired/changes.ts';
+import { changes } from './desired/plan-changes.ts';
 import { factsOf } from './facts/facts.ts';
-import { announcements } from './report/announcements.ts';
+import { announcements } from './report/kubernetes-events.ts';
 import { statusOf } from './report/status.ts';
 
 const GIB = 2 ** 30;

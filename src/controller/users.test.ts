@@ -5,10 +5,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
-import { dropsOf } from '../api/drops.ts';
+import { dropsOf } from '../api/drop-requests.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
-import { dropIdOf } from '../mysql/accounts/incarnations.ts';
+import { dropIdOf } from '../mysql/accounts/database-incarnations.ts';
 import type { WantedUsers } from '../mysql/members.ts';
 
 const app = { name: 'app', owner: ['shop'] };

@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { createConnection } from 'mysql2/promise';
 import { eventually } from '../../test/support/eventually.ts';
 import { queryDoorbellAt } from '../controller/features/sleep/observe-doorbells.ts';
-import { concernOf } from '../runtime/event/concern.ts';
+import { concernOf } from '../runtime/event/route-to-mysql.ts';
 import { startDoorbell } from './doorbell.ts';
 import { type DoorbellSettings, settingsFrom } from './settings.ts';
 

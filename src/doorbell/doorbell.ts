@@ -7,11 +7,11 @@ import { once } from 'node:events';
 import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { DoorbellStatus } from '../api/sleep.ts';
-import { Bell } from './bell.ts';
-import { notify, reachesReconciler } from './function.ts';
-import { hold, refuse } from './hold.ts';
-import { Primary } from './primary.ts';
+import { Primary } from './dial-primary.ts';
+import { hold, refuse } from './hold-client.ts';
+import { notify, reachesReconciler } from './notify-reconciler.ts';
 import type { DoorbellSettings } from './settings.ts';
+import { Bell } from './wake-loop.ts';
 
 const HOLD_TIMEOUT_MS = 120_000;
 const MAX_HELD = 1_000;

@@ -23,11 +23,11 @@ import type { NetworkPolicy } from 'kubernetes-types/networking/v1.d.ts';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1.d.ts';
 import type { Role, RoleBinding } from 'kubernetes-types/rbac/v1.d.ts';
 import type { MysqlDatabase } from '../api/database.ts';
-import type { Live, Named } from '../api/live.ts';
+import type { Live, Named } from '../api/kubernetes-object.ts';
 import type { Mysql } from '../api/mysql.ts';
 import type { EventReason } from '../api/reasons.ts';
 
-export type { KubernetesObject, Live, Named } from '../api/live.ts';
+export type { KubernetesObject, Live, Named } from '../api/kubernetes-object.ts';
 
 /**
  * The kinds that the operator reads or writes. Objects are plain JSON: timestamps stay strings, and unknown

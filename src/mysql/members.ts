@@ -8,12 +8,12 @@
  * Commands throw `Retryable` or `Permanent` (src/errors.ts).
  */
 
-import type { Activity } from './activity/activity.ts';
-import type { EndSessionsResult } from './activity/ending.ts';
+import type { EndSessionsResult } from './activity/end-overdue-sessions.ts';
 import type { GraceWait, PlannedChange } from './activity/grace-period.ts';
 import type { HeldLock } from './activity/lock-holders.ts';
-import type { Blocker } from './protocol/blocker.ts';
-import type { ServerEvidence } from './protocol/unlogged.ts';
+import type { Activity } from './activity/session-activity.ts';
+import type { ServerEvidence } from './protocol/unlogged-writes.ts';
+import type { Blocker } from './protocol/write-blocker.ts';
 import type { ServerSettings } from './server-settings.ts';
 
 /** The pod of a member, and how to reach it. */
@@ -37,7 +37,7 @@ export interface Member {
   readonly isAdminPortClosed?: true;
   /**
    * The primary on which `setPrimary` and `leave` first announce the change to the poolers
-   * (pooler/announce.ts).
+   * (pooler/announce-switchover.ts).
    */
   readonly announceOn?: Member;
 }
@@ -260,7 +260,7 @@ export interface BootstrapOptions {
   /** True to keep the member read-only, and also every later primary. */
   readonly readOnly?: boolean;
   /**
-   * Whether the new group uses preemptive garbage collection (group/certification.ts). If undefined, the
+   * Whether the new group uses preemptive garbage collection (group/certification-gc.ts). If undefined, the
    * server keeps its setting.
    */
   readonly preemptiveGc?: boolean;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Pod, PodStatus, PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
 import { aMysql } from '../../test/support/settings.ts';
-import type { Live } from '../api/live.ts';
+import type { Live } from '../api/kubernetes-object.ts';
 import { podTemplate } from '../controller/desired/pod-template.ts';
 import { memberOf } from './pods.ts';
 

@@ -1,6 +1,6 @@
 /** Derives a member's connection details from its pod. */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import type { Live } from '../api/live.ts';
+import type { Live } from '../api/kubernetes-object.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { certificateName, parsePodName, podHost, refOf } from '../api/names.ts';
 import type { Member } from './members.ts';

@@ -1,4 +1,4 @@
-/** The types of the server settings in a member report. config/settings.ts reads the settings. */
+/** The types of the server settings in a member report. config/read-settings.ts reads the settings. */
 
 export type SettingValues = Readonly<Record<string, string>>;
 

@@ -5,13 +5,13 @@ import type { Mysql } from '../api/mysql.ts';
 import { type AccountOutcome, compareAccounts } from '../mysql/checksum/accounts.ts';
 import { compareServers } from '../mysql/checksum/compare.ts';
 import { Undecided } from '../mysql/checksum/compare-range.ts';
-import { prepareSession } from '../mysql/checksum/query.ts';
+import { prepareSession } from '../mysql/checksum/prepare-session.ts';
 import { SYSTEM_SCHEMAS } from '../mysql/sql/catalog.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { counted, withProgress } from './client/progress.ts';
 import { ReopeningSession } from './client/reopening-session.ts';
 import { primaryOf } from './client/sql-session.ts';
-import { table as layout } from './text.ts';
+import { table as layout } from './terminal-format.ts';
 
 /** The row count and checksum of one table on one member. Both are absent if the member lacks the table. */
 interface MemberChecksum {

@@ -5,7 +5,7 @@
  */
 import { parseArgs } from 'node:util';
 import { CommandError, Kubectl } from './client/kubectl.ts';
-import { table } from './text.ts';
+import { table } from './terminal-format.ts';
 import { VERBS } from './verbs.ts';
 
 const HELP = `kubectl mysql VERB [options]

@@ -2,10 +2,11 @@
  * `kubectl mysql promote`: requests the promotion of a follower, shows its progress, and exits when the Mysql
  * is writable.
  */
+
+import { recordedRequest, unusedValue } from '../api/consent-annotations.ts';
 import { conditionOf, isPromoted, type Mysql } from '../api/mysql.ts';
 import { ANNOTATION, NOT_COMPARED } from '../api/names.ts';
 import { acceptedDifferences, isToBePromoted, remarksAfterPromotion } from '../api/promotion.ts';
-import { recordedRequest, unusedValue } from '../api/requests.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { isCurrent, obstacleInComparison, obstacleInSpec, obstacleInState } from './promote-obstacles.ts';
 import { stateMessageOf, waitFor } from './wait.ts';

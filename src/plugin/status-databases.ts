@@ -2,8 +2,8 @@
 import { readyOf } from '../api/database.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { refKey } from '../api/names.ts';
-import type { Databases } from './databases.ts';
-import type { Paint } from './text.ts';
+import type { Databases } from './list-mysql-databases.ts';
+import type { Paint } from './terminal-format.ts';
 
 const MAX_LISTED = 10;
 

@@ -7,7 +7,7 @@ import type { Mysql } from '../api/mysql.ts';
 import { LABEL, POOLER_CONTAINER } from '../api/names.ts';
 import { PIN_REASONS, type PoolerReport, WAIT_CAUSES } from '../api/pooler-report.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
-import type { Paint } from './text.ts';
+import type { Paint } from './terminal-format.ts';
 
 type Counts = Readonly<Record<string, number>>;
 

@@ -6,7 +6,7 @@ import { CommandError, Forbidden, type Kubectl } from './client/kubectl.ts';
 import { findingLines } from './promote-obstacles.ts';
 import { type DatabaseSummary, databaseLines } from './status-databases.ts';
 import { type PoolerUsage, usageLines } from './status-pooler.ts';
-import { age, type Paint, table } from './text.ts';
+import { age, type Paint, table } from './terminal-format.ts';
 
 const MAX_EVENTS = 8;
 

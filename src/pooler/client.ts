@@ -15,9 +15,9 @@ import { int, ProtocolError } from './protocol/bytes.ts';
 import { CLIENT, STATUS } from './protocol/constants.ts';
 import { attribute, parseChangeUser } from './protocol/handshake.ts';
 import { type Ok, okPayload, plainOk, SqlError } from './protocol/replies.ts';
-import type { Credentials, ServerConnection } from './server.ts';
+import type { Credentials, ServerConnection } from './server-connection.ts';
 import { Session } from './session/session.ts';
-import type { StatementTexts } from './session/texts.ts';
+import type { StatementTexts } from './session/statement-texts.ts';
 import { Wire } from './wire.ts';
 
 export interface ClientOptions extends LoginOptions {

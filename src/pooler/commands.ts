@@ -1,14 +1,14 @@
 /** Reads the commands of a client that has logged in, and dispatches each to its handler. */
 import type { Client } from './client.ts';
 import { tooManyLarge, unknownCommand } from './errors.ts';
-import { attach, exchange, Refused, respond, sendText } from './exchange.ts';
+import { attach, exchange, Refused, respond, sendText } from './forward-command.ts';
 import type { Clients } from './kill.ts';
 import { closeStatement, prepare, sendLongData, useStatement } from './prepared.ts';
 import { Reader } from './protocol/bytes.ts';
 import { SHAPES, sqlIn } from './protocol/commands.ts';
 import { CLIENT, COM } from './protocol/constants.ts';
 import { type CommandHead, readHead, relayRest } from './relay.ts';
-import { traitsOf } from './session/traits.ts';
+import { traitsOf } from './session/statement-traits.ts';
 
 /** The memory that the socket of a waiting client uses to buffer a long command, as measured with TLS. */
 const LONG_COMMAND_BYTES = 400 * 1024;

@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import type { Certificates } from './certificates.ts';
 import { Connections } from './connections.ts';
 import { SqlError } from './protocol/replies.ts';
-import type { Credentials, ServerConnection } from './server.ts';
+import type { Credentials, ServerConnection } from './server-connection.ts';
 
 const FULL = new SqlError(1226, '42000', 'the account is at its limit');
 

@@ -4,11 +4,11 @@
  */
 import type { Certificates } from './certificates.ts';
 import { ERRNO, isAccountFull, isTransient } from './errors.ts';
-import type { Gate } from './gate.ts';
 import { ProtocolError } from './protocol/bytes.ts';
 import { ON_EVERY_SERVER } from './protocol/constants.ts';
 import { type Ok, SqlError } from './protocol/replies.ts';
-import type { Credentials, ServerConnection } from './server.ts';
+import type { Credentials, ServerConnection } from './server-connection.ts';
+import type { Gate } from './switchover-gate.ts';
 import { Closed } from './wire.ts';
 
 export interface LoggedIn {

@@ -10,7 +10,7 @@ import {
   type WaitCause,
 } from '../api/pooler-report.ts';
 import { SqlError } from './protocol/replies.ts';
-import type { Diagnostic } from './session/traits.ts';
+import type { Diagnostic } from './session/statement-traits.ts';
 
 export const ERRNO = {
   TOO_MANY_CONNECTIONS: 1040,

@@ -9,7 +9,7 @@ import { accessDenied, needsTls, notSupported } from './errors.ts';
 import { command } from './protocol/commands.ts';
 import { COM } from './protocol/constants.ts';
 import { type Ending, lastCollationIn, type SqlError } from './protocol/replies.ts';
-import type { Reply, ServerConnection } from './server.ts';
+import type { Reply, ServerConnection } from './server-connection.ts';
 import type { Session } from './session/session.ts';
 import type { Statement } from './session/statements.ts';
 import {

@@ -7,10 +7,10 @@ import { randomInt } from 'node:crypto';
 import { CLIENT_ATTRIBUTE } from '../mysql/pooler/routines.ts';
 import type { Client } from './client.ts';
 import { interrupted } from './errors.ts';
-import { attach, exchange } from './exchange.ts';
-import type { Gate } from './gate.ts';
+import { attach, exchange } from './forward-command.ts';
 import type { CommandHead } from './relay.ts';
-import { type Traits, traitsOf } from './session/traits.ts';
+import { type Traits, traitsOf } from './session/statement-traits.ts';
+import type { Gate } from './switchover-gate.ts';
 
 /** The lowest connection id that the pooler assigns to a client. It is above the ids that servers reach. */
 const FIRST_ID = 2 ** 30;

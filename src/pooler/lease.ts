@@ -9,7 +9,7 @@ import type { Slot } from './pool/queue.ts';
 import type { Granted, Holder, Pool } from './pool.ts';
 import { command } from './protocol/commands.ts';
 import { COM } from './protocol/constants.ts';
-import type { ServerConnection } from './server.ts';
+import type { ServerConnection } from './server-connection.ts';
 import type { Session } from './session/session.ts';
 
 export interface LeaseEvents {

@@ -20,7 +20,7 @@ import {
   parseLogin,
   TLS_REQUEST_BYTES,
 } from './protocol/handshake.ts';
-import type { Credentials } from './server.ts';
+import type { Credentials } from './server-connection.ts';
 import type { Wire } from './wire.ts';
 
 export interface LoginOptions {

@@ -2,7 +2,7 @@
  * Lets the pooler request a reconcile. The reconciler then grants a new account access to the probe
  * procedure, or logs in through the pod so that it caches a missing password.
  */
-import { notify } from '../doorbell/function.ts';
+import { notify } from '../doorbell/notify-reconciler.ts';
 import type { PoolerSettings } from './settings.ts';
 
 const INITIAL_BACKOFF_MS = 2_000;

@@ -5,13 +5,13 @@
 import type { PinReason, PoolerReport, WaitCause } from '../api/pooler-report.ts';
 import { Connections, INTERNAL_TIMEOUT_MS, type LoggedIn } from './connections.ts';
 import { isAccountFull, waitTimedOut } from './errors.ts';
-import { Gate, type GateOptions } from './gate.ts';
 import { Queue, type Slot, type Waiter, type Work } from './pool/queue.ts';
 import { delaysSwitch, type Holding, mustYield, type PoolDemand, toRelease } from './pool/release.ts';
 import type { Greeting } from './protocol/handshake.ts';
 import type { SqlError } from './protocol/replies.ts';
-import type { Credentials, ServerConnection } from './server.ts';
+import type { Credentials, ServerConnection } from './server-connection.ts';
 import type { PoolerSettings } from './settings.ts';
+import { Gate, type GateOptions } from './switchover-gate.ts';
 
 export interface Holder extends Holding {
   /**

@@ -4,15 +4,15 @@
  */
 import type { Client } from './client.ts';
 import { notSupported, tooManyStatements } from './errors.ts';
-import { attach, exchange, Refused, respond, sendText } from './exchange.ts';
+import { attach, exchange, Refused, respond, sendText } from './forward-command.ts';
 import { prepareAgain, refreshContext } from './handover.ts';
 import type { Lease } from './lease.ts';
 import { int, packet, Reader } from './protocol/bytes.ts';
 import { COM, FULL_PACKET_BYTES } from './protocol/constants.ts';
 import type { SqlError } from './protocol/replies.ts';
 import { type CommandHead, relayCommand, relayRest } from './relay.ts';
+import { traitsOf } from './session/statement-traits.ts';
 import { bound, type Statement } from './session/statements.ts';
-import { traitsOf } from './session/traits.ts';
 
 const idIn = ({ payload }: CommandHead): number => new Reader(payload, 1).int(4);
 

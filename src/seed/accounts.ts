@@ -5,11 +5,11 @@
  */
 
 import { fromHex, toHex } from '../mysql/protocol/hex.ts';
-import { PASSWORD_PLUGINS, USER_ACCOUNTS, USER_ROUTINES } from '../mysql/source/providers.ts';
-import { lockTenants, readTenants } from '../mysql/source/tenants.ts';
+import { PASSWORD_PLUGINS, USER_ACCOUNTS, USER_ROUTINES } from '../mysql/source/cloud-providers.ts';
+import { lockTenants, readTenants } from '../mysql/source/tenant-accounts.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../mysql/sql/queryable.ts';
 import { type GrantRow, readRows, sharedTable, writeRows } from './grant-tables.ts';
-import { someOf } from './outcome.ts';
+import { someOf } from './success-message.ts';
 
 const isCopied = (account: string): string =>
   `(${account}) IN (SELECT user, host FROM mysql.user WHERE ${USER_ACCOUNTS})`;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { outcomeMessage } from './outcome.ts';
 import { seed } from './seed.ts';
+import { outcomeMessage } from './success-message.ts';
 
 const SOURCE = { host: 'old', port: 3306, user: 'u', password: 'p', verifies: false, caFile: undefined };
 

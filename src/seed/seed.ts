@@ -5,9 +5,9 @@
 import { Permanent } from '../errors.ts';
 import { compareVersions } from '../mysql/dialect.ts';
 import type { PrivateServer } from '../private-server/server.ts';
-import { outcomeMessage } from './outcome.ts';
 import type { Preflight } from './preflight/preflight.ts';
 import type { Source } from './source.ts';
+import { outcomeMessage } from './success-message.ts';
 
 export interface SeedSteps {
   /** Starts the private server on a new, empty data directory. */

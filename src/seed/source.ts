@@ -5,7 +5,7 @@ import { Permanent } from '../errors.ts';
 import type { FollowSettings } from '../mysql/config/follow-settings.ts';
 import { QUERY_TIMEOUT_MS } from '../mysql/sql/queryable.ts';
 import { Session } from '../mysql/sql/session.ts';
-import type { SourceLogin } from './preflight/no-connection.ts';
+import type { SourceLogin } from './preflight/connection-errors.ts';
 
 export interface Source extends SourceLogin {
   /**

@@ -1,4 +1,4 @@
-/** The CPU time that loading each bundle takes: the basis of the limits in src/tools/build/limits.ts. */
+/** The CPU time that loading each bundle takes: the basis of the limits in src/tools/build/bundle-size-limits.ts. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, statSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The rows from which src/mysql/report/answer.ts reads a report. */
+/** The rows from which src/mysql/report/read-report.ts reads a report. */
 import type { SuccessfulReport } from '../../src/mysql/members.ts';
 import type { Row } from '../support/mysql-wire.ts';
 

@@ -8,7 +8,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { FunctionName } from '../../src/tools/build/bundle.ts';
-import { PROCESS } from '../../src/tools/build/image-archive.ts';
+import { PROCESS } from '../../src/tools/build/image-layers.ts';
 import { variablesOf } from '../support/node-options.ts';
 import { cpuOf } from './cpu.ts';
 import type { Command, Counts } from './stub.ts';

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { JobSpec } from 'kubernetes-types/batch/v1.d.ts';
-import { backupJob } from '../../src/controller/features/backup/desired.ts';
+import { backupJob } from '../../src/controller/features/backup/desired-cronjobs.ts';
 import { restoreJob } from '../../src/controller/features/backup/desired-restore.ts';
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
 import { ArchiveFunction, KEY } from '../mysqld/support/archive-function.ts';

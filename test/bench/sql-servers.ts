@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { scriptKeys } from '../../src/controller/desired/script-keys.ts';
+import { scriptKeys } from '../../src/controller/desired/config-map-scripts.ts';
 import { Container } from '../../src/dev/fakes/processes/index.ts';
-import { storageSettings } from '../../src/mysql/config/config.ts';
+import { storageSettings } from '../../src/mysql/config/my-cnf.ts';
 import { scriptsIn } from '../../src/mysql/scripts.ts';
 import { AGENT_MIB, AGENT_SHARE, Cgroup } from '../mysqld/support/cgroup.ts';
 import { ACCESS, answers, type Machine, membersOf } from '../mysqld/support/group.ts';

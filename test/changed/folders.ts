@@ -66,7 +66,7 @@ export const TESTS_BY_PATH: Readonly<Record<string, readonly string[]>> = {
   'src/controller/features/pooler': [...SIMULATION, 'test/mysqld/pooler'],
   'src/controller/features/sleep': [...SIMULATION, ...SLEEP],
   'src/controller/features/unlogged': [...SIMULATION, 'test/mysqld/agent/unlogged.test.ts'],
-  'src/controller/sharing': [...SIMULATION, 'test/mysqld/accounts', 'test/e2e/faults/tenants.test.ts'],
+  'src/controller/tenants': [...SIMULATION, 'test/mysqld/accounts', 'test/e2e/faults/tenants.test.ts'],
   'src/dev/fakes/processes': [
     'test/mysqld/backup/lost-cluster.test.ts',
     'test/mysqld/sleep',

@@ -5,7 +5,7 @@ import { after, before, describe, test } from 'node:test';
 import { parse, parseAllDocuments } from 'yaml';
 import type { Mysql } from '../../src/api/mysql.ts';
 import { Permanent } from '../../src/errors.ts';
-import { FIXED } from '../../src/mysql/config/config.ts';
+import { FIXED } from '../../src/mysql/config/my-cnf.ts';
 import { anEndpoint, type Endpoint } from '../support/endpoint.ts';
 
 let api: Endpoint;

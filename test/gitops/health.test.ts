@@ -7,7 +7,7 @@ import { parse } from 'yaml';
 import type { MysqlDatabase } from '../../src/api/database.ts';
 import { conditionOf, type Mysql } from '../../src/api/mysql.ts';
 import type { DatabaseReason } from '../../src/api/reasons.ts';
-import { writeStatus } from '../../src/controller/sharing/status.ts';
+import { writeStatus } from '../../src/controller/tenants/status.ts';
 import { aDatabase } from '../support/databases.ts';
 import { goBuild } from '../support/go.ts';
 import { requires } from '../support/requires.ts';

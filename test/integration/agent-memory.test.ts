@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { groupName } from '../../src/controller/desired/secret.ts';
+import { groupName } from '../../src/controller/desired/credentials-secret.ts';
 import { primaryOf } from '../support/hands.ts';
 import { STORE } from '../support/protected.ts';
 import { retainedBy } from '../support/retained.ts';

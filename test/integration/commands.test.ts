@@ -12,7 +12,7 @@ import manifest from '../../package.json' with { type: 'json' };
 import { API_VERSION, KIND } from '../../src/api/names.ts';
 import { type Embedded, startEmbedded } from '../../src/dev/local/embedded.ts';
 import { parseOptions } from '../../src/dev/local/options.ts';
-import { Printer } from '../../src/dev/local/show/show.ts';
+import { Printer } from '../../src/dev/local/output/printer.ts';
 import { applyMysql, deleteObject, editObject } from '../support/hands.ts';
 import { pages, type Section, sectionsOf } from '../support/pages.ts';
 import { installPlugin } from '../support/plugin.ts';

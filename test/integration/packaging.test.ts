@@ -12,7 +12,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { type Connection, createServer } from 'mysql2';
 import { type Bundled, FUNCTIONS, PROGRAMS } from '../../src/tools/build/bundle.ts';
-import { MAX_BUNDLE_BYTES } from '../../src/tools/build/limits.ts';
+import { MAX_BUNDLE_BYTES } from '../../src/tools/build/bundle-size-limits.ts';
 import { makePrograms } from '../../src/tools/build/programs.ts';
 import { BackupBench, onlyMember } from '../support/backup-job.ts';
 import { temporaryFolder } from '../support/folder.ts';

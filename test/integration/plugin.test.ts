@@ -14,7 +14,7 @@ import { gunzipSync } from 'node:zlib';
 import { ANNOTATION, API_VERSION, selectorLabels } from '../../src/api/names.ts';
 import { archive } from '../../src/backup/archiver/run.ts';
 import { formatArchiverStatus } from '../../src/backup/status/archiver-status.ts';
-import { issue } from '../../src/controller/issuer.ts';
+import { issue } from '../../src/controller/certificate-issuer.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
 import { archiveOn } from '../../src/dev/fakes/archive.ts';
 import { type Interception, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';

@@ -11,8 +11,8 @@ import type { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { at, conditionOf, nameOf } from '../../src/dev/fakes/kubernetes/index.ts';
 import type { Server } from '../../src/dev/fakes/mysql/index.ts';
 import type { Embedded } from '../../src/dev/local/embedded.ts';
-import { NOTIFICATION } from '../../src/runtime/event/concern.ts';
 import { poster } from '../../src/runtime/event/post.ts';
+import { NOTIFICATION } from '../../src/runtime/event/route-to-mysql.ts';
 import type { Section } from '../support/pages.ts';
 
 /** What the reader has before the page says anything. */

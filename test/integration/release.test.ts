@@ -12,7 +12,7 @@ import { promisify } from 'node:util';
 import { parseAllDocuments } from 'yaml';
 import { KubernetesCluster, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { PROGRAMS } from '../../src/tools/build/bundle.ts';
-import { OWN_ARCHITECTURE } from '../../src/tools/build/image-archive.ts';
+import { OWN_ARCHITECTURE } from '../../src/tools/build/image-layers.ts';
 import { BASE, publishedImage } from '../../src/tools/release/image.ts';
 import { type Released, release } from '../../src/tools/release/release.ts';
 import { aPlatform } from '../support/base-image.ts';

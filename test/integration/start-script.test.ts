@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { type LegacyScriptReaders, scriptKeys } from '../../src/controller/desired/script-keys.ts';
+import { type LegacyScriptReaders, scriptKeys } from '../../src/controller/desired/config-map-scripts.ts';
 import { Mount } from '../../src/dev/fakes/processes/mount.ts';
 import { readScripts, type Scripts } from '../../src/mysql/scripts.ts';
 

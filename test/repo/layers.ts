@@ -43,7 +43,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   'controller/apply': 'api mysql controller/observe controller/actions controller/decide',
   'controller/report': 'api kubernetes mysql controller/facts controller/decide',
   'controller/resync': 'api kubernetes runtime',
-  'controller/sharing':
+  'controller/tenants':
     'api kubernetes mysql runtime controller/desired controller/observe controller/facts controller/decide controller/apply controller/resync',
   controller: 'api kubernetes mysql runtime controller/*',
 

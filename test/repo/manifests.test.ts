@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { parse, parseAllDocuments } from 'yaml';
-import { ARCHIVE_TIMING } from '../../src/agent/tasks/storage/archive.ts';
+import { ARCHIVE_TIMING } from '../../src/agent/tasks/storage/call-archiver.ts';
 import { readArchiveConfig, readConfig, readResyncConfig } from '../../src/runtime/config.ts';
-import { WATCHED } from '../../src/runtime/event/watched.ts';
+import { WATCHED } from '../../src/runtime/event/watched-kinds.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: manifests of many kinds, looked into by assertions only
 type Manifest = any;

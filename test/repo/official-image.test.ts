@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { scriptKeys } from '../../src/controller/desired/script-keys.ts';
+import { scriptKeys } from '../../src/controller/desired/config-map-scripts.ts';
 import { readScripts } from '../../src/mysql/scripts.ts';
 import { inUtf8 } from '../../src/plugin/client/locale.ts';
 import { commandsIn } from './shell-commands.ts';

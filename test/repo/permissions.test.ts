@@ -6,25 +6,25 @@ import { after, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseAllDocuments } from 'yaml';
 import { ADMIN_PORT, PROGRESS_PORT } from '../../src/api/names.ts';
-import { leadsIntoForeignFolder } from '../../src/backup/archiver/foreign-folder.ts';
+import { leadsIntoForeignFolder } from '../../src/backup/archiver/other-namespace-prefix.ts';
+import { issue } from '../../src/controller/certificate-issuer.ts';
 import { podTemplate } from '../../src/controller/desired/pod-template.ts';
-import { newPassword } from '../../src/controller/function.ts';
-import { issue } from '../../src/controller/issuer.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
-import { findMissed } from '../../src/controller/resync/missed.ts';
+import { newPassword } from '../../src/controller/reconciler.ts';
+import { findMissed } from '../../src/controller/resync/missed-events.ts';
 import { resync } from '../../src/controller/resync/resync.ts';
-import { dispatchTenants } from '../../src/controller/sharing/dispatch.ts';
+import { dispatchTenants } from '../../src/controller/tenants/dispatch.ts';
 import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { type ApiServer, type JsonObject, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { modelledTenants } from '../../src/dev/fakes/mysql/index.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
-import { type Request, type Send, sender, toFailure } from '../../src/kubernetes/request.ts';
 import {
   COMPARED_KINDS,
   compareVersions,
   mergeVersions,
   versionEntry,
-} from '../../src/kubernetes/versions.ts';
+} from '../../src/kubernetes/observed-versions.ts';
+import { type Request, type Send, sender, toFailure } from '../../src/kubernetes/request.ts';
 import { mysqlYaml } from '../integration/function/world.ts';
 import { ArchiveBench } from '../support/archive-bench.ts';
 import { aDatabase, aNamespace } from '../support/databases.ts';

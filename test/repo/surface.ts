@@ -10,7 +10,7 @@ import { CONDITIONS, DATABASE_REASONS, EVENTS, STATES } from '../../src/api/reas
 import { modelledTenants } from '../../src/dev/fakes/mysql/index.ts';
 import { VERBS } from '../../src/plugin/verbs.ts';
 import { archiveVariables, reconcilerVariables, resyncVariables } from '../../src/runtime/config.ts';
-import { NOTIFICATION, RESYNC } from '../../src/runtime/event/concern.ts';
+import { NOTIFICATION, RESYNC } from '../../src/runtime/event/route-to-mysql.ts';
 import { VALUES } from '../../src/tools/release/chart.ts';
 import { aDatabase } from '../support/databases.ts';
 import { ROOT } from '../support/run-files.ts';

@@ -3,12 +3,12 @@
 import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { ANNOTATION, backupName, refKey } from '../../src/api/names.ts';
 import { type ArchiverPorts, archive } from '../../src/backup/archiver/run.ts';
-import type { Segment } from '../../src/backup/repository/index-file.ts';
 import { LogCatalogue } from '../../src/backup/repository/log-catalogue.ts';
+import type { Segment } from '../../src/backup/repository/segment-index.ts';
 import { type ArchiverStatus, parseArchiverStatus } from '../../src/backup/status/archiver-status.ts';
 import { storeFrom } from '../../src/backup/store/from-env.ts';
 import type { Store } from '../../src/backup/store/store.ts';
-import type { ReconcileResult } from '../../src/runtime/server/result.ts';
+import type { ReconcileResult } from '../../src/runtime/server/reconcile-result.ts';
 import { REF, type Stage, signal } from './stage.ts';
 
 type StoreEnv = Readonly<Record<string, string>>;

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { OWN_ARCHITECTURE } from '../../src/tools/build/image-archive.ts';
+import { OWN_ARCHITECTURE } from '../../src/tools/build/image-layers.ts';
 import { archiveOf, file, imageOf, layerOf } from '../../src/tools/build/oci.ts';
 import type { Platform } from '../../src/tools/release/image.ts';
 

@@ -1,7 +1,7 @@
 /** Writes small binlog files, for tests of what reads them. No server could replay them: test/mysqld/backup/binlog.test.ts has the logs of real ones. */
 import { crc32 } from 'node:zlib';
 import { BOUNDARY_EVENTS, HEADER, MAGIC, STATEMENT_EVENTS } from '../../src/mysql/binlog/events.ts';
-import type { Transaction } from '../../src/mysql/binlog/transaction.ts';
+import type { Transaction } from '../../src/mysql/binlog/gtid-event.ts';
 
 export const SOURCE = 'aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa';
 /** 2026-12-18T05:21:00Z in microseconds. */

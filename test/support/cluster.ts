@@ -1,6 +1,6 @@
 /** Builds Observed clusters for tests: `aCluster({ size: 3 }).online().offline(1).decide()`. */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import type { Live } from '../../src/api/live.ts';
+import type { Live } from '../../src/api/kubernetes-object.ts';
 import type { BootstrapRecord, Mysql, MysqlSpec, MysqlStatus } from '../../src/api/mysql.ts';
 import {
   ANNOTATION,
@@ -19,7 +19,7 @@ import { type BuildInput, type Children, owned } from '../../src/controller/desi
 import { type Facts, factsOf } from '../../src/controller/facts/facts.ts';
 import type { Jobs, SeenBackup } from '../../src/controller/observe/jobs.ts';
 import type { Observed } from '../../src/controller/observe/observed.ts';
-import { accessOf } from '../../src/mysql/accounts/access.ts';
+import { accessOf } from '../../src/mysql/accounts/access-from-secrets.ts';
 import type { FailedReport, MemberReport, Peer, SuccessfulReport } from '../../src/mysql/members.ts';
 import { PAIR } from './pair.ts';
 import { someSettings } from './settings.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { refKey } from '../../src/api/names.ts';
-import { reasonToReconcile } from '../../src/controller/resync/due.ts';
 import { legacyReasonToReconcile } from '../../src/controller/resync/legacy/converged.ts';
-import { Summaries } from '../../src/controller/resync/summary.ts';
+import { reasonToReconcile } from '../../src/controller/resync/needs-reconcile.ts';
+import { Summaries } from '../../src/controller/resync/workload-summary.ts';
 import { REF, type Stage } from './stage.ts';
 
 /**

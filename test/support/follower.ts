@@ -6,9 +6,9 @@ import { followPort } from '../../src/dev/fakes/agent/ports/follow.ts';
 import type { AgentPod } from '../../src/dev/fakes/agent/ports/pod.ts';
 import { GroupModel } from '../../src/dev/fakes/mysql/index.ts';
 import type { ProofRequest } from '../../src/mysql/config/follow-settings.ts';
-import { followerGroupName, hasPromotion } from '../../src/mysql/group/follower.ts';
+import { followerGroupName, hasPromotion } from '../../src/mysql/group/follower-identity.ts';
 import { formatGtidSet } from '../../src/mysql/gtid.ts';
-import { writeValue } from '../../src/mysql/protocol/values.ts';
+import { writeValue } from '../../src/mysql/protocol/published-values.ts';
 import { PRIMARY, TaskRun } from './agent.ts';
 
 export const GROUP = followerGroupName('uid');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MysqlStatus } from '../../src/api/mysql.ts';
-import { acceptLossOf } from '../../src/controller/decide/sentences.ts';
+import { acceptLossOf } from '../../src/controller/decide/message-parts.ts';
 import type { Facts } from '../../src/controller/facts/facts.ts';
 import { offeredIn } from './offers.ts';
 

@@ -12,7 +12,7 @@ import type { ReconcileResult } from '../../src/controller/result.ts';
 import type { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { handlerFor, type Interception, textAt } from '../../src/dev/fakes/kubernetes/index.ts';
 import type { Server } from '../../src/dev/fakes/mysql/index.ts';
-import { serveCluster } from '../../src/dev/fakes/served.ts';
+import { serveCluster } from '../../src/dev/fakes/serve-cluster.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { type Send, sender } from '../../src/kubernetes/request.ts';
 import { withCachedReads } from './cached-reads.ts';

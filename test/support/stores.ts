@@ -14,7 +14,7 @@ import {
   PutObjectCommand,
   S3Client,
 } from '@aws-sdk/client-s3';
-import { CLIENT_SETTINGS } from '../../src/backup/store/exchange.ts';
+import { CLIENT_SETTINGS } from '../../src/backup/store/aws-request-handler.ts';
 import { freePorts } from '../../src/dev/fakes/processes/index.ts';
 import { serveStore } from '../../src/dev/fakes/store/index.ts';
 import { eventually } from './eventually.ts';

@@ -3,12 +3,12 @@
  */
 
 import { count, parseGtidSet, subtract } from '../../mysql/gtid.ts';
-import { REPLICATION_KEY, replicationSettingsIn } from '../../mysql/protocol/applier.ts';
+import { REPLICATION_KEY, replicationSettingsIn } from '../../mysql/protocol/replica-lag.ts';
 import { killSession } from '../../mysql/sessions/kill.ts';
 import { readApplierBlockers } from '../../mysql/sessions/lock-waits.ts';
 import type { ApplierPort } from '../tasks/applier/port.ts';
 import { readLine } from './files.ts';
-import type { PodContext } from './pod.ts';
+import type { PodContext } from './pod-context.ts';
 
 const GTIDS =
   'SELECT RECEIVED_TRANSACTION_SET AS received, @@global.gtid_executed AS executed' +

@@ -6,7 +6,7 @@
 import { linkSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CrashesPort } from '../tasks/crashes.ts';
-import type { PodContext } from './pod.ts';
+import type { PodContext } from './pod-context.ts';
 
 const PID = 'mysqld.pid';
 const LINK = 'agent/watched.pid';

@@ -4,11 +4,11 @@
  */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { killBlockersDuring } from '../../mysql/activity/ending.ts';
+import { killBlockersDuring } from '../../mysql/activity/end-overdue-sessions.ts';
 import { DEFAULT_GRACE_PERIOD_SECONDS, GRACE_PERIOD_KEY } from '../../mysql/activity/grace-period.ts';
-import { holdChannel } from '../../mysql/group/channel.ts';
+import { holdChannel } from '../../mysql/group/follower-channel.ts';
 import { STOP } from '../../mysql/group/start-stop.ts';
-import { announceChange } from '../../mysql/pooler/announce.ts';
+import { announceChange } from '../../mysql/pooler/announce-switchover.ts';
 import { serverSessions } from '../../mysql/sessions/server-sessions.ts';
 import { lockTimeoutFor } from '../../mysql/sql/lock-timeouts.ts';
 import type { Sql } from '../../mysql/sql/queryable.ts';
@@ -16,8 +16,8 @@ import { quoteText } from '../../mysql/sql/quote.ts';
 import { inSession } from '../../mysql/sql/session.ts';
 import type { HandoverPort } from '../tasks/handover.ts';
 import { readLine } from './files.ts';
-import { peerLogin } from './peer.ts';
-import type { PodContext } from './pod.ts';
+import { peerLogin } from './peer-login.ts';
+import type { PodContext } from './pod-context.ts';
 
 /**
  * The timeout of the switchover's statements. All timeouts here are short, so that a hung server still has

@@ -3,9 +3,9 @@
  * interface with the credentials that scripts/member/admin.sh has written.
  */
 import { dirname } from 'node:path';
-import type { AdminLogin } from '../../mysql/sql/crowded.ts';
+import type { AdminLogin } from '../../mysql/sql/too-many-connections.ts';
 import { readText } from './files.ts';
-import type { Login } from './peer.ts';
+import type { Login } from './peer-login.ts';
 
 export const localLogin = (socket: string): Login => ({
   socketPath: socket,

@@ -4,7 +4,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { OfflineModePort } from '../tasks/offline-mode.ts';
-import type { PodContext } from './pod.ts';
+import type { PodContext } from './pod-context.ts';
 
 const READ_ONLY = 'SET GLOBAL super_read_only = @@global.super_read_only OR @@global.offline_mode; ';
 

@@ -11,10 +11,10 @@ import type { Failure } from '../../errors.ts';
 import { type Request, sender } from '../../kubernetes/request.ts';
 import { objectPath } from '../../kubernetes/resources.ts';
 import type { Sql } from '../../mysql/sql/queryable.ts';
-import { ApiError, type ProvenView, type RoutingApi } from '../tasks/relabel.ts';
+import { ApiError, type ProvenView, type RoutingApi } from '../tasks/role-labels.ts';
 import type { RoutingPort } from '../tasks/routing.ts';
 import { readLine, readText } from './files.ts';
-import type { PodContext } from './pod.ts';
+import type { PodContext } from './pod-context.ts';
 
 /**
  * The timeout of connecting to the API server. It is short because one of several API servers may have been

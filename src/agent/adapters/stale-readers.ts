@@ -9,9 +9,9 @@ import { FROM_APPLICATIONS } from '../../mysql/sessions/filters.ts';
 import { killSession } from '../../mysql/sessions/kill.ts';
 import type { Reader, StaleReadersPort } from '../tasks/applier/stale-readers.ts';
 import { applierPort } from './applier.ts';
-import type { PodContext } from './pod.ts';
+import { sessionsPort } from './close-sessions.ts';
+import type { PodContext } from './pod-context.ts';
 import { routingPort } from './routing.ts';
-import { sessionsPort } from './sessions.ts';
 
 const SESSIONS = `SELECT PROCESSLIST_ID AS id, CASE WHEN PROCESSLIST_COMMAND <> 'Sleep' THEN 'running'
   WHEN PROCESSLIST_ID IN (SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX)

@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { access, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TimeZonesPort } from '../tasks/time-zones.ts';
-import type { PodContext } from './pod.ts';
+import type { PodContext } from './pod-context.ts';
 
 export const HAS_ZONES = 'EXISTS (SELECT 1 FROM mysql.time_zone_name)';
 

@@ -3,9 +3,9 @@ import { PAIR_KEY } from '../../api/secrets.ts';
 import { serverError } from '../../mysql/sql/failure.ts';
 import { messageOf } from '../../util/message-of.ts';
 import type { TlsPort } from '../tasks/tls.ts';
-import { digestOf } from './digest.ts';
 import { readText } from './files.ts';
-import type { PodContext } from './pod.ts';
+import type { PodContext } from './pod-context.ts';
+import { digestOf } from './secret-digest.ts';
 
 /** ER_DA_SSL_LIBRARY_ERROR, with which the server refuses a certificate or its key. */
 const PAIR_REFUSED = 3888;

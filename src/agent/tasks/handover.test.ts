@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DOWN, PRIMARY, SECONDARY, STANDALONE, TaskRun } from '../../../test/support/agent.ts';
 import { type SessionActivity, Sessions } from '../../dev/fakes/mysql/sessions.ts';
-import type { ServerSessions } from '../../mysql/activity/ending.ts';
+import type { ServerSessions } from '../../mysql/activity/end-overdue-sessions.ts';
 import { type Handover, handingOver } from './handover.ts';
 import type { Status } from './task.ts';
 

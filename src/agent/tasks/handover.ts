@@ -3,12 +3,12 @@
  * instead of a failover. The server's preStop hook requests this and waits. The handover takes a bounded
  * time, and no failure keeps the pod from terminating.
  */
-import { describeEnded, endOverdue, type ServerSessions } from '../../mysql/activity/ending.ts';
+import { describeEnded, endOverdue, type ServerSessions } from '../../mysql/activity/end-overdue-sessions.ts';
 import { inTheWayOf, MAX_WAIT_BEFORE_STOP_SECONDS } from '../../mysql/activity/grace-period.ts';
 import { canHandOver } from '../../mysql/dialect.ts';
 import { messageOf } from '../../util/message-of.ts';
 import { withTimeout } from '../../util/with-timeout.ts';
-import type { Sessions } from './sessions.ts';
+import type { Sessions } from './close-sessions.ts';
 import { type Context, lacksMajority, type Status, type Task } from './task.ts';
 
 export interface Secondary {

@@ -1,5 +1,10 @@
 /** Collects the values that the tasks publish for the reconciler, and writes them to the server. */
-import { type Texts, type ValueName, type Values, writeValue } from '../../mysql/protocol/values.ts';
+import {
+  type Texts,
+  type ValueName,
+  type Values,
+  writeValue,
+} from '../../mysql/protocol/published-values.ts';
 import type { Context, Task } from './task.ts';
 
 export interface PublishPort {

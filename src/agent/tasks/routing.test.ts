@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DOWN, OFFLINE, PRIMARY, SECONDARY, TaskRun } from '../../../test/support/agent.ts';
 import { LABEL } from '../../api/names.ts';
-import { ApiError, type LabelPatch, type RoutingApi } from './relabel.ts';
+import { ApiError, type LabelPatch, type RoutingApi } from './role-labels.ts';
 import { routing } from './routing.ts';
 
 /** The agent of db-1, whose group has lost db-0. */

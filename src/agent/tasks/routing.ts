@@ -14,7 +14,7 @@ import {
   claimLabels,
   type ProvenView,
   type RoutingApi,
-} from './relabel.ts';
+} from './role-labels.ts';
 import { type Context, doubled, isPrimary, type Task, type Tick } from './task.ts';
 
 export interface RoutingPort {

@@ -3,7 +3,7 @@
  * themselves: each acts through an interface called its port (docs/design/agent.md).
  */
 import type { MemberRole, MemberState } from '../../mysql/members.ts';
-import type { ValueName, Values } from '../../mysql/protocol/values.ts';
+import type { ValueName, Values } from '../../mysql/protocol/published-values.ts';
 
 /** The server's own view of its state and its group, read once in each tick. */
 export interface Status {

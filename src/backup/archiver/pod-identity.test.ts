@@ -6,7 +6,7 @@ import { temporaryFolder } from '../../../test/support/folder.ts';
 import { proxyTo, serve } from '../../../test/support/http.ts';
 import { inMemory, serveStore } from '../../dev/fakes/store/index.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
-import { openBucket } from './bucket.ts';
+import { openBucket } from './open-bucket.ts';
 
 const { signal } = new AbortController();
 const cluster = { get: async () => undefined } as unknown as Cluster;

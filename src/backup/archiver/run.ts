@@ -10,13 +10,17 @@ import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
 import type { GtidSet } from '../../mysql/gtid.ts';
 import type { Access, Member, Members } from '../../mysql/members.ts';
 import type { Post } from '../../runtime/event/post.ts';
-import type { ReconcileResult } from '../../runtime/server/result.ts';
+import type { ReconcileResult } from '../../runtime/server/reconcile-result.ts';
 import { Catalogue } from '../repository/catalogue.ts';
 import { LogCatalogue } from '../repository/log-catalogue.ts';
 import { type ArchiverStatus, archiverStatusOn, formatArchiverStatus } from '../status/archiver-status.ts';
 import { StoreError } from '../store/store.ts';
-import { type BucketPorts, openBucket } from './bucket.ts';
-import type { BinlogStream } from './log.ts';
+import type { BinlogStream } from './binlog-reader.ts';
+import { sourcesIn } from './binlog-sources.ts';
+import { type BucketPorts, openBucket } from './open-bucket.ts';
+import { type ArchiverInputs, readInputs } from './read-inputs.ts';
+import { type Restorable, recoveryAfter } from './restore-size.ts';
+import { type Shipment, type Shipped, ship } from './ship-segments.ts';
 import {
   hasStatusChanged,
   shouldNotifyOfArchive,
@@ -24,11 +28,7 @@ import {
   shouldNotifyOfUnsafe,
   statusAfter,
   statusOfFailure,
-} from './note.ts';
-import { type Restorable, recoveryAfter } from './recovery.ts';
-import { type Shipment, type Shipped, ship } from './ship.ts';
-import { sourcesIn } from './sources.ts';
-import { type ArchiverInputs, readInputs } from './wanted.ts';
+} from './status-update.ts';
 
 export interface ArchiverPorts extends BucketPorts {
   readonly members: Pick<Members, 'report'>;

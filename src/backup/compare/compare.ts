@@ -3,14 +3,14 @@
  * compares the restored tables with the checksums of the live data.
  */
 import { Permanent } from '../../errors.ts';
-import { executedOf, prepareSession } from '../../mysql/checksum/query.ts';
+import { executedOf, prepareSession } from '../../mysql/checksum/prepare-session.ts';
 import { listTables } from '../../mysql/sql/catalog.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 import { type PrivateServer, withPrivateServer } from '../../private-server/server.ts';
 import { readChecksums, type TableSum } from '../job/checksums.ts';
 import type { Job } from '../job/job.ts';
 import { parseTerminationMessage, type TerminationMessage } from '../status/termination-message.ts';
-import { tableSum } from './table-sum.ts';
+import { tableSum } from './table-checksum.ts';
 import { differingTables, notCompared, type Restored, verdictOf } from './verdict.ts';
 
 /**

@@ -8,7 +8,7 @@ import { parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
 import { quoteTable, shownTable } from '../../mysql/sql/catalog.ts';
 import { shorten } from '../../util/shorten.ts';
 import type { Checksums, TableSum } from '../job/checksums.ts';
-import { describeDifference, describeTableNames, firstNames } from '../status/comparison.ts';
+import { describeDifference, describeTableNames, firstNames } from '../status/row-comparison.ts';
 import type { TerminationMessage, Verified } from '../status/termination-message.ts';
 
 export type Restored = Pick<Checksums, 'executed' | 'tables'>;

@@ -4,9 +4,9 @@
  */
 
 import type { ReplaySettings } from '../../mysql/config/replay-settings.ts';
-import { newestTimeline } from '../../mysql/group/group.ts';
+import { newestTimeline } from '../../mysql/group/quorum.ts';
 import type { SuccessfulReport } from '../../mysql/members.ts';
-import { readValue } from '../../mysql/protocol/values.ts';
+import { readValue } from '../../mysql/protocol/published-values.ts';
 import { provablyDiffer, tableDigest } from '../../mysql/report/table-digest.ts';
 
 /** The result of querying one member address. */

@@ -11,12 +11,12 @@ import {
   describeMissingFromBackups,
   isMissingFromBackups,
   type TableWithEngine,
-} from '../../mysql/report/left-out.ts';
-import { factOf, fixedIn, readFacts, type ServerFacts } from '../job/facts.ts';
+} from '../../mysql/report/tables-not-backed-up.ts';
 import { type Job, SHARED } from '../job/job.ts';
 import { formatDuration, formatSize, Progress } from '../job/progress.ts';
+import { factOf, fixedIn, readFacts, type ServerFacts } from '../job/server-facts.ts';
 import { Catalogue } from '../repository/catalogue.ts';
-import { Meter, toStored } from '../repository/chunk.ts';
+import { Meter, toStored } from '../repository/chunk-encoding.ts';
 import { lengthOf } from '../repository/data-directory.ts';
 import { encryptingKey } from '../repository/encryption.ts';
 import { LogCatalogue } from '../repository/log-catalogue.ts';
@@ -24,10 +24,10 @@ import type { Manifest, StoredChunk } from '../repository/manifest.ts';
 import { chunkName, newName } from '../repository/names.ts';
 import { type Pruned, prune } from '../repository/prune.ts';
 import { tarOf } from '../repository/tar.ts';
-import { readBack } from '../restore/read-back.ts';
+import { readBack } from '../restore/check-readable.ts';
 import type { TerminationMessage } from '../status/termination-message.ts';
 import { StoreError } from '../store/store.ts';
-import { splitStream } from './cut.ts';
+import { splitStream } from './split-stream.ts';
 
 /** The number of bytes of the tar stream that go into one object. */
 const CHUNK_SIZE = 1 << 30;

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { aSegment, TIMELINE } from '../../../test/support/log-segment.ts';
 import { type FakeStore, serveStore } from '../../dev/fakes/store/index.ts';
 import { storeFrom } from '../store/from-env.ts';
-import type { Segment } from './index-file.ts';
 import { LogCatalogue } from './log-catalogue.ts';
 import { nameAt, newSegmentName } from './log-names.ts';
+import type { Segment } from './segment-index.ts';
 
 const { signal } = new AbortController();
 const NOW = new Date('2026-12-18T12:00:00Z');

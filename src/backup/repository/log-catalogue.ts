@@ -1,10 +1,10 @@
 /** Lists, reads and prunes the archived binlog segments of one Mysql in the bucket. */
 import type { MysqlRef } from '../../api/names.ts';
 import { type Store, type StoredObject, StoreError } from '../store/store.ts';
-import { mapConcurrently } from './ahead.ts';
-import { formatIndex, parseIndex, type Segment } from './index-file.ts';
 import { INDEX, logFolderOf, nameAt } from './log-names.ts';
+import { mapConcurrently } from './map-concurrently.ts';
 import { readDocument } from './read-document.ts';
+import { formatIndex, parseIndex, type Segment } from './segment-index.ts';
 
 /**
  * The number of concurrent requests when reading indexes or deleting segments. There may be thousands: one

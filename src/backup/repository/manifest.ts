@@ -15,7 +15,7 @@ import {
   isVersion,
   matches,
   parserOf,
-} from './document.ts';
+} from './parse-document.ts';
 
 export interface StoredChunk {
   /** The name of the object in the backup's folder. */

@@ -3,7 +3,7 @@
  * time are limited.
  */
 import { Permanent } from '../../errors.ts';
-import { readAtMost } from '../store/bounds.ts';
+import { readAtMost } from '../store/response-limits.ts';
 import { type Store, StoreError } from '../store/store.ts';
 
 const TIMEOUT_MINUTES = 5;

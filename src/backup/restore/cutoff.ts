@@ -1,10 +1,10 @@
 /** The cutoff at which a point-in-time restore ends, and the selection of the transactions before it. */
 
 import { microsOf } from '../../api/timestamp.ts';
-import { GtidSetBuilder } from '../../mysql/binlog/growing-set.ts';
-import type { Transaction } from '../../mysql/binlog/transaction.ts';
+import type { Transaction } from '../../mysql/binlog/gtid-event.ts';
+import { GtidSetBuilder } from '../../mysql/binlog/gtid-set-builder.ts';
 import { contains, type GtidSet, has, parseGtidSet } from '../../mysql/gtid.ts';
-import type { Segment } from '../repository/index-file.ts';
+import type { Segment } from '../repository/segment-index.ts';
 
 export type Cutoff =
   /** The last commit time to restore, in microseconds since 1970. Infinity restores everything. */

@@ -3,14 +3,14 @@
  * which changes nothing. Any other error ends the client and the run, because an index may be missing by
  * then.
  */
-import type { ListedTable } from '../../mysql/full-text/listing.ts';
+import type { ListedTable } from '../../mysql/full-text/list-tables.ts';
 import {
   REBUILD_SESSION,
   rebuildingIndexes,
   takingStopwords,
   trialBuilds,
 } from '../../mysql/full-text/rebuild.ts';
-import { SKIPPED_FILE, tableKey } from '../../mysql/full-text/skipped.ts';
+import { SKIPPED_FILE, tableKey } from '../../mysql/full-text/skipped-rebuilds.ts';
 import { shownTable } from '../../mysql/sql/catalog.ts';
 import { quoteBytes } from '../../mysql/sql/quote.ts';
 

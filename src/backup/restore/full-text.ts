@@ -4,9 +4,9 @@
  */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { listingIn } from '../../mysql/full-text/listing.ts';
+import { RECOVERY_FILE, recovery } from '../../mysql/full-text/crash-recovery-file.ts';
+import { listingIn } from '../../mysql/full-text/list-tables.ts';
 import { needsRebuild } from '../../mysql/full-text/rebuild.ts';
-import { RECOVERY_FILE, recovery } from '../../mysql/full-text/recovery.ts';
 import { type Job, SHARED } from '../job/job.ts';
 import { scriptFor } from './full-text-script.ts';
 

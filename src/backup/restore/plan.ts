@@ -6,11 +6,11 @@ import { timelineOf } from '../../mysql/group/timeline.ts';
 import { contains, type GtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import type { Job } from '../job/job.ts';
 import { type BackupRun, Catalogue } from '../repository/catalogue.ts';
-import type { Segment } from '../repository/index-file.ts';
 import type { Manifest } from '../repository/manifest.ts';
-import type { Chain } from './chain.ts';
+import type { Segment } from '../repository/segment-index.ts';
+import { ArchiveReader } from './archive-reader.ts';
 import { type Cutoff, EVERYTHING, isAmong, type Selection } from './cutoff.ts';
-import { ArchiveReader } from './log.ts';
+import type { Chain } from './segment-chain.ts';
 import {
   inFuture,
   noBackups,
@@ -19,8 +19,8 @@ import {
   tooEarly,
   tooLate,
   unreachable,
-} from './refusals.ts';
-import { Unusable, type Unusables } from './unusable.ts';
+} from './target-errors.ts';
+import { Unusable, type Unusables } from './unusable-error.ts';
 
 export interface RestorePlan {
   readonly backup: Manifest;

@@ -3,10 +3,10 @@
  * `<name>-backup`. Every reconcile reads that CronJob anyway, and a change to it triggers no event.
  */
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
-import type { Live } from '../../api/live.ts';
+import type { Live } from '../../api/kubernetes-object.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import { millisOf } from '../../api/timestamp.ts';
-import type { UnsafeTransaction } from '../../mysql/binlog/unsafe.ts';
+import type { UnsafeTransaction } from '../../mysql/binlog/unsafe-to-replay.ts';
 import { isGtidSet } from '../../mysql/gtid.ts';
 
 /** The uncompressed size of the backup and log that a restore to the latest point would fetch. */

@@ -6,9 +6,9 @@ import { Readable } from 'node:stream';
 import type { ContainerClient, HttpOperationResponse, WebResource } from '@azure/storage-blob';
 import { azureError } from './azure-errors.ts';
 import type { AzureSettings } from './azure-settings.ts';
-import { isCheapToParse, MAX_RESPONSE_BYTES, readAtMost } from './bounds.ts';
-import type { SettingsOrigin } from './origin.ts';
-import type { HttpRequest, Send, StoreResponse } from './sender.ts';
+import type { SettingsOrigin } from './error-advice.ts';
+import type { HttpRequest, Send, StoreResponse } from './http-client.ts';
+import { isCheapToParse, MAX_RESPONSE_BYTES, readAtMost } from './response-limits.ts';
 import { StoreError } from './store.ts';
 
 export interface ContainerAccess extends AzureSettings {

@@ -1,7 +1,8 @@
 /** Converts an error response of Azure to a StoreError. Only the status and the error code are kept. */
-import { wellFormed } from './bounds.ts';
-import { credentialsSourceOf, type SettingsOrigin } from './origin.ts';
-import type { StoreResponse } from './sender.ts';
+
+import { credentialsSourceOf, type SettingsOrigin } from './error-advice.ts';
+import type { StoreResponse } from './http-client.ts';
+import { wellFormed } from './response-limits.ts';
 import { StoreError, type StoreFailure } from './store.ts';
 
 /**

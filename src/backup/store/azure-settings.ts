@@ -3,7 +3,7 @@
  * the Secret.
  */
 import { isIP } from 'node:net';
-import { credentialsSourceOf, type SettingsOrigin } from './origin.ts';
+import { credentialsSourceOf, type SettingsOrigin } from './error-advice.ts';
 import { invalidSetting } from './store.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;

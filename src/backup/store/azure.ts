@@ -5,11 +5,11 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { BlobItem, BlockBlobClient, ContainerClient } from '@azure/storage-blob';
 import { type Call, type ContainerAccess, callAzure, PAGE_SIZE } from './azure-client.ts';
-import { type Page, paginate } from './bounds.ts';
-import { partsOf } from './parts.ts';
+import { MIN_PROGRESS_BYTES } from './http-client.ts';
+import { type Page, paginate } from './response-limits.ts';
 import { Retries } from './retries.ts';
-import { MIN_PROGRESS_BYTES } from './sender.ts';
 import { type Store, type StoredObject, StoreError, type StoreOptions } from './store.ts';
+import { partsOf } from './upload-parts.ts';
 
 export type AzureOptions = ContainerAccess & StoreOptions;
 

@@ -3,9 +3,9 @@
  * default chain is not used, because it falls back to instance metadata and would give every namespace the
  * node's role.
  */
-import { credentialsSourceOf, type SettingsOrigin } from './origin.ts';
-import { isHeaderValue, podIdentity, webIdentity } from './roles.ts';
-import { type SenderOptions, sender } from './sender.ts';
+import { credentialsSourceOf, type SettingsOrigin } from './error-advice.ts';
+import { type SenderOptions, sender } from './http-client.ts';
+import { isHeaderValue, podIdentity, webIdentity } from './iam-roles.ts';
 import { invalidSetting } from './store.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;

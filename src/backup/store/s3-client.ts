@@ -1,11 +1,11 @@
 /** Sends commands of the AWS SDK to one bucket. */
 import { createHash } from 'node:crypto';
 import type { S3Client } from '@aws-sdk/client-s3';
-import { toStoreError } from './answer.ts';
+import { CLIENT_SETTINGS, Exchange, type ExpectedResponse, type SdkRequest } from './aws-request-handler.ts';
 import type { Credentials, Keys } from './credentials.ts';
-import { CLIENT_SETTINGS, Exchange, type ExpectedResponse, type SdkRequest } from './exchange.ts';
-import type { SettingsOrigin } from './origin.ts';
-import type { Send, StoreResponse } from './sender.ts';
+import type { SettingsOrigin } from './error-advice.ts';
+import type { Send, StoreResponse } from './http-client.ts';
+import { toStoreError } from './s3-errors.ts';
 
 type Sdk = typeof import('./aws-sdk.ts');
 /**

@@ -3,14 +3,14 @@
  * allocates each part.
  */
 import { unescape as decoded } from 'node:querystring';
-import { toStoreError } from './answer.ts';
-import { MAX_PAGE_BYTES, type Page, paginate } from './bounds.ts';
-import type { ExpectedResponse } from './exchange.ts';
-import { partsOf } from './parts.ts';
+import type { ExpectedResponse } from './aws-request-handler.ts';
+import { MIN_PROGRESS_BYTES } from './http-client.ts';
+import { MAX_PAGE_BYTES, type Page, paginate } from './response-limits.ts';
 import { Retries } from './retries.ts';
 import { BUCKET, type BucketAccess, BucketClient, type Command } from './s3-client.ts';
-import { MIN_PROGRESS_BYTES } from './sender.ts';
+import { toStoreError } from './s3-errors.ts';
 import { type Store, type StoredObject, StoreError, type StoreOptions } from './store.ts';
+import { partsOf } from './upload-parts.ts';
 
 export type S3Options = BucketAccess & StoreOptions;
 

@@ -3,7 +3,7 @@
  * command, and `COMMANDS` its implementation.
  */
 import { Retryable } from '../../errors.ts';
-import { inSomeGroup } from '../../mysql/group/group.ts';
+import { inSomeGroup } from '../../mysql/group/quorum.ts';
 import type {
   Access,
   BootstrapOptions,

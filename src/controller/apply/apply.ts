@@ -6,9 +6,9 @@
 
 import { statefulSetName } from '../../api/names.ts';
 import { type Failure, Permanent, Retryable } from '../../errors.ts';
-import type { EndedSessions } from '../../mysql/activity/ending.ts';
+import type { EndedSessions } from '../../mysql/activity/end-overdue-sessions.ts';
 import { switchIn } from '../../mysql/config/options.ts';
-import { PREEMPTIVE_GC } from '../../mysql/group/certification.ts';
+import { PREEMPTIVE_GC } from '../../mysql/group/certification-gc.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import { messageOf } from '../../util/message-of.ts';
 import type { Action } from '../actions/action.ts';

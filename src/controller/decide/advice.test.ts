@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, type ClusterBuilder, gtids, ownGtids } from '../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import { followerGroupName, promotionSource } from '../../mysql/group/follower.ts';
-import type { Channel } from '../../mysql/protocol/follow.ts';
-import { whyBroken } from '../features/follow/decide-broken.ts';
+import { followerGroupName, promotionSource } from '../../mysql/group/follower-identity.ts';
+import type { Channel } from '../../mysql/protocol/follower-channel.ts';
+import { whyBroken } from '../features/follow/decide-broken-replication.ts';
 
 const DESTROYS = /delete (the|this|these|their) (Mysql|volume)|accept-data-loss|\/rebuild/i;
 

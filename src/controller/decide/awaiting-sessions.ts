@@ -4,7 +4,6 @@
  */
 import type { State } from '../../api/reasons.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
-import { describeActivities } from '../../mysql/activity/activity.ts';
 import {
   classifySessions,
   DEFAULT_GRACE_PERIOD_SECONDS,
@@ -15,7 +14,8 @@ import {
   overdueBlockers,
   type PlannedChange,
 } from '../../mysql/activity/grace-period.ts';
-import { readValue } from '../../mysql/protocol/values.ts';
+import { describeActivities } from '../../mysql/activity/session-activity.ts';
+import { readValue } from '../../mysql/protocol/published-values.ts';
 import type { Action } from '../actions/action.ts';
 import { isCommand } from '../actions/commands.ts';
 import type { Facts } from '../facts/facts.ts';
@@ -127,7 +127,8 @@ function waitingSentence({ view, awaited, blocking }: Judged, { gracePeriod }: G
   const behind = blockers.length > 0 ? `, which waits for ${describeActivities(blockers)}` : '';
   const waiting = `Waiting on ${view.name} for ${describeActivities(named)}${behind}.`;
   const causes = (blockers.length > 0 ? blockers : named).filter(({ isOwn }) => !isOwn);
-  // DDL that waits for a prepared XA transaction is not the cause, and queued-writers.ts gives the remedy.
+  // DDL that waits for a prepared XA transaction is not the cause, and idle-lock-warnings.ts gives the
+  // remedy.
   const waitsForXa = ddl.length > 0 && readValue(view.report.agent, 'idle_holder')?.holder === 'xa';
   if (causes.length === 0 || waitsForXa) return waiting;
   return causes.some(({ kind }) => kind === 'ddl')

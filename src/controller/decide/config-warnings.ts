@@ -5,10 +5,10 @@
 import type { Mysql } from '../../api/mysql.ts';
 import { contradictions, optionLines, turnsOn } from '../../mysql/config/options.ts';
 import { LOG_TABLE_PERCENT, QUERY_LOGS } from '../../mysql/config/query-logs.ts';
-import { DURABLE } from '../../mysql/config/unsafe.ts';
+import { DURABLE } from '../../mysql/config/unsafe-settings.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
-import { names, READING_LOGS } from './sentences.ts';
+import { names, READING_LOGS } from './message-parts.ts';
 
 export const configWarnings = ({ observed: { mysql }, primary, members }: Facts): readonly string[] => [
   ...droppedByKubectl(mysql).map(

@@ -5,15 +5,15 @@
 
 import { ANNOTATION } from '../../api/names.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
-import { readValue } from '../../mysql/protocol/values.ts';
+import { readValue } from '../../mysql/protocol/published-values.ts';
 import type { Action } from '../actions/action.ts';
 import { configDigest, NO_CONFIG } from '../desired/config-digest.ts';
-import { configOn } from '../facts/config.ts';
 import type { Facts } from '../facts/facts.ts';
+import { configOn } from '../facts/member-config.ts';
 import { agentFailing } from '../features/agent/decide-failing.ts';
 import { firstOf, type Rule } from './conclusion.ts';
+import { names, READING_LOGS } from './message-parts.ts';
 import { notWritable, storageDegraded } from './not-writable.ts';
-import { names, READING_LOGS } from './sentences.ts';
 import { switchingOver } from './switching-over.ts';
 
 /**

@@ -4,7 +4,7 @@
  * may create the database later.
  */
 import { fieldOf, grantedDatabasesOf, presentUsers } from '../../api/users.ts';
-import { andMore } from '../../util/and-more.ts';
+import { andMore } from '../../util/abbreviate-list.ts';
 import type { Facts } from '../facts/facts.ts';
 
 const MAX_NAMED = 5;

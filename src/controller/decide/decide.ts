@@ -13,23 +13,23 @@ import { agentRollout } from '../features/agent/decide-rollout.ts';
 import { agentWarnings } from '../features/agent/decide-warnings.ts';
 import { lagMessage } from '../features/lag/decide.ts';
 import { digestWarnings, memoryTableWarnings } from '../features/unlogged/decide.ts';
+import { copyUsedRequests, ignoredRequestWarnings, requestsAfter } from './annotation-requests.ts';
 import { deferForSessions } from './awaiting-sessions.ts';
 import { firstOf } from './conclusion.ts';
 import { configWarnings } from './config-warnings.ts';
 import { databaseWarnings } from './database-warnings.ts';
 import type { Decision } from './decision.ts';
 import { fullTextWarnings } from './full-text-warnings.ts';
+import { idleLockWarnings } from './idle-lock-warnings.ts';
 import { hasCompletedAnnotations, nonDisruptiveActions } from './non-disruptive.ts';
-import { idleLockWarnings } from './queued-writers.ts';
+import { stateOf } from './planned-start.ts';
 import { rebuildsAfter, rebuildWarnings } from './rebuilding.ts';
-import { copyUsedRequests, ignoredRequestWarnings, requestsAfter } from './requests.ts';
 import { requeueOf } from './requeue.ts';
-import { rootWarnings } from './root-warnings.ts';
+import { rootWarnings } from './root-login-warnings.ts';
 import { rules } from './rules.ts';
 import { keptShutdown, resumeWrites } from './shutdown.ts';
-import { stateOf } from './starting.ts';
 import { policyHint } from './unreachable.ts';
-import { unsafeSentences } from './unsafe.ts';
+import { unsafeSentences } from './unsafe-settings.ts';
 
 function warningsFor(state: State, facts: Facts): readonly string[] {
   if (TRAITS[state].isSteady)

@@ -3,9 +3,9 @@
  * whether to requeue.
  */
 
+import type { Requests } from '../../api/consent-annotations.ts';
 import type { BootstrapRecord, ShutdownRecord } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
-import type { Requests } from '../../api/requests.ts';
 import type { Action } from '../actions/action.ts';
 import type { Rebuild } from '../facts/rebuilds.ts';
 

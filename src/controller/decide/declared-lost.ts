@@ -5,16 +5,16 @@
 import { ANNOTATION } from '../../api/names.ts';
 import { contains } from '../../mysql/gtid.ts';
 import type { Action } from '../actions/action.ts';
-import { changeTo } from '../desired/change.ts';
+import { changeTo } from '../desired/object-change.ts';
 import { isOurs } from '../desired/owner.ts';
 import type { Membership } from '../desired/settings.ts';
-import { type Claim, markedNames } from '../facts/claims.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isResponding, type MemberView } from '../facts/member-view.ts';
-import { agentRole } from '../features/agent/desired.ts';
+import { type Claim, markedNames } from '../facts/volume-claims.ts';
+import { agentRole } from '../features/agent/desired-rbac.ts';
 import type { Rule } from './conclusion.ts';
+import { names } from './message-parts.ts';
 import { stateWithoutGroup } from './not-bootstrapped.ts';
-import { names } from './sentences.ts';
 
 /**
  * Returns the writes that mark volume claims as declared lost, which must precede the bootstrap

@@ -7,7 +7,7 @@ import { isCloneUnderWay } from '../facts/clones.ts';
 import { isErrant, type MemberView } from '../facts/member-view.ts';
 import { canCloneFrom } from '../facts/rebuilds.ts';
 import type { Rule } from './conclusion.ts';
-import { names } from './sentences.ts';
+import { names } from './message-parts.ts';
 
 /**
  * Matches if a member outside the group has errant transactions. The member is reported and kept out, but

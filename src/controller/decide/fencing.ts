@@ -3,8 +3,8 @@
  * the promotion of a follower elsewhere may be waiting for the fence.
  */
 import type { Action } from '../actions/action.ts';
-import { isCatchingUp } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
+import { isCatchingUp } from '../facts/write-blockers.ts';
 import type { Rule } from './conclusion.ts';
 
 /**

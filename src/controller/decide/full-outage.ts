@@ -11,15 +11,15 @@ import { firstTimeline, newTimeline, timelineOf, UNMARKED } from '../../mysql/gr
 import { contains, formatGtidSet, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import type { StartKind } from '../../mysql/members.ts';
 import { type Facts, recordOf } from '../facts/facts.ts';
+import { isRepeatedlyRefused, mustWait } from '../facts/join-backoff.ts';
 import type { RespondingMember } from '../facts/member-view.ts';
-import { isRepeatedlyRefused, mustWait } from '../facts/refusals.ts';
 import { isWaking } from '../features/sleep/facts.ts';
-import { adviceOnMissing } from './awaiting.ts';
 import type { Rule } from './conclusion.ts';
 import { markLostVolumes } from './declared-lost.ts';
+import { AFTER_TOTAL_LOSS, acceptLossOf, names, troubles } from './message-parts.ts';
+import { adviceOnMissing } from './missing-member-advice.ts';
 import { stateWithoutGroup } from './not-bootstrapped.ts';
 import { replace } from './rolling-out.ts';
-import { AFTER_TOTAL_LOSS, acceptLossOf, names, troubles } from './sentences.ts';
 import { isStartingReplication, startsStandalone } from './standalone.ts';
 import { unknownAvailability } from './unreachable.ts';
 

@@ -3,11 +3,11 @@
  * these tables (src/agent/tasks/tables/full-text.ts).
  */
 import { isFollower } from '../../api/mysql.ts';
-import { readValue } from '../../mysql/protocol/values.ts';
+import { readValue } from '../../mysql/protocol/published-values.ts';
 import { shownTable } from '../../mysql/sql/catalog.ts';
-import { andMore } from '../../util/and-more.ts';
+import { andMore } from '../../util/abbreviate-list.ts';
 import type { Facts } from '../facts/facts.ts';
-import { names } from './sentences.ts';
+import { names } from './message-parts.ts';
 
 const MAX_NAMED = 5;
 

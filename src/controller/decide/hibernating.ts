@@ -1,7 +1,7 @@
 /** The rule for the state Hibernating, which stops all members when `spec.size` is 0. */
 
 import type { Rule } from './conclusion.ts';
-import { names, troubles } from './sentences.ts';
+import { names, troubles } from './message-parts.ts';
 import { shutdownStep } from './shutdown.ts';
 
 /**

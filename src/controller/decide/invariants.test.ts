@@ -12,7 +12,7 @@ import {
 } from '../../../test/support/cluster.ts';
 import fc from '../../../test/support/property.ts';
 import { ANNOTATION, LABEL, podHost, podName } from '../../api/names.ts';
-import { inSomeGroup } from '../../mysql/group/group.ts';
+import { inSomeGroup } from '../../mysql/group/quorum.ts';
 import type { MemberState } from '../../mysql/members.ts';
 import type { Action } from '../actions/action.ts';
 import { factsOf } from '../facts/facts.ts';

@@ -1,13 +1,13 @@
 /** The rules for the state Joining, in which a group exists but not every member is ONLINE in it. */
 
-import { isLaterView } from '../../mysql/group/group.ts';
+import { isLaterView } from '../../mysql/group/quorum.ts';
 import { isCloneUnderWay } from '../facts/clones.ts';
 import type { Facts } from '../facts/facts.ts';
+import { isRepeatedlyRefused, isStuckApplying, mustWait } from '../facts/join-backoff.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { canCloneFrom } from '../facts/rebuilds.ts';
-import { isRepeatedlyRefused, isStuckApplying, mustWait } from '../facts/refusals.ts';
 import type { Rule } from './conclusion.ts';
-import { names, troubles } from './sentences.ts';
+import { names, troubles } from './message-parts.ts';
 
 /**
  * Requeues if a member outside the majority's view reports a later view of the same group. Its report is then

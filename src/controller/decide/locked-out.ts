@@ -1,7 +1,7 @@
 /** The rule for the state LockedOut, in which running members reject the operator's connections. */
 
 import type { Rule } from './conclusion.ts';
-import { names, troubles } from './sentences.ts';
+import { names, troubles } from './message-parts.ts';
 
 /**
  * Matches if no group is visible and some members reject the operator's login, because a changed Secret has

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, gtids, steps } from '../../../test/support/cluster.ts';
-import { NO_DONOR } from '../../mysql/group/start-trouble.ts';
+import { NO_DONOR } from '../../mysql/group/start-diagnosis.ts';
 import type { SuccessfulReport } from '../../mysql/members.ts';
 import { factsOf } from '../facts/facts.ts';
 import { upgradingDonor } from './missing-donor.ts';

@@ -2,13 +2,13 @@
  * Handles upgrades in which a joining member has no compatible clone donor. A member can clone only from its
  * own release series, and before 8.0.37 only from its own patch release (MySQL manual, Cloning Remote Data).
  */
-import { needsClone } from '../../mysql/group/start-trouble.ts';
+import { needsClone } from '../../mysql/group/start-diagnosis.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { canCloneFrom, hasJustFailedToClone } from '../facts/rebuilds.ts';
 import { firstOf, type Rule } from './conclusion.ts';
 import { configuring } from './configuring.ts';
-import { initializing } from './initializing.ts';
+import { initializing } from './init-sql.ts';
 import { rollingOut } from './rolling-out.ts';
 import { haltingRollout } from './sidecars.ts';
 

@@ -1,6 +1,6 @@
 /** The rule for the state NameConflict. */
 
-import type { ForeignObject } from '../facts/foreign.ts';
+import type { ForeignObject } from '../facts/foreign-objects.ts';
 import type { Rule } from './conclusion.ts';
 
 /**

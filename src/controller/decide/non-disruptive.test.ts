@@ -12,10 +12,10 @@ import {
   writes,
 } from '../../../test/support/cluster.ts';
 import { aRun } from '../../../test/support/jobs.ts';
-import type { Live } from '../../api/live.ts';
+import type { Live } from '../../api/kubernetes-object.ts';
 import { ANNOTATION, LABEL } from '../../api/names.ts';
 import { factsOf } from '../facts/facts.ts';
-import { backupDueNow } from '../features/backup/desired-now.ts';
+import { backupDueNow } from '../features/backup/desired-unscheduled-backup.ts';
 import type { Jobs } from '../observe/jobs.ts';
 import { decide } from './decide.ts';
 

@@ -11,8 +11,8 @@ import {
 } from '../../../test/support/cluster.ts';
 import { conditionOf } from '../../api/mysql.ts';
 import type { SuccessfulReport } from '../../mysql/members.ts';
-import { BLOCKER_MESSAGES } from '../facts/blocked.ts';
 import { factsOf } from '../facts/facts.ts';
+import { BLOCKER_MESSAGES } from '../facts/write-blockers.ts';
 import { statusOf } from '../report/status.ts';
 import { decide } from './decide.ts';
 

@@ -4,12 +4,12 @@
  */
 
 import { identityOf } from '../../kubernetes/cluster.ts';
-import { isDiskBlocker } from '../../mysql/protocol/blocker.ts';
-import { andMore } from '../../util/and-more.ts';
-import { isReadOnlyPrimary } from '../facts/blocked.ts';
+import { isDiskBlocker } from '../../mysql/protocol/write-blocker.ts';
+import { andMore } from '../../util/abbreviate-list.ts';
 import type { MemberView } from '../facts/member-view.ts';
+import { isReadOnlyPrimary } from '../facts/write-blockers.ts';
 import type { Rule } from './conclusion.ts';
-import { blockers } from './sentences.ts';
+import { blockers } from './message-parts.ts';
 import { canSwitchTo, switchingOver } from './switching-over.ts';
 
 /**

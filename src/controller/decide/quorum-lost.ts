@@ -1,11 +1,11 @@
 /** The rule for the state QuorumLost. */
 
-import { seesMajority } from '../../mysql/group/group.ts';
+import { seesMajority } from '../../mysql/group/quorum.ts';
 import type { MemberView } from '../facts/member-view.ts';
-import { mayHaveServedUnseen } from '../facts/unanswered.ts';
-import { adviceOnMissing } from './awaiting.ts';
+import { mayHaveServedUnseen } from '../facts/possibly-serving-members.ts';
 import type { Rule } from './conclusion.ts';
-import { names, troubles } from './sentences.ts';
+import { names, troubles } from './message-parts.ts';
+import { adviceOnMissing } from './missing-member-advice.ts';
 import { unknownAvailability } from './unreachable.ts';
 
 /**

@@ -8,7 +8,9 @@ import { timestamp } from '../../api/timestamp.ts';
 import type { Announcement } from '../../kubernetes/cluster.ts';
 import { describeApplierError } from '../../mysql/group/applier-error.ts';
 import { isCloneUnderWay } from '../facts/clones.ts';
+import { copyOf, isReplaced } from '../facts/differing-tables.ts';
 import type { Facts } from '../facts/facts.ts';
+import { keepsFailingToApply } from '../facts/join-backoff.ts';
 import { isErrant, isResponding, type MemberView, type RespondingMember } from '../facts/member-view.ts';
 import {
   autoRebuildObstacle,
@@ -20,10 +22,8 @@ import {
   nextCount,
   type Rebuild,
 } from '../facts/rebuilds.ts';
-import { keepsFailingToApply } from '../facts/refusals.ts';
-import { copyOf, isReplaced } from '../facts/tables.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
-import { troubles } from './sentences.ts';
+import { troubles } from './message-parts.ts';
 
 /**
  * True if an open `rebuild` annotation names this member, and the member's data differ or its applier has

@@ -7,7 +7,7 @@ import { TRAITS } from '../../api/state-traits.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import type { Facts } from '../facts/facts.ts';
 import { awaitsJobs } from '../facts/pending-jobs.ts';
-import { isPremature } from '../features/backup/desired-now.ts';
+import { isPremature } from '../features/backup/desired-unscheduled-backup.ts';
 import { isClientWaiting } from '../features/sleep/facts.ts';
 import type { SessionDeferral } from './awaiting-sessions.ts';
 import type { Decision, Requeue } from './decision.ts';

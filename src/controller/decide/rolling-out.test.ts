@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { aCluster, steps } from '../../../test/support/cluster.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import { revisionRecordOn } from '../../api/revisions.ts';
+import { revisionRecordOn } from '../../api/statefulset-revisions.ts';
 import { withDigest } from '../desired/digest.ts';
 import type { Children } from '../desired/owned.ts';
 import { statefulSet } from '../desired/statefulset.ts';

@@ -2,7 +2,7 @@
 
 import { identityOf } from '../../kubernetes/cluster.ts';
 import { canHandOver } from '../../mysql/dialect.ts';
-import { isDiskBlocker } from '../../mysql/protocol/blocker.ts';
+import { isDiskBlocker } from '../../mysql/protocol/write-blocker.ts';
 import { isAppliedFrom } from '../desired/digest.ts';
 import { hasCurrentPodFields } from '../desired/revisions.ts';
 import { agentImageFor, statefulSet } from '../desired/statefulset.ts';

@@ -26,13 +26,12 @@ import {
   silentMembers,
   startingGroup,
 } from './full-outage.ts';
-import { givingUpGrowth } from './growth.ts';
-import { restartingHung } from './hanging.ts';
 import { healthy } from './healthy.ts';
 import { hibernated } from './hibernated.ts';
 import { hibernating } from './hibernating.ts';
-import { initializing, initSqlFailed } from './initializing.ts';
-import { invalidUnless } from './invalid.ts';
+import { restartingHung } from './hung-members.ts';
+import { initializing, initSqlFailed } from './init-sql.ts';
+import { invalidUnless } from './invalid-spec.ts';
 import { awaitingConsistentView, joining, removingStray, retryingClone } from './joining.ts';
 import { lockedOut } from './locked-out.ts';
 import { upgradingDonor } from './missing-donor.ts';
@@ -47,9 +46,10 @@ import { scalingDown, shrinkingUnstarted } from './scaling-down.ts';
 import { growingUnstarted, scalingUp, startingMembersWithVolumes } from './scaling-up.ts';
 import { haltingRollout, unreadySidecars } from './sidecars.ts';
 import { growingStandalone } from './standalone.ts';
+import { givingUpGrowth } from './standalone-to-group.ts';
 import { switchingOver } from './switching-over.ts';
 import { tablesDiffer } from './tables-differ.ts';
-import { keepingUnloggedWrites, refusingUnsafeSuccessor, unsafe } from './unsafe.ts';
+import { keepingUnloggedWrites, refusingUnsafeSuccessor, unsafe } from './unsafe-settings.ts';
 import { waitingForPods } from './waiting-for-pods.ts';
 import { restoredEmpty, waitingForVelero } from './waiting-for-velero.ts';
 

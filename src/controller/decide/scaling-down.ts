@@ -4,7 +4,7 @@ import type { MemberView } from '../facts/member-view.ts';
 import { freshestOf } from '../features/lag/decide.ts';
 import { announcing } from '../features/pooler/decide.ts';
 import type { Rule } from './conclusion.ts';
-import { names, troubles } from './sentences.ts';
+import { names, troubles } from './message-parts.ts';
 import { canSwitchTo, switchTo } from './switching-over.ts';
 
 /**

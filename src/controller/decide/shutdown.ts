@@ -8,10 +8,10 @@ import type { ShutdownRecord } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import { canClone } from '../../mysql/dialect.ts';
 import { contains, formatGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
-import { readValue } from '../../mysql/protocol/values.ts';
+import { readValue } from '../../mysql/protocol/published-values.ts';
 import type { Action } from '../actions/action.ts';
-import { isCatchingUp } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
+import { isCatchingUp } from '../facts/write-blockers.ts';
 
 export interface ShutdownStep {
   readonly shutdown?: ShutdownRecord;

@@ -7,7 +7,7 @@ import type { MemberView } from '../facts/member-view.ts';
 import { sidecarTrouble } from '../facts/pod-trouble.ts';
 import { agentFailing } from '../features/agent/decide-failing.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
-import { names } from './sentences.ts';
+import { names } from './message-parts.ts';
 
 /**
  * Halts a rollout while a sidecar or the agent of an updated pod is not ready, because the same template

@@ -5,7 +5,7 @@
 
 import { conditionOf } from '../../api/mysql.ts';
 import { canClone } from '../../mysql/dialect.ts';
-import { isFollowerGroup } from '../../mysql/group/follower.ts';
+import { isFollowerGroup } from '../../mysql/group/follower-identity.ts';
 import { incompatibleTables } from '../../mysql/report/incompatible-tables.ts';
 import { hasOwnScripts } from '../desired/pod-template.ts';
 import type { Facts } from '../facts/facts.ts';
@@ -14,10 +14,10 @@ import { failingAgents } from '../features/agent/decide-failing.ts';
 import { announcing } from '../features/pooler/decide.ts';
 import { startingToSleep } from '../features/sleep/decide.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
-import { backingOff, givingUpStop, hasAppliedAll, nextAttempt } from './growth.ts';
 import { healthy } from './healthy.ts';
 import { unreadySidecars } from './sidecars.ts';
-import { unsafe } from './unsafe.ts';
+import { backingOff, givingUpStop, hasAppliedAll, nextAttempt } from './standalone-to-group.ts';
+import { unsafe } from './unsafe-settings.ts';
 
 export function startsStandalone(facts: Facts, bootstrapMember: RespondingMember): boolean {
   const { ordinal, report, pod } = bootstrapMember;

@@ -1,13 +1,13 @@
 /** The rule for the state SwitchingOver, and the switchover helpers that other rules share. */
 
 import { compareVersions, mayBeMadePrimary } from '../../mysql/dialect.ts';
-import { isDiskBlocker } from '../../mysql/protocol/blocker.ts';
+import { isDiskBlocker } from '../../mysql/protocol/write-blocker.ts';
 import type { Action } from '../actions/action.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { announcing } from '../features/pooler/decide.ts';
 import type { Rule } from './conclusion.ts';
-import { names } from './sentences.ts';
+import { names } from './message-parts.ts';
 
 /** Performs a planned switchover if `spec.primary` names an ONLINE member other than the current primary. */
 export const switchingOver: Rule = (facts) => {

@@ -1,13 +1,13 @@
 /** The rule for members whose table definitions differ from the primary's (state TablesDiffer). */
 
 import { ANNOTATION } from '../../api/names.ts';
+import type { Tables } from '../facts/differing-tables.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { canCloneFrom } from '../facts/rebuilds.ts';
-import type { Tables } from '../facts/tables.ts';
 import type { Rule } from './conclusion.ts';
 import { joining } from './joining.ts';
+import { names } from './message-parts.ts';
 import { notWritable } from './not-writable.ts';
-import { names } from './sentences.ts';
 
 /**
  * Matches if a schema change has bypassed the binary log, so that clients would see different tables on

@@ -1,7 +1,7 @@
 /** Builds the status sentences for members that do not respond to the operator. */
 import type { Facts } from '../facts/facts.ts';
-import { hasReadyPod, possiblyServing } from '../facts/unanswered.ts';
-import { names } from './sentences.ts';
+import { hasReadyPod, possiblyServing } from '../facts/possibly-serving-members.ts';
+import { names } from './message-parts.ts';
 
 /**
  * Returns a sentence on why unreachable members may still be serving clients, or undefined if nothing

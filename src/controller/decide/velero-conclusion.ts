@@ -1,5 +1,5 @@
 /** The conclusion WaitingForVelero, and helpers for the rules that return it. */
-import type { Live } from '../../api/live.ts';
+import type { Live } from '../../api/kubernetes-object.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { RESTORE_LABEL } from '../../api/velero.ts';
 import type { Facts } from '../facts/facts.ts';

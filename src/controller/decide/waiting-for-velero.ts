@@ -4,7 +4,7 @@
  * real one.
  */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import { controllerOf } from '../../api/live.ts';
+import { controllerOf } from '../../api/kubernetes-object.ts';
 import { ANNOTATION, certificateName, claimName, secretName } from '../../api/names.ts';
 import { isFromVelero } from '../../api/velero.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';

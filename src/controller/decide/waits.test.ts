@@ -7,7 +7,7 @@ import { WAITS } from '../../api/state-waits.ts';
 import { EMPTY } from '../../mysql/gtid.ts';
 import type { SuccessfulReport } from '../../mysql/members.ts';
 import { factsOf } from '../facts/facts.ts';
-import { progressOf } from '../facts/progress.ts';
+import { progressOf } from '../facts/join-progress.ts';
 import { decide } from './decide.ts';
 
 function messageWhen(

@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
 import { aMysql } from '../../../test/support/settings.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
-import { issue } from '../issuer.ts';
+import { issue } from '../certificate-issuer.ts';
 import { hasNames, namesOf } from './certificate-names.ts';
 
 type Asked = readonly [certificate?: MysqlSpec['certificate'], domain?: string];

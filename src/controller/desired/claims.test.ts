@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
 import type { OwnerReference } from 'kubernetes-types/meta/v1.d.ts';
 import { aMysql } from '../../../test/support/settings.ts';
-import type { Live } from '../../api/live.ts';
+import type { Live } from '../../api/kubernetes-object.ts';
 import { selectorLabels } from '../../api/names.ts';
 import { updatedClaim } from './claims.ts';
 import { ownerReference } from './owner.ts';

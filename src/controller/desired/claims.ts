@@ -4,7 +4,7 @@
  * claim is never asked to shrink.
  */
 import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
-import type { Live, Named } from '../../api/live.ts';
+import type { Live, Named } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { specSize } from '../../api/mysql.ts';
 import { quantity } from '../../kubernetes/quantity.ts';

@@ -4,7 +4,7 @@ import { aMysql, someSettings } from '../../../test/support/settings.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { readScripts } from '../../mysql/scripts.ts';
 import { configMap } from './config-map.ts';
-import { groupName } from './secret.ts';
+import { groupName } from './credentials-secret.ts';
 
 const settings = someSettings();
 

@@ -4,20 +4,20 @@
  * variables of spec.config reach a running server (src/agent/tasks/config).
  */
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
-import type { Named } from '../../api/live.ts';
+import type { Named } from '../../api/kubernetes-object.ts';
 import { isArchived, type Mysql, specSize } from '../../api/mysql.ts';
 import { configMapName } from '../../api/names.ts';
 import { GRACE_PERIOD_KEY } from '../../mysql/activity/grace-period.ts';
-import { initCnf, myCnf, storageSettings } from '../../mysql/config/config.ts';
 import { REPLICAS_KEY } from '../../mysql/config/follow-settings.ts';
-import { REPLICATION_KEY, replicationSettings } from '../../mysql/protocol/applier.ts';
+import { initCnf, myCnf, storageSettings } from '../../mysql/config/my-cnf.ts';
+import { REPLICATION_KEY, replicationSettings } from '../../mysql/protocol/replica-lag.ts';
 import { followKeys } from '../features/follow/desired.ts';
-import { idleSettings } from '../features/sleep/desired-idle.ts';
+import { idleSettings } from '../features/sleep/desired-idle-settings.ts';
 import { configStamp } from './config-digest.ts';
+import { type LegacyScriptReaders, scriptKeys } from './config-map-scripts.ts';
+import { groupNameOf } from './credentials-secret.ts';
 import { initSqlSettings } from './init-sql.ts';
 import { ownedMetadata } from './owner.ts';
-import { type LegacyScriptReaders, scriptKeys } from './script-keys.ts';
-import { groupNameOf } from './secret.ts';
 import type { DesiredSettings } from './settings.ts';
 import { bytesOf, largest } from './volume-size.ts';
 

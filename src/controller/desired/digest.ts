@@ -4,7 +4,7 @@
  * the fields then detects edits by others.
  */
 import { createHmac, hash } from 'node:crypto';
-import type { KubernetesObject } from '../../api/live.ts';
+import type { KubernetesObject } from '../../api/kubernetes-object.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
 import { isRecord } from '../../util/is-record.ts';

@@ -3,10 +3,10 @@
  * their majority. The reconciler's own rollouts delete pods directly, and so bypass it.
  */
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1.d.ts';
-import type { Named } from '../../api/live.ts';
+import type { Named } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { disruptionBudgetName, selectorLabels } from '../../api/names.ts';
-import { withoutDoorbell } from './members-only.ts';
+import { withoutDoorbell } from './exclude-doorbell.ts';
 import { ownedMetadata } from './owner.ts';
 
 export function disruptionBudget(mysql: Mysql): Named<PodDisruptionBudget> {

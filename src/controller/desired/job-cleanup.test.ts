@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import { aMysql } from '../../../test/support/settings.ts';
-import { backupJob, verifyJob } from '../features/backup/desired.ts';
+import { backupJob, verifyJob } from '../features/backup/desired-cronjobs.ts';
 import { restoreJob } from '../features/backup/desired-restore.ts';
 import { podTemplate } from './pod-template.ts';
 

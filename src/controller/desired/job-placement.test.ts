@@ -4,7 +4,7 @@ import type { PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
 import { aCluster } from '../../../test/support/cluster.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { LABEL } from '../../api/names.ts';
-import { backupJob, verifyJob } from '../features/backup/desired.ts';
+import { backupJob, verifyJob } from '../features/backup/desired-cronjobs.ts';
 import { restoreId, restoreJob } from '../features/backup/desired-restore.ts';
 import type { JobKind } from './job-step.ts';
 import { NATIVE_SIDECARS } from './native-sidecars.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster } from '../../../test/support/cluster.ts';
 import { selectorLabels } from '../../api/names.ts';
-import { backupJob } from '../features/backup/desired.ts';
+import { backupJob } from '../features/backup/desired-cronjobs.ts';
 import { restoreJob } from '../features/backup/desired-restore.ts';
 
 test('the pod of a backup avoids the nodes of members, but runs there when there is no other', () => {

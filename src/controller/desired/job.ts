@@ -24,7 +24,7 @@ import { withCleanup } from './job-cleanup.ts';
 import { jobAffinity, jobAnnotations, jobLabels } from './job-placement.ts';
 import { jobResources } from './job-resources.ts';
 import { JOB_SERVER_CONTAINER, type JobKind, type Step } from './job-step.ts';
-import { timeZoneParts } from './job-zone.ts';
+import { timeZoneParts } from './job-time-zone.ts';
 import { withCommonMetadata } from './owner.ts';
 import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-security.ts';
 import { memberMounts, memberVolumes, placement } from './pod-template.ts';

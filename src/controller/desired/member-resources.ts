@@ -6,7 +6,7 @@
 import type { Container, EnvVar, ResourceRequirements } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
-import type { ContainerMinimum } from './container-minimum.ts';
+import type { ContainerMinimum } from './limit-range-minimum.ts';
 
 const MIB = 2 ** 20;
 /**

@@ -9,7 +9,7 @@ import type {
   NetworkPolicyPeer,
   NetworkPolicyPort,
 } from 'kubernetes-types/networking/v1.d.ts';
-import type { Named } from '../../api/live.ts';
+import type { Named } from '../../api/kubernetes-object.ts';
 import { hasSeveralMembers, type Mysql, type MysqlSpec } from '../../api/mysql.ts';
 import {
   ADMIN_PORT,

@@ -31,24 +31,24 @@ import {
 import { mayHavePooler } from '../../api/pooler.ts';
 import type { GivenPassword } from '../../api/users.ts';
 import type { Kind, Kinds, Live, Named } from '../../kubernetes/cluster.ts';
-import { agentAccount, agentRole, agentRoleBinding, agentToken } from '../features/agent/desired.ts';
-import { backupJob, suspended, verifyJob } from '../features/backup/desired.ts';
-import { isBackedUp } from '../features/backup/desired-due.ts';
+import { agentAccount, agentRole, agentRoleBinding, agentToken } from '../features/agent/desired-rbac.ts';
+import { backupJob, suspended, verifyJob } from '../features/backup/desired-cronjobs.ts';
+import { isBackedUp } from '../features/backup/desired-deadline.ts';
 import { poolerBudget, poolerDeployment, poolerService } from '../features/pooler/desired.ts';
 import { awakeService, doorbell, hasDoorbell } from '../features/sleep/desired-doorbell.ts';
-import { changeTo, type ObjectChange } from './change.ts';
 import { configMap } from './config-map.ts';
+import type { LegacyScriptReaders } from './config-map-scripts.ts';
+import { givenValues, secretChange } from './credentials-secret.ts';
 import { disruptionBudget } from './disruption-budget.ts';
 import { replicationPolicy } from './legacy/replication-policy.ts';
 import { networkPolicy } from './network-policies.ts';
+import { changeTo, type ObjectChange } from './object-change.ts';
 import { isOurs } from './owner.ts';
-import type { TlsKeyPair } from './pair.ts';
-import type { LegacyScriptReaders } from './script-keys.ts';
-import { givenValues, secretChange } from './secret.ts';
 import { nodesService, primaryService, readService } from './services.ts';
 import type { DesiredSettings, Membership } from './settings.ts';
 import { statefulSet } from './statefulset.ts';
 import { tlsChange } from './tls.ts';
+import type { TlsKeyPair } from './tls-key-pair.ts';
 
 /** The reason of the Protected condition when spec.backup is unset and no backup CronJob is left. */
 export const NOT_CONFIGURED = 'NotConfigured';

@@ -3,7 +3,7 @@
  * Mysql.
  */
 import type { ObjectMeta, OwnerReference } from 'kubernetes-types/meta/v1.d.ts';
-import { controllerOf, type KubernetesObject, type Live, type Named } from '../../api/live.ts';
+import { controllerOf, type KubernetesObject, type Live, type Named } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { API_VERSION, KIND, LABEL, ownedLabels } from '../../api/names.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aMysql, someSettings } from '../../../test/support/settings.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
-import { backupJob, verifyJob } from '../features/backup/desired.ts';
+import { backupJob, verifyJob } from '../features/backup/desired-cronjobs.ts';
 import { restoreJob } from '../features/backup/desired-restore.ts';
 import { doorbell } from '../features/sleep/desired-doorbell.ts';
 import { podTemplate } from './pod-template.ts';

@@ -31,14 +31,14 @@ import { PAIR_KEY } from '../../api/secrets.ts';
 import { agentContainer } from '../features/agent/desired-container.ts';
 import { followParts } from '../features/follow/desired.ts';
 import { configDigest, NO_CONFIG } from './config-digest.ts';
+import { ownCopyCommand, startCommand } from './config-map-scripts.ts';
+import { spreadAmongMembers } from './exclude-doorbell.ts';
 import { exporter } from './exporter.ts';
 import { initSqlParts } from './init-sql.ts';
 import { memberResources } from './member-resources.ts';
-import { spreadAmongMembers } from './members-only.ts';
 import { NATIVE_SIDECARS } from './native-sidecars.ts';
 import { withAdditions } from './pod-additions.ts';
 import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-security.ts';
-import { ownCopyCommand, startCommand } from './script-keys.ts';
 import type { PodDefaults } from './settings.ts';
 
 /**

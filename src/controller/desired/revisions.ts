@@ -1,13 +1,18 @@
 /**
  * Computes the StatefulSet annotation that lists equivalent pod revisions, so that an operator upgrade
- * restarts no pod (api/revisions.ts). This revision record is written together with the template.
+ * restarts no pod (api/statefulset-revisions.ts). This revision record is written together with the template.
  */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
-import { isOfGeneration } from '../../api/generation.ts';
-import type { Live } from '../../api/live.ts';
+import { isOfGeneration } from '../../api/applied-generation.ts';
+import type { Live } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { newestRevision, type RevisionRecord, restartedAt, revisionRecordOn } from '../../api/revisions.ts';
+import {
+  newestRevision,
+  type RevisionRecord,
+  restartedAt,
+  revisionRecordOn,
+} from '../../api/statefulset-revisions.ts';
 import { digest } from './digest.ts';
 
 /**
@@ -64,8 +69,8 @@ export function revisionRecord(
 
 /**
  * True if the template changes only because of the operator or of spec.config, which is checked pod by pod
- * (facts/config.ts). The existing pods can then stay. The live image is compared too, because pods from a
- * template that was edited by hand do not match the spec.
+ * (facts/member-config.ts). The existing pods can then stay. The live image is compared too, because pods
+ * from a template that was edited by hand do not match the spec.
  */
 const canKeepPods = (
   mysql: Mysql,

@@ -2,7 +2,7 @@
  * Builds a Mysql's three Services: a headless one for the pods' DNS names, one for writes and one for reads.
  */
 import type { Service } from 'kubernetes-types/core/v1.d.ts';
-import type { Named } from '../../api/live.ts';
+import type { Named } from '../../api/kubernetes-object.ts';
 import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
 import {
   LABEL,

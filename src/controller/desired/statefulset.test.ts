@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import { aMysql } from '../../../test/support/settings.ts';
-import type { Live } from '../../api/live.ts';
+import type { Live } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import { ownerReference } from './owner.ts';

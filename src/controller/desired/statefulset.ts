@@ -7,13 +7,13 @@
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
 import { agentContainerOf } from '../../api/agent-container.ts';
-import type { Live, Named } from '../../api/live.ts';
+import type { Live, Named } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { DEFAULT_STORAGE } from '../../api/mysql.ts';
 import { ANNOTATION, nodesServiceName, selectorLabels, statefulSetName } from '../../api/names.ts';
 import { NOT_BACKED_UP } from '../../api/velero.ts';
 import { withTrackedMetadata } from './common-metadata.ts';
-import { containerMinimum, minimumAnnotation } from './container-minimum.ts';
+import { containerMinimum, minimumAnnotation } from './limit-range-minimum.ts';
 import { withMinimum } from './member-resources.ts';
 import { ownedMetadata } from './owner.ts';
 import { podTemplate } from './pod-template.ts';

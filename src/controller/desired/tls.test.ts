@@ -3,12 +3,12 @@ import { X509Certificate } from 'node:crypto';
 import { describe, test } from 'node:test';
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { aMysql } from '../../../test/support/settings.ts';
-import type { Live } from '../../api/live.ts';
+import type { Live } from '../../api/kubernetes-object.ts';
 import { knownCertificates, textIn } from '../../api/secrets.ts';
-import { issue } from '../issuer.ts';
+import { issue } from '../certificate-issuer.ts';
 import { ownerReference } from './owner.ts';
-import type { TlsKeyPair } from './pair.ts';
 import { duePair, tlsChange } from './tls.ts';
+import type { TlsKeyPair } from './tls-key-pair.ts';
 
 const NOW = new Date('2026-01-02T03:04:05Z');
 const later = (days: number): Date => new Date(NOW.getTime() + days * 86_400_000);

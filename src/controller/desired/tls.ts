@@ -6,7 +6,7 @@
  */
 
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
-import type { Live, Named } from '../../api/live.ts';
+import type { Live, Named } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { certificateName, ownedLabels } from '../../api/names.ts';
 import {
@@ -18,9 +18,9 @@ import {
 } from '../../api/secrets.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
 import { hasNames, namesOf } from './certificate-names.ts';
-import type { ObjectChange } from './change.ts';
-import { type IssueRequest, matchesPrivateKey, pairIn, type TlsKeyPair } from './pair.ts';
-import { asCreated, livesAsLongAsData, livingAsLongAsData } from './secret.ts';
+import { asCreated, livesAsLongAsData, livingAsLongAsData } from './credentials-secret.ts';
+import type { ObjectChange } from './object-change.ts';
+import { type IssueRequest, matchesPrivateKey, pairIn, type TlsKeyPair } from './tls-key-pair.ts';
 
 const DAY_MS = 86_400_000;
 /**

@@ -2,7 +2,7 @@
  * Translates spec.databases and spec.users into the databases, accounts and grants to set up on the primary.
  */
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
-import { dropsOf } from '../../api/drops.ts';
+import { dropsOf } from '../../api/drop-requests.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { bindingName } from '../../api/names.ts';
 import { passwordKey, SECRET_KEY, valueIn } from '../../api/secrets.ts';

@@ -4,13 +4,13 @@
  */
 
 import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
-import type { Live } from '../../api/live.ts';
+import type { Live } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { specSize } from '../../api/mysql.ts';
 import { parsePodName, podName } from '../../api/names.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
 import type { MemberReport } from '../../mysql/members.ts';
-import { NEARLY_FULL_PERCENT, usageIn } from '../../mysql/report/usage.ts';
+import { NEARLY_FULL_PERCENT, usageIn } from '../../mysql/report/volume-usage.ts';
 
 type Claim = Live<PersistentVolumeClaim>;
 type Size = string | number | undefined;

@@ -4,7 +4,7 @@ import type { MysqlStatus } from '../../api/mysql.ts';
 import { certificateName } from '../../api/names.ts';
 import { certificateIn, PAIR_KEY, textIn } from '../../api/secrets.ts';
 import { timestamp } from '../../api/timestamp.ts';
-import { pairIn } from '../desired/pair.ts';
+import { pairIn } from '../desired/tls-key-pair.ts';
 import type { Observed } from '../observe/observed.ts';
 
 /**

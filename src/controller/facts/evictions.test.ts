@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { aCluster, secondsAgo } from '../../../test/support/cluster.ts';
 import { aRun } from '../../../test/support/jobs.ts';
-import type { Live } from '../../api/live.ts';
+import type { Live } from '../../api/kubernetes-object.ts';
 import { restoreJob } from '../features/backup/desired-restore.ts';
+import { runningPods, runOf } from './job-runs.ts';
 import { pendingJobsOf } from './pending-jobs.ts';
-import { runningPods, runOf } from './runs.ts';
 
 const observed = aCluster().observed();
 const wanted = restoreJob(observed.mysql, {}, 'operator:1');

@@ -4,20 +4,20 @@
  */
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
+import { type Requests, requested } from '../../api/consent-annotations.ts';
 import type { BootstrapRecord, MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
 import { ANNOTATION, LOST_SOURCE, parsePodName } from '../../api/names.ts';
-import { type Requests, requested } from '../../api/requests.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
 import { compareVersions } from '../../mysql/dialect.ts';
-import { type Group, inSomeGroup, quorateGroup } from '../../mysql/group/group.ts';
+import { type Group, inSomeGroup, quorateGroup } from '../../mysql/group/quorum.ts';
 import { EMPTY, parseGtidSet, union } from '../../mysql/gtid.ts';
 import type { MemberReport, SuccessfulReport } from '../../mysql/members.ts';
 import type { InitSqlProgress } from '../../mysql/protocol/init-sql.ts';
 import { memoryLimitOf } from '../desired/member-resources.ts';
 import { mayHavePolicies } from '../desired/owned.ts';
 import type { Membership } from '../desired/settings.ts';
-import { type AgentRelease, agentReleaseOf } from '../features/agent/facts-release.ts';
+import { type AgentRelease, agentReleaseOf } from '../features/agent/facts-target-image.ts';
 import { type Archive, archiveOf } from '../features/backup/facts-archive.ts';
 import { type Protection, protectionOf } from '../features/backup/facts-protection.ts';
 import { type Restore, restoreOf } from '../features/backup/facts-restore.ts';
@@ -25,24 +25,24 @@ import { type Follow, followOf } from '../features/follow/facts.ts';
 import { type Pooler, poolerOf } from '../features/pooler/facts.ts';
 import { protectionWithUnloggedWrites, type Unlogged, unloggedOf } from '../features/unlogged/facts.ts';
 import type { Observed } from '../observe/observed.ts';
+import { requestsOf, withDone, withOpenRequests } from './annotation-requests.ts';
 import { type BootstrapPlan, bootstrapPlanOf } from './bootstrap-plan.ts';
 import { certificateOf } from './certificate.ts';
-import { type Claim, claimFrom, lostMembers, withoutLostGroups } from './claims.ts';
-import { type ForeignObject, foreignObjects } from './foreign.ts';
+import { type Tables, tablesOf } from './differing-tables.ts';
+import { expiredRequests } from './expired-requests.ts';
+import { type ForeignObject, foreignObjects } from './foreign-objects.ts';
 import { initSqlOf } from './init-sql.ts';
-import { expiredRequests } from './lapsed-requests.ts';
 import { type MemberContext, type MemberView, memberViewOf, transactionsOf } from './member-view.ts';
 import { membershipOf, sizeBeforeStopOn } from './membership.ts';
 import { isLongOutage } from './outage.ts';
 import { type PendingJob, pendingJobsOf } from './pending-jobs.ts';
-import { withEndRecorded } from './preferred-starter.ts';
-import { requestsOf, withDone, withOpenRequests } from './requests.ts';
-import { type SettingsFacts, settingsOf } from './settings.ts';
+import { withEndRecorded } from './preferred-bootstrap-member.ts';
 import { storageOf } from './storage.ts';
-import { type Tables, tablesOf } from './tables.ts';
+import { type SettingsFacts, settingsOf } from './unsafe-settings.ts';
 import { accountsLockOn } from './user-locks.ts';
 import { type Users, usersOf } from './users.ts';
-import { writtenOf } from './written.ts';
+import { type Claim, claimFrom, lostMembers, withoutLostGroups } from './volume-claims.ts';
+import { writtenOf } from './written-transactions.ts';
 
 export interface Facts {
   /** The objects and reports that the facts were derived from. Rules read it for what no fact covers. */

@@ -3,7 +3,7 @@
  */
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { type InitSqlProgress, initSqlProgress, progressAt } from '../../mysql/protocol/init-sql.ts';
-import { readValue } from '../../mysql/protocol/values.ts';
+import { readValue } from '../../mysql/protocol/published-values.ts';
 import { INIT_SQL_VOLUME } from '../desired/init-sql.ts';
 import type { Observed } from '../observe/observed.ts';
 import type { MemberView } from './member-view.ts';

@@ -2,9 +2,9 @@
 
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { podName } from '../../api/names.ts';
-import { upToDateRevisions } from '../../api/revisions.ts';
+import { upToDateRevisions } from '../../api/statefulset-revisions.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
-import { type Group, inSomeGroup } from '../../mysql/group/group.ts';
+import { type Group, inSomeGroup } from '../../mysql/group/quorum.ts';
 import { withoutMarkers } from '../../mysql/group/timeline.ts';
 import { EMPTY, type GtidSet, isEmpty, parseGtidSet, subtract, union } from '../../mysql/gtid.ts';
 import type {
@@ -16,16 +16,16 @@ import type {
   SuccessfulReport,
 } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
-import type { Lag } from '../../mysql/protocol/applier.ts';
-import type { Blocker } from '../../mysql/protocol/blocker.ts';
+import type { Lag } from '../../mysql/protocol/replica-lag.ts';
+import type { Blocker } from '../../mysql/protocol/write-blocker.ts';
 import { agentOf, hasPublished, type MemberAgent } from '../features/agent/facts.ts';
 import { lagOf } from '../features/lag/facts.ts';
 import type { Observed } from '../observe/observed.ts';
-import { blockedText, blockerOf } from './blocked.ts';
-import { type MemberConfig, memberConfig } from './config.ts';
+import { progressOf } from './join-progress.ts';
+import { type MemberConfig, memberConfig } from './member-config.ts';
 import { podTrouble } from './pod-trouble.ts';
-import { progressOf } from './progress.ts';
-import { type Silence, silenceInOutage } from './silence.ts';
+import { type Silence, silenceInOutage } from './unresponsive-member.ts';
+import { blockedText, blockerOf } from './write-blockers.ts';
 
 /**
  * A Group Replication member state, or the reason why there is none. `Missing` means that there is no pod,

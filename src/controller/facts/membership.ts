@@ -6,7 +6,7 @@ import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import { ANNOTATION, MAX_MEMBERS } from '../../api/names.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
 import type { Membership } from '../desired/settings.ts';
-import type { Claim } from './claims.ts';
+import type { Claim } from './volume-claims.ts';
 
 /**
  * Returns the number of members that a hibernated cluster had, from the StatefulSet's annotation. The

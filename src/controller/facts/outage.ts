@@ -1,7 +1,7 @@
 /** Measures how long the Mysql has had no writable group, from the conditions in its status. */
 import { type Condition, conditionOf } from '../../api/mysql.ts';
 import { millisOf } from '../../api/timestamp.ts';
-import { parseBlocker } from '../../mysql/protocol/blocker.ts';
+import { parseBlocker } from '../../mysql/protocol/write-blocker.ts';
 import type { Observed } from '../observe/observed.ts';
 
 /**

@@ -6,8 +6,8 @@ import { aRun } from '../../../test/support/jobs.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import { restoreJob } from '../features/backup/desired-restore.ts';
 import { readIdleJobs } from '../observe/idle-jobs.ts';
+import { runOf } from './job-runs.ts';
 import { pendingJobsOf } from './pending-jobs.ts';
-import { runOf } from './runs.ts';
 
 const container = (name: string, state: ContainerState): ContainerStatus => ({
   name,

@@ -3,13 +3,13 @@
  * retries, because otherwise each retry would cause a status write.
  */
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
-import { containerStatusesOf, terminationDeadlineMs } from '../../api/ended.ts';
-import { controllerOf, type Live } from '../../api/live.ts';
+import { controllerOf, type Live } from '../../api/kubernetes-object.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
+import { containerStatusesOf, terminationDeadlineMs } from '../../api/pod-termination.ts';
 import { hasNode, type IdleJob, stepsOf, USUAL_WAIT_MS } from '../observe/idle-jobs.ts';
 import type { Observed } from '../observe/observed.ts';
+import { sentence } from './format-sentence.ts';
 import { STARTING_REASONS } from './pod-trouble.ts';
-import { sentence } from './sentence.ts';
 
 export type PendingJob = NonNullable<MysqlStatus['pendingJobs']>[number];
 

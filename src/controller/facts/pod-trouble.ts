@@ -5,7 +5,7 @@ import { agentContainerOf } from '../../api/agent-container.ts';
 import { SERVER_CONTAINER } from '../../api/names.ts';
 import { redactedEntry } from '../../mysql/sql/redact.ts';
 import { memoryLimitOf } from '../desired/member-resources.ts';
-import { isEnoughMemory, MIN_MEMORY } from '../desired/memory.ts';
+import { isEnoughMemory, MIN_MEMORY } from '../desired/minimum-memory.ts';
 
 export interface PodTrouble {
   /** A phrase that follows the pod's name, as in `db-1 is Pending` or `db-1 ImagePullBackOff: …`. */

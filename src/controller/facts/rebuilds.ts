@@ -7,11 +7,11 @@ import { millisOf, timestamp } from '../../api/timestamp.ts';
 import { canClone, compareVersions } from '../../mysql/dialect.ts';
 import { isResourceError, showsExtraData } from '../../mysql/group/applier-error.ts';
 import { contains, parseGtidSet } from '../../mysql/gtid.ts';
-import { readValue } from '../../mysql/protocol/values.ts';
+import { readValue } from '../../mysql/protocol/published-values.ts';
+import { isReplaced } from './differing-tables.ts';
 import type { Facts } from './facts.ts';
 import type { MemberView, RespondingMember } from './member-view.ts';
-import { harmOf } from './settings.ts';
-import { isReplaced } from './tables.ts';
+import { harmOf } from './unsafe-settings.ts';
 
 export type Rebuild = NonNullable<MysqlStatus['rebuilds']>[number];
 

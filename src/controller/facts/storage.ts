@@ -1,12 +1,12 @@
 /** Derives `status.storage`: how full the volumes are, and how their expansion is going. */
 
 import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
-import type { Live } from '../../api/live.ts';
+import type { Live } from '../../api/kubernetes-object.ts';
 import type { Mysql, MysqlStatus } from '../../api/mysql.ts';
 import { specSize } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import type { BinlogHoldReason } from '../../mysql/protocol/storage.ts';
-import { NEARLY_FULL_PERCENT, type Usage, usageIn } from '../../mysql/report/usage.ts';
+import { NEARLY_FULL_PERCENT, type Usage, usageIn } from '../../mysql/report/volume-usage.ts';
 import { bytesOf, capacityOf, isExpanding, largest, reportOn, requestOf } from '../desired/volume-size.ts';
 import type { Observed } from '../observe/observed.ts';
 

@@ -2,8 +2,8 @@
 
 import { fieldOf } from '../../api/users.ts';
 import type { RefusedEntries, WantedUser, WantedUsers } from '../../mysql/members.ts';
+import { givenValues, holdsAll } from '../desired/credentials-secret.ts';
 import { isLeftOver, isOurs } from '../desired/owner.ts';
-import { givenValues, holdsAll } from '../desired/secret.ts';
 import { requestedUsers } from '../desired/users.ts';
 import type { Observed } from '../observe/observed.ts';
 import type { MemberView } from './member-view.ts';

@@ -4,8 +4,8 @@
  */
 import type { Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { ContainerStatus, Event, Pod } from 'kubernetes-types/core/v1.d.ts';
-import { containerStatusesOf, finishedAtMs, terminationDeadlineMs } from '../../api/ended.ts';
-import { controllerOf } from '../../api/live.ts';
+import { controllerOf } from '../../api/kubernetes-object.ts';
+import { containerStatusesOf, finishedAtMs, terminationDeadlineMs } from '../../api/pod-termination.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import type { Cluster, Kind, Live } from '../../kubernetes/cluster.ts';
 

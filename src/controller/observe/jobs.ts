@@ -5,9 +5,9 @@ import type { Mysql } from '../../api/mysql.ts';
 import { FIELD_MANAGER, jobSelector, LABEL, restoreName } from '../../api/names.ts';
 import { isFromVelero } from '../../api/velero.ts';
 import type { Cluster, Live } from '../../kubernetes/cluster.ts';
-import { backupDueNow, type DueBackup } from '../features/backup/desired-now.ts';
+import { backupDueNow, type DueBackup } from '../features/backup/desired-unscheduled-backup.ts';
 import { type IdleJob, readIdleJobs } from './idle-jobs.ts';
-import { downloaderOf, type QueryRestoreProgress } from './progress.ts';
+import { downloaderOf, type QueryRestoreProgress } from './restore-progress.ts';
 
 export interface Jobs {
   /** All remaining pods of these Jobs, including finished ones. */

@@ -6,8 +6,8 @@
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { PersistentVolumeClaim, Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
-import { isOlderThan } from '../../api/generation.ts';
-import { controllerOf } from '../../api/live.ts';
+import { isOlderThan } from '../../api/applied-generation.ts';
+import { controllerOf } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import {
   bindingName,
@@ -20,25 +20,25 @@ import {
 import { isStopped, sleepRecordOn } from '../../api/sleep.ts';
 import { presentUsers } from '../../api/users.ts';
 import type { Cluster, Live } from '../../kubernetes/cluster.ts';
-import { accessOf } from '../../mysql/accounts/access.ts';
+import { accessOf } from '../../mysql/accounts/access-from-secrets.ts';
 import type { Access, MemberReport, Members } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import { isOurs } from '../desired/owner.ts';
-import type { IssueCertificate, TlsKeyPair } from '../desired/pair.ts';
 import type { DesiredSettings } from '../desired/settings.ts';
 import { duePair } from '../desired/tls.ts';
+import type { IssueCertificate, TlsKeyPair } from '../desired/tls-key-pair.ts';
 import { type PoolerSources, readPoolerPods, tryPoolers } from '../features/pooler/observe.ts';
 import { type QueryDoorbell, readDoorbells } from '../features/sleep/observe-doorbells.ts';
-import { wasSteady } from './brief.ts';
-import { readChildren } from './children.ts';
-import { mayBeIsolated } from './isolation.ts';
+import type { RelatedObjects } from './cache-serialization.ts';
 import { type JobSources, readDueBackup, readJobs } from './jobs.ts';
+import { mayBeIsolated } from './network-isolation.ts';
+import type { ObjectCache } from './object-cache.ts';
 import type { Observed, Operator } from './observed.ts';
-import type { RelatedObjects } from './packed.ts';
+import { readChildren } from './owned-objects.ts';
+import { wasSteady } from './partial-reports.ts';
 import { readPasswords } from './passwords.ts';
-import type { ObjectCache } from './recent.ts';
 import { reportOptionsFor } from './report-options.ts';
-import { warningsOf } from './warnings.ts';
+import { warningsOf } from './warning-events.ts';
 
 export interface Sources extends JobSources, PoolerSources {
   readonly cluster: Cluster;

@@ -9,8 +9,8 @@ import type { GivenPassword } from '../../api/users.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
 import type { Access, MemberReport } from '../../mysql/members.ts';
 import type { Children } from '../desired/owned.ts';
-import type { TlsKeyPair } from '../desired/pair.ts';
 import type { PodDefaults } from '../desired/settings.ts';
+import type { TlsKeyPair } from '../desired/tls-key-pair.ts';
 import type { SeenPooler } from '../features/pooler/observe.ts';
 import type { SeenDoorbell } from '../features/sleep/observe-doorbells.ts';
 import type { Jobs, SeenBackup } from './jobs.ts';
@@ -18,7 +18,7 @@ import type { Jobs, SeenBackup } from './jobs.ts';
 /** Describes the running reconciler process. */
 export interface Operator {
   readonly startedAt: Date;
-  /** The digest of the agent's code in this process's image (src/runtime/agent-build.ts). */
+  /** The digest of the agent's code in this process's image (src/runtime/agent-build-digest.ts). */
   readonly build?: string | undefined;
 }
 

@@ -4,8 +4,8 @@ import { SECRET_KEY, textIn } from '../../api/secrets.ts';
 import type { GivenPassword, User } from '../../api/users.ts';
 import { Permanent } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
-import { versionEntry } from '../../kubernetes/versions.ts';
-import { forEachConcurrently } from '../../util/at-once.ts';
+import { versionEntry } from '../../kubernetes/observed-versions.ts';
+import { forEachConcurrently } from '../../util/for-each-concurrently.ts';
 
 /** The maximum password length that caching_sha2_password accepts. */
 const MAX_PASSWORD_BYTES = 256;

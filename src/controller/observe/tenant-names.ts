@@ -7,7 +7,7 @@ import type { Mysql } from '../../api/mysql.ts';
 import { refKey, refOf } from '../../api/names.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import { byConsent, readDatabases } from '../../kubernetes/databases.ts';
-import { ownerKey } from '../../mysql/accounts/owners.ts';
+import { ownerKey } from '../../mysql/accounts/tenant-owners-table.ts';
 
 export async function readNamesOfTenants(
   mysql: Mysql,

@@ -9,16 +9,16 @@ import type { ConditionType, ReasonOf } from '../../api/reasons.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import type { Failure } from '../../errors.ts';
-import { isDiskBlocker } from '../../mysql/protocol/blocker.ts';
+import { isDiskBlocker } from '../../mysql/protocol/write-blocker.ts';
 import type { Decision } from '../decide/decision.ts';
-import { blockers } from '../decide/sentences.ts';
+import { blockers } from '../decide/message-parts.ts';
 import { unknownAvailability } from '../decide/unreachable.ts';
-import { isCatchingUp, isTakingOver } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
+import { sentence } from '../facts/format-sentence.ts';
 import { countsAsUnavailable, hasBlockedPrimary } from '../facts/outage.ts';
-import { rejectionOf } from '../facts/rejections.ts';
-import { sentence } from '../facts/sentence.ts';
-import { mayHaveServedUnseen } from '../facts/unanswered.ts';
+import { mayHaveServedUnseen } from '../facts/possibly-serving-members.ts';
+import { rejectionOf } from '../facts/rejected-writes.ts';
+import { isCatchingUp, isTakingOver } from '../facts/write-blockers.ts';
 import { lagMessage } from '../features/lag/decide.ts';
 
 /**

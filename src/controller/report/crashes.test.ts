@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { aCluster, type ClusterBuilder, settings } from '../../../test/support/cluster.ts';
 import { decide } from '../decide/decide.ts';
 import { factsOf } from '../facts/facts.ts';
-import { announcements } from './announcements.ts';
+import { announcements } from './kubernetes-events.ts';
 import { statusOf } from './status.ts';
 
 /**

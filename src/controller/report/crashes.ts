@@ -5,7 +5,7 @@ import type { MysqlStatus } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import type { Announcement } from '../../kubernetes/cluster.ts';
 import type { Crash } from '../../mysql/protocol/crashes.ts';
-import { readValue } from '../../mysql/protocol/values.ts';
+import { readValue } from '../../mysql/protocol/published-values.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { isServer, outOfMemory } from '../facts/pod-trouble.ts';

@@ -2,7 +2,7 @@
 import { conditionOf } from '../../api/mysql.ts';
 import { asFailure, type Failure } from '../../errors.ts';
 import type { Announcement, Cluster } from '../../kubernetes/cluster.ts';
-import { describeEnded, type EndedSessions } from '../../mysql/activity/ending.ts';
+import { describeEnded, type EndedSessions } from '../../mysql/activity/end-overdue-sessions.ts';
 import { endedByAgents } from '../decide/awaiting-sessions.ts';
 import type { Facts } from '../facts/facts.ts';
 

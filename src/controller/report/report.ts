@@ -5,7 +5,7 @@ import { asFailure, type Failure } from '../../errors.ts';
 import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
-import { announcements } from './announcements.ts';
+import { announcements } from './kubernetes-events.ts';
 import { sameStatus, statusOf } from './status.ts';
 
 export interface ReportResult {

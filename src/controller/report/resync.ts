@@ -11,8 +11,8 @@ import { backupResync } from '../features/backup/report.ts';
 import { poolerResync } from '../features/pooler/report.ts';
 import { sleepResync } from '../features/sleep/report.ts';
 import { unloggedResync } from '../features/unlogged/report.ts';
-import type { ResyncFragment } from './fragment.ts';
 import { membersResync, storageResync } from './members.ts';
+import type { ResyncFragment } from './status-fragment.ts';
 
 const conditionsResync: ResyncFragment = ({ status }) => ({
   deadlines: [

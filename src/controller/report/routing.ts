@@ -5,7 +5,7 @@
 
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { agentName } from '../../api/names.ts';
-import { readValue } from '../../mysql/protocol/values.ts';
+import { readValue } from '../../mysql/protocol/published-values.ts';
 import type { Facts } from '../facts/facts.ts';
 
 type Routing = MysqlStatus['routing'];

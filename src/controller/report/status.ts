@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { dropsOf } from '../../api/drops.ts';
+import { dropsOf } from '../../api/drop-requests.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { bindingName, selectorLabels } from '../../api/names.ts';
 import { presentUsers } from '../../api/users.ts';
@@ -22,10 +22,10 @@ import { sleepStatus } from '../features/sleep/report.ts';
 import { unloggedStatus } from '../features/unlogged/report.ts';
 import { conditions } from './conditions.ts';
 import { crashesStatus } from './crashes.ts';
-import type { Fields, StatusFragment } from './fragment.ts';
 import { membersStatus, servingStatus } from './members.ts';
 import { resyncStatus } from './resync.ts';
 import { routingOf } from './routing.ts';
+import type { Fields, StatusFragment } from './status-fragment.ts';
 
 /** The fields that the scale subresource reads. */
 const scaleStatus: StatusFragment = ({ name, observed }) => ({

@@ -8,8 +8,8 @@ import { aDatabase, aNamespace } from '../../../test/support/databases.ts';
 import { applyMysql } from '../../../test/support/hands.ts';
 import { aStage, signal } from '../../../test/support/stage.ts';
 import { API_VERSION, KIND } from '../../api/names.ts';
-import { serveCluster } from '../../dev/fakes/served.ts';
-import { dispatchTenants } from '../sharing/dispatch.ts';
+import { serveCluster } from '../../dev/fakes/serve-cluster.ts';
+import { dispatchTenants } from '../tenants/dispatch.ts';
 import { resync } from './resync.ts';
 
 test('the resync calls for the archive of each Mysql whose binary log is late, and of no other', async () => {

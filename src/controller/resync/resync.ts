@@ -16,11 +16,11 @@ import { asFailure, type Failure } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import type { Post } from '../../runtime/event/post.ts';
 import { TENANT_SCAN_SUBJECT } from '../../runtime/event/queue-job.ts';
-import { TenantSurvey } from './databases.ts';
-import { reasonToReconcile } from './due.ts';
+import { reasonToReconcile } from './needs-reconcile.ts';
+import { VersionSurvey } from './resource-versions.ts';
 import { hasTurn } from './schedule.ts';
-import { Summaries } from './summary.ts';
-import { VersionSurvey } from './versions.ts';
+import { TenantSurvey } from './tenant-changes.ts';
+import { Summaries } from './workload-summary.ts';
 
 export interface ResyncOptions {
   readonly cluster: Cluster;

@@ -1,6 +1,6 @@
 /** Describes a Mysql's live StatefulSet and pods with the keys that `status.resync` uses. */
 import type { WorkloadChange, WorkloadProperty } from '../../api/resync.ts';
-import type { Summary } from './summary.ts';
+import type { Summary } from './workload-summary.ts';
 
 export interface Workload {
   /** The values of each property. A property of individual pods can have several values, or none. */

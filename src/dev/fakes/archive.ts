@@ -3,7 +3,7 @@
  * simulated log is one transaction: its GTID, its commit time in microseconds since 1970, and its row if it
  * has one.
  */
-import type { BinlogStream } from '../../backup/archiver/log.ts';
+import type { BinlogStream } from '../../backup/archiver/binlog-reader.ts';
 import type { ArchiverPorts } from '../../backup/archiver/run.ts';
 import { Retryable } from '../../errors.ts';
 import { Purged } from '../../mysql/binlog/dump.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { ownedLabels } from '../../api/names.ts';
 import { EmbeddedCluster, type EmbeddedOptions } from './cluster.ts';
-import { persistTo, restoreFrom } from './data-file.ts';
+import { persistTo, restoreFrom } from './cluster-state-file.ts';
 import {
   at,
   conditionOf,

@@ -7,7 +7,6 @@ import { readFileSync } from 'node:fs';
 import { CRD, DATABASE_CRD } from '../paths.ts';
 import { ModelledAgents } from './agent/index.ts';
 import { Buckets, ModelledJobs } from './backup/index.ts';
-import { ModelledClients } from './clients.ts';
 import {
   copy,
   earliest,
@@ -19,6 +18,7 @@ import {
 } from './kubernetes/index.ts';
 import { ModelledServers } from './member-pods.ts';
 import { GroupModel, ModelMembers, type ModelOptions } from './mysql/index.ts';
+import { ModelledClients } from './mysql-clients.ts';
 
 export interface EmbeddedOptions
   extends Omit<KubernetesOptions, 'runtime'>,

@@ -5,9 +5,9 @@
  */
 import { randomUUID } from 'node:crypto';
 import { API_VERSION, DATABASE_KIND, KIND, type MysqlRef } from '../../api/names.ts';
-import { NOTIFICATION } from '../../runtime/event/concern.ts';
 import { eventHeaders } from '../../runtime/event/headers.ts';
-import { WATCHED } from '../../runtime/event/watched.ts';
+import { NOTIFICATION } from '../../runtime/event/route-to-mysql.ts';
+import { WATCHED } from '../../runtime/event/watched-kinds.ts';
 import type { ModelledAgents } from './agent/index.ts';
 import type { EmbeddedCluster } from './cluster.ts';
 import { Forwarder, type ForwarderOptions } from './knative/index.ts';
@@ -63,7 +63,7 @@ export class EventSources {
   }
 }
 
-/** The headers that a real agent sends (src/agent/adapters/post.ts). */
+/** The headers that a real agent sends (src/agent/adapters/post-event.ts). */
 export const notificationHeaders = (namespace: string, cluster: string, id: string): Record<string, string> =>
   eventHeaders({
     type: NOTIFICATION,

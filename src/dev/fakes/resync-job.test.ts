@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { resyncEvery } from './resync-job.ts';
-import { serveCluster } from './served.ts';
+import { serveCluster } from './serve-cluster.ts';
 
 test('the resync job runs the resync on the cluster, and its events reach the sink', async () => {
   await using cleanup = new AsyncDisposableStack();

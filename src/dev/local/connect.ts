@@ -7,7 +7,7 @@ import { connect } from 'node:net';
 import type { MysqlRef } from '../../api/names.ts';
 import type { EmbeddedCluster } from '../fakes/cluster.ts';
 import { LOOPBACK_HOST } from '../fakes/processes/index.ts';
-import type { Servers } from './servers.ts';
+import type { Servers } from './mysql-servers.ts';
 
 /** The MySQL protocol version, which is the first byte of a greeting's payload. */
 const PROTOCOL = 10;

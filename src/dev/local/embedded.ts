@@ -9,19 +9,19 @@ import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { type MysqlDatabase, readyOf } from '../../api/database.ts';
 import { API_VERSION, DATABASE_KIND, KIND, type MysqlRef, poolerName, secretName } from '../../api/names.ts';
 import { SECRET_KEY, valueIn } from '../../api/secrets.ts';
-import { startArchive } from '../../backup/archiver/function.ts';
-import { startReconciler } from '../../controller/function.ts';
+import { startArchive } from '../../backup/archiver/start-server.ts';
+import { startReconciler } from '../../controller/reconciler.ts';
 import { KubernetesClient } from '../../kubernetes/client.ts';
 import { kubeconfigCredentials } from '../../kubernetes/credentials.ts';
 import { sender } from '../../kubernetes/request.ts';
 import { readArchiveConfig, readConfig } from '../../runtime/config.ts';
-import { NOTIFICATION } from '../../runtime/event/concern.ts';
 import { poster } from '../../runtime/event/post.ts';
+import { NOTIFICATION } from '../../runtime/event/route-to-mysql.ts';
 import { messageOf } from '../../util/message-of.ts';
 import { archiveOn } from '../fakes/archive.ts';
 import { Buckets } from '../fakes/backup/index.ts';
 import type { EmbeddedCluster } from '../fakes/cluster.ts';
-import { persistTo, type Restored, restoreFrom } from '../fakes/data-file.ts';
+import { persistTo, type Restored, restoreFrom } from '../fakes/cluster-state-file.ts';
 import { EventSources } from '../fakes/event-sources.ts';
 import type { ForwardedEvent } from '../fakes/knative/index.ts';
 import {
@@ -34,16 +34,16 @@ import {
 } from '../fakes/kubernetes/index.ts';
 import { modelledTenants } from '../fakes/mysql/index.ts';
 import { resyncEvery } from '../fakes/resync-job.ts';
-import { serveCluster } from '../fakes/served.ts';
+import { serveCluster } from '../fakes/serve-cluster.ts';
 import { connectOnce } from './connect.ts';
 import { lock } from './lock.ts';
-import { suspendable } from './losable.ts';
+import { realServers, type Servers } from './mysql-servers.ts';
 import { InvalidOption, type StartOptions } from './options.ts';
+import { writeOf } from './output/api-writes.ts';
+import { stepEnds } from './output/job-steps.ts';
+import type { Printer } from './output/printer.ts';
 import { servePage } from './page/server.ts';
-import { realServers, type Servers } from './servers.ts';
-import { stepEnds } from './show/runs.ts';
-import type { Printer } from './show/show.ts';
-import { writeOf } from './show/writes.ts';
+import { suspendable } from './suspendable-service.ts';
 
 export interface Embedded extends AsyncDisposable {
   readonly cluster: EmbeddedCluster;

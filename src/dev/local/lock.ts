@@ -1,7 +1,7 @@
 /** Locks the `--data` file, because two runs on the same file would overwrite each other's changes. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { COMMAND } from './invocation.ts';
-import { isRunning } from './running.ts';
+import { COMMAND } from './command-names.ts';
+import { isRunning } from './is-process-running.ts';
 
 /**
  * Locks the file and returns a function that unlocks it. If another process holds the lock, throws an Error

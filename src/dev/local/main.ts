@@ -3,7 +3,7 @@
  * against a real cluster.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { startReconciler } from '../../controller/function.ts';
+import { startReconciler } from '../../controller/reconciler.ts';
 import { Permanent } from '../../errors.ts';
 import { KubernetesClient } from '../../kubernetes/client.ts';
 import { kubeconfigCredentials } from '../../kubernetes/credentials.ts';
@@ -13,8 +13,8 @@ import { InvalidConfig, readConfig } from '../../runtime/config.ts';
 import { applyFile, startEmbedded } from './embedded.ts';
 import { whenInterrupted } from './interrupt.ts';
 import { HELP, InvalidOption, parseOptions, type StartOptions } from './options.ts';
-import { introduction } from './show/introduction.ts';
-import { Printer } from './show/show.ts';
+import { introduction } from './output/introduction.ts';
+import { Printer } from './output/printer.ts';
 
 const interrupted = whenInterrupted();
 // Exit quietly when standard output is closed, as in `npm start | head`.

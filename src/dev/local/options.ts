@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../util/message-of.ts';
 import { samplePath } from '../paths.ts';
-import { USAGE } from './invocation.ts';
-import type { Format } from './show/show.ts';
+import { USAGE } from './command-names.ts';
+import type { Format } from './output/printer.ts';
 
 const SAMPLE = samplePath('mysql-sample.yaml');
 

@@ -1,10 +1,10 @@
 /** Carries out or refuses the drops that spec.databases requests with `ensure: absent`. */
 import { fieldOf } from '../../api/users.ts';
 import type { Grant, SetUsersResult, WantedDatabase, WantedUsers } from '../members.ts';
-import type { MemberSession } from '../sql/member.ts';
+import type { MemberSession } from '../sql/member-session.ts';
+import { dropIdOf, readIncarnations, writeIncarnation } from './database-incarnations.ts';
 import { DatabaseLocked, dropDatabase, hasDatabase } from './databases.ts';
-import { dropIdOf, readIncarnations, writeIncarnation } from './incarnations.ts';
-import type { TenantNameGuard } from './owners-guard.ts';
+import type { TenantNameGuard } from './tenant-name-guard.ts';
 
 const POSSIBLY_OLD_REQUEST =
   'it is not dropped, because this entry was tried before or may be meant for an earlier database of that name, as after a rollback. To keep the database, remove ensure: absent';

@@ -3,11 +3,11 @@
  * it changes nothing, and logins queue behind it. So the catalogue is read first, which takes no such lock.
  */
 import { holderIn } from '../activity/lock-holders.ts';
-import { readLastingLocks } from '../locks/lasting.ts';
+import { readLastingLocks } from '../locks/long-held.ts';
 import type { WantedDatabase } from '../members.ts';
 import { isLockTimeout } from '../sql/failure.ts';
 import { LOCK_TIMEOUT_SECONDS } from '../sql/lock-timeouts.ts';
-import type { MemberSession } from '../sql/member.ts';
+import type { MemberSession } from '../sql/member-session.ts';
 import type { Row } from '../sql/queryable.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
 

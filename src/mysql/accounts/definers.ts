@@ -3,9 +3,9 @@
  * break. They run with their definer's privileges, and fail once the definer lacks them.
  */
 
-import { andMore } from '../../util/and-more.ts';
+import { andMore } from '../../util/abbreviate-list.ts';
 import type { Grant } from '../members.ts';
-import type { MemberSession } from '../sql/member.ts';
+import type { MemberSession } from '../sql/member-session.ts';
 
 /** The stored objects of one kind that one account has defined in one database. */
 export interface StoredObjects {

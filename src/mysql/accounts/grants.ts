@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Grant } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
-import type { MemberSession } from '../sql/member.ts';
+import type { MemberSession } from '../sql/member-session.ts';
 import { quoteName } from '../sql/quote.ts';
 
 /**

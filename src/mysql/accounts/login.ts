@@ -2,7 +2,7 @@
 
 import type { Target } from '../sql/connect.ts';
 import { serverError } from '../sql/failure.ts';
-import { onMember } from '../sql/member.ts';
+import { onMember } from '../sql/member-session.ts';
 import { quoteName } from '../sql/quote.ts';
 
 /** ER_ACCESS_DENIED_ERROR */

@@ -3,7 +3,7 @@
  * succeed with the account's secondary password.
  */
 import { serverError } from '../sql/failure.ts';
-import type { MemberSession } from '../sql/member.ts';
+import type { MemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
 import { matchesHash } from './password-hash.ts';
 

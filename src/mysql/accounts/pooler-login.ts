@@ -3,7 +3,7 @@ import { shorten } from '../../util/shorten.ts';
 import type { Access } from '../members.ts';
 import { sessionOptionsOf, type Target } from '../sql/connect.ts';
 import { serverError } from '../sql/failure.ts';
-import { onMember } from '../sql/member.ts';
+import { onMember } from '../sql/member-session.ts';
 import { Session } from '../sql/session.ts';
 
 export type PoolerLogin =

@@ -5,8 +5,9 @@ import { Permanent } from '../../errors.ts';
 import { messageOf } from '../../util/message-of.ts';
 import type { WantedDatabase, WantedUsers } from '../members.ts';
 import { isLockTimeout, serverError } from '../sql/failure.ts';
-import type { MemberSession } from '../sql/member.ts';
+import type { MemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
+import { parseSetUsers, readAppliedOptions, storedDigests } from './applied-users-record.ts';
 import { DatabaseDrops } from './database-drops.ts';
 import { alterIfDifferent, charsetClausesOf, createIfMissing, DatabaseLocked } from './databases.ts';
 import {
@@ -18,11 +19,10 @@ import {
   type PasswordCheck,
   RETRY_ADVICE,
   setUser,
-} from './declared.ts';
+} from './declared-users.ts';
 import { definedBy, readStoredObjects } from './definers.ts';
 import { schemaPattern } from './grants.ts';
-import { guardOfTenants, type TenantNameGuard } from './owners-guard.ts';
-import { parseSetUsers, readAppliedOptions, storedDigests } from './users-record.ts';
+import { guardOfTenants, type TenantNameGuard } from './tenant-name-guard.ts';
 
 /**
  * The reply limit of a session that sets up users. It is high because the server lists all accounts and

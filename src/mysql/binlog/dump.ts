@@ -4,11 +4,11 @@ import type { GtidSet } from '../gtid.ts';
 import type { Target } from '../sql/connect.ts';
 import { toFailure } from '../sql/failure.ts';
 import { BOUNDARY_EVENTS, isTransaction, MAGIC, typeOf, versionIn } from './events.ts';
-import { GtidSetBuilder } from './growing-set.ts';
-import { eventsOf } from './log.ts';
+import { lengthIn, type Transaction, transactionIn } from './gtid-event.ts';
+import { GtidSetBuilder } from './gtid-set-builder.ts';
+import { eventsOf } from './read-events.ts';
 import { Scanner } from './scanner.ts';
-import { lengthIn, type Transaction, transactionIn } from './transaction.ts';
-import { type UnsafeTransaction, unsafeIn } from './unsafe.ts';
+import { type UnsafeTransaction, unsafeIn } from './unsafe-to-replay.ts';
 
 /** A summary of the binlog file that a dump has produced. */
 export interface DumpResult {

@@ -5,7 +5,7 @@
  */
 
 import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
-import { readTenants } from '../source/tenants.ts';
+import { readTenants } from '../source/tenant-accounts.ts';
 import { LOCAL_HOSTS } from '../sql/local-account.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';

@@ -24,11 +24,11 @@ import {
   sumsOf,
   Undecided,
 } from './compare-range.ts';
-import { isDiscarded, TABLESPACE_DISCARDED } from './discarded.ts';
-import { prepareSession } from './query.ts';
+import { isDiscarded, TABLESPACE_DISCARDED } from './discarded-tablespace.ts';
+import { prefetchDefinitions } from './prefetch-definitions.ts';
+import { prepareSession } from './prepare-session.ts';
 import { type Range, ranges } from './ranges.ts';
-import { prefetchDefinitions } from './read-ahead.ts';
-import { type Sum, sumOfTable, Unreadable } from './sum.ts';
+import { type Sum, sumOfTable, Unreadable } from './row-checksum.ts';
 
 export type { Server, Servers } from './compare-range.ts';
 

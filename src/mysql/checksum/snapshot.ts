@@ -6,12 +6,12 @@
 
 import { describeHolder, LONG_HELD_SECONDS } from '../activity/lock-holders.ts';
 import { lockWithDeadline } from '../locks/deadline.ts';
-import { readLastingLocks } from '../locks/lasting.ts';
+import { readLastingLocks } from '../locks/long-held.ts';
 import { listTables, quoteTable, type SchemaFilter, type TableName } from '../sql/catalog.ts';
 import { serverError } from '../sql/failure.ts';
 import { lockTimeoutFor } from '../sql/lock-timeouts.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
-import { executedOf } from './query.ts';
+import { executedOf } from './prepare-session.ts';
 
 export interface SnapshotRequest extends SchemaFilter {
   /**

@@ -11,18 +11,18 @@ import {
   endOverdue,
   killBlockersDuring,
   type ServerSessions,
-} from '../activity/ending.ts';
+} from '../activity/end-overdue-sessions.ts';
 import { adminEndpointOf, adminInterfaceOf, chooseGroupPort, endpoint } from '../group/admin-port.ts';
-import { hasPreemptiveGc, setPreemptiveGc } from '../group/certification.ts';
-import { holdChannel } from '../group/channel.ts';
+import { hasPreemptiveGc, setPreemptiveGc } from '../group/certification-gc.ts';
 import { cloneThreshold, lastClone } from '../group/clone.ts';
+import { type CommunicationStack, currentStack, newestStack } from '../group/communication-stack.ts';
 import { recordingFailure } from '../group/failed-start.ts';
 import { fenceBeforeStart, fencePrimary } from '../group/fence.ts';
-import { isFollowerGroup } from '../group/follower.ts';
-import { type CommunicationStack, currentStack, newestStack } from '../group/stack.ts';
+import { holdChannel } from '../group/follower-channel.ts';
+import { isFollowerGroup } from '../group/follower-identity.ts';
 import { isStandalone, startStandalone, stopStandalone } from '../group/standalone.ts';
 import { JOIN_OR_LEAVE, START, STOP } from '../group/start-stop.ts';
-import { readLastingLocks } from '../locks/lasting.ts';
+import { readLastingLocks } from '../locks/long-held.ts';
 import type {
   Access,
   BootstrapOptions,
@@ -37,24 +37,24 @@ import type {
   SuccessfulReport,
   WantedUsers,
 } from '../members.ts';
-import { type Announcement, announceChange } from '../pooler/announce.ts';
-import { grantProbeIfProven } from '../pooler/grant.ts';
+import { type Announcement, announceChange } from '../pooler/announce-switchover.ts';
+import { grantProbeIfProven } from '../pooler/grant-probe.ts';
 import { setUpPooler } from '../pooler/install.ts';
-import { compactGtids, isStarting, ownState, readReport } from '../report/answer.ts';
 import { withPrimaryDetails } from '../report/primary-details.ts';
-import { reserveRows } from '../report/reserved-digests.ts';
-import { OWN_LOG_OFF, readEvidence } from '../report/unlogged.ts';
+import { compactGtids, isStarting, ownState, readReport } from '../report/read-report.ts';
+import { reserveRows } from '../report/reserve-statement-digests.ts';
+import { OWN_LOG_OFF, readEvidence } from '../report/unlogged-writes.ts';
 import { endMatching } from '../sessions/kill.ts';
 import { readActivities, serverSessions } from '../sessions/server-sessions.ts';
 import { connectionDetailsOf, sessionOptionsOf, type Target } from '../sql/connect.ts';
 import { loadDriver } from '../sql/driver.ts';
 import { failedReportOf, serverError, toFailure } from '../sql/failure.ts';
 import { lockTimeoutFor } from '../sql/lock-timeouts.ts';
-import { type MemberSession, onMember } from '../sql/member.ts';
+import { type MemberSession, onMember } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
 import { Session } from '../sql/session.ts';
-import { agentReaches } from './probe.ts';
-import { loadAwareTimeout, MAX_TIMEOUT_FACTOR } from './wait-limit.ts';
+import { agentReaches } from './admin-port-probe.ts';
+import { loadAwareTimeout, MAX_TIMEOUT_FACTOR } from './load-aware-timeout.ts';
 
 export interface MysqlMembersOptions {
   /** Returns a member's SQL port. Tests with several servers on one host give each its own. */

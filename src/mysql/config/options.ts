@@ -3,8 +3,8 @@
  * knows which options exist and what their types are, so the agent checks that
  * (src/agent/adapters/config/dry-run.ts).
  */
-import { RESERVED, type Reserved } from './reserved.ts';
-import { isUnsafe } from './unsafe.ts';
+import { RESERVED, type Reserved } from './reserved-variables.ts';
+import { isUnsafe } from './unsafe-settings.ts';
 
 /** The value of spec.config. Its values are `unknown`, because the CRD cannot restrict them to scalars. */
 export type Config = Readonly<Record<string, unknown>> | undefined;

@@ -5,8 +5,8 @@
  */
 import { hash } from 'node:crypto';
 import { canClone } from '../dialect.ts';
-import type { MemberSession } from '../sql/member.ts';
-import { readZone, sampleZone, type Zone } from './system-zone.ts';
+import type { MemberSession } from '../sql/member-session.ts';
+import { readZone, sampleZone, type Zone } from './system-time-zone.ts';
 
 interface Variable {
   /** True if the variable must be set at server startup. */

@@ -4,10 +4,10 @@
  */
 import { isIPv6 } from 'node:net';
 import { adminPortOf } from '../../api/names.ts';
-import type { MemberSession } from '../sql/member.ts';
+import type { MemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
-import type { HostAndPort } from './probe.ts';
-import { newestStack } from './stack.ts';
+import type { HostAndPort } from './admin-port-probe-sql.ts';
+import { newestStack } from './communication-stack.ts';
 import { IS_STANDALONE } from './standalone.ts';
 
 const LOCAL_ADDRESS = '@@global.group_replication_local_address';

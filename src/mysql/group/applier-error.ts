@@ -6,7 +6,7 @@
 
 import { contains, parseGtidSet } from '../gtid.ts';
 import type { ApplierError, MemberState, SuccessfulReport } from '../members.ts';
-import type { MemberSession } from '../sql/member.ts';
+import type { MemberSession } from '../sql/member-session.ts';
 import type { LastClone } from './clone.ts';
 
 /**

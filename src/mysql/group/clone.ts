@@ -5,8 +5,8 @@
 
 import { contains, count, parseGtidSet, subtract } from '../gtid.ts';
 import type { SuccessfulReport } from '../members.ts';
-import type { MemberSession } from '../sql/member.ts';
-import { isFollowerGroup } from './follower.ts';
+import type { MemberSession } from '../sql/member-session.ts';
+import { isFollowerGroup } from './follower-identity.ts';
 import { withoutMarkers } from './timeline.ts';
 
 export interface LastClone {

@@ -8,7 +8,7 @@
 import { shorten } from '../../util/shorten.ts';
 import type { StartKind } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
-import type { MemberSession } from '../sql/member.ts';
+import type { MemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
 import { redactedEntry } from '../sql/redact.ts';
 import { IS_STANDALONE } from './standalone.ts';

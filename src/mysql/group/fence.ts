@@ -7,7 +7,7 @@ import { Permanent } from '../../errors.ts';
 import type { ReadOnly } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
 import { lockTimeoutFor } from '../sql/lock-timeouts.ts';
-import type { MemberSession } from '../sql/member.ts';
+import type { MemberSession } from '../sql/member-session.ts';
 import { IS_STANDALONE } from './standalone.ts';
 
 const ACTION = "'mysql_disable_super_read_only_if_primary'";

@@ -4,7 +4,7 @@
  * replication overwrites it, so the marker cannot go stale.
  */
 import type { SuccessfulReport } from '../members.ts';
-import type { MemberSession } from '../sql/member.ts';
+import type { MemberSession } from '../sql/member-session.ts';
 
 /** An SQL condition that is true on a standalone member. scripts/lib/env.sh has a copy. */
 export const IS_STANDALONE = "@@global.group_replication_group_seeds <=> 'standalone'";

@@ -6,17 +6,17 @@ import { isDeepStrictEqual } from 'node:util';
 import { OPERATOR_USER, OWNERS_SCHEMA, POOLER_USER } from '../../api/accounts.ts';
 import { shorten } from '../../util/shorten.ts';
 import { createIfMissing } from '../accounts/databases.ts';
-import { mergeAttribute } from '../accounts/declared.ts';
+import { mergeAttribute } from '../accounts/declared-users.ts';
 import { asRefusal } from '../accounts/users.ts';
 import type { AccountName, PoolerRequest } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
-import type { MemberSession } from '../sql/member.ts';
+import type { MemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
-import { CREATE_GATE } from './gate.ts';
-import { grantProbe } from './grant.ts';
-import { CREATE_PROBE } from './probe.ts';
+import { grantProbe } from './grant-probe.ts';
+import { CREATE_GATE } from './primary-gate-procedure.ts';
+import { ACCOUNT_FINGERPRINT, type PoolerRecord, readSetup } from './read-setup.ts';
 import { POOLER_GRANTS, PROBE } from './routines.ts';
-import { ACCOUNT_FINGERPRINT, type PoolerRecord, readSetup } from './setup.ts';
+import { CREATE_PROBE } from './session-probe-procedure.ts';
 
 /**
  * MySQL's ER_SP_ALREADY_EXISTS. Here it means that a concurrent reconcile has created the procedure first.

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { unreadableIn } from './published-values.ts';
 import { storageSettingsLine, volumeUsage } from './storage.ts';
-import { unreadableIn } from './values.ts';
 
 test('the settings and the usage have the released texts', () => {
   const settings = {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readValue, writeValue } from './values.ts';
+import { readValue, writeValue } from './published-values.ts';
 
 const UUID = '3e11fa47-71ca-11e1-9e33-c80aa9429562';
 const DIGEST = `${UUID}:1-9 ${UUID}:1-5 3 61:1:A1,C3A9:2:B2 13.`;

@@ -2,8 +2,8 @@
 import { OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
 import { LACKS_ADMIN_INTERFACE } from '../group/admin-port.ts';
 import type { MemberState, SuccessfulReport } from '../members.ts';
-import type { Blocker } from '../protocol/blocker.ts';
-import { readValue, type Texts } from '../protocol/values.ts';
+import { readValue, type Texts } from '../protocol/published-values.ts';
+import type { Blocker } from '../protocol/write-blocker.ts';
 import type { Row, Sql } from '../sql/queryable.ts';
 
 export const CONNECTION_COLUMNS = ` ${LACKS_ADMIN_INTERFACE} AS lacks_admin, @@global.max_connections AS connections, @@global.require_secure_transport AS secure`;

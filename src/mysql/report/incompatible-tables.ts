@@ -3,10 +3,10 @@
  * publishes.
  */
 
-import { andMore } from '../../util/and-more.ts';
+import { andMore } from '../../util/abbreviate-list.ts';
 import type { SuccessfulReport } from '../members.ts';
+import { readValue } from '../protocol/published-values.ts';
 import type { FaultyTable } from '../protocol/tables.ts';
-import { readValue } from '../protocol/values.ts';
 import { shownName } from '../sql/quote.ts';
 
 export interface IncompatibleTables {

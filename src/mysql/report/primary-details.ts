@@ -1,9 +1,9 @@
 /** Reads the optional fields of a primary's report: the pooler's setup and the missing databases. */
 import { missingDatabases } from '../accounts/databases.ts';
 import type { ReportOptions, SuccessfulReport } from '../members.ts';
-import { readSetup } from '../pooler/setup.ts';
+import { readSetup } from '../pooler/read-setup.ts';
 import { serverError } from '../sql/failure.ts';
-import type { MemberSession } from '../sql/member.ts';
+import type { MemberSession } from '../sql/member-session.ts';
 
 export async function withPrimaryDetails(
   report: SuccessfulReport,

@@ -1,8 +1,8 @@
 /** Parses the digest of a member's table definitions, and compares the digests of two members. */
 import { contains, type GtidSet, isGtidSet, parseGtidSet } from '../gtid.ts';
 import type { SuccessfulReport } from '../members.ts';
+import { readValue } from '../protocol/published-values.ts';
 import type { Tables } from '../protocol/tables.ts';
-import { readValue } from '../protocol/values.ts';
 import { shownName } from '../sql/quote.ts';
 
 /**

@@ -3,9 +3,9 @@
  * default setup of performance_schema in MySQL 8.0 and later.
  */
 
-import type { Activity } from '../activity/activity.ts';
-import type { ServerSessions } from '../activity/ending.ts';
+import type { ServerSessions } from '../activity/end-overdue-sessions.ts';
 import { SHORT_WORK_SECONDS } from '../activity/grace-period.ts';
+import type { Activity } from '../activity/session-activity.ts';
 import { IS_PRIMARY } from '../group/fence.ts';
 import { noneIfRefused } from '../sql/failure.ts';
 import { IS_OWN, isClient, KILLED } from './filters.ts';

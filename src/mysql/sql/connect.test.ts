@@ -5,7 +5,7 @@ import { describe, test } from 'node:test';
 import tls from 'node:tls';
 import { CERTIFICATES } from '../../../test/support/pair.ts';
 import { scriptedServer } from '../../../test/support/scripted-server.ts';
-import { issue } from '../../controller/issuer.ts';
+import { issue } from '../../controller/certificate-issuer.ts';
 import { connect, type Target } from './connect.ts';
 
 const request = { name: 'db', hosts: ['db'], authority: undefined };

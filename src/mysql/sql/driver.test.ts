@@ -8,7 +8,7 @@ import { PAIR } from '../../../test/support/pair.ts';
 import { scriptedServer } from '../../../test/support/scripted-server.ts';
 import { connect } from './connect.ts';
 import { Driver, loadDriver } from './driver.ts';
-import { onMember } from './member.ts';
+import { onMember } from './member-session.ts';
 
 const TARGET = {
   name: 'db-0',

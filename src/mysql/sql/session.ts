@@ -2,8 +2,6 @@
 
 import { randomUUID } from 'node:crypto';
 import { Disconnected } from '../../errors.ts';
-import { killTagged, mustFinish, TAG_ATTRIBUTE } from './abandon.ts';
-import { type AdminLogin, logInAtConnectionLimit } from './crowded.ts';
 import {
   type Done,
   Driver,
@@ -14,9 +12,11 @@ import {
   type Mysql2,
 } from './driver.ts';
 import { isTooManyConnections, serverError, Unproven } from './failure.ts';
+import { killTagged, mustFinish, TAG_ATTRIBUTE } from './kill-abandoned.ts';
 import { preambleFor, UNPRIVILEGED_PREAMBLE } from './preamble.ts';
 import type { Queryable, Row, Rows, Sql } from './queryable.ts';
 import { redacted } from './redact.ts';
+import { type AdminLogin, logInAtConnectionLimit } from './too-many-connections.ts';
 
 export interface SessionOptions extends DriverOptions {
   /** The default timeout of each statement, in milliseconds. */

@@ -5,17 +5,17 @@ import { ACCOUNTS_REPLY_LIMIT_BYTES } from '../accounts/users.ts';
 import type { Access, Member } from '../members.ts';
 import { connectionDetailsOf, type Target } from '../sql/connect.ts';
 import { toFailure } from '../sql/failure.ts';
-import { type MemberSession, onMember } from '../sql/member.ts';
+import { type MemberSession, onMember } from '../sql/member-session.ts';
 import { getLock } from '../sql/named-lock.ts';
 import { quoteText } from '../sql/quote.ts';
-import { withTableStats } from './contents.ts';
-import { awaitDiskSpace, hasStuckCommit } from './obstacles.ts';
+import { executeStep } from './execute-step.ts';
+import { awaitDiskSpace, hasStuckCommit } from './lock-and-space-checks.ts';
 import { planTenants } from './plan.ts';
 import type { Tenants } from './port.ts';
-import { runPlan, withoutClaims } from './run.ts';
+import { runPlan, withoutClaims } from './run-plan.ts';
 import { endStaleSessions } from './sessions.ts';
 import { readState } from './state.ts';
-import { executeStep } from './steps.ts';
+import { withTableStats } from './table-stats.ts';
 
 /**
  * The time after which no further tenant's request is begun. It is short, like the timeout below, because a

@@ -11,16 +11,16 @@ import {
   REDEFINE_ADVICE,
   type StoredObjects,
 } from '../accounts/definers.ts';
-import { FORMER_OWNER, type Owner, ownerKey } from '../accounts/owners.ts';
+import { FORMER_OWNER, type Owner, ownerKey } from '../accounts/tenant-owners-table.ts';
 import type { Grant, WantedUser } from '../members.ts';
+import { type NameOwnership, nameTaken, SYSTEM_NAMES } from './name-ownership.ts';
 import {
   type PlannedAccount,
   type RequestPlan,
   type ServerState,
   stepsFor,
   type TenantStep,
-} from './model.ts';
-import { type NameOwnership, nameTaken, SYSTEM_NAMES } from './names.ts';
+} from './plan-types.ts';
 import type { TenantProblem, TenantRequest } from './port.ts';
 import { ConnectionQuota } from './quota.ts';
 

@@ -1,11 +1,17 @@
 /** Decides which MysqlDatabase gets which database, and plans the steps for all tenants. It does no I/O. */
 
-import { dropIdOf } from '../accounts/incarnations.ts';
-import { type Owner, ownerKey, ownersByKey } from '../accounts/owners.ts';
+import { dropIdOf } from '../accounts/database-incarnations.ts';
+import { type Owner, ownerKey, ownersByKey } from '../accounts/tenant-owners-table.ts';
 import { dropRefusal } from './drop-refusal.ts';
-import { type RequestPlan, type ServerState, stepsFor, type TenantPlan, type TenantStep } from './model.ts';
-import { NameOwnership, nameTaken, SYSTEM_NAMES } from './names.ts';
+import { NameOwnership, nameTaken, SYSTEM_NAMES } from './name-ownership.ts';
 import { AccountPlanner } from './plan-accounts.ts';
+import {
+  type RequestPlan,
+  type ServerState,
+  stepsFor,
+  type TenantPlan,
+  type TenantStep,
+} from './plan-types.ts';
 import type { TenantProblem, TenantRequest, WantedTenants } from './port.ts';
 
 class Planner {

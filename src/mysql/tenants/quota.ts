@@ -3,12 +3,12 @@
  * status messages. It does no I/O.
  */
 import { fieldOf } from '../../api/users.ts';
-import { andMore } from '../../util/and-more.ts';
+import { andMore } from '../../util/abbreviate-list.ts';
 import type { WantedUser } from '../members.ts';
-import type { PlannedAccount } from './model.ts';
-import type { NameOwnership } from './names.ts';
+import type { NameOwnership } from './name-ownership.ts';
+import type { PlannedAccount } from './plan-types.ts';
 import type { TenantProblem, TenantRequest } from './port.ts';
-import { DEFAULT_CONNECTIONS, type Demand, divideQuota } from './shares.ts';
+import { DEFAULT_CONNECTIONS, type Demand, divideQuota } from './quota-shares.ts';
 
 /**
  * The requests that list each user, by user name. Users and requests are ordered by the age of their

@@ -3,10 +3,10 @@
  * account is locked or dropped, and the session keeps its privileges on the current database after a REVOKE.
  */
 
-import { ownerKey, ownersByKey, readAccounts, readOwners } from '../accounts/owners.ts';
+import { ownerKey, ownersByKey, readAccounts, readOwners } from '../accounts/tenant-owners-table.ts';
 import { USER_SESSIONS } from '../sessions/filters.ts';
 import { endMatching, killSession } from '../sessions/kill.ts';
-import type { MemberSession } from '../sql/member.ts';
+import type { MemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
 import type { ExtraSessionsToEnd } from './port.ts';
 

@@ -1,10 +1,11 @@
 /** Reads the server state that the tenant planner needs: owners, accounts, databases and stored objects. */
+
+import { type GrantChange, readMentions } from '../accounts/cross-database-references.ts';
+import { readIncarnations } from '../accounts/database-incarnations.ts';
 import { readStoredObjects, type StoredObjects } from '../accounts/definers.ts';
-import { readIncarnations } from '../accounts/incarnations.ts';
-import { type GrantChange, readMentions } from '../accounts/mentions.ts';
-import { readAccounts, readOwners } from '../accounts/owners.ts';
-import type { MemberSession } from '../sql/member.ts';
-import type { PlannedAccount, ServerState } from './model.ts';
+import { readAccounts, readOwners } from '../accounts/tenant-owners-table.ts';
+import type { MemberSession } from '../sql/member-session.ts';
+import type { PlannedAccount, ServerState } from './plan-types.ts';
 import type { TenantRequest, WantedTenants } from './port.ts';
 import { countSessions } from './sessions.ts';
 

@@ -6,8 +6,8 @@
 import { randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import { conditionOf, type Mysql } from '../../api/mysql.ts';
-import { OUT_OF_DIGESTS } from '../../mysql/checksum/query.ts';
-import { unescapedField } from '../../mysql/sql/client-text.ts';
+import { OUT_OF_DIGESTS } from '../../mysql/checksum/prepare-session.ts';
+import { unescapedField } from '../../mysql/sql/cli-escaping.ts';
 import { CLIENT_PREAMBLE } from '../../mysql/sql/preamble.ts';
 import { CommandError, type Kubectl, type PodProcess } from './kubectl.ts';
 

@@ -3,7 +3,7 @@
  * statement. The pooler's own statements overwrite them, and no SQL can restore them.
  */
 import type { Response } from '../protocol/response.ts';
-import type { Diagnostic, Traits } from './traits.ts';
+import type { Diagnostic, Traits } from './statement-traits.ts';
 
 export type Outcome = Pick<Response, 'error' | 'warnings' | 'hasRows'>;
 

@@ -7,9 +7,9 @@ import { STATUS, TRACKED } from '../protocol/constants.ts';
 import type { Change, Ending, Ok, SqlError } from '../protocol/replies.ts';
 import type { Listener } from '../protocol/response.ts';
 import { Diagnostics, type Outcome } from './diagnostics.ts';
+import type { StatementTexts } from './statement-texts.ts';
+import type { Traits } from './statement-traits.ts';
 import { type Statement, Statements } from './statements.ts';
-import type { StatementTexts } from './texts.ts';
-import type { Traits } from './traits.ts';
 import { TransactionState } from './transaction.ts';
 import {
   ALWAYS_CARRIED,

@@ -5,7 +5,7 @@
 import { type Binding, bindingIn, withTypes } from '../protocol/commands.ts';
 import { COM, STATUS } from '../protocol/constants.ts';
 import type { Response } from '../protocol/response.ts';
-import type { StatementText, StatementTexts } from './texts.ts';
+import type { StatementText, StatementTexts } from './statement-texts.ts';
 import type { Context } from './variables.ts';
 
 export interface Statement {

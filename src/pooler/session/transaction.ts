@@ -4,7 +4,7 @@
  */
 import { STATUS, TRACKED } from '../protocol/constants.ts';
 import type { Ending } from '../protocol/replies.ts';
-import type { Traits } from './traits.ts';
+import type { Traits } from './statement-traits.ts';
 
 export class TransactionState {
   /** The server status flags after the last statement that succeeded. */

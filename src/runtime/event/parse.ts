@@ -3,7 +3,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { CloudEvent, HTTP } from 'cloudevents';
 import { isRecord } from '../../util/is-record.ts';
 import { messageOf } from '../../util/message-of.ts';
-import type { ReceivedEvent } from './concern.ts';
+import type { ReceivedEvent } from './route-to-mysql.ts';
 
 /**
  * Thrown if a request is not a valid CloudEvent. The message is logged for the sender's administrator, and is

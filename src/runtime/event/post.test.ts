@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { createServer, type IncomingHttpHeaders, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { after, test } from 'node:test';
-import { RESYNC } from './concern.ts';
 import { poster } from './post.ts';
+import { RESYNC } from './route-to-mysql.ts';
 
 const servers: Server[] = [];
 after(() => {

@@ -3,8 +3,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type MysqlRef, refKey } from '../../api/names.ts';
 import { messageOf } from '../../util/message-of.ts';
 import { connectionPool, type HttpRequest, send } from '../http/send.ts';
-import type { NOTIFICATION, RESYNC } from './concern.ts';
 import { eventHeaders } from './headers.ts';
+import type { NOTIFICATION, RESYNC } from './route-to-mysql.ts';
 
 export interface PostOptions {
   readonly sink: URL;

@@ -6,11 +6,11 @@ import express, { type ErrorRequestHandler, type Express, type Request, type Res
 import type { Logger } from 'pino';
 import type { MysqlRef } from '../../api/names.ts';
 import { messageOf } from '../../util/message-of.ts';
-import { type Concern, concernOf, jobsFor, NOTIFICATION, RESYNC } from '../event/concern.ts';
 import { Malformed, parseEvent } from '../event/parse.ts';
-import { type Outcome, RETRY_AFTER_SECONDS, STATUS } from './outcome.ts';
+import { type Concern, concernOf, jobsFor, NOTIFICATION, RESYNC } from '../event/route-to-mysql.ts';
 import type { Queue } from './queue.ts';
-import type { ReconcileResult } from './result.ts';
+import type { ReconcileResult } from './reconcile-result.ts';
+import { type Outcome, RETRY_AFTER_SECONDS, STATUS } from './response-status.ts';
 import { type Later, later as onTheClock } from './timer.ts';
 
 export interface AppOptions {

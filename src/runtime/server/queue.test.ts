@@ -5,7 +5,7 @@ import { stillHeld } from '../../../test/support/garbage.ts';
 import { Retryable } from '../../errors.ts';
 import { reconcileJob } from '../event/queue-job.ts';
 import { Queue } from './queue.ts';
-import type { ReconcileResult } from './result.ts';
+import type { ReconcileResult } from './reconcile-result.ts';
 
 const converged: ReconcileResult = {
   state: 'Healthy',

@@ -4,6 +4,7 @@
  * entry schedules a requeue if its reconcile requests one, and each event resets the count of requeues.
  */
 import { keyOfJob, namespaceOfJob, type QueueJob } from '../event/queue-job.ts';
+import type { ReconcileResult } from './reconcile-result.ts';
 import {
   forRequeue,
   type LastReconcile,
@@ -12,7 +13,6 @@ import {
   type RequeueCounts,
   type RequeuePolicy,
 } from './requeue.ts';
-import type { ReconcileResult } from './result.ts';
 import { type Later, later as onTheClock } from './timer.ts';
 import { type WorkerLimits, Workers } from './workers.ts';
 

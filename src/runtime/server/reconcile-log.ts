@@ -2,7 +2,7 @@
 import type { Logger } from 'pino';
 import { Permanent, Retryable } from '../../errors.ts';
 import { keyOfJob, type QueueJob } from '../event/queue-job.ts';
-import type { ReconcileResult } from './result.ts';
+import type { ReconcileResult } from './reconcile-result.ts';
 
 type RunJob = (job: QueueJob, signal: AbortSignal) => Promise<ReconcileResult>;
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Permanent, Retryable } from '../../errors.ts';
+import type { ReconcileResult } from './reconcile-result.ts';
 import { NO_REQUEUES, nextRequeue, type RequeueCounts } from './requeue.ts';
-import type { ReconcileResult } from './result.ts';
 
 const timeout = { requeueAfter: 500, maxRequeues: 240 };
 const converged: ReconcileResult = {

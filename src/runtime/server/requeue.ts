@@ -4,7 +4,7 @@
  * longer, notifications and the resync wake the reconciler.
  */
 import type { Failure } from '../../errors.ts';
-import type { ReconcileResult } from './result.ts';
+import type { ReconcileResult } from './reconcile-result.ts';
 
 export interface RequeuePolicy {
   /** The delay between an event's reconcile and the first requeue, in milliseconds. */

@@ -12,8 +12,8 @@ import { type QueueJob, reconcileJob, type ScanJob } from '../event/queue-job.ts
 import { type AppOptions, createApp } from './app.ts';
 import { Queue } from './queue.ts';
 import { logged } from './reconcile-log.ts';
+import type { ReconcileResult } from './reconcile-result.ts';
 import type { RequeuePolicy } from './requeue.ts';
-import type { ReconcileResult } from './result.ts';
 import type { Later } from './timer.ts';
 import type { WorkerLimits } from './workers.ts';
 

@@ -4,7 +4,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { readArchiveConfig, readConfig } from '../config.ts';
 import { namespaceOfJob, reconcileJob } from '../event/queue-job.ts';
 import { Queue } from './queue.ts';
-import type { ReconcileResult } from './result.ts';
+import type { ReconcileResult } from './reconcile-result.ts';
 import { Workers } from './workers.ts';
 
 const DONE: ReconcileResult = {

@@ -7,12 +7,11 @@ import { NoSnapshot, startSnapshot } from '../../mysql/checksum/snapshot.ts';
 import { SERVER_SCHEMAS, shownTable } from '../../mysql/sql/catalog.ts';
 import { hasFullText } from '../../mysql/sql/create-table.ts';
 import { shownName } from '../../mysql/sql/quote.ts';
-import { andMore } from '../../util/and-more.ts';
+import { andMore } from '../../util/abbreviate-list.ts';
 import { createObjects } from './create-objects.ts';
 import { Ddl } from './ddl.ts';
 import { CopyFailed, changedDuringCopy, during } from './failure.ts';
 import { buildIndexes, postponeIndexes } from './indexes.ts';
-import { type Prove, prove } from './proof.ts';
 import { copyRows, type InexactColumn } from './rows.ts';
 import { type Servers, Sessions } from './sessions.ts';
 import { readStoredObjects } from './stored-objects.ts';
@@ -26,6 +25,7 @@ import {
   raiseCounters,
   readDefinitions,
 } from './tables.ts';
+import { type Prove, prove } from './verify-range.ts';
 
 export interface CopyRequest extends Servers {
   /** The schemas to skip in addition to the system schemas. */

@@ -2,7 +2,7 @@
  * The errors of a copy. Their messages never quote a row, because a user who may read the Mysql's status may
  * have no right to the data.
  */
-import { Unreadable } from '../../mysql/checksum/sum.ts';
+import { Unreadable } from '../../mysql/checksum/row-checksum.ts';
 import { shownTable, type Table } from '../../mysql/sql/catalog.ts';
 import { codeOf, serverError } from '../../mysql/sql/failure.ts';
 import { shownName } from '../../mysql/sql/quote.ts';

@@ -4,7 +4,7 @@ import fc from '../../../test/support/property.ts';
 import { exactDoubles } from './json-doubles.ts';
 import { LoadFile, type MakeRecoder } from './load-file.ts';
 import { RowPackets } from './row-packets.ts';
-import { asUcs2 } from './surrogates.ts';
+import { asUcs2 } from './utf8-surrogates.ts';
 
 function packet(payload: readonly number[], sequence: number): Buffer {
   const header = Buffer.from([0, 0, 0, sequence]);

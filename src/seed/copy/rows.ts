@@ -6,9 +6,9 @@ import { type Range, ranges, WHOLE } from '../../mysql/checksum/ranges.ts';
 import { quoteTable, shownTable, type Table } from '../../mysql/sql/catalog.ts';
 import { shownName } from '../../mysql/sql/quote.ts';
 import { CopyFailed, during, explained, ofJsonValue } from './failure.ts';
-import type { CopyVerdict, Prove } from './proof.ts';
 import type { CopySession, Warning } from './session.ts';
 import { type SessionPair, transfer, transferWithSurrogates } from './transfer.ts';
+import type { CopyVerdict, Prove } from './verify-range.ts';
 
 export interface InexactColumn {
   readonly schema: string;

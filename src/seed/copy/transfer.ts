@@ -6,7 +6,7 @@ import { quoteName } from '../../mysql/sql/quote.ts';
 import { exactDoubles } from './json-doubles.ts';
 import { FILE_FORMAT, LoadFile, type MakeRecoder } from './load-file.ts';
 import type { CopySession, Warning } from './session.ts';
-import { asUcs2, hasSurrogates, isUtf8Text } from './surrogates.ts';
+import { asUcs2, hasSurrogates, isUtf8Text } from './utf8-surrogates.ts';
 
 /** A source session that reads from the snapshot, and the target session that writes those rows. */
 export interface SessionPair {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { providerOf } from '../../mysql/source/providers.ts';
+import { providerOf } from '../../mysql/source/cloud-providers.ts';
 import type { OwnServer, PreflightFacts, SourceFacts } from './checks/facts.ts';
 import { parseGrants } from './checks/grants.ts';
 import { preflightOf } from './preflight.ts';
-import { MAX_REFUSAL_BYTES } from './refusal.ts';
+import { MAX_REFUSAL_BYTES } from './refusal-message.ts';
 
 const GRANT =
   'GRANT SELECT, LOCK TABLES, REPLICATION SLAVE, REPLICATION CLIENT, SHOW VIEW, EVENT, TRIGGER ON *.* TO `mover`@`%`';

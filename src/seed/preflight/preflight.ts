@@ -3,8 +3,8 @@
  * copied.
  */
 
-import { prepareSession } from '../../mysql/checksum/query.ts';
-import { excludedSchemasOf } from '../../mysql/source/providers.ts';
+import { prepareSession } from '../../mysql/checksum/prepare-session.ts';
+import { excludedSchemasOf } from '../../mysql/source/cloud-providers.ts';
 import { canBeSource } from '../../mysql/source/versions.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 import { shorten } from '../../util/shorten.ts';
@@ -12,11 +12,11 @@ import { findingsOf } from './checks/checks.ts';
 import { type OwnServer, type PreflightFacts, type Variables, valueIn } from './checks/facts.ts';
 import type { Finding } from './checks/finding.ts';
 import { canClone } from './checks/version.ts';
+import { noConnection, otherProduct, type SourceLogin } from './connection-errors.ts';
 import { readGreeting } from './greeting.ts';
-import { noConnection, otherProduct, type SourceLogin } from './no-connection.ts';
 import { readVariables } from './read-server.ts';
 import { describeError, readSource } from './read-source.ts';
-import { refusalOf } from './refusal.ts';
+import { refusalOf } from './refusal-message.ts';
 
 export interface PreflightOptions {
   readonly source: SourceLogin;

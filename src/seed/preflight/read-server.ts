@@ -1,6 +1,6 @@
 /** The queries that the preflight runs on both the source and the private server. */
 
-import { type GlobalVariables, parseSettings, SETTINGS } from '../../mysql/source/settings.ts';
+import { type GlobalVariables, parseSettings, SETTINGS } from '../../mysql/source/compare-settings.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../../mysql/sql/queryable.ts';
 import type { Clocks, Variables } from './checks/facts.ts';
 

@@ -3,8 +3,7 @@
  * that the preflight checks.
  */
 
-import type { Difference } from '../../mysql/protocol/difference.ts';
-import { differingAccounts } from '../../mysql/source/accounts.ts';
+import type { Difference } from '../../mysql/protocol/follower-difference.ts';
 import { ACCOUNTS_QUERY, parseAccounts } from '../../mysql/source/accounts-query.ts';
 import {
   excludedSchemasOf,
@@ -12,7 +11,8 @@ import {
   PROVIDER_ID,
   providerOf,
   USER_ACCOUNTS,
-} from '../../mysql/source/providers.ts';
+} from '../../mysql/source/cloud-providers.ts';
+import { differingAccounts } from '../../mysql/source/compare-accounts.ts';
 import { logStatusOf, releaseOf } from '../../mysql/source/versions.ts';
 import { serverError } from '../../mysql/sql/failure.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
@@ -20,7 +20,7 @@ import { quoteText } from '../../mysql/sql/quote.ts';
 import { messageOf } from '../../util/message-of.ts';
 import { type Reading, type SourceFacts, type Variables, valueIn } from './checks/facts.ts';
 import { parseGrants } from './checks/grants.ts';
-import { readLeftOut } from './read-left-out.ts';
+import { readLeftOut } from './read-omitted-objects.ts';
 import { hasPlugin, hasRows, readClocks, readSettings, textRows } from './read-server.ts';
 import {
   readDataBytes,

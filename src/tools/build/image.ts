@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { command, Misused, type Values } from '../command.ts';
-import { localImage } from './image-archive.ts';
+import { localImage } from './image-layers.ts';
 import { referenceProblem } from './image-reference.ts';
 import { archiveOf } from './oci.ts';
 

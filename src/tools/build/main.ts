@@ -5,7 +5,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { command } from '../command.ts';
-import { MAX_BUNDLE_BYTES } from './limits.ts';
+import { MAX_BUNDLE_BYTES } from './bundle-size-limits.ts';
 import { makePrograms } from './programs.ts';
 
 const HELP = `npm run build

@@ -1,6 +1,6 @@
 /** Builds the application files of the image: the bundles, their code caches and the pods' scripts. */
 import { type Bundled, bundle, FUNCTIONS } from './bundle.ts';
-import { warmUp } from './warm-up.ts';
+import { warmUp } from './code-cache.ts';
 
 /**
  * Writes the bundles and their code caches to `folder`. The caches work only with the Node binary that runs

@@ -6,11 +6,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { compile, type JSONSchema } from 'json-schema-to-typescript';
 import { parse } from 'yaml';
 import { command } from '../command.ts';
+import { reference, type SchemaNode } from './crd-reference-page.ts';
 import { dashboard } from './dashboard.ts';
-import { environment } from './environment.ts';
-import { metrics } from './metrics.ts';
-import { reference, type SchemaNode } from './reference.ts';
-import { states } from './states.ts';
+import { environment } from './environment-page.ts';
+import { metrics } from './metrics-page.ts';
+import { states } from './states-page.ts';
 
 const HELP = `npm run generate -- [options]
 

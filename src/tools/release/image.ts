@@ -1,7 +1,7 @@
 /** Builds the image to publish: Node and the programs on a distroless base, for each architecture. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { appLayer, NODE_PATH, OWN_ARCHITECTURE, PROCESS } from '../build/image-archive.ts';
+import { appLayer, NODE_PATH, OWN_ARCHITECTURE, PROCESS } from '../build/image-layers.ts';
 import {
   archiveOf,
   type Blob,

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import project from '../../../package.json' with { type: 'json' };
 import { command, type Values } from '../command.ts';
+import { fetchPlatform } from './fetch-base-image.ts';
 import { type Architecture, BASE } from './image.ts';
-import { fetchPlatform } from './platform.ts';
 import { release } from './release.ts';
 
 const HELP = `npm run release -- [options]

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { reachesArchive } from '../../../src/controller/features/backup/desired-now.ts';
+import { reachesArchive } from '../../../src/controller/features/backup/desired-unscheduled-backup.ts';
 import { contains, parseGtidSet } from '../../../src/mysql/gtid.ts';
 import { Misused } from '../../../src/tools/command.ts';
 import { archiverStatusOf } from '../../e2e/support/archive.ts';

@@ -2,7 +2,7 @@
  * A group of three members, made without the operator, with the same image, volumes and settings. Nothing is recorded, checked or watched.
  * The operator cannot be faster than this, so its time is measured against it.
  */
-import { myCnf } from '../../../src/mysql/config/config.ts';
+import { myCnf } from '../../../src/mysql/config/my-cnf.ts';
 import type { E2eTest } from '../support/e2e.ts';
 import { pollCluster } from '../support/kubectl.ts';
 import { suite } from '../support/names.ts';

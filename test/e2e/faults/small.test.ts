@@ -1,7 +1,7 @@
 /** Members with the least memory that the operator accepts. */
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
-import { MIN_MEMORY } from '../../../src/controller/desired/memory.ts';
+import { MIN_MEMORY } from '../../../src/controller/desired/minimum-memory.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { assertSameRows, inMember, local, podsOf, restarts } from '../support/members.ts';
 import { realMysql } from '../support/samples.ts';

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { localImage, PROCESS } from '../../../src/tools/build/image-archive.ts';
+import { localImage, PROCESS } from '../../../src/tools/build/image-layers.ts';
 import { archiveOf, file, type Image, imageOf, layerOf } from '../../../src/tools/build/oci.ts';
 import { loadCommand, ROOT, WORK, writeOverlay } from '../support/operator.ts';
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, test } from 'node:test';
-import { serveCluster } from '../../../src/dev/fakes/served.ts';
+import { serveCluster } from '../../../src/dev/fakes/serve-cluster.ts';
 import { type Child, runFunction } from './child.ts';
 import { notify, send } from './server.ts';
 

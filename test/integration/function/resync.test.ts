@@ -10,7 +10,7 @@ import { clientOf } from '../../../src/dev/fakes/client.ts';
 import { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
 import { serveApi } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { Retryable } from '../../../src/errors.ts';
-import { RESYNC } from '../../../src/runtime/event/concern.ts';
+import { RESYNC } from '../../../src/runtime/event/route-to-mysql.ts';
 import { aDatabase } from '../../support/databases.ts';
 import { eventually } from '../../support/eventually.ts';
 import { addConverged } from '../../support/many.ts';

@@ -1,11 +1,11 @@
 /** The function as in production, on an embedded cluster in real time. Its reconciles and its requests to the API server are recorded. */
 
 import { refKey } from '../../../src/api/names.ts';
-import { startReconciler } from '../../../src/controller/function.ts';
+import { startReconciler } from '../../../src/controller/reconciler.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import type { ServerOptions } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { modelledTenants } from '../../../src/dev/fakes/mysql/index.ts';
-import { type ServedCluster, serveCluster } from '../../../src/dev/fakes/served.ts';
+import { type ServedCluster, serveCluster } from '../../../src/dev/fakes/serve-cluster.ts';
 import { readConfig } from '../../../src/runtime/config.ts';
 import { createLog } from '../../../src/runtime/log.ts';
 import { type Answer, type Sent, send } from './server.ts';

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { createConnection } from 'mysql2/promise';
 import type { MysqlSpec } from '../../../src/api/mysql.ts';
 import { passwordKey } from '../../../src/api/secrets.ts';
-import { newSecret } from '../../../src/controller/desired/secret.ts';
+import { newSecret } from '../../../src/controller/desired/credentials-secret.ts';
 import { requestedUsers } from '../../../src/controller/desired/users.ts';
 import type { RefusedEntries } from '../../../src/mysql/members.ts';
 import { eventually } from '../../support/eventually.ts';

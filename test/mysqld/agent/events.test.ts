@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { primaryEvents } from '../../../src/agent/adapters/events/primary.ts';
+import { primaryEvents } from '../../../src/agent/adapters/events/primary-events.ts';
 import { dialectFor } from '../../../src/mysql/dialect.ts';
 import { formatGtidSet } from '../../../src/mysql/gtid.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { OPERATOR_USER } from '../../../src/api/accounts.ts';
 import { ANNOTATION } from '../../../src/api/names.ts';
-import { readValue } from '../../../src/mysql/protocol/values.ts';
+import { readValue } from '../../../src/mysql/protocol/published-values.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { ACCESS, Machine, membersOf } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { backupJob } from '../../../src/controller/features/backup/desired.ts';
+import { backupJob } from '../../../src/controller/features/backup/desired-cronjobs.ts';
 import { restoreJob } from '../../../src/controller/features/backup/desired-restore.ts';
 import { azurite, noAzurite, sasToken } from '../../support/azurite.ts';
 import { aCluster } from '../../support/cluster.ts';

@@ -4,7 +4,7 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { parseTerminationMessage } from '../../../src/backup/status/termination-message.ts';
-import { backupJob, verifyJob } from '../../../src/controller/features/backup/desired.ts';
+import { backupJob, verifyJob } from '../../../src/controller/features/backup/desired-cronjobs.ts';
 import { restoreJob } from '../../../src/controller/features/backup/desired-restore.ts';
 import { serveStore } from '../../../src/dev/fakes/store/index.ts';
 import { aCluster } from '../../support/cluster.ts';

@@ -12,8 +12,8 @@ import { promisify } from 'node:util';
 import { Retryable } from '../../../src/errors.ts';
 import { Dump, type DumpResult, Purged } from '../../../src/mysql/binlog/dump.ts';
 import { hasViewChange } from '../../../src/mysql/binlog/events.ts';
-import { filterTransactions } from '../../../src/mysql/binlog/sieve.ts';
-import type { Transaction } from '../../../src/mysql/binlog/transaction.ts';
+import { filterTransactions } from '../../../src/mysql/binlog/filter-transactions.ts';
+import type { Transaction } from '../../../src/mysql/binlog/gtid-event.ts';
 import {
   contains,
   EMPTY,

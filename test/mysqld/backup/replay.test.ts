@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { verifyJob } from '../../../src/controller/features/backup/desired.ts';
+import { verifyJob } from '../../../src/controller/features/backup/desired-cronjobs.ts';
 import { serveStore } from '../../../src/dev/fakes/store/index.ts';
 import { newTimeline } from '../../../src/mysql/group/timeline.ts';
 import { EMPTY, formatGtidSet } from '../../../src/mysql/gtid.ts';

@@ -10,7 +10,7 @@ import type { Connection } from 'mysql2/promise';
 import type { Mysql } from '../../../src/api/mysql.ts';
 import { microsOf, microTimestamp } from '../../../src/api/timestamp.ts';
 import { parseTerminationMessage } from '../../../src/backup/status/termination-message.ts';
-import { backupJob } from '../../../src/controller/features/backup/desired.ts';
+import { backupJob } from '../../../src/controller/features/backup/desired-cronjobs.ts';
 import { restoreJob } from '../../../src/controller/features/backup/desired-restore.ts';
 import { eventually } from '../../support/eventually.ts';
 import { Random, SEED } from '../../support/random.ts';

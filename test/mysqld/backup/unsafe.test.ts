@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { readFrom } from '../../../src/backup/archiver/function.ts';
+import { readFrom } from '../../../src/backup/archiver/start-server.ts';
 import { contains, formatGtidSet, type GtidSet } from '../../../src/mysql/gtid.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ALTERS } from '../../support/unsafe-statements.ts';

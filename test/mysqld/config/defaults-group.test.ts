@@ -5,8 +5,8 @@ import { appendFile, copyFile, mkdir, readFile, rm, writeFile } from 'node:fs/pr
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
-import { filterTransactions } from '../../../src/mysql/binlog/sieve.ts';
-import { mayHaveStatement } from '../../../src/mysql/binlog/transaction.ts';
+import { filterTransactions } from '../../../src/mysql/binlog/filter-transactions.ts';
+import { mayHaveStatement } from '../../../src/mysql/binlog/gtid-event.ts';
 import { formatGtidSet } from '../../../src/mysql/gtid.ts';
 import { eventually } from '../../support/eventually.ts';
 import { executedOn } from '../support/content.ts';

@@ -4,7 +4,7 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { newSecret } from '../../../src/controller/desired/secret.ts';
+import { newSecret } from '../../../src/controller/desired/credentials-secret.ts';
 import { requestedUsers } from '../../../src/controller/desired/users.ts';
 import type { Mount } from '../../../src/dev/fakes/processes/mount.ts';
 import { eventually } from '../../support/eventually.ts';

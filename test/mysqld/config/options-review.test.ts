@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { unsafeEntries } from '../../../src/mysql/config/options.ts';
-import { RESERVED } from '../../../src/mysql/config/reserved.ts';
-import { currentName, DURABLE, isUnsafe, unsafeByName } from '../../../src/mysql/config/unsafe.ts';
+import { RESERVED } from '../../../src/mysql/config/reserved-variables.ts';
+import { currentName, DURABLE, isUnsafe, unsafeByName } from '../../../src/mysql/config/unsafe-settings.ts';
 import { INSTALLED, noMysqld, without } from '../support/installation.ts';
 
 const FAMILIES =

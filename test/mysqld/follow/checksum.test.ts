@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { verdictOf } from '../../../src/agent/adapters/unlogged/comparing.ts';
+import { verdictOf } from '../../../src/agent/adapters/unlogged/member-comparison.ts';
 import { compareServers } from '../../../src/mysql/checksum/compare.ts';
 import { catchUp } from '../../../src/mysql/checksum/compare-range.ts';
-import { executedOf, prepareSession } from '../../../src/mysql/checksum/query.ts';
+import { executedOf, prepareSession } from '../../../src/mysql/checksum/prepare-session.ts';
 import { ranges } from '../../../src/mysql/checksum/ranges.ts';
+import { addSums, NO_ROWS, sumOf, sumOfTable } from '../../../src/mysql/checksum/row-checksum.ts';
 import { startSnapshot } from '../../../src/mysql/checksum/snapshot.ts';
-import { addSums, NO_ROWS, sumOf, sumOfTable } from '../../../src/mysql/checksum/sum.ts';
 import { count, parseGtidSet, subtract } from '../../../src/mysql/gtid.ts';
 import { describeTable } from '../../../src/mysql/sql/catalog.ts';
 import type { Queryable } from '../../../src/mysql/sql/queryable.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { compareVersions } from '../../../src/mysql/dialect.ts';
-import { prove } from '../../../src/seed/copy/proof.ts';
+import { prove } from '../../../src/seed/copy/verify-range.ts';
 import { eventuallyPasses } from '../../support/eventually.ts';
 import fc from '../../support/property.ts';
 import { Random, SEED } from '../../support/random.ts';

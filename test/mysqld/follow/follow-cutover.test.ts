@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { memberPort } from '../../../src/agent/adapters/follow/member.ts';
+import { memberPort } from '../../../src/agent/adapters/follow/local-server.ts';
 import { sourcePort } from '../../../src/agent/adapters/follow/source.ts';
 import { sourceLogin } from '../../../src/agent/adapters/follow/source-login.ts';
-import type { PodContext } from '../../../src/agent/adapters/pod.ts';
+import type { PodContext } from '../../../src/agent/adapters/pod-context.ts';
+import { SourceDetails } from '../../../src/agent/tasks/follow/compare-accounts-and-settings.ts';
 import type { FollowPort } from '../../../src/agent/tasks/follow/port.ts';
 import { Promotion } from '../../../src/agent/tasks/follow/promotion.ts';
-import { SourceDetails } from '../../../src/agent/tasks/follow/source-details.ts';
-import type { Workers } from '../../../src/agent/tasks/follow/workers.ts';
+import type { Workers } from '../../../src/agent/tasks/follow/worker-count.ts';
 import type { Context } from '../../../src/agent/tasks/task.ts';
 import type { Sql } from '../../../src/mysql/sql/queryable.ts';
 import { quoteText } from '../../../src/mysql/sql/quote.ts';

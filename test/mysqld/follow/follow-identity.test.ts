@@ -1,7 +1,7 @@
 /** MySQL drops a replicated transaction without an error when it has the replica's own server_id, or a GTID that the replica has used. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { groupName } from '../../../src/controller/desired/secret.ts';
+import { groupName } from '../../../src/controller/desired/credentials-secret.ts';
 import { eventually } from '../../support/eventually.ts';
 import { aFollower, type Follower, noFollower } from '../support/follower.ts';
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sourcePort } from '../../../src/agent/adapters/follow/source.ts';
 import { sourceLogin } from '../../../src/agent/adapters/follow/source-login.ts';
-import { writeStateOf } from '../../../src/agent/tasks/follow/source.ts';
+import { writeStateOf } from '../../../src/agent/tasks/follow/source-checks.ts';
 import { eventually } from '../../support/eventually.ts';
 import { noFollower } from '../support/follower.ts';
 import { MOVER, Outside } from '../support/outside.ts';

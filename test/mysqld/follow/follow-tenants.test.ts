@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { after, before, describe, test } from 'node:test';
-import { tenantsPort } from '../../../src/agent/adapters/legacy/tenants.ts';
-import { OWN_LOG_OFF } from '../../../src/mysql/report/unlogged.ts';
+import { tenantsPort } from '../../../src/agent/adapters/legacy/lock-tenants.ts';
+import { OWN_LOG_OFF } from '../../../src/mysql/report/unlogged-writes.ts';
 import { aDatabase } from '../../support/databases.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { exits } from '../../support/plugin.ts';

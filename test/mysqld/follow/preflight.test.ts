@@ -1,11 +1,11 @@
 /** The preflight of spec.follow against plain servers, some of them set up as a provider's documentation says. No managed service is involved. */
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, test } from 'node:test';
-import { USER_ACCOUNTS } from '../../../src/mysql/source/providers.ts';
+import { USER_ACCOUNTS } from '../../../src/mysql/source/cloud-providers.ts';
 import { Session } from '../../../src/mysql/sql/session.ts';
 import type { OwnServer } from '../../../src/seed/preflight/checks/facts.ts';
-import { readOwnServer } from '../../../src/seed/preflight/own-server.ts';
 import { checkSource } from '../../../src/seed/preflight/preflight.ts';
+import { readOwnServer } from '../../../src/seed/preflight/read-member-settings.ts';
 import { atLeast, INSTALLED, noMysqld, without } from '../support/installation.ts';
 import { CREATE_MOVER, MOVER, Outside } from '../support/outside.ts';
 

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { shareableLog } from '../../../src/plugin/report-logs.ts';
+import { shareableLog } from '../../../src/plugin/redact-logs.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { Machine, stateOf } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';

@@ -11,7 +11,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { createConnection as connectWithCallbacks } from 'mysql2';
 import { createConnection } from 'mysql2/promise';
-import { idleSettings } from '../../../src/controller/features/sleep/desired-idle.ts';
+import { idleSettings } from '../../../src/controller/features/sleep/desired-idle-settings.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ACCESS, Machine, membersOf } from '../support/group.ts';
 import { INSTALLED, noMysqld, without } from '../support/installation.ts';

@@ -15,7 +15,7 @@ import { SECRET_KEY } from '../../../src/api/secrets.ts';
 import { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
 import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { serveStore } from '../../../src/dev/fakes/store/index.ts';
-import { type PodApi, servePodApi } from '../../../src/tools/build/pod-api.ts';
+import { type PodApi, servePodApi } from '../../../src/tools/build/fake-in-cluster-api.ts';
 import { eventually } from '../../support/eventually.ts';
 import { variablesOf } from '../../support/node-options.ts';
 import { noVersitygw, type StoreServer, versitygw } from '../../support/stores.ts';

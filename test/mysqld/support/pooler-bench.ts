@@ -5,7 +5,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { type Connection, type ConnectionOptions, createConnection } from 'mysql2/promise';
 import { POOLER_USER } from '../../../src/api/accounts.ts';
-import { CREATE_GATE } from '../../../src/mysql/pooler/gate.ts';
+import { CREATE_GATE } from '../../../src/mysql/pooler/primary-gate-procedure.ts';
 import { POOLER_GRANTS } from '../../../src/mysql/pooler/routines.ts';
 import type { Pooler } from '../../../src/pooler/pooler.ts';
 import type { PoolerSettings } from '../../../src/pooler/settings.ts';

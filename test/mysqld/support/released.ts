@@ -4,16 +4,16 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { MysqlRef } from '../../../src/api/names.ts';
-import { startArchive } from '../../../src/backup/archiver/function.ts';
+import { startArchive } from '../../../src/backup/archiver/start-server.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import { Buckets } from '../../../src/dev/fakes/backup/index.ts';
 import { clientOf } from '../../../src/dev/fakes/client.ts';
 import type { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
 import { EventSources } from '../../../src/dev/fakes/event-sources.ts';
-import { serveCluster } from '../../../src/dev/fakes/served.ts';
+import { serveCluster } from '../../../src/dev/fakes/serve-cluster.ts';
+import { realServers, type Servers } from '../../../src/dev/local/mysql-servers.ts';
 import { parseOptions } from '../../../src/dev/local/options.ts';
-import { realServers, type Servers } from '../../../src/dev/local/servers.ts';
-import { Printer } from '../../../src/dev/local/show/show.ts';
+import { Printer } from '../../../src/dev/local/output/printer.ts';
 import { readArchiveConfig, readConfig } from '../../../src/runtime/config.ts';
 import { checkOut, FIRST_RELEASE_OF } from '../../support/release.ts';
 import { ROOT } from '../../support/run-files.ts';
@@ -29,7 +29,7 @@ export interface Released extends AsyncDisposable {
 }
 
 /** What makes a reconciler, with its scripts and its SQL. The Kubernetes client comes along, because its errors are classes of that build. */
-type Build = typeof import('../../../src/controller/function.ts') &
+type Build = typeof import('../../../src/controller/reconciler.ts') &
   typeof import('../../../src/dev/fakes/client.ts') &
   typeof import('../../../src/dev/fakes/processes/members.ts') &
   typeof import('../../../src/runtime/config.ts');

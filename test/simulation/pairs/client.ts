@@ -1,5 +1,5 @@
 /** An application: it connects through the primary Service, writes one row, and remembers the rows that were acknowledged. */
-import { groupName } from '../../../src/controller/desired/secret.ts';
+import { groupName } from '../../../src/controller/desired/credentials-secret.ts';
 import { DB } from '../scenarios/workloads.ts';
 import type { World } from '../scenarios/world.ts';
 import { clockTime, mysqlIn } from './site.ts';

@@ -3,7 +3,7 @@
 import type { MysqlRef } from '../../../src/api/names.ts';
 import type { DesiredSettings } from '../../../src/controller/desired/settings.ts';
 import type { QueryDoorbell } from '../../../src/controller/features/sleep/observe-doorbells.ts';
-import { ObjectCache } from '../../../src/controller/observe/recent.ts';
+import { ObjectCache } from '../../../src/controller/observe/object-cache.ts';
 import { reconcile } from '../../../src/controller/reconcile.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import type { VirtualTime } from '../../../src/dev/fakes/time/virtual-time.ts';
@@ -14,7 +14,7 @@ import { createLog } from '../../../src/runtime/log.ts';
 import { createApp } from '../../../src/runtime/server/app.ts';
 import { Queue } from '../../../src/runtime/server/queue.ts';
 import { logged } from '../../../src/runtime/server/reconcile-log.ts';
-import type { ReconcileResult as ServedResult } from '../../../src/runtime/server/result.ts';
+import type { ReconcileResult as ServedResult } from '../../../src/runtime/server/reconcile-result.ts';
 import { exchange } from '../../support/in-process.ts';
 import { samePair } from '../../support/pair.ts';
 import { type Around, type Call, type Go, interceptCluster, interceptMembers } from './calls.ts';

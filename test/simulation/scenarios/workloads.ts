@@ -9,7 +9,7 @@ import {
   type MysqlRef,
   podName,
 } from '../../../src/api/names.ts';
-import { groupName } from '../../../src/controller/desired/secret.ts';
+import { groupName } from '../../../src/controller/desired/credentials-secret.ts';
 import { at, endpointsOf, type JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import type { World } from './world.ts';
 

@@ -32,7 +32,7 @@ import type { Server } from '../../../src/dev/fakes/mysql/index.ts';
 import { VirtualTime } from '../../../src/dev/fakes/time/virtual-time.ts';
 import { KubernetesClient } from '../../../src/kubernetes/client.ts';
 import type { Cluster } from '../../../src/kubernetes/cluster.ts';
-import { NOTIFICATION, RESYNC } from '../../../src/runtime/event/concern.ts';
+import { NOTIFICATION, RESYNC } from '../../../src/runtime/event/route-to-mysql.ts';
 import { withCachedReads } from '../../support/cached-reads.ts';
 import { applyMysql, deleteObject, editObject, primaryOf, runNow } from '../../support/hands.ts';
 import { sendTo } from '../../support/in-process.ts';

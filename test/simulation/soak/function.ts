@@ -1,6 +1,6 @@
 /** The function as a process of its own, to measure its memory and its handles. The modelled members are in the parent process. */
 import { readdirSync } from 'node:fs';
-import { startReconciler } from '../../../src/controller/function.ts';
+import { startReconciler } from '../../../src/controller/reconciler.ts';
 import { clientOf } from '../../../src/dev/fakes/client.ts';
 import { readConfig } from '../../../src/runtime/config.ts';
 import { createLog } from '../../../src/runtime/log.ts';

@@ -4,15 +4,15 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { API_VERSION, KIND, type MysqlRef, refKey } from '../../../src/api/names.ts';
-import { groupName } from '../../../src/controller/desired/secret.ts';
+import { groupName } from '../../../src/controller/desired/credentials-secret.ts';
 import type { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
 import { EventSources } from '../../../src/dev/fakes/event-sources.ts';
 import type { AdapterRequest } from '../../../src/dev/fakes/knative/index.ts';
 import { at, type Interception, type JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { resyncEvery } from '../../../src/dev/fakes/resync-job.ts';
-import { serveCluster } from '../../../src/dev/fakes/served.ts';
-import { NOTIFICATION } from '../../../src/runtime/event/concern.ts';
+import { serveCluster } from '../../../src/dev/fakes/serve-cluster.ts';
 import { poster } from '../../../src/runtime/event/post.ts';
+import { NOTIFICATION } from '../../../src/runtime/event/route-to-mysql.ts';
 import { applyMysql, primaryOf } from '../../support/hands.ts';
 import { Random } from '../../support/random.ts';
 import { type Spread, spreadOf } from '../../support/spread.ts';

@@ -1,7 +1,7 @@
 /** A turn changes or disturbs a Mysql in a few acts with pauses between them. After the last act, the Mysql must come to rest again. */
 
 import { ANNOTATION, API_VERSION, KIND, LABEL, type MysqlRef, podName } from '../../../src/api/names.ts';
-import { groupName } from '../../../src/controller/desired/secret.ts';
+import { groupName } from '../../../src/controller/desired/credentials-secret.ts';
 import type { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
 import { at, type JsonObject, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
 import type { Server } from '../../../src/dev/fakes/mysql/index.ts';

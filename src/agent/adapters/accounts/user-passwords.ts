@@ -4,7 +4,7 @@ import { passwordKey } from '../../../api/secrets.ts';
 import { Session } from '../../../mysql/sql/session.ts';
 import type { UserPasswordsPort } from '../../tasks/accounts/user-passwords.ts';
 import { readLine } from '../files.ts';
-import type { PodContext } from '../pod.ts';
+import type { PodContext } from '../pod-context.ts';
 
 const PREFIX = passwordKey('');
 const STAMP =

@@ -5,8 +5,8 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { DryRun } from '../../tasks/config/port.ts';
-import type { PodContext } from '../pod.ts';
-import type { ToolResult } from '../tools.ts';
+import type { PodContext } from '../pod-context.ts';
+import type { ToolResult } from '../run-mysql-tools.ts';
 
 /** The timeout of one dry run of mysqld. */
 const TIMEOUT_SECONDS = 60;

@@ -2,15 +2,15 @@
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { SPEC_HEADING } from '../../../mysql/config/config.ts';
-import { settingsDigestQuery } from '../../../mysql/config/settings.ts';
-import { CLIENTS } from '../../../mysql/report/blocker.ts';
+import { SPEC_HEADING } from '../../../mysql/config/my-cnf.ts';
+import { settingsDigestQuery } from '../../../mysql/config/read-settings.ts';
+import { CLIENTS } from '../../../mysql/report/write-blocker.ts';
 import type { Sql } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { ConfigPort, SpecConfig } from '../../tasks/config/port.ts';
-import type { SettingsPort } from '../../tasks/config/settings.ts';
+import type { SettingsPort } from '../../tasks/config/watch-settings.ts';
 import { readLine, readText, replaceFile } from '../files.ts';
-import type { PodContext } from '../pod.ts';
+import type { PodContext } from '../pod-context.ts';
 import { STATEMENT_COLUMNS, type StatementCount } from '../unlogged/statement-count.ts';
 import { DryRuns, textOf } from './dry-run.ts';
 import { resultOfError, setGlobal } from './set-global.ts';

@@ -1,5 +1,5 @@
 /** Reads the state of the applier workers of a follower's replication channel from performance_schema. */
-import { CHANNEL_NAME } from '../../../mysql/group/channel.ts';
+import { CHANNEL_NAME } from '../../../mysql/group/follower-channel.ts';
 import type { Sql } from '../../../mysql/sql/queryable.ts';
 import type { ApplierStatus } from '../../tasks/follow/port.ts';
 

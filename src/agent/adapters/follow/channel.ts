@@ -6,7 +6,7 @@ import {
   CHANNEL_NAME,
   FOR_CHANNEL,
   ignoreMissingChannel,
-} from '../../../mysql/group/channel.ts';
+} from '../../../mysql/group/follower-channel.ts';
 import { parseGtidSet } from '../../../mysql/gtid.ts';
 import { serverError } from '../../../mysql/sql/failure.ts';
 import { getLock, RELEASE_LOCKS } from '../../../mysql/sql/named-lock.ts';
@@ -14,7 +14,7 @@ import type { Sql } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { ChannelPort, ChannelStatus, Login, StartResult } from '../../tasks/follow/port.ts';
 import { readLine } from '../files.ts';
-import type { PodContext } from '../pod.ts';
+import type { PodContext } from '../pod-context.ts';
 import { readApplier, readStuckAt } from './applier.ts';
 import { IS_PRIMARY } from './queries.ts';
 

@@ -3,14 +3,14 @@
  * source.
  */
 import { parseFollowKeys, REPLICAS_KEY } from '../../../mysql/config/follow-settings.ts';
-import { followerGroupIn } from '../../../mysql/group/follower.ts';
+import { followerGroupIn } from '../../../mysql/group/follower-identity.ts';
 import { storageSettingsLine } from '../../../mysql/protocol/storage.ts';
 import type { FollowPort } from '../../tasks/follow/port.ts';
 import { readLine } from '../files.ts';
-import type { PodContext } from '../pod.ts';
+import type { PodContext } from '../pod-context.ts';
 import { channelPort } from './channel.ts';
-import { memberPort } from './member.ts';
-import { rowsPort } from './rows.ts';
+import { memberPort } from './local-server.ts';
+import { rowsPort } from './row-comparison.ts';
 import { sourcePort } from './source.ts';
 import { sourceLogin } from './source-login.ts';
 

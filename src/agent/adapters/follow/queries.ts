@@ -1,7 +1,7 @@
 /** SQL that the follower's agent sends both to its own server and to the source. */
 import { ACCOUNTS_QUERY, parseAccounts } from '../../../mysql/source/accounts-query.ts';
-import { parseSettings, SETTINGS } from '../../../mysql/source/settings.ts';
-import { readTenants } from '../../../mysql/source/tenants.ts';
+import { parseSettings, SETTINGS } from '../../../mysql/source/compare-settings.ts';
+import { readTenants } from '../../../mysql/source/tenant-accounts.ts';
 import type { Queryable, Sql } from '../../../mysql/sql/queryable.ts';
 import type { Setup } from '../../tasks/follow/port.ts';
 

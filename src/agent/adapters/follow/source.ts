@@ -2,11 +2,12 @@
  * Queries a follower's source. The user can name any server, so responses are limited in size and validated
  * before use.
  */
-import { EVENT_FINGERPRINT, EVENT_RECORD, FIND_EVENT_RECORD } from '../../../mysql/events.ts';
+
 import { IS_FENCED } from '../../../mysql/group/fence.ts';
 import { parseGtidSet } from '../../../mysql/gtid.ts';
+import { EVENT_FINGERPRINT, EVENT_RECORD, FIND_EVENT_RECORD } from '../../../mysql/scheduled-events.ts';
 import { errorNumberOf } from '../../../mysql/source/client-error.ts';
-import type { SourceEvents } from '../../../mysql/source/events.ts';
+import type { SourceEvents } from '../../../mysql/source/scheduled-events.ts';
 import type { Queryable, Sql } from '../../../mysql/sql/queryable.ts';
 import { inSession } from '../../../mysql/sql/session.ts';
 import {

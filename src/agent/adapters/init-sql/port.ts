@@ -12,8 +12,8 @@ import { serverError } from '../../../mysql/sql/failure.ts';
 import { quoteName, quoteText } from '../../../mysql/sql/quote.ts';
 import { type InitSqlPort, OVERALL_ENTRY, type RecordState } from '../../tasks/init-sql/port.ts';
 import { readLine } from '../files.ts';
-import type { PodContext } from '../pod.ts';
-import { chunksOf, statementsOf, unloggedLine } from './text.ts';
+import type { PodContext } from '../pod-context.ts';
+import { chunksOf, statementsOf, unloggedLine } from './read-sql-file.ts';
 
 const SCHEMA = 'mysql_operator';
 const TABLE = 'init_sql';

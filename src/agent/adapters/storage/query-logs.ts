@@ -3,7 +3,7 @@ import { rename, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { LOG_TABLES, QUERY_LOGS, rotatedName } from '../../../mysql/config/query-logs.ts';
 import type { QueryLogsPort } from '../../tasks/storage/query-logs.ts';
-import type { PodContext } from '../pod.ts';
+import type { PodContext } from '../pod-context.ts';
 
 const VARIABLES = ['log_output', ...QUERY_LOGS.flatMap((name) => [name, `${name}_file`])];
 const SETTINGS = `SELECT ${VARIABLES.map((name) => `@@global.${name} AS ${name}`).join(', ')}`;

@@ -6,9 +6,9 @@ import { endMatching } from '../../../mysql/sessions/kill.ts';
 import type { PurgePort } from '../../tasks/storage/purge.ts';
 import { STORAGE_TIMING, type StoragePort, type StorageTiming } from '../../tasks/storage/storage.ts';
 import { readLine } from '../files.ts';
-import type { PodContext } from '../pod.ts';
+import type { PodContext } from '../pod-context.ts';
 import { ensureReserve, exists, fileSystemOf, logName, logsIn, sizeOfFilesIn } from '../volume.ts';
-import { hasArchive } from './archive.ts';
+import { hasArchive } from './call-archiver.ts';
 
 /** ER_WARN_PURGE_LOG_IN_USE, the warning that a binary log was not purged because a session is reading it. */
 const LOG_IN_USE = '1867';

@@ -4,14 +4,14 @@
  */
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { FULL_TEXT_INDEXES } from '../../../mysql/full-text/listing.ts';
-import { LAST_SPACE, RECOVERY_FILE, recovery } from '../../../mysql/full-text/recovery.ts';
-import { SKIPPED_FILE, skipReasonsIn, tableKey } from '../../../mysql/full-text/skipped.ts';
+import { LAST_SPACE, RECOVERY_FILE, recovery } from '../../../mysql/full-text/crash-recovery-file.ts';
+import { FULL_TEXT_INDEXES } from '../../../mysql/full-text/list-tables.ts';
+import { SKIPPED_FILE, skipReasonsIn, tableKey } from '../../../mysql/full-text/skipped-rebuilds.ts';
 import { recoveredTables } from '../../../mysql/protocol/full-text.ts';
 import { QUERY_TIMEOUT_MS } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { FullTextPort } from '../../tasks/tables/full-text.ts';
-import type { PodContext } from '../pod.ts';
+import type { PodContext } from '../pod-context.ts';
 
 /** The error log code of "Starting XA crash recovery". */
 const CRASH_RECOVERY = "'MY-010229'";

@@ -2,7 +2,7 @@
  * Counts the statements that could leave evidence of unlogged writes, so that the evidence is read again only
  * when the count changes. The count is fetched as extra columns of the settings query.
  */
-import { COUNTS_DIGESTS } from '../../../mysql/report/unlogged.ts';
+import { COUNTS_DIGESTS } from '../../../mysql/report/unlogged-writes.ts';
 import type { Row } from '../../../mysql/sql/queryable.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** Kills the sessions whose locks block a replication applier, including the operator's own sessions. */
 
-import type { EndedBlockers } from '../../../mysql/protocol/applier.ts';
+import type { EndedBlockers } from '../../../mysql/protocol/replica-lag.ts';
 import type { LockWait } from '../../../mysql/sessions/lock-waits.ts';
 import type { Context, Remembered } from '../task.ts';
 import type { ApplierPort } from './port.ts';

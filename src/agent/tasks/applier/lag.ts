@@ -2,7 +2,7 @@
  * Rounds a secondary's lag to steps and adds hysteresis, so that neither the status nor the read Service
  * flaps.
  */
-import type { Lag } from '../../../mysql/protocol/applier.ts';
+import type { Lag } from '../../../mysql/protocol/replica-lag.ts';
 
 const HOUR_SECONDS = 3_600;
 const STEPS_SECONDS = [5, 10, 30, 60, 120, 300, 600, 1_800];

@@ -1,6 +1,6 @@
 /** Defines the operations that the applier task needs from the server. */
 
-import type { ReplicationSettings } from '../../../mysql/protocol/applier.ts';
+import type { ReplicationSettings } from '../../../mysql/protocol/replica-lag.ts';
 import type { LockWait } from '../../../mysql/sessions/lock-waits.ts';
 
 /** The numbers of transactions that a member has applied and has yet to apply. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { DOWN, OFFLINE, PRIMARY, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
-import { DEFAULT_REPLICATION } from '../../../mysql/protocol/applier.ts';
-import { follow } from '../../../mysql/protocol/follow.ts';
+import { follow } from '../../../mysql/protocol/follower-channel.ts';
+import { DEFAULT_REPLICATION } from '../../../mysql/protocol/replica-lag.ts';
 import { type Arrival, stillWaiting } from './backlog.ts';
 import { watchingApplier } from './task.ts';
 

@@ -2,13 +2,13 @@
  * Publishes a member's replica lag, unblocks its applier, and adjusts its election weight (docs/adr/0042).
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { Lag } from '../../../mysql/protocol/applier.ts';
+import type { Lag } from '../../../mysql/protocol/replica-lag.ts';
 import { type Context, isPrimary, lacksMajority, type Task, type Tick } from '../task.ts';
 import { type Arrival, stillWaiting } from './backlog.ts';
 import { Blockers } from './blockers.ts';
+import { adjustingWeight } from './election-weight.ts';
 import { firstVerdict, nextVerdict } from './lag.ts';
 import type { ApplierPort } from './port.ts';
-import { adjustingWeight } from './weight.ts';
 
 /**
  * The lag state that survives an agent restart, so that a new agent does not mistake an old backlog for a

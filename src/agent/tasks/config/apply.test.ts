@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DOWN, PRIMARY, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
-import { writeValue } from '../../../mysql/protocol/values.ts';
+import { writeValue } from '../../../mysql/protocol/published-values.ts';
 import { applyingConfig } from './apply.ts';
 import type { Assignments, ConfigPort, SetResult, SpecConfig } from './port.ts';
 

@@ -1,8 +1,8 @@
 /**
  * Applies each new spec.config from the ConfigMap to the running server, and publishes the outcome for
- * src/controller/facts/config.ts.
+ * src/controller/facts/member-config.ts.
  */
-import type { ConfigReport } from '../../../mysql/protocol/config.ts';
+import type { ConfigReport } from '../../../mysql/protocol/config-report.ts';
 import { Background } from '../background.ts';
 import { type Context, doubled, isPrimary, MAX_BACKOFF_MS, type Task } from '../task.ts';
 import type { ConfigPort, ConfigStamp, SpecConfig } from './port.ts';

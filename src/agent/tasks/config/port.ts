@@ -7,7 +7,7 @@ export interface ConfigStamp {
   readonly pods: string;
 }
 
-/** The part of the shared my.cnf that comes from spec.config (src/mysql/config/config.ts). */
+/** The part of the shared my.cnf that comes from spec.config (src/mysql/config/my-cnf.ts). */
 export interface SpecConfig {
   readonly stamp: ConfigStamp | undefined;
   readonly entries: readonly string[];

@@ -1,9 +1,9 @@
 /** Validates a spec.config and applies as much of it to the running server as SET GLOBAL allows. */
-import { FIXED } from '../../../mysql/config/config.ts';
-import type { ConfigReport } from '../../../mysql/protocol/config.ts';
+import { FIXED } from '../../../mysql/config/my-cnf.ts';
+import type { ConfigReport } from '../../../mysql/protocol/config-report.ts';
 import { Disconnected, type Remembered } from '../task.ts';
 import type { ConfigPort, ConfigStamp, DryRun, SpecConfig } from './port.ts';
-import { byVariable, type Change, setVariables } from './variables.ts';
+import { byVariable, type Change, setVariables } from './set-variables.ts';
 
 export interface Reconfiguring {
   readonly port: ConfigPort;

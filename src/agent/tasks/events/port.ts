@@ -2,7 +2,10 @@
  * Defines the operations on scheduled events that the agent needs from its own server and from the primary.
  */
 
-/** Identifies one version of a scheduled event. It changes with every ALTER EVENT (src/mysql/events.ts). */
+/**
+ * Identifies one version of a scheduled event. It changes with every ALTER EVENT
+ * (src/mysql/scheduled-events.ts).
+ */
 export type Fingerprint = string;
 
 export interface EventsPort {

@@ -4,8 +4,9 @@
  */
 import { hash } from 'node:crypto';
 import { contains, isGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
-import type { Channel } from '../../../mysql/protocol/follow.ts';
+import type { Channel } from '../../../mysql/protocol/follower-channel.ts';
 import type { Context, Remembered } from '../task.ts';
+import { type ChannelProblem, STARTING } from './channel-report.ts';
 import type {
   ChannelPort,
   ChannelStatus,
@@ -16,9 +17,8 @@ import type {
   StartResult,
 } from './port.ts';
 import { isSetUpFor, needsNewChannel } from './relay-log.ts';
-import { type ChannelProblem, STARTING } from './report.ts';
-import { isAhead } from './source.ts';
-import type { Workers } from './workers.ts';
+import { isAhead } from './source-checks.ts';
+import type { Workers } from './worker-count.ts';
 
 /** The first delay between attempts to start the channel. It doubles after each one, up to the maximum. */
 const FIRST_BACKOFF_MS = 1_000;

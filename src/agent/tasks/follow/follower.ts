@@ -3,10 +3,12 @@
  * out a requested promotion (docs/adr/0033).
  */
 import type { FollowSettings, ProofRequest } from '../../../mysql/config/follow-settings.ts';
-import { hasPromotion } from '../../../mysql/group/follower.ts';
-import type { Channel } from '../../../mysql/protocol/follow.ts';
+import { hasPromotion } from '../../../mysql/group/follower-identity.ts';
+import type { Channel } from '../../../mysql/protocol/follower-channel.ts';
 import type { Context } from '../task.ts';
 import { ChannelKeeper } from './channel.ts';
+import { type ChannelProblem, Reporter, STARTING } from './channel-report.ts';
+import { SourceDetails } from './compare-accounts-and-settings.ts';
 import { LagTracker } from './lag.ts';
 import { Parallelism } from './parallelism.ts';
 import {
@@ -19,10 +21,8 @@ import {
 import { Promotion } from './promotion.ts';
 import type { PromotionGate } from './promotion-gate.ts';
 import { isRelayLogFull } from './relay-log.ts';
-import { type ChannelProblem, Reporter, STARTING } from './report.ts';
-import { hasNewTimeline, isAhead, sharesIdentity } from './source.ts';
-import { SourceDetails } from './source-details.ts';
-import { Workers } from './workers.ts';
+import { hasNewTimeline, isAhead, sharesIdentity } from './source-checks.ts';
+import { Workers } from './worker-count.ts';
 
 /** The interval between checks in each phase. */
 const CHECK_INTERVAL_MS = { promoting: 250, starting: 1_000, resting: 5_000 };

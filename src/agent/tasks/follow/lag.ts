@@ -3,7 +3,7 @@
  * is fully applied here. Seconds_Behind_Source alone would miss transactions that have not been received.
  */
 import { contains, type GtidSet, subtract } from '../../../mysql/gtid.ts';
-import type { Channel } from '../../../mysql/protocol/follow.ts';
+import type { Channel } from '../../../mysql/protocol/follower-channel.ts';
 import type { Clock } from '../task.ts';
 import type { FollowerStatus, SourceStatus } from './port.ts';
 

@@ -4,7 +4,7 @@
  */
 import type { Context } from '../task.ts';
 import type { ApplierStatus, FollowerStatus, FollowPort } from './port.ts';
-import type { Workers } from './workers.ts';
+import type { Workers } from './worker-count.ts';
 
 /**
  * How long joins are held back before the switch to several workers. A join that the reconciler started

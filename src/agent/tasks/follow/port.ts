@@ -5,10 +5,10 @@
 
 import type { FollowSettings } from '../../../mysql/config/follow-settings.ts';
 import type { GtidSet } from '../../../mysql/gtid.ts';
-import type { Difference } from '../../../mysql/protocol/difference.ts';
+import type { Difference } from '../../../mysql/protocol/follower-difference.ts';
 import type { Accounts } from '../../../mysql/source/accounts-query.ts';
-import type { EventId, SourceEvents } from '../../../mysql/source/events.ts';
-import type { GlobalVariables } from '../../../mysql/source/settings.ts';
+import type { GlobalVariables } from '../../../mysql/source/compare-settings.ts';
+import type { EventId, SourceEvents } from '../../../mysql/source/scheduled-events.ts';
 import type { TableName } from '../../../mysql/sql/catalog.ts';
 
 export type Address = Pick<FollowSettings, 'host' | 'port' | 'verifies'>;

@@ -4,11 +4,11 @@
  */
 import { hash } from 'node:crypto';
 import type { ProofRequest } from '../../../mysql/config/follow-settings.ts';
-import { type Comparison, IDLE, listed } from '../../../mysql/protocol/comparison.ts';
-import type { Difference } from '../../../mysql/protocol/difference.ts';
+import type { Difference } from '../../../mysql/protocol/follower-difference.ts';
+import { type Comparison, IDLE, listed } from '../../../mysql/protocol/promotion-comparison.ts';
 import type { Context } from '../task.ts';
 import type { Finding, RowsPort } from './port.ts';
-import { type ComparedSource, RowComparison } from './rows.ts';
+import { type ComparedSource, RowComparison } from './row-comparison.ts';
 
 /**
  * How long a failed read of accounts and settings is retried before it is reported, as a multiple of

@@ -1,16 +1,16 @@
 /**
- * Promotes a follower. A single transaction is the commit point (src/mysql/group/follower.ts). Before it, any
- * primary keeps replicating from the source. After it no member does, and the reconciler completes any steps
- * that the agent could not.
+ * Promotes a follower. A single transaction is the commit point (src/mysql/group/follower-identity.ts).
+ * Before it, any primary keeps replicating from the source. After it no member does, and the reconciler
+ * completes any steps that the agent could not.
  */
 import { formatGtidSet, subtract } from '../../../mysql/gtid.ts';
-import type { Channel } from '../../../mysql/protocol/follow.ts';
+import type { Channel } from '../../../mysql/protocol/follower-channel.ts';
 import type { Context } from '../task.ts';
 import { type Connection, type FollowPort, SourceError, type SourceStatus } from './port.ts';
 import { QuiescenceCheck } from './quiescence.ts';
 import { hasUnapplied } from './relay-log.ts';
-import { writeStateOf } from './source.ts';
-import type { Workers } from './workers.ts';
+import { writeStateOf } from './source-checks.ts';
+import type { Workers } from './worker-count.ts';
 
 export class Promotion {
   readonly #context: Context;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FollowerRun } from '../../../../test/support/follower.ts';
-import { followerGroupName } from '../../../mysql/group/follower.ts';
+import { followerGroupName } from '../../../mysql/group/follower-identity.ts';
 
 async function asked(writersStoppedSeconds?: number): Promise<FollowerRun> {
   const run = await FollowerRun.following();

@@ -3,7 +3,7 @@
  * each change of role, and repeatedly while the member is the primary.
  */
 import type { FollowSettings } from '../../../mysql/config/follow-settings.ts';
-import { follow } from '../../../mysql/protocol/follow.ts';
+import { follow } from '../../../mysql/protocol/follower-channel.ts';
 import { Background } from '../background.ts';
 import type { Context, Task, Tick } from '../task.ts';
 import { killingIfDeadlocked } from './deadlock.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OFFLINE, PRIMARY, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
-import { writeValue } from '../../../mysql/protocol/values.ts';
+import { writeValue } from '../../../mysql/protocol/published-values.ts';
 import type { Status } from '../task.ts';
 import {
   type ClientError,

@@ -3,7 +3,7 @@
  * src/controller/facts/init-sql.ts.
  */
 import type { InitSqlProgress } from '../../../mysql/protocol/init-sql.ts';
-import { writeValue } from '../../../mysql/protocol/values.ts';
+import { writeValue } from '../../../mysql/protocol/published-values.ts';
 import { Background } from '../background.ts';
 import { type Context, isPrimary, type Task } from '../task.ts';
 import type { InitSqlPort } from './port.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DOWN, PRIMARY, TaskRun } from '../../../../test/support/agent.ts';
-import { storageSettings } from '../../../mysql/config/config.ts';
-import { ArchiveProgress } from './progress.ts';
+import { storageSettings } from '../../../mysql/config/my-cnf.ts';
+import { ArchiveProgress } from './archive-progress.ts';
 import { managingStorage, type StoragePort } from './storage.ts';
 import { MIB } from './volume.ts';
 

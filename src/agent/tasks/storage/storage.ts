@@ -5,12 +5,12 @@
 
 import { canClone } from '../../../mysql/dialect.ts';
 import { type StorageSettings, storageSettingsLine } from '../../../mysql/protocol/storage.ts';
-import type { Usage } from '../../../mysql/report/usage.ts';
+import type { Usage } from '../../../mysql/report/volume-usage.ts';
 import { messageOf } from '../../../util/message-of.ts';
 import { Background, type Result } from '../background.ts';
 import { type Context, Disconnected, type Task, type Tick } from '../task.ts';
+import type { ArchiveProgress } from './archive-progress.ts';
 import { type FileSizes, sizesToSet } from './file-sizes.ts';
-import type { ArchiveProgress } from './progress.ts';
 import { type PurgePort, purgeLogs } from './purge.ts';
 import { type PurgeInput, wantedBefore } from './purge-plan.ts';
 import { SmoothedUsage } from './usage.ts';

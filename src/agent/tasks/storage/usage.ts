@@ -2,7 +2,7 @@
  * Smooths the published volume usage, because each change wakes the reconciler and binary logs come and go
  * constantly. The value rises at once, in steps, and falls only after usage has stayed lower for a while.
  */
-import type { Usage } from '../../../mysql/report/usage.ts';
+import type { Usage } from '../../../mysql/report/volume-usage.ts';
 
 /** The published percentages are rounded down to multiples of this step. */
 const STEP_PERCENT = 5;

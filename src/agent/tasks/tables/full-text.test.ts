@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OFFLINE, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
-import type { Recovery } from '../../../mysql/full-text/recovery.ts';
-import { TableFindings } from './findings.ts';
+import type { Recovery } from '../../../mysql/full-text/crash-recovery-file.ts';
 import { type FullTextPort, reportingFullText } from './full-text.ts';
+import { TableFindings } from './scan-findings.ts';
 
 const POSTS = { count: 1, tables: [{ schema: 'app', name: 'posts' }] };
 

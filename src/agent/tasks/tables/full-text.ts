@@ -3,12 +3,12 @@
  * they are rebuilt.
  */
 import { compareVersions } from '../../../mysql/dialect.ts';
-import type { Recovery } from '../../../mysql/full-text/recovery.ts';
+import type { Recovery } from '../../../mysql/full-text/crash-recovery-file.ts';
 import type { RecoveredTables } from '../../../mysql/protocol/full-text.ts';
 import { messageOf } from '../../../util/message-of.ts';
 import { Background } from '../background.ts';
 import { type Context, Disconnected, doubled, type Task } from '../task.ts';
-import type { TableFindings } from './findings.ts';
+import type { TableFindings } from './scan-findings.ts';
 
 export interface FullTextPort {
   /**

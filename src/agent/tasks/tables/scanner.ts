@@ -7,7 +7,7 @@ import type { DatedDefinitions, Definitions, Incompatible } from '../../../mysql
 import { messageOf } from '../../../util/message-of.ts';
 import { Background } from '../background.ts';
 import { type Context, Disconnected, doubled } from '../task.ts';
-import type { TableFindings } from './findings.ts';
+import type { TableFindings } from './scan-findings.ts';
 
 /**
  * The server's counters that show whether tables may have changed. GTID sets are text without white space.

@@ -5,7 +5,7 @@
  * NetworkPolicy without the administrative port, so a second policy keeps that port open between members.
  */
 import type { NetworkPolicy } from 'kubernetes-types/networking/v1.d.ts';
-import type { Live, Named } from '../../../api/live.ts';
+import type { Live, Named } from '../../../api/kubernetes-object.ts';
 import type { Mysql } from '../../../api/mysql.ts';
 import { ADMIN_PORT, replicationPolicyName, selectorLabels } from '../../../api/names.ts';
 import { ownedMetadata } from '../owner.ts';

@@ -10,11 +10,15 @@ import { timestamp } from '../../../api/timestamp.ts';
 import { identityOf } from '../../../kubernetes/cluster.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Conclusion } from '../../decide/conclusion.ts';
-import { names } from '../../decide/sentences.ts';
-import { needsUnreadyReaders, publishesUnready, publishUnready } from '../../decide/unready-readers.ts';
+import { names } from '../../decide/message-parts.ts';
+import {
+  needsUnreadyReaders,
+  publishesUnready,
+  publishUnready,
+} from '../../decide/read-service-readiness.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { MemberView } from '../../facts/member-view.ts';
-import { cannotCompare } from '../follow/facts-promotion-proof.ts';
+import { cannotCompare } from '../follow/facts-promotion-comparison.ts';
 
 export interface AgentRollout {
   /** The message for the Progressing condition, or undefined if no rollout is in progress. */

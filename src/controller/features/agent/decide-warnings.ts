@@ -2,7 +2,7 @@
  * Warns about values that an agent publishes and the reconciler cannot parse. All other code treats such a
  * value as unknown, so the problem would otherwise go unnoticed.
  */
-import { unreadableIn } from '../../../mysql/protocol/values.ts';
+import { unreadableIn } from '../../../mysql/protocol/published-values.ts';
 import type { Facts } from '../../facts/facts.ts';
 
 export const agentWarnings = ({ members }: Facts): readonly string[] =>

@@ -4,9 +4,9 @@ import { aMysql } from '../../../../test/support/settings.ts';
 import { agentContainerOf } from '../../../api/agent-container.ts';
 import type { MysqlSpec } from '../../../api/mysql.ts';
 import { AGENT_CONTAINER } from '../../../api/names.ts';
-import { podTemplateConflicts } from '../../desired/clashes.ts';
 import { memoryLimitOf } from '../../desired/member-resources.ts';
 import { podTemplate } from '../../desired/pod-template.ts';
+import { podTemplateConflicts } from '../../desired/pod-template-conflicts.ts';
 
 const podOf = (spec: Partial<MysqlSpec>) => podTemplate(aMysql(spec), 'operator:1').spec ?? assert.fail();
 

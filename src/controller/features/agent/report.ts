@@ -1,5 +1,5 @@
 /** Reports the agents' release in the status. */
-import type { ResyncFragment, StatusFragment } from '../../report/fragment.ts';
+import type { ResyncFragment, StatusFragment } from '../../report/status-fragment.ts';
 
 export const agentStatus: StatusFragment = ({ agentRelease }) => ({ agent: agentRelease.record });
 

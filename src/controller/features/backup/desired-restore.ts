@@ -4,16 +4,16 @@
  */
 import type { Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { EnvVar, PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
-import type { Named } from '../../../api/live.ts';
+import type { Named } from '../../../api/kubernetes-object.ts';
 import type { Mysql, MysqlSpec } from '../../../api/mysql.ts';
 import { ANNOTATION, claimName, LABEL, restoreName } from '../../../api/names.ts';
 import { NOT_BACKED_UP } from '../../../api/velero.ts';
-import { LISTING_QUERY } from '../../../mysql/full-text/listing.ts';
+import { LISTING_QUERY } from '../../../mysql/full-text/list-tables.ts';
+import { groupNameOf } from '../../desired/credentials-secret.ts';
 import { digest } from '../../desired/digest.ts';
 import { type JobInput, jobTemplate } from '../../desired/job.ts';
 import type { Step } from '../../desired/job-step.ts';
 import { ownedMetadata } from '../../desired/owner.ts';
-import { groupNameOf } from '../../desired/secret.ts';
 import type { PodDefaults } from '../../desired/settings.ts';
 import { claimTemplate } from '../../desired/statefulset.ts';
 import { followParts, sourceLine } from '../follow/desired.ts';
@@ -145,7 +145,7 @@ function seed(mysql: Mysql, follow: NonNullable<MysqlSpec['follow']>): Work {
   return {
     steps: [{ name: 'seed', of: 'operator', run: 'seed.cjs', withServer: true, growsWithTables: true, env }],
     // Given a store, the seed first checks that the bucket has no newer data from an earlier promotion
-    // (src/seed/later-history.ts).
+    // (src/seed/earlier-promotion-check.ts).
     store: follow.promote ? mysql.spec.backup?.store : undefined,
     encryptionSecret: undefined,
     mounted: followParts(mysql.spec),

@@ -5,7 +5,7 @@
  */
 import { isArchived, type Mysql } from '../../../api/mysql.ts';
 import { millisOf } from '../../../api/timestamp.ts';
-import { type LastSuccessfulBackup, startedAt } from './desired-due.ts';
+import { type LastSuccessfulBackup, startedAt } from './desired-deadline.ts';
 
 export function settingsChanged(mysql: Mysql, good: NonNullable<LastSuccessfulBackup>) {
   const now = mysql.status?.backup?.settings;

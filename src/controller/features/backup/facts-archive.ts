@@ -10,12 +10,12 @@ import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import { type ArchiverStatus, archiverStatusOn } from '../../../backup/status/archiver-status.ts';
 import { timelineOf, timeOf } from '../../../mysql/group/timeline.ts';
 import { contains, parseGtidSet } from '../../../mysql/gtid.ts';
-import { ARCHIVE_LATE_MS } from '../../../mysql/protocol/archive.ts';
-import { readValue } from '../../../mysql/protocol/values.ts';
-import { sentence } from '../../facts/sentence.ts';
-import type { WrittenTransactions } from '../../facts/written.ts';
+import { ARCHIVE_LATE_MS } from '../../../mysql/protocol/archive-delay.ts';
+import { readValue } from '../../../mysql/protocol/published-values.ts';
+import { sentence } from '../../facts/format-sentence.ts';
+import type { WrittenTransactions } from '../../facts/written-transactions.ts';
 import type { Observed } from '../../observe/observed.ts';
-import { archiveBeganBy, reachesArchive } from './desired-now.ts';
+import { archiveBeganBy, reachesArchive } from './desired-unscheduled-backup.ts';
 
 type BackupStatus = NonNullable<MysqlStatus['backup']>;
 

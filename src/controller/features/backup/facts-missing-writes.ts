@@ -7,10 +7,10 @@ import type { ProtectionReason } from '../../../api/reasons.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import type { ArchiverStatus } from '../../../backup/status/archiver-status.ts';
 import { contains, type GtidSet, isGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
-import type { WrittenTransactions } from '../../facts/written.ts';
+import type { WrittenTransactions } from '../../facts/written-transactions.ts';
 import type { Observed } from '../../observe/observed.ts';
-import { BACKUP_GRACE_MS, type LastSuccessfulBackup, startedAt } from './desired-due.ts';
-import { reachesArchive } from './desired-now.ts';
+import { BACKUP_GRACE_MS, type LastSuccessfulBackup, startedAt } from './desired-deadline.ts';
+import { reachesArchive } from './desired-unscheduled-backup.ts';
 import { type Archive, MAX_ARCHIVE_DELAY_MS } from './facts-archive.ts';
 
 export interface MissingWrites {

@@ -8,19 +8,19 @@ import type { Mysql } from '../../../api/mysql.ts';
 import type { ProtectionReason } from '../../../api/reasons.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import { NOT_CONFIGURED } from '../../desired/owned.ts';
-import { type JobRun, runOf } from '../../facts/runs.ts';
-import { sentence } from '../../facts/sentence.ts';
-import { troubleWithSettings } from '../../facts/settings.ts';
-import type { WrittenTransactions } from '../../facts/written.ts';
+import { sentence } from '../../facts/format-sentence.ts';
+import { type JobRun, runOf } from '../../facts/job-runs.ts';
+import { troubleWithSettings } from '../../facts/unsafe-settings.ts';
+import type { WrittenTransactions } from '../../facts/written-transactions.ts';
 import type { Observed } from '../../observe/observed.ts';
-import { deadlineWithSleep, dueBy, type LastSuccessfulBackup } from './desired-due.ts';
-import { usesCurrentDestination } from './desired-now.ts';
-import type { BackupStatus } from './desired-restore-differs.ts';
+import { deadlineWithSleep, dueBy, type LastSuccessfulBackup } from './desired-deadline.ts';
+import type { BackupStatus } from './desired-recheck-after-mismatch.ts';
+import { usesCurrentDestination } from './desired-unscheduled-backup.ts';
 import { type Archive, archiveProblem, archiveStatus } from './facts-archive.ts';
-import { differenceIn, notComparedIn, withComparison, withoutObsolete } from './facts-comparison.ts';
 import { missingWritesOf } from './facts-missing-writes.ts';
 import { settingsStatus } from './facts-replay-settings.ts';
 import { obstacleToRestore } from './facts-restorable.ts';
+import { differenceIn, notComparedIn, withComparison, withoutObsolete } from './facts-restore-comparison.ts';
 import { withVersion } from './legacy/facts-version.ts';
 
 export interface Protection {

@@ -5,12 +5,12 @@
 import { specSize } from '../../../api/mysql.ts';
 import type { ProtectionReason } from '../../../api/reasons.ts';
 import type { ArchiverStatus } from '../../../backup/status/archiver-status.ts';
-import { restoreVolume } from '../../../backup/status/growth.ts';
+import { restoreVolume } from '../../../backup/status/binlog-growth.ts';
 import { compareVersions } from '../../../mysql/dialect.ts';
 import { seriesOf, upgradeObstacle } from '../../../mysql/upgrade.ts';
 import type { Observed } from '../../observe/observed.ts';
-import type { LastSuccessfulBackup } from './desired-due.ts';
-import { outdatedBy } from './desired-outdated.ts';
+import type { LastSuccessfulBackup } from './desired-deadline.ts';
+import { outdatedBy } from './desired-outdated-backup.ts';
 import { settingsStatus } from './facts-replay-settings.ts';
 
 export type Backup = NonNullable<LastSuccessfulBackup>;

@@ -3,12 +3,12 @@
  * restore did not create blocks it.
  */
 
-import { containerStatusesOf } from '../../../api/ended.ts';
-import { controllerOf } from '../../../api/live.ts';
+import { controllerOf } from '../../../api/kubernetes-object.ts';
 import { ANNOTATION } from '../../../api/names.ts';
+import { containerStatusesOf } from '../../../api/pod-termination.ts';
 import { type Identity, identityOf } from '../../../kubernetes/cluster.ts';
+import { runOf } from '../../facts/job-runs.ts';
 import type { PendingJob } from '../../facts/pending-jobs.ts';
-import { runOf } from '../../facts/runs.ts';
 import { hasNode } from '../../observe/idle-jobs.ts';
 import { mayRestore } from '../../observe/jobs.ts';
 import type { Observed } from '../../observe/observed.ts';

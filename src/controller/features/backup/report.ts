@@ -5,8 +5,8 @@ import type { ProtectionReason, State } from '../../../api/reasons.ts';
 import { millisOf } from '../../../api/timestamp.ts';
 import type { Announcement } from '../../../kubernetes/cluster.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { runOf } from '../../facts/runs.ts';
-import type { ResyncFragment, StatusFragment } from '../../report/fragment.ts';
+import { runOf } from '../../facts/job-runs.ts';
+import type { ResyncFragment, StatusFragment } from '../../report/status-fragment.ts';
 import { reasonOf } from './facts-protection.ts';
 
 export const backupStatus: StatusFragment = ({ protection, pendingJobs }) => ({

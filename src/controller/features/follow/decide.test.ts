@@ -3,12 +3,12 @@ import { describe, test } from 'node:test';
 import { aCluster, gtids, settings } from '../../../../test/support/cluster.ts';
 import { conditionOf, type MysqlSpec, type MysqlStatus } from '../../../api/mysql.ts';
 import { ANNOTATION } from '../../../api/names.ts';
-import { followerGroupName, promotionSource } from '../../../mysql/group/follower.ts';
+import { followerGroupName, promotionSource } from '../../../mysql/group/follower-identity.ts';
 import type { SuccessfulReport } from '../../../mysql/members.ts';
-import { type Comparison, comparison, IDLE, listed } from '../../../mysql/protocol/comparison.ts';
+import { type Comparison, comparison, IDLE, listed } from '../../../mysql/protocol/promotion-comparison.ts';
 import { decide } from '../../decide/decide.ts';
 import { factsOf } from '../../facts/facts.ts';
-import { announcements } from '../../report/announcements.ts';
+import { announcements } from '../../report/kubernetes-events.ts';
 import { statusOf } from '../../report/status.ts';
 import { followOf } from './facts.ts';
 

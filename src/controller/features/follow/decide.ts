@@ -7,17 +7,17 @@ import { ANNOTATION, LOST_SOURCE } from '../../../api/names.ts';
 import { isSourceDeclaredLost, isToBePromoted } from '../../../api/promotion.ts';
 import { identityOf } from '../../../kubernetes/cluster.ts';
 import { REPLICAS_KEY } from '../../../mysql/config/follow-settings.ts';
-import type { Channel } from '../../../mysql/protocol/follow.ts';
-import { readValue } from '../../../mysql/protocol/values.ts';
+import type { Channel } from '../../../mysql/protocol/follower-channel.ts';
+import { readValue } from '../../../mysql/protocol/published-values.ts';
 import { incompatibleTables } from '../../../mysql/report/incompatible-tables.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Conclusion, Rule } from '../../decide/conclusion.ts';
 import { digest } from '../../desired/digest.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { whyBroken } from './decide-broken.ts';
-import { remarkOnComparison, waitForComparison } from './decide-promotion-proof.ts';
+import { whyBroken } from './decide-broken-replication.ts';
+import { remarkOnComparison, waitForComparison } from './decide-promotion-comparison.ts';
 import { followKeys } from './desired.ts';
-import { cannotCompare } from './facts-promotion-proof.ts';
+import { cannotCompare } from './facts-promotion-comparison.ts';
 
 export const following: Rule = (facts) => {
   const { follow, spec, primary, observed } = facts;

@@ -6,9 +6,9 @@ import type { Mysql, MysqlSpec } from '../../../api/mysql.ts';
 import { ANNOTATION } from '../../../api/names.ts';
 import { SECRET_KEY, valueIn } from '../../../api/secrets.ts';
 import { parseFollowKeys, REPLICAS_KEY } from '../../../mysql/config/follow-settings.ts';
-import { isFollowerGroup } from '../../../mysql/group/follower.ts';
-import { changes } from '../../desired/changes.ts';
-import { groupName, groupNameOf } from '../../desired/secret.ts';
+import { isFollowerGroup } from '../../../mysql/group/follower-identity.ts';
+import { groupName, groupNameOf } from '../../desired/credentials-secret.ts';
+import { changes } from '../../desired/plan-changes.ts';
 import { restoreId, restoreJob } from '../backup/desired-restore.ts';
 import { followKeys } from './desired.ts';
 

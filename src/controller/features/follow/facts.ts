@@ -5,9 +5,9 @@
 import { isPromoted, type Mysql, type MysqlStatus } from '../../../api/mysql.ts';
 import type { Recovery } from '../../../api/promotion.ts';
 import { timestamp } from '../../../api/timestamp.ts';
-import { hasPromotion, isFollowerGroup } from '../../../mysql/group/follower.ts';
-import type { Channel } from '../../../mysql/protocol/follow.ts';
-import { readValue } from '../../../mysql/protocol/values.ts';
+import { hasPromotion, isFollowerGroup } from '../../../mysql/group/follower-identity.ts';
+import type { Channel } from '../../../mysql/protocol/follower-channel.ts';
+import { readValue } from '../../../mysql/protocol/published-values.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 import type { Observed } from '../../observe/observed.ts';
 import {
@@ -15,7 +15,7 @@ import {
   cannotCompare,
   comparisonAtPromotion,
   comparisonOf,
-} from './facts-promotion-proof.ts';
+} from './facts-promotion-comparison.ts';
 
 export interface Follow {
   readonly isPromoted: boolean;

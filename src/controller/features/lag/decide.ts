@@ -3,13 +3,13 @@
  * names them.
  */
 
-import { DEFAULT_REPLICATION } from '../../../mysql/protocol/applier.ts';
+import { DEFAULT_REPLICATION } from '../../../mysql/protocol/replica-lag.ts';
 import type { Rule } from '../../decide/conclusion.ts';
-import { names } from '../../decide/sentences.ts';
-import { isUnready, needsUnreadyReaders, publishesUnready } from '../../decide/unready-readers.ts';
-import { isTakingOver } from '../../facts/blocked.ts';
+import { names } from '../../decide/message-parts.ts';
+import { isUnready, needsUnreadyReaders, publishesUnready } from '../../decide/read-service-readiness.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { MemberView } from '../../facts/member-view.ts';
+import { isTakingOver } from '../../facts/write-blockers.ts';
 import { backlogOf } from './facts.ts';
 
 /**

@@ -5,8 +5,8 @@
 import type { MemberStatus } from '../../../api/mysql.ts';
 import { count, parseGtidSet, subtract } from '../../../mysql/gtid.ts';
 import type { Peer, SuccessfulReport } from '../../../mysql/members.ts';
-import type { Lag } from '../../../mysql/protocol/applier.ts';
-import { readValue } from '../../../mysql/protocol/values.ts';
+import { readValue } from '../../../mysql/protocol/published-values.ts';
+import type { Lag } from '../../../mysql/protocol/replica-lag.ts';
 
 /** Returns the number of transactions that a member has received but not yet applied. */
 export const backlogOf = ({ received, executed }: SuccessfulReport): number =>

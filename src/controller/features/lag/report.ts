@@ -5,8 +5,8 @@
 import type { MemberStatus } from '../../../api/mysql.ts';
 import { millisOf } from '../../../api/timestamp.ts';
 import type { Announcement } from '../../../kubernetes/cluster.ts';
-import type { EndedBlockers } from '../../../mysql/protocol/applier.ts';
-import { readValue } from '../../../mysql/protocol/values.ts';
+import { readValue } from '../../../mysql/protocol/published-values.ts';
+import type { EndedBlockers } from '../../../mysql/protocol/replica-lag.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 

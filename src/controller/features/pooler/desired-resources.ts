@@ -2,7 +2,7 @@
 import type { ResourceRequirements } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../../api/mysql.ts';
 import { quantity } from '../../../kubernetes/quantity.ts';
-import { isEnoughMemory } from '../../desired/memory.ts';
+import { isEnoughMemory } from '../../desired/minimum-memory.ts';
 import { quotaLimits } from '../../desired/quota-limits.ts';
 
 const MIB = 2 ** 20;

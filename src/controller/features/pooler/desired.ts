@@ -2,7 +2,7 @@
 import type { Deployment } from 'kubernetes-types/apps/v1.d.ts';
 import type { Service } from 'kubernetes-types/core/v1.d.ts';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1.d.ts';
-import type { Live, Named } from '../../../api/live.ts';
+import type { Live, Named } from '../../../api/kubernetes-object.ts';
 import type { Mysql } from '../../../api/mysql.ts';
 import { poolerName, poolerSelector } from '../../../api/names.ts';
 import { poolerReplicas, serverConnectionsOfPod } from '../../../api/pooler.ts';

@@ -4,8 +4,8 @@
  */
 import { conditionOf, type MysqlStatus } from '../../../api/mysql.ts';
 import { poolerName } from '../../../api/names.ts';
+import { isReady } from '../../../api/pod-readiness.ts';
 import { poolerReplicas } from '../../../api/pooler.ts';
-import { isReady } from '../../../api/ready.ts';
 import type { PoolerReason } from '../../../api/reasons.ts';
 import { certificateIn, PAIR_KEY, textIn } from '../../../api/secrets.ts';
 import { millisOf } from '../../../api/timestamp.ts';

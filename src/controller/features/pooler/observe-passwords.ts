@@ -6,8 +6,8 @@
 import { POOLER_STATUS_PORT, SQL_PORT } from '../../../api/names.ts';
 import { sendPassword } from '../../../mysql/accounts/pooler-login.ts';
 import type { WantedUser } from '../../../mysql/members.ts';
-import { queryPod } from '../../observe/ask-pod.ts';
 import type { Observed } from '../../observe/observed.ts';
+import { queryPod } from '../../observe/pod-http-request.ts';
 import type { PoolerPasswords } from './observe.ts';
 
 interface Ports {

@@ -2,7 +2,7 @@
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { conditionOf, type Mysql } from '../../../api/mysql.ts';
 import { poolerSelector, SQL_PORT } from '../../../api/names.ts';
-import { isReady } from '../../../api/ready.ts';
+import { isReady } from '../../../api/pod-readiness.ts';
 import type { Cluster, Live } from '../../../kubernetes/cluster.ts';
 import {
   logInThrough,

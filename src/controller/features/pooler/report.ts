@@ -2,7 +2,7 @@
 import { conditionOf } from '../../../api/mysql.ts';
 import { poolerReplicas } from '../../../api/pooler.ts';
 import { isAsleep } from '../../../api/sleep.ts';
-import type { ResyncFragment, StatusFragment } from '../../report/fragment.ts';
+import type { ResyncFragment, StatusFragment } from '../../report/status-fragment.ts';
 
 export const poolerStatus: StatusFragment = ({ pooler }) => ({ pooler: pooler.status });
 

@@ -7,7 +7,7 @@ import type { Service } from 'kubernetes-types/core/v1.d.ts';
 import { doorbellSelector, LABEL } from '../../../api/names.ts';
 import { identityOf, type Live } from '../../../kubernetes/cluster.ts';
 import type { Action } from '../../actions/action.ts';
-import { needsUnreadyReaders } from '../../decide/unready-readers.ts';
+import { needsUnreadyReaders } from '../../decide/read-service-readiness.ts';
 import { isOurs } from '../../desired/owner.ts';
 import { primaryService, readService } from '../../desired/services.ts';
 import type { Facts } from '../../facts/facts.ts';

@@ -3,12 +3,12 @@
  * meanwhile, so the Mysql can sleep again without another idle period. If a client connects to the doorbell,
  * the wake becomes an ordinary one.
  */
-import { isReady } from '../../../api/ready.ts';
+import { isReady } from '../../../api/pod-readiness.ts';
 import { timestamp } from '../../../api/timestamp.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Rule } from '../../decide/conclusion.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { writeSleepRecord } from './decide-note.ts';
+import { writeSleepRecord } from './decide-sleep-record.ts';
 import { causeToWake, isWaking } from './facts.ts';
 
 export function wakeForTenants(facts: Facts): readonly Action[] {

@@ -3,16 +3,16 @@
  * and only then stop the members. To wake, they start the members and let the rules for a full outage
  * bootstrap the group.
  */
-import { isReady } from '../../../api/ready.ts';
+import { isReady } from '../../../api/pod-readiness.ts';
 import type { SleepRecord } from '../../../api/sleep.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import { contains, parseGtidSet } from '../../../mysql/gtid.ts';
 import type { Conclusion, Rule } from '../../decide/conclusion.ts';
-import { names } from '../../decide/sentences.ts';
+import { names } from '../../decide/message-parts.ts';
 import { resumeWrites, shutdownStep } from '../../decide/shutdown.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { writeSleepRecord } from './decide-note.ts';
 import { route } from './decide-routes.ts';
+import { writeSleepRecord } from './decide-sleep-record.ts';
 import { causeToWake, isWaking, keptAwakeBy } from './facts.ts';
 
 /**

@@ -4,7 +4,7 @@
  */
 import type { Deployment } from 'kubernetes-types/apps/v1.d.ts';
 import type { Affinity, PodSpec, Service, Toleration } from 'kubernetes-types/core/v1.d.ts';
-import type { Live, Named } from '../../../api/live.ts';
+import type { Live, Named } from '../../../api/kubernetes-object.ts';
 import type { Mysql } from '../../../api/mysql.ts';
 import {
   awakeServiceName,

@@ -1,23 +1,23 @@
 /** Determines a Mysql's sleep phase, and the reasons that keep it awake or wake it. */
 
-import { containerStatusesOf } from '../../../api/ended.ts';
 import type { MysqlStatus } from '../../../api/mysql.ts';
 import { ANNOTATION, doorbellName } from '../../../api/names.ts';
-import { isReady } from '../../../api/ready.ts';
+import { isReady } from '../../../api/pod-readiness.ts';
+import { containerStatusesOf } from '../../../api/pod-termination.ts';
 import type { State } from '../../../api/reasons.ts';
 import { TRAITS } from '../../../api/state-traits.ts';
 import { durationOf, millisOf, timestamp } from '../../../api/timestamp.ts';
 import type { Use } from '../../../mysql/protocol/idle.ts';
-import { readValue } from '../../../mysql/protocol/values.ts';
+import { readValue } from '../../../mysql/protocol/published-values.ts';
+import { givenValues, holdsAll } from '../../desired/credentials-secret.ts';
 import { isOwnedBy } from '../../desired/owner.ts';
-import { givenValues, holdsAll } from '../../desired/secret.ts';
 import type { Facts } from '../../facts/facts.ts';
+import { runningPods } from '../../facts/job-runs.ts';
 import { podTrouble } from '../../facts/pod-trouble.ts';
-import { runningPods } from '../../facts/runs.ts';
 import type { Observed } from '../../observe/observed.ts';
-import { CHECKSUM_STEP } from '../backup/desired.ts';
-import { verificationDue } from '../backup/desired-restore-differs.ts';
-import { idleSettings } from './desired-idle.ts';
+import { CHECKSUM_STEP } from '../backup/desired-cronjobs.ts';
+import { verificationDue } from '../backup/desired-recheck-after-mismatch.ts';
+import { idleSettings } from './desired-idle-settings.ts';
 
 /** The time allowed for a wake. It equals the time for which the doorbell holds a client's connection. */
 const WAKE_TIMEOUT_MS = 120_000;

@@ -8,8 +8,8 @@ import { DOORBELL_PORT, LABEL } from '../../../api/names.ts';
 import type { DoorbellStatus, SleepRecord } from '../../../api/sleep.ts';
 import type { Live } from '../../../kubernetes/cluster.ts';
 import type { MemberReport } from '../../../mysql/members.ts';
-import { readValue } from '../../../mysql/protocol/values.ts';
-import { queryPod } from '../../observe/ask-pod.ts';
+import { readValue } from '../../../mysql/protocol/published-values.ts';
+import { queryPod } from '../../observe/pod-http-request.ts';
 
 /**
  * Requests a doorbell's status, and resolves to undefined if it does not respond. With `check`, the doorbell

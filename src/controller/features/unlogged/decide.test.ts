@@ -7,7 +7,7 @@ import {
   type AgentEvidence,
   type ComparisonVerdict,
   comparisonRequest,
-} from '../../../mysql/protocol/unlogged.ts';
+} from '../../../mysql/protocol/unlogged-writes.ts';
 import { decide } from '../../decide/decide.ts';
 import { configDigest } from '../../desired/config-digest.ts';
 import { factsOf } from '../../facts/facts.ts';

@@ -3,21 +3,21 @@
  * serve different rows, so planned changes of the primary wait until the members are known to agree.
  */
 import { ANNOTATION } from '../../../api/names.ts';
-import { readValue } from '../../../mysql/protocol/values.ts';
+import { readValue } from '../../../mysql/protocol/published-values.ts';
 import { type Conclusion, firstOf, type Rule } from '../../decide/conclusion.ts';
 import { configuring } from '../../decide/configuring.ts';
 import { joining } from '../../decide/joining.ts';
+import { names } from '../../decide/message-parts.ts';
 import { notWritable, storageDegraded } from '../../decide/not-writable.ts';
 import { rollingOut } from '../../decide/rolling-out.ts';
-import { names } from '../../decide/sentences.ts';
 import { haltingRollout } from '../../decide/sidecars.ts';
 import { rebuildAdvice } from '../../decide/tables-differ.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { canCloneFrom } from '../../facts/rebuilds.ts';
 import { following } from '../follow/decide.ts';
 import { NO_AGENT } from './facts-comparison.ts';
-import { deferralMessage } from './facts-series.ts';
-import { evidenceOn, type Indicator, type IndicatorKind } from './facts-signs.ts';
+import { evidenceOn, type Indicator, type IndicatorKind } from './facts-new-evidence.ts';
+import { deferralMessage } from './facts-recurring-evidence.ts';
 
 const OVERRIDE = `annotate with ${ANNOTATION.acceptUnloggedWrites}: "true"`;
 

@@ -1,18 +1,19 @@
 /** Tracks the comparison of the members' rows that follows evidence of unlogged writes. */
+
+import { readValue } from '../../../mysql/protocol/published-values.ts';
 import {
   type ComparisonRequest,
   type ComparisonVerdict,
   comparisonRequest,
   type TablesProgress,
-} from '../../../mysql/protocol/unlogged.ts';
-import { readValue } from '../../../mysql/protocol/values.ts';
-import { andMore } from '../../../util/and-more.ts';
+} from '../../../mysql/protocol/unlogged-writes.ts';
+import { andMore } from '../../../util/abbreviate-list.ts';
 import { digest } from '../../desired/digest.ts';
+import { copyOf, isReplaced } from '../../facts/differing-tables.ts';
 import { isResponding, type MemberView, type RespondingMember } from '../../facts/member-view.ts';
-import { copyOf, isReplaced } from '../../facts/tables.ts';
 import type { Observed } from '../../observe/observed.ts';
-import type { EvidenceVersion, UnloggedInput } from './facts-round.ts';
-import type { UnloggedStatus } from './facts-signs.ts';
+import type { EvidenceVersion, UnloggedInput } from './facts-evidence.ts';
+import type { UnloggedStatus } from './facts-new-evidence.ts';
 
 export type Difference = NonNullable<UnloggedStatus['differences']>[number];
 

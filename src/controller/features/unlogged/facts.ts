@@ -4,10 +4,10 @@
  * such write.
  */
 import { timestamp } from '../../../api/timestamp.ts';
-import { type ComparisonRequest, comparisonRequest } from '../../../mysql/protocol/unlogged.ts';
+import { type ComparisonRequest, comparisonRequest } from '../../../mysql/protocol/unlogged-writes.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 import type { Protection } from '../backup/facts-protection.ts';
-import { bypassedBefore } from './desired.ts';
+import { bypassedBefore } from './desired-outdated-backup.ts';
 import {
   comparerOf,
   comparisonOf,
@@ -16,9 +16,9 @@ import {
   ofPresentMembers,
   unreadMembers,
 } from './facts-comparison.ts';
-import { type EvidenceVersion, evidenceVersionOf, type UnloggedInput } from './facts-round.ts';
-import { deferralMessage } from './facts-series.ts';
-import type { Indicator, UnloggedStatus } from './facts-signs.ts';
+import { type EvidenceVersion, evidenceVersionOf, type UnloggedInput } from './facts-evidence.ts';
+import type { Indicator, UnloggedStatus } from './facts-new-evidence.ts';
+import { deferralMessage } from './facts-recurring-evidence.ts';
 
 export interface Unlogged {
   readonly status: UnloggedStatus | undefined;

@@ -1,5 +1,5 @@
 /** Reports evidence of unlogged writes in the status. */
-import type { ResyncFragment, StatusFragment } from '../../report/fragment.ts';
+import type { ResyncFragment, StatusFragment } from '../../report/status-fragment.ts';
 
 export const unloggedStatus: StatusFragment = ({ unlogged }) => ({ unloggedWrites: unlogged.status });
 

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import type { Live } from '../../../api/live.ts';
+import type { Live } from '../../../api/kubernetes-object.ts';
 import type { Mysql } from '../../../api/mysql.ts';
 import { resyncStatus } from '../../report/resync.ts';
-import { reasonToReconcile } from '../due.ts';
-import { Summaries } from '../summary.ts';
+import { reasonToReconcile } from '../needs-reconcile.ts';
+import { Summaries } from '../workload-summary.ts';
 import { legacyReasonToReconcile } from './converged.ts';
 
 const READY_AT = '2026-01-01T00:00:00Z';

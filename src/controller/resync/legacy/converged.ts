@@ -10,8 +10,8 @@ import { podName } from '../../../api/names.ts';
 import { poolerReplicas } from '../../../api/pooler.ts';
 import { isAsleep } from '../../../api/sleep.ts';
 import { millisOf } from '../../../api/timestamp.ts';
-import type { Summary } from '../summary.ts';
-import { unreconciledEdit } from '../unanswered.ts';
+import { unreconciledEdit } from '../unreconciled-edits.ts';
+import type { Summary } from '../workload-summary.ts';
 
 /** Returns why the Mysql may need a reconcile, or undefined if it is known to have converged. */
 export function legacyReasonToReconcile(

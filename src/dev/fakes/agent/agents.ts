@@ -5,8 +5,8 @@ import { type Api, textAt } from '../kubernetes/index.ts';
 import type { GroupModel, Server } from '../mysql/index.ts';
 import { VirtualTime } from '../time/virtual-time.ts';
 import { AgentContainer, type AgentEnvironment, type AgentHooks } from './container.ts';
-import { TICKS_TO_REACT } from './pace.ts';
 import type { Sinks } from './ports/pod.ts';
+import { TICKS_TO_REACT } from './tick-schedule.ts';
 
 /**
  * The maximum number of ticks that `catchUp` gives an agent. It allows for three reactions in a row, because

@@ -6,10 +6,10 @@ import type { Api, SidecarState } from '../kubernetes/index.ts';
 import type { GroupModel, Server } from '../mysql/index.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 import { mountsOf } from './mounts.ts';
-import { AT_REST_AFTER_MS, nextTickAt, TICKS_TO_REACT } from './pace.ts';
+import { respondsLocally } from './ports/agent-session.ts';
 import type { AgentPod, Mounts, Sinks } from './ports/pod.ts';
-import { respondsLocally } from './ports/session.ts';
 import { AgentProcess, type AgentStep } from './process.ts';
+import { AT_REST_AFTER_MS, nextTickAt, TICKS_TO_REACT } from './tick-schedule.ts';
 
 /** Callbacks with which a test observes the agents and injects faults. */
 export interface AgentHooks {

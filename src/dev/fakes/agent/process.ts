@@ -5,9 +5,9 @@
 import { ticking } from '../../../agent/tasks/loop.ts';
 import { Publisher } from '../../../agent/tasks/publisher.ts';
 import { type Clock, type Context, Disconnected, type Tick } from '../../../agent/tasks/task.ts';
-import { agentTasksOf } from './member.ts';
+import { sessionPort } from './ports/agent-session.ts';
 import type { AgentPod } from './ports/pod.ts';
-import { sessionPort } from './ports/session.ts';
+import { agentTasksOf } from './tasks.ts';
 
 /** The moment just before or after an agent calls a port, at which a test may kill the agent. */
 export interface AgentStep {

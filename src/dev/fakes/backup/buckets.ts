@@ -6,9 +6,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { toStoreError } from '../../../backup/store/answer.ts';
+import type { SettingsOrigin } from '../../../backup/store/error-advice.ts';
 import { storeFrom } from '../../../backup/store/from-env.ts';
-import type { SettingsOrigin } from '../../../backup/store/origin.ts';
+import { toStoreError } from '../../../backup/store/s3-errors.ts';
 import { type Store, StoreError } from '../../../backup/store/store.ts';
 import { type BlobStorage, inFolder, inMemory, type Memory } from '../store/index.ts';
 

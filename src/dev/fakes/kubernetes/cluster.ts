@@ -13,7 +13,7 @@ import { JobController } from './controllers/job.ts';
 import { Kubelet } from './controllers/kubelet.ts';
 import type { Runtime } from './controllers/runtime.ts';
 import { StatefulSetController } from './controllers/statefulset.ts';
-import { earliest } from './controllers/work.ts';
+import { earliest } from './controllers/work-queue.ts';
 import { parseManifest } from './manifest.ts';
 
 export interface KubernetesOptions extends ApiOptions {

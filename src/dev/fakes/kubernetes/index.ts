@@ -4,7 +4,6 @@ export { Api } from './api/api.ts';
 export type { Exec, ExecRequest, ExecRun } from './api/exec.ts';
 export { at, copy, isObject, type Json, type JsonObject, sorted, textAt } from './api/json.ts';
 export { apiVersionOf, type Kind, resourceKey } from './api/kinds.ts';
-export { isLocalRequest } from './api/loopback.ts';
 export {
   conditionOf,
   isReady,
@@ -14,6 +13,7 @@ export {
   textsAt,
   uidOf,
 } from './api/objects.ts';
+export { isLocalRequest } from './api/origin-check.ts';
 export {
   type ApiServer,
   handlerFor,
@@ -29,6 +29,6 @@ export { KubernetesCluster, type KubernetesOptions } from './cluster.ts';
 export { type Environments, environmentsOf } from './controllers/environment.ts';
 export { filesOf, type MountedFiles } from './controllers/mounts.ts';
 export type { ContainerExit, Running, Runtime, SidecarState } from './controllers/runtime.ts';
-export { earliest } from './controllers/work.ts';
+export { earliest } from './controllers/work-queue.ts';
 export { endpointsOf } from './endpoints.ts';
 export { parseManifest } from './manifest.ts';

@@ -3,7 +3,7 @@
  * source commits it, unless an injected fault prevents that.
  */
 import { contains, EMPTY, type GtidSet, subtract, union } from '../../../mysql/gtid.ts';
-import { ExternalSource } from './outside.ts';
+import { ExternalSource } from './external-source.ts';
 import type { Rows, Server, Volume } from './server.ts';
 
 /** MySQL's CR_CONN_HOST_ERROR: the channel cannot connect to its source. */

@@ -3,7 +3,7 @@
  * it for real ones.
  */
 import { Permanent, Retryable } from '../../../errors.ts';
-import { type EndSessionsResult, endOverdue } from '../../../mysql/activity/ending.ts';
+import { type EndSessionsResult, endOverdue } from '../../../mysql/activity/end-overdue-sessions.ts';
 import { dialectFor } from '../../../mysql/dialect.ts';
 import { formatGtidSet, isEmpty } from '../../../mysql/gtid.ts';
 import type {
@@ -18,7 +18,7 @@ import type {
   SessionsToEnd,
   WantedUsers,
 } from '../../../mysql/members.ts';
-import { readValue, type Texts } from '../../../mysql/protocol/values.ts';
+import { readValue, type Texts } from '../../../mysql/protocol/published-values.ts';
 import type { GroupModel } from './model.ts';
 import type { Server } from './server.ts';
 import { modelledSessions } from './server-sessions.ts';
@@ -216,7 +216,7 @@ export class ModelMembers implements Members {
 }
 
 /**
- * Returns the values that a server's agent has published. As in src/mysql/report/agent.ts, a list of
+ * Returns the values that a server's agent has published. As in src/mysql/report/agent-values.ts, a list of
  * incompatible tables is ignored if it predates the last DDL statement.
  */
 function publishedBy({ published, ddlCount }: Server): Texts {

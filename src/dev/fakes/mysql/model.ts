@@ -13,13 +13,13 @@ import { canOpen } from '../../../mysql/upgrade.ts';
 import { VirtualTime } from '../time/virtual-time.ts';
 import { purgeBefore, rotate } from './binary-logs.ts';
 import { Channels } from './channels.ts';
-import { DistributedRecovery } from './joining.ts';
-import { Registry } from './registry.ts';
+import { DistributedRecovery } from './distributed-recovery.ts';
+import { isDonor, Views } from './group-views.ts';
 import { newVolume, restoredVolume, type SavedVolume, Server, savedVolume, type Volume } from './server.ts';
+import { Registry } from './server-registry.ts';
 import { Sessions } from './sessions.ts';
 import { type Times, timesAt } from './times.ts';
 import { type Content, Transactions } from './transactions.ts';
-import { isDonor, Views } from './views.ts';
 
 export interface ModelOptions {
   /** Milliseconds since the epoch at which the model begins. */

@@ -1,6 +1,6 @@
 /** Implements `ServerSessions`, which lists and kills long-running sessions, for a simulated server. */
 
-import type { ServerSessions } from '../../../mysql/activity/ending.ts';
+import type { ServerSessions } from '../../../mysql/activity/end-overdue-sessions.ts';
 import type { GroupModel } from './model.ts';
 import type { Server } from './server.ts';
 

@@ -4,8 +4,8 @@
 
 import { EMPTY, formatGtidSet, type GtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import type { ApplierError, MemberRole, MemberState, Peer } from '../../../mysql/members.ts';
-import type { Marks, ServerEvidence } from '../../../mysql/protocol/unlogged.ts';
-import type { Texts } from '../../../mysql/protocol/values.ts';
+import type { Texts } from '../../../mysql/protocol/published-values.ts';
+import type { Marks, ServerEvidence } from '../../../mysql/protocol/unlogged-writes.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 import { Sessions } from './sessions.ts';
 

@@ -1,6 +1,7 @@
 /** The sessions of applications on one modelled server, as performance_schema counts them. */
-import type { Activity } from '../../../mysql/activity/activity.ts';
+
 import { SHORT_WORK_SECONDS } from '../../../mysql/activity/grace-period.ts';
+import type { Activity } from '../../../mysql/activity/session-activity.ts';
 
 export interface Session {
   readonly user: string;

@@ -2,11 +2,11 @@
  * Implements the `Tenants` interface for simulated servers, using the production planner. The tenants are
  * stored by group name rather than on the volumes, and they have no sessions.
  */
-import { ownersByKey } from '../../../mysql/accounts/owners.ts';
-import type { PlannedAccount, ServerState, TenantStep } from '../../../mysql/tenants/model.ts';
+import { ownersByKey } from '../../../mysql/accounts/tenant-owners-table.ts';
 import { planTenants } from '../../../mysql/tenants/plan.ts';
+import type { PlannedAccount, ServerState, TenantStep } from '../../../mysql/tenants/plan-types.ts';
 import type { Tenants } from '../../../mysql/tenants/port.ts';
-import { runPlan, withoutClaims } from '../../../mysql/tenants/run.ts';
+import { runPlan, withoutClaims } from '../../../mysql/tenants/run-plan.ts';
 
 /**
  * Returns a `Tenants` that keeps each group's tenants in `states`. `before` is called before each step, and

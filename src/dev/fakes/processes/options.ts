@@ -1,5 +1,5 @@
 /** Declares the options that apply to all pods that run as local processes. */
-import type { Installation } from './installation.ts';
+import type { Installation } from './mysql-installation.ts';
 
 export interface ProcessesOptions {
   readonly installation: Installation;

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { element, S3Error } from './refusal.ts';
+import { element, S3Error } from './s3-error.ts';
 import type { BlobInfo, BlobStorage } from './storage.ts';
 
 export interface Call {

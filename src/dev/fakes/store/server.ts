@@ -6,12 +6,12 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as pause } from 'node:timers/promises';
+import { authenticate, type Key } from './authenticate.ts';
 import { Bucket, type Reply } from './bucket.ts';
 import { type Fault, Faults, type Injection, REFUSALS, type ReceivedRequest } from './faults.ts';
-import { authenticate, type Key } from './guard.ts';
-import { element, S3Error } from './refusal.ts';
-import { TokenService } from './roles.ts';
+import { element, S3Error } from './s3-error.ts';
 import { type BlobStorage, inFolder, inMemory } from './storage.ts';
+import { TokenService } from './sts.ts';
 
 export interface StoreOptions {
   /**

@@ -6,7 +6,7 @@ import type { Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../../api/mysql.ts';
 import { certificateName, secretName } from '../../../api/names.ts';
 import type { Live } from '../../../kubernetes/cluster.ts';
-import { accessOf } from '../../../mysql/accounts/access.ts';
+import { accessOf } from '../../../mysql/accounts/access-from-secrets.ts';
 import { count, parseGtidSet, subtract } from '../../../mysql/gtid.ts';
 import type { Members } from '../../../mysql/members.ts';
 import { memberOf } from '../../../mysql/pods.ts';

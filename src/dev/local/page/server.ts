@@ -11,11 +11,11 @@ import { API_VERSION, KIND, refKey } from '../../../api/names.ts';
 import type { Members } from '../../../mysql/members.ts';
 import type { EmbeddedCluster } from '../../fakes/cluster.ts';
 import { conditionOf, isLocalRequest, textAt } from '../../fakes/kubernetes/index.ts';
-import type { Printer, Row } from '../show/show.ts';
-import { buttonActions, type Connect } from './deeds.ts';
+import type { Printer, Row } from '../output/printer.ts';
+import { buttonActions, type Connect } from './button-actions.ts';
 import { type Lag, lagOf } from './lag.ts';
-import { type CompletedRequest, followRequests } from './requests.ts';
-import { IDLE_WINDOW_MS, ScaleToZeroEstimate } from './sleep.ts';
+import { type CompletedRequest, followRequests } from './reconciler-requests.ts';
+import { IDLE_WINDOW_MS, ScaleToZeroEstimate } from './scale-to-zero.ts';
 
 export interface PageOptions {
   readonly cluster: EmbeddedCluster;

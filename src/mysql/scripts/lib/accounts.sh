@@ -37,7 +37,7 @@ local_user=$(operating_system_user)
 [ -n "$local_user" ] || give_up "this image has no user with uid $EUID in its /etc/passwd: set runAsUser and fsGroup in spec.podTemplate.securityContext"
 
 # This statement must come first. Its unusual capitals distinguish it from a user's statement, which would be
-# evidence of unlogged writes (src/mysql/report/unlogged.ts).
+# evidence of unlogged writes (src/mysql/report/unlogged-writes.ts).
 echo "SET SESSION Sql_Log_Bin = 0;"
 echo "SET SESSION sql_mode = '', long_query_time = 31536000, min_examined_row_limit = 18446744073709551615;"
 echo "SET SESSION TRANSACTION READ WRITE;"

@@ -66,7 +66,7 @@ memory_options() {
   echo "innodb_buffer_pool_size = $((pool / 64 * 64))M"
   # Split large messages into small fragments, which are freed one by one and can reuse the memory of other
   # messages. Without preemptive garbage collection, certification keeps 100 bytes for each row written in the
-  # last few minutes (src/mysql/group/certification.ts).
+  # last few minutes (src/mysql/group/certification-gc.ts).
   printf 'loose_group_replication_%s = %s\n' message_cache_size "${cache}M" transaction_size_limit "${transaction}M" \
     communication_max_message_size 512K preemptive_garbage_collection ON
   echo "loose_replica_pending_jobs_size_max = $(between 16 128 $((mib / 64)))M"

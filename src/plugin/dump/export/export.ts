@@ -15,10 +15,10 @@ import { NO_LIMITS, NO_SLOW_LOG } from '../../../mysql/sql/preamble.ts';
 import { CommandError, type Kubectl, type PodProcess } from '../../client/kubectl.ts';
 import { formatBytes, withProgress } from '../../client/progress.ts';
 import { LOGIN_OPTIONS, primaryOf, SqlSession, toBinary, toText } from '../../client/sql-session.ts';
-import { asCommandError } from '../parse/source.ts';
-import { type ExportedTable, inexactColumns, needsOwnRows, tablesOf } from './columns.ts';
+import { asCommandError } from '../parse/open-input.ts';
+import { replacedTable, type Tablespaces, tablespacesOf } from './detect-renames.ts';
+import { type ExportedTable, inexactColumns, needsOwnRows, tablesOf } from './lossy-columns.ts';
 import { type RowOptions, refusalOf, rowOptionsOf } from './options.ts';
-import { replacedTable, type Tablespaces, tablespacesOf } from './renames.ts';
 import { cutAtRows, ROW_CLIENT, WITHOUT_ROWS, withRows } from './rows.ts';
 
 export interface Selection {

@@ -11,7 +11,7 @@ import { quoteName } from '../../../mysql/sql/quote.ts';
 import { CommandError, type PodProcess } from '../../client/kubectl.ts';
 import { LOGIN_OPTIONS, toText } from '../../client/sql-session.ts';
 import { DumpReader, tableOf } from '../parse/read.ts';
-import { type ExportedTable, losesBytes, mayLoseBytes, whereOf } from './columns.ts';
+import { type ExportedTable, losesBytes, mayLoseBytes, whereOf } from './lossy-columns.ts';
 import type { RowOptions } from './options.ts';
 
 const NO_ROWS = '0 AND 0x726f7773';

@@ -5,11 +5,11 @@
 
 import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { unquoted } from '../../../mysql/sql/lexer.ts';
+import { IDENTIFIER, NAME, pattern, type Sql } from '../parse/masked-sql.ts';
 import { type Statement, tableOf } from '../parse/read.ts';
-import { IDENTIFIER, NAME, pattern, type Sql } from '../parse/sql.ts';
-import { EXISTS_ADVICE, NO_DATABASE_ADVICE } from './advice.ts';
-import { programKind } from './programs.ts';
-import { PROGRAM } from './targets.ts';
+import { EXISTS_ADVICE, NO_DATABASE_ADVICE } from './error-advice.ts';
+import { programKind } from './stored-programs.ts';
+import { PROGRAM } from './target-databases.ts';
 
 export interface ServerObjects {
   /** The default collation of each database. The entry with an empty name is the server's default. */

@@ -5,10 +5,10 @@
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
+import { IDENTIFIER, NAME, pattern, type Sql } from '../parse/masked-sql.ts';
 import { columnsAt, type Statement, tableOf } from '../parse/read.ts';
-import { IDENTIFIER, NAME, pattern, type Sql } from '../parse/sql.ts';
 import { COLUMN, columnOf, columnsOf, indexesOf, withItems } from '../parse/table.ts';
-import type { ReportChange } from './definitions.ts';
+import type { ReportChange } from './table-definitions.ts';
 
 const IGNORED = pattern`(\)[^()]*?)\b(NOT )?IGNORED\b(?=[^()]*$)`;
 const CHECK = pattern`(?:\bCONSTRAINT\b\s*(?:${NAME}\s*)??)?\bCHECK\s*\(`;

@@ -5,11 +5,11 @@
  */
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
+import { IDENTIFIER, pattern, type Sql } from '../parse/masked-sql.ts';
 import { ACCOUNT, type Statement, tableOf } from '../parse/read.ts';
 import { errorAtLine } from '../parse/split.ts';
-import { IDENTIFIER, pattern, type Sql } from '../parse/sql.ts';
-import type { ReportChange } from './definitions.ts';
-import type { AccountPrivileges, Privilege } from './rights.ts';
+import type { AccountPrivileges, Privilege } from './account-privileges.ts';
+import type { ReportChange } from './table-definitions.ts';
 
 export interface DefinerContext {
   /** The accounts that exist on the server, each as `user@host`. */

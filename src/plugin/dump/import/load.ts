@@ -8,8 +8,8 @@ import { CommandError } from '../../client/kubectl.ts';
 import { type SqlSession, toText } from '../../client/sql-session.ts';
 import type { Statement } from '../parse/read.ts';
 import { errorAtLine } from '../parse/split.ts';
-import { ADVICE } from './advice.ts';
-import type { ImportMessages } from './notes.ts';
+import { ADVICE } from './error-advice.ts';
+import type { ImportMessages } from './messages.ts';
 
 /**
  * The maximum size of the statements that are sent but not yet executed. This much fits into the mysql

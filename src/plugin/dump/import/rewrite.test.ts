@@ -7,8 +7,8 @@ import { describe, test } from 'node:test';
 import { dumpFixture } from '../../../../test/support/plugin.ts';
 import fc from '../../../../test/support/property.ts';
 import { DumpReader } from '../parse/read.ts';
-import { LateKeys } from './keys.ts';
-import { ImportMessages } from './notes.ts';
+import { ImportMessages } from './messages.ts';
+import { LateKeys } from './primary-keys.ts';
 import { Rewriter } from './rewrite.ts';
 
 const DESTINATION = {

@@ -14,21 +14,21 @@ import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
 import { toText } from '../../client/sql-session.ts';
+import { NAME, pattern, type Sql } from '../parse/masked-sql.ts';
 import { ACCOUNT, ALTER_DATABASE, type Statement, tableOf } from '../parse/read.ts';
 import { inBatches } from '../parse/rows.ts';
 import { errorAtLine, type Piece, TOOL_WARNING } from '../parse/split.ts';
-import { NAME, pattern, type Sql } from '../parse/sql.ts';
 import { withItems } from '../parse/table.ts';
 import { type Constraint, ConstraintNames, withMysqlConstraints } from './constraints.ts';
 import { accountName, type DefinerContext, Definers } from './definers.ts';
-import { type ReportChange, withInnoDb, withMysqlCollations, withMysqlColumns } from './definitions.ts';
-import { GeneratedColumns } from './generated.ts';
-import type { LateKeys } from './keys.ts';
-import type { ImportMessages } from './notes.ts';
-import { withMysqlProgram } from './programs.ts';
-import { refusalsOf } from './refusals.ts';
-import { withSafeSettings } from './settings.ts';
-import { targetsOf, UNKNOWN_DATABASE } from './targets.ts';
+import { GeneratedColumns } from './generated-columns.ts';
+import type { ImportMessages } from './messages.ts';
+import type { LateKeys } from './primary-keys.ts';
+import { withSafeSettings } from './set-statements.ts';
+import { withMysqlProgram } from './stored-programs.ts';
+import { type ReportChange, withInnoDb, withMysqlCollations, withMysqlColumns } from './table-definitions.ts';
+import { targetsOf, UNKNOWN_DATABASE } from './target-databases.ts';
+import { refusalsOf } from './unsupported-statements.ts';
 
 export interface Destination extends DefinerContext {
   /** The database given with --database. */

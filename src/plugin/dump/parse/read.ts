@@ -5,8 +5,8 @@
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { CommandError } from '../../client/kubectl.ts';
+import { IDENTIFIER, NAME, pattern, Sql } from './masked-sql.ts';
 import { errorAtLine, type Piece, Splitter } from './split.ts';
-import { IDENTIFIER, NAME, pattern, Sql } from './sql.ts';
 
 export interface Statement {
   readonly kind:

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Sql } from './masked-sql.ts';
 import { inBatches, longValueBytes } from './rows.ts';
-import { Sql } from './sql.ts';
 
 const HEAD = 'INSERT IGNORE INTO `a VALUES (` (`b)`, c) VALUES\n';
 

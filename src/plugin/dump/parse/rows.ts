@@ -4,7 +4,7 @@
  */
 
 import { isQuote } from '../../../mysql/sql/lexer.ts';
-import { pattern, type Sql } from './sql.ts';
+import { pattern, type Sql } from './masked-sql.ts';
 
 /** Matches an INSERT up to its first row, and captures the column list. */
 export const ROWS_HEAD: RegExp = pattern`^[^(]*?(?:\(([^)]*)\)\s*)?\bVALUES\s*(?=\()`;

@@ -1,8 +1,8 @@
 /** Parses the columns and indexes of a CREATE TABLE statement. */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
+import { NAME, pattern, type Sql } from './masked-sql.ts';
 import { columnsAt } from './read.ts';
-import { NAME, pattern, type Sql } from './sql.ts';
 
 export interface ColumnDefinition {
   /** The column's name. Both the name and the type are in lower case. */

@@ -4,13 +4,13 @@
  */
 
 import { checkAccounts, checkLogins } from './accounts.ts';
+import { checkLog, checkLogFilters, checkReplica } from './binlog.ts';
+import { checkRetention } from './binlog-retention.ts';
 import type { PreflightFacts } from './facts.ts';
 import type { Check, Finding } from './finding.ts';
-import { checkLeftOut } from './left-out.ts';
-import { checkLog, checkLogFilters, checkReplica } from './log.ts';
+import { checkLeftOut } from './omitted-objects.ts';
 import { checkPassword, checkPrivileges, checkRevokes } from './privileges.ts';
 import { checkHeartbeats, checkProvider, checkProviderTables, checkReadOnly } from './provider.ts';
-import { checkRetention } from './retention.ts';
 import {
   checkPartialRevokes,
   checkReplayVariables,

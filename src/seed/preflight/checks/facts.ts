@@ -3,9 +3,9 @@
  * functions of these facts.
  */
 
-import type { Difference } from '../../../mysql/protocol/difference.ts';
-import type { Provider } from '../../../mysql/source/providers.ts';
-import type { GlobalVariables } from '../../../mysql/source/settings.ts';
+import type { Difference } from '../../../mysql/protocol/follower-difference.ts';
+import type { Provider } from '../../../mysql/source/cloud-providers.ts';
+import type { GlobalVariables } from '../../../mysql/source/compare-settings.ts';
 import type { TableName } from '../../../mysql/sql/catalog.ts';
 import type { Grants } from './grants.ts';
 

@@ -3,7 +3,7 @@
  * Each text is a sentence without its full stop.
  */
 
-import { andMore } from '../../../util/and-more.ts';
+import { andMore } from '../../../util/abbreviate-list.ts';
 import type { PreflightFacts, Reading } from './facts.ts';
 
 export interface Finding {

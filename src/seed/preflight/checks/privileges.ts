@@ -1,6 +1,6 @@
 /** Checks that the account of spec.follow can read all data and replicate. */
 
-import { excludedSchemasOf } from '../../../mysql/source/providers.ts';
+import { excludedSchemasOf } from '../../../mysql/source/cloud-providers.ts';
 import { shownName } from '../../../mysql/sql/quote.ts';
 import { type SourceFacts, valueIn } from './facts.ts';
 import { type Check, type Finding, naming, obstacle, warning } from './finding.ts';

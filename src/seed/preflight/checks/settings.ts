@@ -1,6 +1,6 @@
 /** Checks that the follower's settings give the source's data and DDL the same meaning. */
 import { REPLAY_VARIABLES } from '../../../mysql/config/replay-settings.ts';
-import { differingSettings } from '../../../mysql/source/settings.ts';
+import { differingSettings } from '../../../mysql/source/compare-settings.ts';
 import { type Check, judge, obstacle, warning } from './finding.ts';
 
 export const checkTableNames: Check = ({ source, own }) => {

@@ -2,11 +2,14 @@
 import type { Guard } from './guard.ts';
 
 const ROTATION = {
-  file: 'src/agent/tasks/accounts/rotation.ts',
-  killers: ['src/agent/tasks/accounts/rotation.test.ts'],
+  file: 'src/agent/tasks/accounts/password-rotation.ts',
+  killers: ['src/agent/tasks/accounts/password-rotation.test.ts'],
 };
-const PEERS = { file: 'src/agent/tasks/legacy/peers.ts', killers: ['src/agent/tasks/legacy/peers.test.ts'] };
-const EVENTS_TEST = 'src/agent/tasks/events/events.test.ts';
+const PEERS = {
+  file: 'src/agent/tasks/legacy/peer-settings.ts',
+  killers: ['src/agent/tasks/legacy/peer-settings.test.ts'],
+};
+const EVENTS_TEST = 'src/agent/tasks/events/scheduled-events.test.ts';
 
 export const agentAccounts: readonly Guard[] = [
   {
@@ -47,7 +50,7 @@ export const agentAccounts: readonly Guard[] = [
   {
     name: 'peer-certificate',
     against: 'the agent sends the password of the operator to a stranger at the address of a member',
-    file: 'src/agent/adapters/peer.ts',
+    file: 'src/agent/adapters/peer-login.ts',
     find: 'rejectUnauthorized: true',
     replace: 'rejectUnauthorized: false',
     killers: ['test/mysqld/accounts/tls.test.ts'],
@@ -64,7 +67,7 @@ export const agentAccounts: readonly Guard[] = [
   {
     name: 'event-over',
     against: 'a new primary repeats a one-time event',
-    file: 'src/agent/tasks/events/claim.ts',
+    file: 'src/agent/tasks/events/enable-on-primary.ts',
     find: " || (status === 'replicated' && isOver)",
     replace: '',
     killers: [EVENTS_TEST],
@@ -72,7 +75,7 @@ export const agentAccounts: readonly Guard[] = [
   {
     name: 'event-unchanged',
     against: 'the agent enables an event that a user has just disabled',
-    file: 'src/agent/adapters/events/primary.ts',
+    file: 'src/agent/adapters/events/primary-events.ts',
     find: 'SELECT 1 UNION SELECT COUNT(*)',
     replace: 'SELECT COUNT(*)',
     killers: ['test/mysqld/agent/events.test.ts'],

@@ -58,7 +58,7 @@ export const agentUpgrades: readonly Guard[] = [
   {
     name: 'agent-overlap',
     against: "two versions of the operator replace each other's agents",
-    file: 'src/controller/features/agent/facts-release.ts',
+    file: 'src/controller/features/agent/facts-target-image.ts',
     find: 'if (isSuperseded)',
     replace: 'if (false)',
     killers: AGENTS,
@@ -90,7 +90,7 @@ export const agentUpgrades: readonly Guard[] = [
   {
     name: 'agent-unchecked-config',
     against: 'a server is restarted for the lack of its agent, with a configuration that nobody has checked',
-    file: 'src/controller/facts/config.ts',
+    file: 'src/controller/facts/member-config.ts',
     find: 'awaitsAgent ||',
     replace: '',
     killers: AGENTS,

@@ -104,7 +104,7 @@ export const applier: readonly Guard[] = [
   {
     name: 'applier-busy-member',
     against: 'the loss of a running member is offered',
-    file: 'src/controller/decide/awaiting.ts',
+    file: 'src/controller/decide/missing-member-advice.ts',
     find: 'busy.length > 0',
     replace: 'false',
     killers: ['src/controller/features/lag/decide.test.ts'],

@@ -5,7 +5,7 @@ export const archive: readonly Guard[] = [
   {
     name: 'fork-asked-again',
     against: 'two functions at once seem to be a fork, and the archive begins anew',
-    file: 'src/backup/archiver/fork.ts',
+    file: 'src/backup/archiver/detect-rollback.ts',
     find: 'const now = await rereadSources();',
     replace: 'const now = { known, members };',
     killers: ['src/backup/archiver/run.test.ts'],
@@ -14,7 +14,7 @@ export const archive: readonly Guard[] = [
     name: 'fork-by-set',
     against:
       'old volumes are back, and the archive waits for transactions that will never come, or mixes them with others',
-    file: 'src/backup/archiver/fork.ts',
+    file: 'src/backup/archiver/detect-rollback.ts',
     find: 'if (!contains(now.known, archived)) return true;',
     replace: '',
     killers: ['src/backup/archiver/run.test.ts'],
@@ -23,7 +23,7 @@ export const archive: readonly Guard[] = [
     name: 'fork-of-an-empty-line',
     against:
       'old volumes are back before anything was written since the archive began, and a restore mixes the two',
-    file: 'src/backup/archiver/ship.ts',
+    file: 'src/backup/archiver/ship-segments.ts',
     find: ': await newestOf(have, sources, read, signal);',
     replace: ': undefined;',
     killers: ['src/backup/archiver/run.test.ts'],
@@ -31,7 +31,7 @@ export const archive: readonly Guard[] = [
   {
     name: 'fork-by-time',
     against: 'old volumes are back, the same GTIDs stand for other transactions, and a restore mixes the two',
-    file: 'src/backup/archiver/fork.ts',
+    file: 'src/backup/archiver/detect-rollback.ts',
     find: 'return committedAt !== undefined && committedAt !== end.committedAt;',
     replace: 'return false;',
     killers: ['src/backup/archiver/run.test.ts'],
@@ -39,7 +39,7 @@ export const archive: readonly Guard[] = [
   {
     name: 'line-after-backups',
     against: 'a backup from before a gap passes for one that reaches beyond it',
-    file: 'src/backup/archiver/points.ts',
+    file: 'src/backup/archiver/resume-points.ts',
     find: '    backup?.time.getTime() ?? 0,\n',
     replace: '',
     killers: ['src/backup/archiver/run.test.ts'],
@@ -47,7 +47,7 @@ export const archive: readonly Guard[] = [
   {
     name: 'gap-is-last',
     against: 'a member restarts, and the logs that only it still has are given up',
-    file: 'src/backup/archiver/ship.ts',
+    file: 'src/backup/archiver/ship-segments.ts',
     find: 'if (!shipment.mayLeaveGap) {',
     replace: 'if (!shipment) {',
     killers: ['src/backup/archiver/run.test.ts'],
@@ -55,7 +55,7 @@ export const archive: readonly Guard[] = [
   {
     name: 'whole-archive',
     against: 'the log of a member that lags passes for the whole one',
-    file: 'src/backup/archiver/ship.ts',
+    file: 'src/backup/archiver/ship-segments.ts',
     find: '    if (isDone()) return { point, isDone: true, segments, bytes };',
     replace: '    return { point, isDone: true, segments, bytes };',
     killers: ['src/backup/archiver/run.test.ts'],

@@ -13,7 +13,7 @@ export const backups: readonly Guard[] = [
   {
     name: 'restore-before-members',
     against: 'members start while a restore copies, and make a new and empty database',
-    file: 'src/controller/facts/leftovers.ts',
+    file: 'src/controller/facts/pod-creation-delay.ts',
     find: 'facts.restore !== undefined || ',
     replace: '',
     killers: ['src/controller/features/backup/decide-restoring.test.ts'],
@@ -46,7 +46,7 @@ export const backups: readonly Guard[] = [
     name: 'backup-of-this-place',
     against:
       'backups go to another bucket from now on, and the Mysql passes for protected while nothing is there',
-    file: 'src/controller/features/backup/desired-now.ts',
+    file: 'src/controller/features/backup/desired-unscheduled-backup.ts',
     find: 'done?.place === undefined || done.place ===',
     replace: "'' !==",
     killers: ['src/controller/features/backup/facts-protection.test.ts'],
@@ -80,7 +80,7 @@ export const backups: readonly Guard[] = [
   {
     name: 'backup-after-gap',
     against: 'a Mysql passes for protected although no backup leads into its archive',
-    file: 'src/controller/features/backup/desired-now.ts',
+    file: 'src/controller/features/backup/desired-unscheduled-backup.ts',
     find: 'millisOf(good.time) === millisOf(since) ||\n  (startedAt(good) ?? 0) >= millisOf(since) - ARCHIVE_START_TOLERANCE_MS',
     replace: '(startedAt(good) ?? 0) > 0',
     killers: ['src/controller/features/backup/facts-archive.test.ts'],
@@ -137,7 +137,7 @@ export const backups: readonly Guard[] = [
   {
     name: 'told-until-known',
     against: 'the event of a new timeline is lost, and its first backup is made an hour later',
-    file: 'src/backup/archiver/note.ts',
+    file: 'src/backup/archiver/status-update.ts',
     find: 'millisOf(reported?.backup?.continuousSince)',
     replace: 'millisOf(before?.since)',
     killers: ['src/backup/archiver/run.test.ts'],
@@ -145,10 +145,10 @@ export const backups: readonly Guard[] = [
   {
     name: 'archive-may-sleep',
     against: 'the archive function is called for ever although nobody writes',
-    file: 'src/agent/tasks/storage/archive.ts',
+    file: 'src/agent/tasks/storage/call-archiver.ts',
     find: 'if (executed === archived) return;',
     replace: '',
-    killers: ['src/agent/tasks/storage/archive.test.ts'],
+    killers: ['src/agent/tasks/storage/call-archiver.test.ts'],
   },
   {
     name: 'told-before-tidy',
@@ -186,10 +186,10 @@ export const backups: readonly Guard[] = [
   {
     name: 'hash-of-object',
     against: 'a restore goes on with rows that have changed in the bucket',
-    file: 'src/backup/repository/chunk.ts',
+    file: 'src/backup/repository/chunk-encoding.ts',
     find: 'sha256 !== expected.sha256',
     replace: '!sha256',
-    killers: ['src/backup/repository/chunk.test.ts'],
+    killers: ['src/backup/repository/chunk-encoding.test.ts'],
   },
   {
     name: 'key-that-is-wanted',
@@ -218,7 +218,7 @@ export const backups: readonly Guard[] = [
   {
     name: 'difference-stays',
     against: 'a restart hides a difference, and the switchover goes ahead',
-    file: 'src/controller/facts/tables.ts',
+    file: 'src/controller/facts/differing-tables.ts',
     find: 'isSuperseded || areAlike(before)',
     replace: 'true',
     killers: ['src/controller/decide/tables-differ.test.ts'],
@@ -242,7 +242,7 @@ export const backups: readonly Guard[] = [
   {
     name: 'rebuild-once',
     against: 'a rebuilt member is cloned again and again',
-    file: 'src/controller/facts/tables.ts',
+    file: 'src/controller/facts/differing-tables.ts',
     find: ' && !isReplaced(entry, members)',
     replace: '',
     killers: ['src/controller/decide/tables-differ.test.ts'],
@@ -258,10 +258,10 @@ export const backups: readonly Guard[] = [
   {
     name: 'job-pins-certificate',
     against: 'a backup sends the operator password to a stranger',
-    file: 'src/backup/full/ask.ts',
+    file: 'src/backup/full/query-members.ts',
     find: 'certificates: certificatesIn(trust)',
     replace: 'certificates: undefined',
-    killers: ['src/backup/full/check.test.ts'],
+    killers: ['src/backup/full/preflight.test.ts'],
   },
   {
     name: 'clone-verifies-donor',
@@ -332,7 +332,7 @@ export const backups: readonly Guard[] = [
   {
     name: 'error-behind-200',
     against: 'an upload counts as done although the store has said in the body that it failed',
-    file: 'src/backup/store/exchange.ts',
+    file: 'src/backup/store/aws-request-handler.ts',
     find: "if (isSuccess && xml.includes('<Error>')) this.#status = 500;",
     replace: '',
     killers: ['src/backup/store/s3.test.ts'],

@@ -21,9 +21,9 @@ export const binlog: readonly Guard[] = [
   {
     name: 'silent-log',
     against: 'the archive waits for a member that has vanished, while others could tell the same',
-    file: 'src/mysql/binlog/timeout.ts',
+    file: 'src/mysql/binlog/idle-timeout.ts',
     find: 'setTimeout(giveUp, timeoutMs)',
     replace: 'undefined',
-    killers: ['src/mysql/binlog/timeout.test.ts'],
+    killers: ['src/mysql/binlog/idle-timeout.test.ts'],
   },
 ];

@@ -45,10 +45,10 @@ export const certificates: readonly Guard[] = [
   {
     name: 'key-of-certificate',
     against: 'a half-written Secret reaches the members',
-    file: 'src/controller/desired/pair.ts',
+    file: 'src/controller/desired/tls-key-pair.ts',
     find: "  if (!matchesPrivateKey(own, key)) return 'has a tls.key that does not belong to its tls.crt';\n",
     replace: '',
-    killers: ['src/controller/desired/pair.test.ts', 'src/controller/desired/tls.test.ts'],
+    killers: ['src/controller/desired/tls-key-pair.test.ts', 'src/controller/desired/tls.test.ts'],
   },
   {
     name: 'same-authority',
@@ -70,15 +70,15 @@ export const certificates: readonly Guard[] = [
   {
     name: 'foreign-folder',
     against: "a tenant has the archiver's identity write into another namespace's folder",
-    file: 'src/backup/archiver/foreign-folder.ts',
+    file: 'src/backup/archiver/other-namespace-prefix.ts',
     find: 'folders[index] === folder)) return true;',
     replace: 'folders[index] === folder)) return false;',
-    killers: ['src/backup/archiver/foreign-folder.test.ts'],
+    killers: ['src/backup/archiver/other-namespace-prefix.test.ts'],
   },
   {
     name: 'missing-backup',
     against: 'Protected stays True for a backup that is gone',
-    file: 'src/backup/archiver/recovery.ts',
+    file: 'src/backup/archiver/restore-size.ts',
     find: 'if (!manifest) return { missingBackup: backup };',
     replace: 'if (!manifest) return {};',
     killers: ['src/controller/reconcile.backup.test.ts'],

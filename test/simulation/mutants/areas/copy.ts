@@ -5,10 +5,10 @@ export const copy: readonly Guard[] = [
   {
     name: 'copy-proof',
     against: 'a column that SQL cannot carry hides a difference in another one',
-    file: 'src/seed/copy/proof.ts',
+    file: 'src/seed/copy/verify-range.ts',
     find: 'if (!(await differs(exact)))',
     replace: 'if (doubtful.length > 0)',
-    killers: ['src/seed/copy/proof.test.ts'],
+    killers: ['src/seed/copy/verify-range.test.ts'],
   },
   {
     name: 'copy-ddl',

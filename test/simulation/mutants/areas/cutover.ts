@@ -2,17 +2,17 @@
 import type { Guard } from './guard.ts';
 
 const QUIESCENCE = ['src/agent/tasks/follow/quiescence.test.ts'];
-const DETAILS = ['src/agent/tasks/follow/source-details.test.ts'];
-const ACCOUNTS = ['src/mysql/source/accounts.test.ts'];
+const DETAILS = ['src/agent/tasks/follow/compare-accounts-and-settings.test.ts'];
+const ACCOUNTS = ['src/mysql/source/compare-accounts.test.ts'];
 
 export const cutover: readonly Guard[] = [
   {
     name: 'cutover-rows-are-no-heartbeat',
     against: 'rows pass for a heartbeat, and a follower is promoted while its source takes writes',
-    file: 'src/agent/adapters/follow/log.ts',
+    file: 'src/agent/adapters/follow/binlog-writes.ts',
     find: 'events.every(isBoundaryEvent) && ',
     replace: '',
-    killers: ['src/agent/adapters/follow/log.test.ts'],
+    killers: ['src/agent/adapters/follow/binlog-writes.test.ts'],
   },
   {
     name: 'cutover-stated-time',
@@ -41,7 +41,7 @@ export const cutover: readonly Guard[] = [
   {
     name: 'cutover-scheduler-off',
     against: 'a promotion starts an event that never ran on the source, and it empties a table',
-    file: 'src/mysql/source/events.ts',
+    file: 'src/mysql/source/scheduled-events.ts',
     find: '!isSchedulerOn(theirs) && isSchedulerOn(ours)',
     replace: 'false',
     killers: DETAILS,
@@ -49,7 +49,7 @@ export const cutover: readonly Guard[] = [
   {
     name: 'cutover-replica-events',
     against: 'the events of a replica start here once the cutover has removed its channel',
-    file: 'src/agent/tasks/follow/source-details.ts',
+    file: 'src/agent/tasks/follow/compare-accounts-and-settings.ts',
     find: "(wasReplica ?? channel === 'stopped')",
     replace: "channel === 'stopped'",
     killers: DETAILS,
@@ -65,7 +65,7 @@ export const cutover: readonly Guard[] = [
   {
     name: 'cutover-failed-reading',
     against: 'a promotion goes by an earlier comparison when the last one has failed',
-    file: 'src/agent/tasks/follow/source-details.ts',
+    file: 'src/agent/tasks/follow/compare-accounts-and-settings.ts',
     find: 'this.differences = undefined;',
     replace: '',
     killers: DETAILS,
@@ -73,7 +73,7 @@ export const cutover: readonly Guard[] = [
   {
     name: 'cutover-locked-account',
     against: 'an account that was locked on the source logs in again',
-    file: 'src/mysql/source/accounts.ts',
+    file: 'src/mysql/source/compare-accounts.ts',
     find: 'there.isLocked !== here.isLocked',
     replace: 'false',
     killers: ACCOUNTS,
@@ -81,7 +81,7 @@ export const cutover: readonly Guard[] = [
   {
     name: 'cutover-host-names',
     against: 'clients that log in by a host name are shut out without a word',
-    file: 'src/mysql/source/accounts.ts',
+    file: 'src/mysql/source/compare-accounts.ts',
     find: 'if (this.#isShutOut(there))',
     replace: 'if (false)',
     killers: ACCOUNTS,

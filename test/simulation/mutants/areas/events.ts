@@ -7,7 +7,7 @@ export const events: readonly Guard[] = [
     against: 'two reconciles of one Mysql run at once',
     file: 'src/runtime/server/queue.ts',
     find: 'if (!entry.running) this.#workers.add(namespaceOfJob(entry.job), entry);',
-    replace: 'this.#workers.add(entry.ref.namespace, entry);',
+    replace: 'this.#workers.add(namespaceOfJob(entry.job), entry);',
     killers: ['src/runtime/server/queue.test.ts'],
   },
   {
@@ -45,10 +45,10 @@ export const events: readonly Guard[] = [
   {
     name: 'store-policy',
     against: 'a Mysql sends the identity of the archiver anywhere',
-    file: 'src/backup/archiver/bucket.ts',
+    file: 'src/backup/archiver/open-bucket.ts',
     find: 'if (refusal)',
     replace: 'if (false)',
-    killers: ['src/backup/archiver/bucket.test.ts'],
+    killers: ['src/backup/archiver/open-bucket.test.ts'],
   },
   {
     name: 'nested-log',
@@ -56,7 +56,7 @@ export const events: readonly Guard[] = [
     file: 'src/backup/repository/log-catalogue.ts',
     find: ".split('/').length <= 2",
     replace: '',
-    killers: ['src/backup/archiver/confine.test.ts'],
+    killers: ['src/backup/archiver/allowed-stores.test.ts'],
   },
   {
     name: 'looks-end',
@@ -77,7 +77,7 @@ export const events: readonly Guard[] = [
   {
     name: 'malformed-code',
     against: 'a malformed request is answered as if the function had failed',
-    file: 'src/runtime/server/outcome.ts',
+    file: 'src/runtime/server/response-status.ts',
     find: 'malformed: 400',
     replace: 'malformed: 500',
     killers: ['test/integration/function/delivery.test.ts'],
@@ -93,10 +93,10 @@ export const events: readonly Guard[] = [
   {
     name: 'names-in-events',
     against: 'text from the sender of an event gets into paths of the API server',
-    file: 'src/runtime/event/concern.ts',
+    file: 'src/runtime/event/route-to-mysql.ts',
     find: 'if (rest.length > 0 || !isNamespace(namespace) || !isName(name)) {',
     replace: 'if (rest.length > 0) {',
-    killers: ['src/runtime/event/concern.test.ts'],
+    killers: ['src/runtime/event/route-to-mysql.test.ts'],
   },
   {
     name: 'stale-connection',

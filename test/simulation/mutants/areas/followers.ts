@@ -32,7 +32,7 @@ export const followers: readonly Guard[] = [
   {
     name: 'tenant-lock-unlogged',
     against: 'the lock of tenants is a transaction that the source lacks',
-    file: 'src/agent/adapters/legacy/tenants.ts',
+    file: 'src/agent/adapters/legacy/lock-tenants.ts',
     find: '  OWN_LOG_OFF,\n',
     replace: '',
     killers: ['test/mysqld/follow/follow-tenants.test.ts'],
@@ -41,7 +41,7 @@ export const followers: readonly Guard[] = [
   {
     name: 'tenant-lock-until-promotion',
     against: 'the agent locks the tenants of a promoted standby',
-    file: 'src/agent/adapters/legacy/tenants.ts',
+    file: 'src/agent/adapters/legacy/lock-tenants.ts',
     find: '`NOT GTID_SUBSET(',
     replace: '`-1 <> GTID_SUBSET(',
     killers: ['test/mysqld/follow/follow-tenants.test.ts'],
@@ -51,7 +51,7 @@ export const followers: readonly Guard[] = [
     name: 'follower-group-name',
     against:
       'a follower shares its GTIDs with an earlier Mysql of its namespace and name, and skips that one’s transactions',
-    file: 'src/controller/desired/secret.ts',
+    file: 'src/controller/desired/credentials-secret.ts',
     find: 'followerGroupName(uid)',
     replace: 'followerGroupName(namespace + name)',
     killers: ['src/controller/features/follow/desired.test.ts'],
@@ -59,7 +59,7 @@ export const followers: readonly Guard[] = [
   {
     name: 'follower-retained-secret',
     against: 'a follower takes the group name in the Secret of the Mysql that it replaces',
-    file: 'src/controller/desired/changes.ts',
+    file: 'src/controller/desired/plan-changes.ts',
     find: 'isSeeding(mysql, claims)',
     replace: 'false',
     killers: ['src/controller/features/follow/desired.test.ts'],
@@ -163,7 +163,7 @@ export const followers: readonly Guard[] = [
   {
     name: 'promotion-of-a-chain',
     against: 'a follower is promoted while its source, a follower too, is between two channels',
-    file: 'src/agent/tasks/follow/source.ts',
+    file: 'src/agent/tasks/follow/source-checks.ts',
     find: 'isFollowerGroup(groupName) && ',
     replace: 'false && ',
     killers: ['src/agent/tasks/follow/promotion.test.ts'],
@@ -187,7 +187,7 @@ export const followers: readonly Guard[] = [
   {
     name: 'follower-promoted-volumes',
     against: 'after a rehearsal, a follower starts writable on stale data and counts as promoted',
-    file: 'src/controller/features/follow/decide-invalid.ts',
+    file: 'src/controller/features/follow/decide-invalid-spec.ts',
     find: 'follow?.isPromoted && !bootstrapRecord',
     replace: 'false',
     killers: ['src/controller/features/follow/decide.test.ts'],
@@ -211,7 +211,7 @@ export const followers: readonly Guard[] = [
   {
     name: 'rehearsal-promoted',
     against: 'the volumes of a rehearsal pass for the cutover',
-    file: 'src/controller/features/follow/decide-invalid.ts',
+    file: 'src/controller/features/follow/decide-invalid-spec.ts',
     find: ' && observed.mysql.metadata.generation === 1',
     replace: '',
     killers: ['src/controller/recreated-follower.test.ts'],
@@ -219,7 +219,7 @@ export const followers: readonly Guard[] = [
   {
     name: 'follower-name-kept',
     against: 'retained volumes of a follower get another group name',
-    file: 'src/controller/desired/changes.ts',
+    file: 'src/controller/desired/plan-changes.ts',
     find: ' && startsAfresh(mysql, claims, pods)',
     replace: ' && !mysql.spec.follow',
     killers: ['src/controller/recreated-follower.test.ts'],
@@ -251,18 +251,18 @@ export const followers: readonly Guard[] = [
   {
     name: 'seed-later-history',
     against: 'the manifest of a finished migration makes the old data writable again',
-    file: 'src/seed/later-history.ts',
+    file: 'src/seed/earlier-promotion-check.ts',
     find: 'contains(ofSource, promotionsIn(executed))',
     replace: 'true',
-    killers: ['src/seed/later-history.test.ts'],
+    killers: ['src/seed/earlier-promotion-check.test.ts'],
   },
   {
     name: 'seed-unreadable-bucket',
     against: 'a bucket that cannot be read passes for an empty one',
-    file: 'src/seed/later-history.ts',
+    file: 'src/seed/earlier-promotion-check.ts',
     find: "NO_BUCKET.includes(error.code ?? '')",
     replace: 'true',
-    killers: ['src/seed/later-history.test.ts'],
+    killers: ['src/seed/earlier-promotion-check.test.ts'],
   },
   {
     name: 'seed-of-earlier-release',

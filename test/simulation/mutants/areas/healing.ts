@@ -118,7 +118,7 @@ export const healing: readonly Guard[] = [
   {
     name: 'leavers-all-answer',
     against: 'a stale view counts although a silent peer may have another',
-    file: 'src/mysql/group/group.ts',
+    file: 'src/mysql/group/quorum.ts',
     find: 'peers.every(',
     replace: 'peers.some(',
     killers: RULE,
@@ -126,10 +126,10 @@ export const healing: readonly Guard[] = [
   {
     name: 'memory-conversion-sign',
     against: 'members differ in silence after a MEMORY table became InnoDB',
-    file: 'src/agent/tasks/unlogged/signs.ts',
+    file: 'src/agent/tasks/unlogged/evidence.ts',
     find: 'mayBeConverted(before, start, tables)',
     replace: 'false',
-    killers: ['src/agent/tasks/unlogged/signs.test.ts'],
+    killers: ['src/agent/tasks/unlogged/evidence.test.ts'],
   },
   {
     name: 'redact-unknown-wording',

@@ -86,7 +86,7 @@ export const memberChanges: readonly Guard[] = [
   {
     name: 'older-operator',
     against: 'an upgrade of the operator restarts every database',
-    file: 'src/api/revisions.ts',
+    file: 'src/api/statefulset-revisions.ts',
     find: '[newest, ...alike]',
     replace: '[newest]',
     killers: ['src/controller/decide/rolling-out.test.ts'],

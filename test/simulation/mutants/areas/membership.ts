@@ -2,7 +2,7 @@
 import type { Guard } from './guard.ts';
 
 const GROUP = [
-  'src/mysql/group/group.test.ts',
+  'src/mysql/group/quorum.test.ts',
   'src/controller/facts/member-view.test.ts',
   'src/controller/decide/non-disruptive.test.ts',
 ];
@@ -11,7 +11,7 @@ export const membership: readonly Guard[] = [
   {
     name: 'majority',
     against: 'one member that believes in a group makes a primary',
-    file: 'src/mysql/group/group.ts',
+    file: 'src/mysql/group/quorum.ts',
     find: '.filter((group) => group.reporters.length * 2 > group.peers.length)',
     replace: '',
     killers: GROUP,
@@ -19,7 +19,7 @@ export const membership: readonly Guard[] = [
   {
     name: 'sees-majority',
     against: 'members that have lost the others still count',
-    file: 'src/mysql/group/group.ts',
+    file: 'src/mysql/group/quorum.ts',
     find: 'inSomeGroup(report) && seesMajority(report)',
     replace: 'inSomeGroup(report)',
     killers: GROUP,

@@ -1,13 +1,13 @@
 /** Guards: restores to a moment. */
 import type { Guard } from './guard.ts';
 
-const CHAIN = ['src/backup/restore/chain.test.ts'];
+const CHAIN = ['src/backup/restore/segment-chain.test.ts'];
 
 export const pointInTime: readonly Guard[] = [
   {
     name: 'piece-that-joins',
     against: 'a segment of the log is missing, and a restore reports success with wrong rows',
-    file: 'src/backup/restore/chain.ts',
+    file: 'src/backup/restore/segment-chain.ts',
     find: ' && contains(have, before)',
     replace: '',
     killers: CHAIN,
@@ -15,7 +15,7 @@ export const pointInTime: readonly Guard[] = [
   {
     name: 'log-of-these-data',
     against: 'volumes went back to an earlier state, and a restore mixes two transactions with the same GTID',
-    file: 'src/backup/restore/chain.ts',
+    file: 'src/backup/restore/segment-chain.ts',
     find: 'Date.parse(since) <= Date.parse(time)',
     replace: 'since',
     killers: CHAIN,
@@ -32,10 +32,10 @@ export const pointInTime: readonly Guard[] = [
     name: 'late-backup-of-a-restore',
     against:
       'the clock of a backup was behind, and a restore has rows from after the moment that was asked for',
-    file: 'src/backup/restore/relay.ts',
+    file: 'src/backup/restore/write-relay-logs.ts',
     find: 'selection.isBaseLate && ',
     replace: 'selection.taken === undefined && ',
-    killers: ['src/backup/restore/moment.test.ts'],
+    killers: ['src/backup/restore/point-in-time.test.ts'],
   },
   {
     name: 'target-in-the-future',
@@ -44,39 +44,39 @@ export const pointInTime: readonly Guard[] = [
     file: 'src/backup/restore/fetch.ts',
     find: 'if (time && target ===',
     replace: 'if (!time && target ===',
-    killers: ['src/backup/restore/moment.test.ts'],
+    killers: ['src/backup/restore/point-in-time.test.ts'],
   },
   {
     name: 'index-and-piece',
     against: 'a segment of the log was exchanged, and a restore promises transactions that are not in it',
-    file: 'src/backup/restore/relay.ts',
+    file: 'src/backup/restore/write-relay-logs.ts',
     find: '!sameGtids(seen.set, parseGtidSet(segment.added))',
     replace: 'seen.set === undefined',
-    killers: ['src/backup/restore/moment.test.ts'],
+    killers: ['src/backup/restore/point-in-time.test.ts'],
   },
   {
     name: 'newest-history',
     against: 'a loss was accepted, and a restore to a moment after it brings back what was declared lost',
-    file: 'src/backup/restore/log.ts',
+    file: 'src/backup/restore/archive-reader.ts',
     find: 'timeline > own && timeOf(timeline) <= until',
     replace: 'timeline < own && timeOf(timeline) > until',
-    killers: ['src/backup/restore/moment.test.ts'],
+    killers: ['src/backup/restore/point-in-time.test.ts'],
   },
   {
     name: 'log-of-a-copy-that-was-behind',
     against: 'a copy of a member that was hours behind leads nowhere, although its log is there',
-    file: 'src/backup/restore/log.ts',
+    file: 'src/backup/restore/archive-reader.ts',
     find: "if (chain.end.is === 'gap' && chain.reached === undefined)",
     replace: 'if (false)',
-    killers: ['src/backup/restore/moment.test.ts'],
+    killers: ['src/backup/restore/point-in-time.test.ts'],
   },
   {
     name: 'unlogged-settings',
     against: 'a replayed log makes other data than the members have, or cannot be replayed',
-    file: 'src/mysql/config/config.ts',
+    file: 'src/mysql/config/my-cnf.ts',
     find: '[...FIXED, ...UNLOGGED]',
     replace: 'FIXED',
-    killers: ['src/mysql/config/config.test.ts'],
+    killers: ['src/mysql/config/my-cnf.test.ts'],
   },
   {
     name: 'recorded-zone',
@@ -107,7 +107,7 @@ export const pointInTime: readonly Guard[] = [
   {
     name: 'full-text-stopwords',
     against: "a rebuild takes a table's own stopwords from secondaries and later restores",
-    file: 'src/plugin/full-text.ts',
+    file: 'src/plugin/rebuild-full-text.ts',
     find: 'differs(stopwords, ofServer)',
     replace: 'false',
     killers: ['test/mysqld/backup/full-text.test.ts'],
@@ -116,10 +116,10 @@ export const pointInTime: readonly Guard[] = [
   {
     name: 'recorded-variables',
     against: 'a bucket chooses the options of the server that replays its log',
-    file: 'src/backup/restore/lay-settings.ts',
+    file: 'src/backup/restore/write-replay-settings.ts',
     find: 'variable.isStatic ? isNumber(value) : variable.isTable && isTableName(value)',
     replace: 'true',
-    killers: ['src/backup/restore/lay-settings.test.ts'],
+    killers: ['src/backup/restore/write-replay-settings.test.ts'],
   },
   {
     name: 'settings-changed-back',
@@ -141,7 +141,7 @@ export const pointInTime: readonly Guard[] = [
   {
     name: 'memory-table-until-ddl',
     against: 'a replay leaves out the rows of an InnoDB table that took the name of a MEMORY table',
-    file: 'src/backup/restore/relay.ts',
+    file: 'src/backup/restore/write-relay-logs.ts',
     find: 'isTaken && mayHaveStatement(first)',
     replace: 'false',
     killers: ['test/mysqld/backup/replay.test.ts'],
@@ -153,7 +153,7 @@ export const pointInTime: readonly Guard[] = [
     file: 'src/backup/restore/fetch.ts',
     find: 'if (hasMissingRows) ',
     replace: '',
-    killers: ['src/backup/restore/moment.test.ts'],
+    killers: ['src/backup/restore/point-in-time.test.ts'],
   },
   {
     name: 'left-out-told',

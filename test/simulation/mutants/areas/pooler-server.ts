@@ -33,7 +33,7 @@ export const poolerServer: readonly Guard[] = [
   {
     name: 'pooler-awaited',
     against: 'the primary changes while the transactions of a pooler are open',
-    file: 'src/mysql/pooler/announce.ts',
+    file: 'src/mysql/pooler/announce-switchover.ts',
     find: 'awaited.size > 0 &&',
     replace: 'awaited.size < 0 &&',
     killers: ON_SERVER,

@@ -9,7 +9,7 @@ export const pooler: readonly Guard[] = [
   {
     name: 'pooler-temporary-table',
     against: 'a DELETE meant for a temporary table empties the real one',
-    file: 'src/mysql/pooler/probe.ts',
+    file: 'src/mysql/pooler/session-probe-procedure.ts',
     find: 'SET has_temporary_table = TRUE',
     replace: 'SET has_temporary_table = FALSE',
     killers: DIFFERENTIAL,
@@ -33,7 +33,7 @@ export const pooler: readonly Guard[] = [
   {
     name: 'pooler-row-count',
     against: "ROW_COUNT() is that of the pooler's own statement",
-    file: 'src/pooler/exchange.ts',
+    file: 'src/pooler/forward-command.ts',
     find: 'if (gone) throw new Refused(lost(gone));',
     replace: 'if (gone) void lost(gone);',
     killers: DIFFERENTIAL,

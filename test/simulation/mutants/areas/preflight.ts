@@ -7,7 +7,7 @@ export const preflight: readonly Guard[] = [
   {
     name: 'preflight-provider-sign',
     against: "a user's own account is left out of the copy for having a provider's name",
-    file: 'src/mysql/source/providers.ts',
+    file: 'src/mysql/source/cloud-providers.ts',
     find: '({ users, detection }) =>',
     replace: "({ users }, _, __, detection = 'TRUE') =>",
     killers: ['test/mysqld/follow/preflight.test.ts'],
@@ -32,7 +32,7 @@ export const preflight: readonly Guard[] = [
   {
     name: 'preflight-rds-retention',
     against: 'a migration from RDS fails only after the whole copy',
-    file: 'src/seed/preflight/checks/retention.ts',
+    file: 'src/seed/preflight/checks/binlog-retention.ts',
     find: "provider === 'rds'",
     replace: 'false',
     killers,

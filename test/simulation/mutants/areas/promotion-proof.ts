@@ -37,7 +37,7 @@ export const promotionProof: readonly Guard[] = [
   {
     name: 'proof-of-one-source',
     against: 'the proof for one server lets the follower of another be promoted',
-    file: 'src/agent/tasks/follow/rows.ts',
+    file: 'src/agent/tasks/follow/row-comparison.ts',
     find: 'key !== this.#original || isExpired',
     replace: 'this.#original === undefined || isExpired',
     killers: ['src/agent/tasks/follow/promotion-gate.test.ts'],
@@ -45,7 +45,7 @@ export const promotionProof: readonly Guard[] = [
   {
     name: 'proof-expires',
     against: 'a comparison of long ago passes for proof',
-    file: 'src/agent/tasks/follow/rows.ts',
+    file: 'src/agent/tasks/follow/row-comparison.ts',
     find: ' || isExpired',
     replace: '',
     killers: ['src/agent/tasks/follow/promotion-gate.test.ts'],
@@ -61,7 +61,7 @@ export const promotionProof: readonly Guard[] = [
   {
     name: 'proof-after-rename',
     against: 'a table that differs passes by taking the name of an equal one',
-    file: 'src/agent/tasks/follow/rows.ts',
+    file: 'src/agent/tasks/follow/row-comparison.ts',
     find: 'ddlCount !== this.#ddlCount',
     replace: 'false',
     killers: ['src/agent/tasks/follow/promotion-gate.test.ts'],

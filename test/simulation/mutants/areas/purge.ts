@@ -45,10 +45,10 @@ export const purge: readonly Guard[] = [
   {
     name: 'clone-forgets-archived',
     against: 'the logs after a clone count as archived, because earlier ones had their numbers',
-    file: 'src/agent/tasks/storage/archive.ts',
+    file: 'src/agent/tasks/storage/call-archiver.ts',
     find: '!hasArchive || !hasStayed',
     replace: '!hasArchive',
-    killers: ['src/agent/tasks/storage/archive.test.ts'],
+    killers: ['src/agent/tasks/storage/call-archiver.test.ts'],
   },
   {
     name: 'query-log-written',

@@ -1,14 +1,14 @@
 import type { Guard } from './guard.ts';
 
 const STAGE = ['src/controller/reconcile.requests.test.ts'];
-const FACTS = ['src/controller/facts/requests.test.ts'];
+const FACTS = ['src/controller/facts/annotation-requests.test.ts'];
 const BUCKET = ['src/backup/job/commands.test.ts'];
 
 export const requests: readonly Guard[] = [
   {
     name: 'request-once',
     against: 'Git repeats a request at a later failure',
-    file: 'src/controller/facts/requests.ts',
+    file: 'src/controller/facts/annotation-requests.ts',
     find: 'wasAbsent && !isUsed',
     replace: 'wasAbsent',
     killers: STAGE,
@@ -16,7 +16,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-not-inherited',
     against: 'a Mysql that is created from an old manifest gives up a member',
-    file: 'src/controller/facts/requests.ts',
+    file: 'src/controller/facts/annotation-requests.ts',
     find: 'wasAbsent && !isUsed',
     replace: '!isUsed',
     killers: STAGE,
@@ -24,7 +24,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-lost-status',
     against: 'a request holds again once the status is lost',
-    file: 'src/controller/facts/requests.ts',
+    file: 'src/controller/facts/annotation-requests.ts',
     find: 'wasAbsent || !isUsed',
     replace: 'true',
     killers: FACTS,
@@ -32,7 +32,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-restored-manager',
     against: 'a restored annotation passes for a command',
-    file: 'src/controller/facts/requests.ts',
+    file: 'src/controller/facts/annotation-requests.ts',
     find: 'millisOf(time) >= millisOf(creationTimestamp)',
     replace: 'true',
     killers: FACTS,
@@ -40,7 +40,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-restored-status',
     against: 'a restored status reopens a request',
-    file: 'src/controller/facts/requests.ts',
+    file: 'src/controller/facts/annotation-requests.ts',
     find: 'isInherited(recorded, mysql)',
     replace: 'false',
     killers: FACTS,
@@ -48,7 +48,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-on-claims',
     against: 'used values are forgotten with the Mysql',
-    file: 'src/controller/decide/requests.ts',
+    file: 'src/controller/decide/annotation-requests.ts',
     find: 'if (!used) return [];',
     replace: 'return [];',
     killers: STAGE,
@@ -56,7 +56,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-at-rest',
     against: 'a loss is accepted ahead of its outage',
-    file: 'src/controller/decide/requests.ts',
+    file: 'src/controller/decide/annotation-requests.ts',
     find: 'group || isAtRest',
     replace: 'group',
     killers: STAGE,
@@ -64,7 +64,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-recorded-first',
     against: 'an annotation is removed unrecorded, and holds when it returns',
-    file: 'src/controller/later-writes.ts',
+    file: 'src/controller/writes-after-actions.ts',
     find: 'failures.length > 0 ? []',
     replace: 'false ? []',
     killers: STAGE,
@@ -72,7 +72,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-one-outage',
     against: 'members are given up in a later outage',
-    file: 'src/controller/facts/lapsed-requests.ts',
+    file: 'src/controller/facts/expired-requests.ts',
     find: '[isAnotherOutage, ',
     replace: '[',
     killers: FACTS,
@@ -80,7 +80,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-source-back',
     against: 'a promotion is forced although the source has returned',
-    file: 'src/controller/facts/lapsed-requests.ts',
+    file: 'src/controller/facts/expired-requests.ts',
     find: ', isSourceBack]',
     replace: ']',
     killers: FACTS,
@@ -88,7 +88,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-one-promotion',
     against: 'a later promotion is not compared',
-    file: 'src/controller/facts/lapsed-requests.ts',
+    file: 'src/controller/facts/expired-requests.ts',
     find: '[isPromotionCancelled]',
     replace: '[]',
     killers: FACTS,
@@ -96,7 +96,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-one-volume',
     against: 'a rebuild erases a later volume',
-    file: 'src/controller/facts/lapsed-requests.ts',
+    file: 'src/controller/facts/expired-requests.ts',
     find: '[isAnotherVolume, ',
     replace: '[',
     killers: FACTS,
@@ -104,7 +104,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-one-clone',
     against: 'a rebuild erases what was written after its clone',
-    file: 'src/controller/facts/lapsed-requests.ts',
+    file: 'src/controller/facts/expired-requests.ts',
     find: ', isErrantAgain]',
     replace: ']',
     killers: FACTS,

@@ -14,7 +14,7 @@ export const routing: readonly Guard[] = [
   {
     name: 'late-claim',
     against: 'a late patch of an earlier primary takes the label back',
-    file: 'src/agent/tasks/relabel.ts',
+    file: 'src/agent/tasks/role-labels.ts',
     find: '{ [ANNOTATION.routedBy]: claimant.stamp() }',
     replace: '{}',
     killers: ['src/agent/tasks/routing.test.ts'],
@@ -22,7 +22,7 @@ export const routing: readonly Guard[] = [
   {
     name: 'bootstrapped-claim',
     against: 'a new agent moves the labels to a primary that was bootstrapped while no agent ran',
-    file: 'src/agent/tasks/relabel.ts',
+    file: 'src/agent/tasks/role-labels.ts',
     find: "if (view.group !== claimant.group) return 'declined';",
     replace: '',
     killers: ['src/agent/tasks/routing.test.ts'],
@@ -30,7 +30,7 @@ export const routing: readonly Guard[] = [
   {
     name: 'token-renewed-again',
     against: 'a new token is removed before the members have tried it',
-    file: 'src/controller/features/agent/decide-token.ts',
+    file: 'src/controller/features/agent/decide-token-renewal.ts',
     find: 'if (at.getTime() - renewedAt < RENEWAL_PAUSE_MS) return [];',
     replace: '',
     killers: ['src/controller/reconcile.routing.test.ts'],
@@ -38,7 +38,7 @@ export const routing: readonly Guard[] = [
   {
     name: 'writable-keeps-sessions',
     against: 'a server that takes writes closes its sessions',
-    file: 'src/agent/adapters/sessions.ts',
+    file: 'src/agent/adapters/close-sessions.ts',
     find: ' AND @@global.super_read_only',
     replace: '',
     killers: ['test/mysqld/group/sessions.test.ts'],

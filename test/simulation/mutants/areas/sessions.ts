@@ -1,8 +1,11 @@
 /** Guards: the sessions that a planned change ends. */
 import type { Guard } from './guard.ts';
 
-const RULE = { file: 'src/mysql/activity/grace-period.ts', killers: ['src/mysql/activity/ending.test.ts'] };
-const ENDING = { ...RULE, file: 'src/mysql/activity/ending.ts' };
+const RULE = {
+  file: 'src/mysql/activity/grace-period.ts',
+  killers: ['src/mysql/activity/end-overdue-sessions.test.ts'],
+};
+const ENDING = { ...RULE, file: 'src/mysql/activity/end-overdue-sessions.ts' };
 
 export const sessions: readonly Guard[] = [
   {

@@ -1,13 +1,13 @@
 /** Guards: settings that can lose writes. */
 import type { Guard } from './guard.ts';
 
-const killers = ['src/controller/decide/unsafe.test.ts'];
+const killers = ['src/controller/decide/unsafe-settings.test.ts'];
 
 export const settings: readonly Guard[] = [
   {
     name: 'unsafe-setting-refused',
     against: 'a filter of the binary log reaches the members',
-    file: 'src/controller/decide/invalid.ts',
+    file: 'src/controller/decide/invalid-spec.ts',
     find: '    ...refusedUnsafe(facts),\n',
     replace: '',
     killers,
@@ -15,7 +15,7 @@ export const settings: readonly Guard[] = [
   {
     name: 'unlogged-keeps-primary',
     against: 'a planned change moves the primary away from rows that only it has',
-    file: 'src/controller/decide/unsafe.ts',
+    file: 'src/controller/decide/unsafe-settings.ts',
     find: 'facts.group && facts.settings.keepsPrimary',
     replace: 'false',
     killers,
@@ -31,7 +31,7 @@ export const settings: readonly Guard[] = [
   {
     name: 'unlogged-remembered',
     against: 'removing the setting lets the primary move, although the members still differ',
-    file: 'src/controller/facts/settings.ts',
+    file: 'src/controller/facts/unsafe-settings.ts',
     find: 'before.membersMayDiffer ?? ',
     replace: '',
     killers,
@@ -47,7 +47,7 @@ export const settings: readonly Guard[] = [
   {
     name: 'unsafe-successor',
     against: 'a member that skips writes is made the primary',
-    file: 'src/controller/decide/unsafe.ts',
+    file: 'src/controller/decide/unsafe-settings.ts',
     find: ' && mayLackRows',
     replace: ' && false',
     killers,
@@ -55,7 +55,7 @@ export const settings: readonly Guard[] = [
   {
     name: 'unlogged-unprotected',
     against: 'Protected is True while writes bypass the binary log',
-    file: 'src/controller/facts/settings.ts',
+    file: 'src/controller/facts/unsafe-settings.ts',
     find: '  if (unprotectedBy)\n',
     replace: '  if (false)\n',
     killers,

@@ -56,7 +56,7 @@ export const shutdown: readonly Guard[] = [
   {
     name: 'backup-during-sleep',
     against: 'a Mysql that sleeps every night is never backed up',
-    file: 'src/controller/features/backup/desired-due.ts',
+    file: 'src/controller/features/backup/desired-deadline.ts',
     find: 'return contains(parseGtidSet(held), parseGtidSet(written));',
     replace: 'return true;',
     killers: STOPPED,

@@ -16,7 +16,7 @@ export const sleep: readonly Guard[] = [
     name: 'sleep-route-lag',
     against: 'members stop while kube-proxy still sends them clients',
     file: 'src/controller/features/sleep/decide.ts',
-    find: '< ROUTE_LAG',
+    find: '< ROUTE_LAG_MS',
     replace: '< 0',
     killers: SLEEP,
   },
@@ -55,9 +55,9 @@ export const sleep: readonly Guard[] = [
   {
     name: 'idle-needs-whole-time',
     against: 'a new agent calls its member idle without having watched it',
-    file: 'src/agent/tasks/idle.ts',
+    file: 'src/agent/tasks/idle-detection.ts',
     find: ' && history.isLongEnough(now)',
     replace: '',
-    killers: ['src/agent/tasks/idle.test.ts'],
+    killers: ['src/agent/tasks/idle-detection.test.ts'],
   },
 ];

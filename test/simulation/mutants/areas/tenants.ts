@@ -2,7 +2,7 @@
 import type { Guard } from './guard.ts';
 
 const PLAN = 'src/mysql/tenants/plan.ts';
-const MODELLED = ['src/controller/sharing/sharing.test.ts'];
+const MODELLED = ['src/controller/tenants/tenants.test.ts'];
 const REAL = ['test/mysqld/accounts/tenants.test.ts'];
 const GUARDS = ['test/mysqld/accounts/tenants-guards.test.ts'];
 
@@ -35,7 +35,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'tenant-dropped-twice',
     against: 'a refused drop is carried out once the other object is gone',
-    file: 'src/controller/sharing/wanted.ts',
+    file: 'src/controller/tenants/desired-state.ts',
     find: 'if (decided)',
     replace: 'if (false)',
     killers: MODELLED,
@@ -51,7 +51,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'tenant-by-spec',
     against: "the Mysql's spec drops a database that a tenant uses",
-    file: 'src/mysql/accounts/owners-guard.ts',
+    file: 'src/mysql/accounts/tenant-name-guard.ts',
     find: '!(drops && isAbandoned)',
     replace: '!drops',
     killers: REAL,
@@ -60,7 +60,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'tenant-old-manifest',
     against: 'an object that is created anew drops a later database',
-    file: 'src/mysql/tenants/names.ts',
+    file: 'src/mysql/tenants/name-ownership.ts',
     find: 'claim?.mysql === this.#mysql && (claim.objects[id] ?? generation) < generation',
     replace: 'true',
     killers: MODELLED,
@@ -68,7 +68,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'tenant-drop-on-copy',
     against: 'an object drops its database on a restore too',
-    file: 'src/mysql/tenants/names.ts',
+    file: 'src/mysql/tenants/name-ownership.ts',
     find: 'claim?.mysql === this.#mysql &&',
     replace: 'claim !== undefined &&',
     killers: GUARDS,
@@ -94,7 +94,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'tenant-admitted',
     against: "the Mysql's spec drops what an object asks for that has no account yet",
-    file: 'src/mysql/accounts/owners-guard.ts',
+    file: 'src/mysql/accounts/tenant-name-guard.ts',
     find: '!inUse.includes(ownerKey(kind, name))',
     replace: 'true',
     killers: REAL,
@@ -112,7 +112,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'spec-drops-at-upgrade',
     against: 'an entry that an earlier release has carried out drops again',
-    file: 'src/api/drops.ts',
+    file: 'src/api/drop-requests.ts',
     find: 'status.observedVersions !== undefined',
     replace: 'true',
     killers: ['src/controller/users.test.ts'],
@@ -120,7 +120,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'spec-old-manifest',
     against: 'a Mysql that is created anew, restored or promoted drops a database',
-    file: 'src/api/drops.ts',
+    file: 'src/api/drop-requests.ts',
     find: 'hasOwnData &&',
     replace: '',
     killers: ['src/controller/users.test.ts'],
@@ -128,7 +128,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'contents-of-own-database',
     against: "a team reads the size and table names of another's database",
-    file: 'src/mysql/tenants/contents.ts',
+    file: 'src/mysql/tenants/table-stats.ts',
     find: '!outcome?.users.length',
     replace: '!outcome',
     killers: ['test/mysqld/accounts/tenants.test.ts'],
@@ -137,7 +137,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'drop-on-read-only-restore',
     against: 'a restore that becomes writable carries out a drop that was meant for its source',
-    file: 'src/api/drops.ts',
+    file: 'src/api/drop-requests.ts',
     find: '!isReadOnlyCopy &&',
     replace: '',
     killers: ['src/controller/users.test.ts'],
@@ -145,7 +145,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'tenant-keeps-share',
     against: "a new user or a raised limit takes a working account's connections",
-    file: 'src/mysql/tenants/shares.ts',
+    file: 'src/mysql/tenants/quota-shares.ts',
     find: 'raise(working, heldShare);',
     replace: '',
     killers: MODELLED,
@@ -153,7 +153,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'definer-elsewhere',
     against: 'a definer loses a database that its trigger in another one writes to',
-    file: 'src/mysql/accounts/mentions.ts',
+    file: 'src/mysql/accounts/cross-database-references.ts',
     find: 'return found.flat();',
     replace: 'return [];',
     killers: GUARDS,

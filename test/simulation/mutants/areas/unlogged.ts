@@ -55,7 +55,7 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'compared-after-deferral',
     against: 'the end of such signs is followed by no comparison and no backup',
-    file: 'src/controller/features/unlogged/facts-round.ts',
+    file: 'src/controller/features/unlogged/facts-evidence.ts',
     find: '? !deferredUntil',
     replace: '? false',
     killers: RULE,
@@ -63,7 +63,7 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'compared-on-return',
     against: 'a member that was scaled away comes back without the rows, and counts as Healthy',
-    file: 'src/controller/features/unlogged/facts-round.ts',
+    file: 'src/controller/features/unlogged/facts-evidence.ts',
     find: '[...returned, ',
     replace: '[',
     killers: RECONCILE,
@@ -71,10 +71,10 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'marks-on-volume',
     against: 'a restart hides a load that the operator has not seen',
-    file: 'src/agent/tasks/unlogged/signs.ts',
+    file: 'src/agent/tasks/unlogged/evidence.ts',
     find: 'await port.loadMarks()',
     replace: '{}',
-    killers: ['src/agent/tasks/unlogged/signs.test.ts'],
+    killers: ['src/agent/tasks/unlogged/evidence.test.ts'],
   },
   {
     name: 'keeps-written-member',
@@ -87,7 +87,7 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'backup-after-unlogged',
     against: 'no backup follows writes that the archive lacks',
-    file: 'src/controller/features/backup/desired-outdated.ts',
+    file: 'src/controller/features/backup/desired-outdated-backup.ts',
     find: 'unsafeSetting, unloggedSession, ',
     replace: 'unsafeSetting, ',
     killers: RECONCILE,

@@ -43,7 +43,7 @@ export const velero: readonly Guard[] = [
     against: 'a Mysql that was restored without its data becomes Ready',
     file: 'src/controller/decide/waiting-for-velero.ts',
     find: 'allTransactions.size === 0',
-    replace: 'everything.size < 0',
+    replace: 'allTransactions.size < 0',
     killers: ['src/controller/reconcile.velero.test.ts'],
     testPattern: 'empty volumes',
   },
@@ -59,10 +59,10 @@ export const velero: readonly Guard[] = [
   {
     name: 'adopt-by-label',
     against: 'a MysqlDatabase overwrites the Secret of somebody else',
-    file: 'src/controller/sharing/secrets.ts',
+    file: 'src/controller/tenants/secrets.ts',
     find: 'labels[LABEL.managedBy] === FIELD_MANAGER',
     replace: 'true',
-    killers: ['src/controller/sharing/sharing.test.ts'],
+    killers: ['src/controller/tenants/tenants.test.ts'],
     testPattern: 'is adopted',
   },
 ];

@@ -2,8 +2,8 @@
 import type { Guard } from './guard.ts';
 
 const ofVerdict = { file: 'src/backup/compare/verdict.ts', killers: ['src/backup/compare/verdict.test.ts'] };
-const RESTORES = ['src/backup/restore/moment.test.ts'];
-const STATUS = ['src/controller/features/backup/facts-comparison.test.ts'];
+const RESTORES = ['src/backup/restore/point-in-time.test.ts'];
+const STATUS = ['src/controller/features/backup/facts-restore-comparison.test.ts'];
 
 export const verification: readonly Guard[] = [
   {
@@ -53,10 +53,10 @@ export const verification: readonly Guard[] = [
   {
     name: 'verify-pins-members',
     against: "a verification sends the operator's password to whoever has a member's address",
-    file: 'src/controller/features/backup/desired.ts',
+    file: 'src/controller/features/backup/desired-cronjobs.ts',
     find: 'canVerify && backup.compareRows === true',
     replace: 'false',
-    killers: ['src/controller/desired/trust.test.ts'],
+    killers: ['src/controller/desired/job-tls-trust.test.ts'],
   },
   {
     name: 'difference-unprotects',
@@ -77,7 +77,7 @@ export const verification: readonly Guard[] = [
   {
     name: 'difference-outlasts-earlier-checksums',
     against: 'a slow verification clears a difference that arose after its checksums',
-    file: 'src/controller/features/backup/facts-comparison.ts',
+    file: 'src/controller/features/backup/facts-restore-comparison.ts',
     find: 'millisOf(time) > millisOf(earlier?.time) && ',
     replace: '',
     killers: STATUS,
@@ -85,7 +85,7 @@ export const verification: readonly Guard[] = [
   {
     name: 'difference-one-backup',
     against: 'a difference that no backup cures starts backups and verifications for ever',
-    file: 'src/controller/features/backup/facts-comparison.ts',
+    file: 'src/controller/features/backup/facts-restore-comparison.ts',
     find: '{ since: time, ...known, ...found }',
     replace: '{ ...known, since: time, ...found }',
     killers: STATUS,
@@ -93,7 +93,7 @@ export const verification: readonly Guard[] = [
   {
     name: 'difference-one-verification',
     against: 'a verification that cannot compare is repeated for ever',
-    file: 'src/controller/features/backup/desired-restore-differs.ts',
+    file: 'src/controller/features/backup/desired-recheck-after-mismatch.ts',
     find: '[difference.backup, difference.rechecked]',
     replace: '[difference.backup]',
     killers: STATUS,

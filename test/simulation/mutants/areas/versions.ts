@@ -5,10 +5,10 @@ export const versions: readonly Guard[] = [
   {
     name: 'skipped-series',
     against: 'an image whose server cannot open the data takes down the first member',
-    file: 'src/controller/decide/invalid.ts',
+    file: 'src/controller/decide/invalid-spec.ts',
     find: '...refusedUpgrade(facts),',
     replace: '',
-    killers: ['src/controller/decide/invalid.test.ts'],
+    killers: ['src/controller/decide/invalid-spec.test.ts'],
   },
   {
     name: 'oldest-member',
@@ -16,7 +16,7 @@ export const versions: readonly Guard[] = [
     file: 'src/controller/facts/facts.ts',
     find: '.sort(compareVersions)[0]',
     replace: '.sort(compareVersions).at(-1)',
-    killers: ['src/controller/decide/invalid.test.ts'],
+    killers: ['src/controller/decide/invalid-spec.test.ts'],
   },
   {
     name: 'foreign-data',

@@ -29,9 +29,9 @@ export const writeBlockers: readonly Guard[] = [
   {
     name: 'blocker-outlives-agent',
     against: 'a new agent withdraws a blocker that lasts',
-    file: 'src/agent/tasks/writable.ts',
+    file: 'src/agent/tasks/write-blockers.ts',
     find: 'memory.set(lasting);',
     replace: '',
-    killers: ['src/agent/tasks/writable.test.ts'],
+    killers: ['src/agent/tasks/write-blockers.test.ts'],
   },
 ];

@@ -2,9 +2,9 @@
 
 import type { ApplierPort } from '../../../../agent/tasks/applier/port.ts';
 import { count, subtract } from '../../../../mysql/gtid.ts';
-import { REPLICATION_KEY, replicationSettingsIn } from '../../../../mysql/protocol/applier.ts';
+import { REPLICATION_KEY, replicationSettingsIn } from '../../../../mysql/protocol/replica-lag.ts';
+import { connected } from './agent-session.ts';
 import type { AgentPod } from './pod.ts';
-import { connected } from './session.ts';
 
 /**
  * Returns the port of the applier task. It reports no blockers, because no simulated session blocks an

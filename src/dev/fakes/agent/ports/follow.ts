@@ -14,12 +14,12 @@ import {
   type StartResult,
 } from '../../../../agent/tasks/follow/port.ts';
 import { parseFollowKeys, REPLICAS_KEY } from '../../../../mysql/config/follow-settings.ts';
-import { followerGroupIn, promotionSource } from '../../../../mysql/group/follower.ts';
+import { followerGroupIn, promotionSource } from '../../../../mysql/group/follower-identity.ts';
 import { contains, count, subtract } from '../../../../mysql/gtid.ts';
 import { storageSettingsLine } from '../../../../mysql/protocol/storage.ts';
 import { PURGED, TOO_LARGE, UNREACHABLE } from '../../mysql/index.ts';
+import { connected } from './agent-session.ts';
 import type { AgentPod } from './pod.ts';
-import { connected } from './session.ts';
 import { stallPort } from './stall.ts';
 
 /** The size that each unapplied transaction is assumed to have in the relay log. */

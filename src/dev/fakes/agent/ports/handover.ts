@@ -5,8 +5,8 @@
 import type { HandoverPort } from '../../../../agent/tasks/handover.ts';
 import { DEFAULT_GRACE_PERIOD_SECONDS, GRACE_PERIOD_KEY } from '../../../../mysql/activity/grace-period.ts';
 import { modelledSessions, type Server } from '../../mysql/index.ts';
+import { connected } from './agent-session.ts';
 import type { AgentPod } from './pod.ts';
-import { connected } from './session.ts';
 
 function reached(peer: Server): Server {
   if (!peer.isResponsive) throw new Error(`${peer.pod} does not answer`);

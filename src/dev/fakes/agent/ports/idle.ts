@@ -1,8 +1,8 @@
 /** Gives the agent's idle task the logins and open sessions of a simulated server. */
 
-import type { IdlePort } from '../../../../agent/tasks/idle.ts';
+import type { IdlePort } from '../../../../agent/tasks/idle-detection.ts';
+import { connected } from './agent-session.ts';
 import type { AgentPod } from './pod.ts';
-import { connected } from './session.ts';
 
 export const idlePort = (pod: AgentPod): IdlePort => ({
   settings: () => pod.config('sleep'),

@@ -1,8 +1,8 @@
 /** Connects the agent's task for `spec.initSql` to a simulated server. */
 
 import { type InitSqlPort, OVERALL_ENTRY } from '../../../../agent/tasks/init-sql/port.ts';
+import { connected } from './agent-session.ts';
 import type { AgentPod } from './pod.ts';
-import { connected } from './session.ts';
 
 const noSql = (): Promise<never> => Promise.reject(new Error('a modelled server runs no SQL'));
 

@@ -3,12 +3,12 @@
  * API server.
  */
 
-import { ApiError, type RoutingApi } from '../../../../agent/tasks/relabel.ts';
+import { ApiError, type RoutingApi } from '../../../../agent/tasks/role-labels.ts';
 import type { RoutingPort } from '../../../../agent/tasks/routing.ts';
 import { API_VERSION, agentName, KIND } from '../../../../api/names.ts';
 import { at, type JsonObject, objectsAt, StatusError, textAt, textsAt } from '../../kubernetes/index.ts';
+import { connected, respondsLocally } from './agent-session.ts';
 import type { AgentPod } from './pod.ts';
-import { connected, respondsLocally } from './session.ts';
 
 /** The timeout of a request to the API server, as in the real adapter. */
 const REQUEST_TIMEOUT_MS = 5_000;

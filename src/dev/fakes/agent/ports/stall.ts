@@ -1,9 +1,9 @@
 /** Lets the agent's stall task detect a halted group and kill its simulated server. */
 
-import type { StallPort } from '../../../../agent/tasks/stall.ts';
+import type { StallPort } from '../../../../agent/tasks/stalled-group.ts';
 import { dialectFor } from '../../../../mysql/dialect.ts';
+import { connected } from './agent-session.ts';
 import type { AgentPod } from './pod.ts';
-import { connected } from './session.ts';
 
 export const stallPort = (pod: AgentPod): StallPort => ({
   async isHalted() {

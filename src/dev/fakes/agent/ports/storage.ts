@@ -1,14 +1,14 @@
 /** Connects the agent's storage and archive tasks to a simulated volume and its binary logs. */
 
-import type { ArchivePort } from '../../../../agent/tasks/storage/archive.ts';
+import type { ArchivePort } from '../../../../agent/tasks/storage/call-archiver.ts';
 import type { FileSizes } from '../../../../agent/tasks/storage/file-sizes.ts';
 import type { StoragePort } from '../../../../agent/tasks/storage/storage.ts';
 import { type FileSystem, MIB, sizeOf } from '../../../../agent/tasks/storage/volume.ts';
 import { formatGtidSet } from '../../../../mysql/gtid.ts';
 import { storageSettingsLine } from '../../../../mysql/protocol/storage.ts';
 import { logsOf } from '../../mysql/index.ts';
+import { connected } from './agent-session.ts';
 import type { AgentPod } from './pod.ts';
-import { connected } from './session.ts';
 
 const DEFAULT_SIZES: FileSizes = { max_binlog_size: 1_024 * MIB, innodb_max_undo_log_size: 1_024 * MIB };
 

@@ -3,8 +3,8 @@
 import type { TablesPort } from '../../../../agent/tasks/tables/scanner.ts';
 import { formatGtidSet } from '../../../../mysql/gtid.ts';
 import type { FaultyTable } from '../../../../mysql/protocol/tables.ts';
+import { connected } from './agent-session.ts';
 import type { AgentPod } from './pod.ts';
-import { connected } from './session.ts';
 
 /** The summary of table definitions that every member reports, since the simulation has no definitions. */
 const DEFINITIONS = { count: 0, digest: '0', databases: [] };

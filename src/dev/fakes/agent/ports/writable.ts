@@ -1,8 +1,8 @@
 /** Lets the agent check whether a simulated primary accepts writes. */
 
-import type { WritablePort } from '../../../../agent/tasks/writable.ts';
+import type { WritablePort } from '../../../../agent/tasks/write-blockers.ts';
+import { connected } from './agent-session.ts';
 import type { AgentPod } from './pod.ts';
-import { connected } from './session.ts';
 import { fileSystemOf } from './storage.ts';
 
 /**

@@ -2,15 +2,16 @@
  * Prunes, defaults and validates an object before the fake API server stores it. Custom resources follow
  * their CRD's schema.
  */
-import { builtInFaults } from './built-in.ts';
+
 import { builtInDefaults } from './defaults.ts';
-import { dropEmpties } from './empties.ts';
+import { dropEmpties } from './drop-empty-fields.ts';
 import { copy, type JsonObject, textAt } from './json.ts';
 import { apiVersionOf, type Kind } from './kinds.ts';
 import { metadataFaults, pruneMetadata } from './metadata.ts';
 import { applyDefaults, prune } from './schema.ts';
 import { invalid, StatusError } from './status-error.ts';
 import { validate } from './validate.ts';
+import { builtInFaults } from './validate-built-in.ts';
 
 /**
  * Removes unknown fields from `object`, fills in its defaults and validates it, all in place. `onDropped`

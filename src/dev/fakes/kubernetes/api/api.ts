@@ -7,11 +7,7 @@ import { randomUUID } from 'node:crypto';
 import { admit, checkType, refuseUnknown } from './admission.ts';
 import { applyIntent } from './apply.ts';
 import { type DeleteOptions, Deletion, hasFinalizers } from './deletion.ts';
-import { presented, stored as storedForm } from './event-forms.ts';
-import { fieldsOf } from './fields.ts';
-import { at, copy, isObject, type Json, type JsonObject, metadataOf, same, textAt } from './json.ts';
-import { apiVersionOf, BUILT_IN, customKinds, type Kind, resourceKey } from './kinds.ts';
-import { shapeOf } from './list-types.ts';
+import { presented, stored as storedForm } from './event-conversion.ts';
 import {
   afterUpdate,
   fromManagedFields,
@@ -20,7 +16,11 @@ import {
   sameManagers,
   toManagedFields,
   withManager,
-} from './managers.ts';
+} from './field-managers.ts';
+import { fieldsOf } from './field-sets.ts';
+import { at, copy, isObject, type Json, type JsonObject, metadataOf, same, textAt } from './json.ts';
+import { apiVersionOf, BUILT_IN, customKinds, type Kind, resourceKey } from './kinds.ts';
+import { shapeOf } from './list-types.ts';
 import { isTerminating, timestamp } from './objects.ts';
 import { jsonMergePatch, jsonPatch, strategicMergePatch } from './patch.ts';
 import { checkAbsent, checkDelete, checkMatchesUrl, checkPatch, checkUpdate } from './preconditions.ts';

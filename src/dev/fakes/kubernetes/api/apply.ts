@@ -2,10 +2,18 @@
  * Implements server-side apply, which merges a field manager's intent (its applied configuration) into the
  * live object according to field ownership. See "Server-Side Apply" in the Kubernetes documentation.
  */
-import { byDepth, elementsOf, type FieldSet, fieldsOf, humanPath, type Path } from './fields.ts';
+
+import {
+  isSame,
+  type Manager,
+  type ManagerId,
+  type Managers,
+  othersOwning,
+  sameFields,
+} from './field-managers.ts';
+import { byDepth, elementsOf, type FieldSet, fieldsOf, humanPath, type Path } from './field-sets.ts';
 import { copy, isObject, type Json, type JsonObject, same } from './json.ts';
 import { itemKey, type Shape } from './list-types.ts';
-import { isSame, type Manager, type ManagerId, type Managers, othersOwning, sameFields } from './managers.ts';
 import { StatusError } from './status-error.ts';
 
 export interface Merged {

@@ -5,7 +5,7 @@
 import type { Server } from 'node:http';
 import type { Readable, Writable } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { isLocalRequest } from './loopback.ts';
+import { isLocalRequest } from './origin-check.ts';
 
 export interface ExecRequest {
   readonly namespace: string;

@@ -3,8 +3,9 @@
  * recent changes from which watches resume. Stored objects are frozen, because all readers share them, and
  * every write creates a new one.
  */
+
+import type { Managers } from './field-managers.ts';
 import { type JsonObject, textAt } from './json.ts';
-import type { Managers } from './managers.ts';
 import { StatusError } from './status-error.ts';
 
 export interface Stored {

@@ -3,10 +3,10 @@
  * then every new change.
  */
 import type { Api } from './api.ts';
-import { presented } from './event-forms.ts';
+import { presented } from './event-conversion.ts';
+import { toManagedFields } from './field-managers.ts';
 import { type JsonObject, metadataOf } from './json.ts';
 import { apiVersionOf, type Kind, resourceKey } from './kinds.ts';
-import { toManagedFields } from './managers.ts';
 import { labelSelector, type Selector } from './selectors.ts';
 import { StatusError } from './status-error.ts';
 import type { Change } from './store.ts';

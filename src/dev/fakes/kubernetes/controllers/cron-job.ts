@@ -3,14 +3,14 @@
  * like the real controller.
  */
 import type { Api } from '../api/api.ts';
+import { scheduleOf } from '../api/cron-schedule.ts';
 import { at, isObject, type JsonObject, same, textAt } from '../api/json.ts';
 import type { Kind } from '../api/kinds.ts';
 import { isTerminating, nameOf, namespaceOf, objectsAt, timestamp, uidOf } from '../api/objects.ts';
-import { scheduleOf } from '../api/schedule.ts';
 import { endOf } from './job-status.ts';
 import { controllerOf, fromTemplate, reference } from './owner.ts';
-import { recordEvent } from './record.ts';
-import { WorkQueue } from './work.ts';
+import { recordEvent } from './record-event.ts';
+import { WorkQueue } from './work-queue.ts';
 
 const MANAGER = { manager: 'kube-controller-manager' };
 

@@ -7,8 +7,8 @@ import type { Api } from '../api/api.ts';
 import { at, type JsonObject, same } from '../api/json.ts';
 import { isReady, isTerminating, nameOf, uidOf } from '../api/objects.ts';
 import { controllerOf, fromTemplate } from './owner.ts';
-import { revisionOf } from './statefulset-forms.ts';
-import { WorkQueue } from './work.ts';
+import { revisionOf } from './statefulset-pods-and-claims.ts';
+import { WorkQueue } from './work-queue.ts';
 
 const MANAGER = { manager: 'kube-controller-manager' };
 

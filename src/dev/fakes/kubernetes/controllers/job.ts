@@ -21,8 +21,8 @@ import {
 } from './job-status.ts';
 import { controllerOf, fromTemplate } from './owner.ts';
 import { quotaExceeded } from './quota.ts';
-import { recordEvent } from './record.ts';
-import { WorkQueue } from './work.ts';
+import { recordEvent } from './record-event.ts';
+import { WorkQueue } from './work-queue.ts';
 
 const MANAGER = { manager: 'kube-controller-manager' };
 /** The delay between a Job's first failed pod and its replacement. It doubles with each further failure. */

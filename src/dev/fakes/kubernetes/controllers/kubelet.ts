@@ -17,10 +17,10 @@ import {
   runsToCompletion,
   usesDefaultScheduler,
 } from './pod-status.ts';
-import { recordEvent } from './record.ts';
+import { recordEvent } from './record-event.ts';
 import type { ContainerExit, Running, Runtime } from './runtime.ts';
 import { syncSidecars } from './sidecars.ts';
-import { WorkQueue } from './work.ts';
+import { WorkQueue } from './work-queue.ts';
 
 const MANAGER = { manager: 'kubelet' };
 const STATUS = { ...MANAGER, subresource: 'status' } as const;

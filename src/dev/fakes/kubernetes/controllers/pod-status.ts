@@ -2,7 +2,7 @@
 import { at, type Json, type JsonObject, textAt } from '../api/json.ts';
 import { conditionOf, objectsAt, timestamp } from '../api/objects.ts';
 import { imageTrouble } from './images.ts';
-import { progressOf } from './progress.ts';
+import { progressOf } from './job-pod-status.ts';
 import type { ContainerExit } from './runtime.ts';
 import { CRASHING, CREATING, failedWith } from './sidecars.ts';
 

@@ -8,9 +8,9 @@ import { at, type JsonObject, metadataOf, same, textAt } from '../api/json.ts';
 import type { Kind } from '../api/kinds.ts';
 import { isReady, isTerminating, nameOf, namespaceOf, objectsAt, uidOf } from '../api/objects.ts';
 import { quotaExceeded } from './quota.ts';
-import { recordEvent } from './record.ts';
-import { claimsFor, podFor, revisionOf, revisionOfPod, withOwners } from './statefulset-forms.ts';
-import { WorkQueue } from './work.ts';
+import { recordEvent } from './record-event.ts';
+import { claimsFor, podFor, revisionOf, revisionOfPod, withOwners } from './statefulset-pods-and-claims.ts';
+import { WorkQueue } from './work-queue.ts';
 
 const MANAGER = { manager: 'kube-controller-manager' };
 

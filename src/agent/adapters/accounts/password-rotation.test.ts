@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { temporaryFolder } from '../../../../test/support/folder.ts';
+import { LocalServer } from '../local-server.ts';
+import { Tools } from '../run-mysql-tools.ts';
+import { settingsFrom } from '../settings.ts';
+import { rotationPort } from './password-rotation.ts';
+
+test('a server counts as having the Secret only when it has started since the last change', () => {
+  using run = temporaryFolder();
+  using secret = temporaryFolder();
+  const env = {
+    POD_NAMESPACE: 'shop',
+    CLUSTER: 'db',
+    POD_NAME: 'db-0',
+    RUN: run.path,
+    CREDENTIALS: secret.path,
+  };
+  const settings = settingsFrom(env);
+  const port = rotationPort({
+    ...settings,
+    server: new LocalServer(settings.socket, assert.fail),
+    tools: new Tools(run.path),
+  });
+  const password = join(secret.path, 'operator-password');
+  const start = join(run.path, 'start.sql');
+  writeFileSync(password, 'a');
+  assert.equal(port.lastStart().hasSecret, false);
+  writeFileSync(start, '');
+  const hasSecret = (passwordAt: number, folderAt: number) => {
+    for (const [path, time] of [
+      [start, 20],
+      [password, passwordAt],
+      [secret.path, folderAt],
+    ] as const)
+      utimesSync(path, time, time);
+    return port.lastStart().hasSecret;
+  };
+  assert.deepEqual([hasSecret(10, 10), hasSecret(20, 10), hasSecret(10, 30)], [true, false, false]);
+});

@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { test } from 'node:test';
+import { gzipSync } from 'node:zlib';
+import { chunksOf, statementsOf, unloggedLine } from './read-sql-file.ts';
+
+/** Returns the text in two chunkings: as one chunk, and as one chunk for each character. */
+const cuts = (text: string): string[][] => [[text], [...text]];
+const LONG = 'x, '.repeat(50);
+
+test('a line that turns off the binary log is found wherever the chunks end, but not in comments and rows', async () => {
+  for (const [text, line] of [
+    ['-- SQL_LOG_BIN=0\r\n# gtid_purged=\nSET @@SESSION.SQL_LOG_BIN= 0;\nSET sql_log_bin=1', 3],
+    [`DO 1;\nSET ${LONG} \`gtid_purged\`${' '.repeat(99)}:= ''`, 2],
+    [
+      `${' '.repeat(99)}Insert ${LONG} 'sql_log_bin=0'\n\t('sql_log_bin=0');\nSELECT @@sql_log_bin;`,
+      undefined,
+    ],
+  ] as const)
+    for (const chunks of cuts(text)) assert.equal(await unloggedLine(chunks), line, text);
+});
+
+test('CRLF becomes LF wherever the chunks end, except in a binary file', async () => {
+  for (const [text, statements] of [
+    ['a\r\n\xff\rc\r\r\nd\r', 'a\n\xff\rc\r\nd'],
+    ['a\r\n\0\r', 'a\r\n\0\r'],
+  ] as const)
+    for (const chunks of cuts(text))
+      assert.equal((await buffer(statementsOf(() => chunks))).toString('latin1'), statements);
+});
+
+test('a file is unpacked, and one that is damaged, empty or gone rejects', async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'init-sql-'));
+  t.after(() => rm(folder, { recursive: true }));
+  const path = join(folder, 'a.sql.gz');
+  await assert.rejects(unloggedLine(chunksOf(path)));
+  const packed = gzipSync('\nSET sql_log_bin = 0;');
+  for (const damaged of [packed.subarray(0, -4), 'DO 1;', '']) {
+    await writeFile(path, damaged);
+    await assert.rejects(unloggedLine(chunksOf(path)));
+  }
+  await writeFile(path, Buffer.concat([gzipSync('DO 1;\n'), packed]));
+  assert.equal(await unloggedLine(chunksOf(path)), 3);
+});

@@ -1,0 +1,14 @@
+/**
+ * Kills mysqld through a request to its container, whose processes the agent cannot signal. run.sh then
+ * restarts the server.
+ */
+import { unwatchServer } from './crashes.ts';
+import { readLine } from './files.ts';
+import type { PodContext } from './pod-context.ts';
+
+export const serverPid = ({ folders }: PodContext): string => readLine(folders.run, 'mysqld.pid');
+
+export async function killServer(pod: PodContext, pid: string = serverPid(pod)): Promise<void> {
+  if (pid === serverPid(pod)) unwatchServer(pod);
+  await pod.tools.run('kill', { tool: 'kill', args: [pid] });
+}

@@ -1,0 +1,48 @@
+/** Reads the evidence of unlogged writes from the server, and stores it on the volume. */
+import { statSync } from 'node:fs';
+import { readFile, rename, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { agentEvidence } from '../../../mysql/protocol/unlogged-writes.ts';
+import { reservedAt, reserveRows } from '../../../mysql/report/reserve-statement-digests.ts';
+import { OWN_LOG_OFF, readEvidence } from '../../../mysql/report/unlogged-writes.ts';
+import type { EvidencePort } from '../../tasks/unlogged/evidence.ts';
+import { readText } from '../files.ts';
+import type { PodContext } from '../pod-context.ts';
+import { readMemoryTables } from './memory-tables.ts';
+import type { StatementCount } from './statement-count.ts';
+
+export function evidencePort({ server, folders }: PodContext, count: StatementCount): EvidencePort {
+  // The file is outside the data directory, because a clone replaces that directory.
+  const file = join(folders.volume, '.unlogged-writes');
+  return {
+    statementCount: () => count.value,
+    scan: (signal) =>
+      server.inSession(signal, async (sql) => {
+        const start = String(statSync(join(folders.run, 'mysqld.pid')).mtimeMs);
+        const runQuery = (query: string) => sql.rows(query);
+        let reading = await readEvidence(runQuery);
+        if (await reserveRows(runQuery, reading)) reading = await readEvidence(runQuery);
+        return {
+          ...reading.evidence,
+          start,
+          hasOwnSpelling: readText(folders.run, 'scripts/accounts.sh')?.includes(OWN_LOG_OFF) ?? false,
+          isCounting: reading.isCounting,
+          reservedAt: reservedAt(reading),
+        };
+      }),
+    memoryTables: (signal) => server.inSession(signal, readMemoryTables),
+    async loadMarks() {
+      try {
+        // A file that a node crash has corrupted once held evidence, so it counts as evidence itself.
+        return agentEvidence.read(await readFile(file, 'utf8'))?.marks ?? { uncounted: 'unreadable' };
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code === 'ENOENT') return {};
+        throw error;
+      }
+    },
+    async saveMarks(marks) {
+      await writeFile(`${file}.new`, agentEvidence.write({ marks }), { flush: true });
+      await rename(`${file}.new`, file);
+    },
+  };
+}

@@ -1,0 +1,52 @@
+/**
+ * Checks that a follower's source is still the server that was copied, and whether it can still receive
+ * writes.
+ */
+import { hasPromotion, isFollowerGroup } from '../../../mysql/group/follower-identity.ts';
+import { timelineOf, withoutMarkers } from '../../../mysql/group/timeline.ts';
+import { contains, type GtidSet, subtract } from '../../../mysql/gtid.ts';
+import type { FollowerStatus, SourceStatus } from './port.ts';
+
+/**
+ * True if the source has the same server_id or group name as this member. MySQL would silently skip the
+ * transactions of such a source.
+ */
+export const sharesIdentity = (source: SourceStatus, member: FollowerStatus, group: string): boolean =>
+  source.serverId === member.serverId || source.groupName === group;
+
+/**
+ * Returns true if the source has begun a new timeline since it was copied. A Mysql that loses transactions
+ * reuses their GTIDs, which the follower would skip, and it commits a marker transaction to show this. The
+ * seed's own marker is newer than all that it copied, so the follower's newest marker exists on the source
+ * only if it was replicated later.
+ */
+export function hasNewTimeline({ executed }: SourceStatus, ours: GtidSet): boolean {
+  const markers = subtract(executed, withoutMarkers(executed));
+  return !contains(ours, markers) || markers.has(timelineOf(ours));
+}
+
+/**
+ * Returns true if the follower has replicated transactions that the source lacks, which means that the source
+ * was restored or is another server. `ours` must be read before the source's status.
+ */
+export function isAhead(ours: GtidSet, source: SourceStatus, group: string): boolean {
+  const replicated = [...withoutMarkers(ours)].filter(([origin]) => !origin.startsWith(group));
+  return !contains(source.executed, new Map(replicated));
+}
+
+/**
+ * Returns `fenced` if the source can receive no more writes, and otherwise the reason why it can. read_only
+ * alone is not enough: it is also set on a replica, on a follower without a running channel, and on a group
+ * member after a restart or switchover. `areWritersStopped` is the user's assurance, and replaces only the
+ * requirement of read_only.
+ */
+export function writeStateOf(
+  source: SourceStatus,
+  areWritersStopped: boolean,
+): 'writable' | 'follower' | 'replica' | 'member' | 'fenced' {
+  const { groupName, executed, isReadOnly } = source;
+  if (!isReadOnly && !areWritersStopped) return 'writable';
+  if (isFollowerGroup(groupName) && !hasPromotion(executed, groupName)) return 'follower';
+  if (source.isReplica || source.hasUnapplied) return 'replica';
+  return groupName === '' || source.isGroupFenced || !isReadOnly ? 'fenced' : 'member';
+}

@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aCluster } from '../../test/support/cluster.ts';
+import { isOlderThan, withGeneration } from './applied-generation.ts';
+import { ANNOTATION } from './names.ts';
+
+const at = (generation: number, uid = 'mysql-uid') => {
+  const { mysql } = aCluster().observed();
+  return { ...mysql, metadata: { ...mysql.metadata, generation, uid } };
+};
+const appliedFrom = (generation: number, owner = { uid: 'mysql-uid', controller: true }) =>
+  withGeneration(
+    { metadata: { ownerReferences: [{ apiVersion: '', kind: '', name: 'db', ...owner }] } },
+    at(generation),
+  );
+
+test('the note of the generation keeps the other annotations of the object', () => {
+  const object = withGeneration({ metadata: { name: 'db', annotations: { mine: 'stays' } } }, at(3));
+  assert.deepEqual(object, {
+    metadata: { name: 'db', annotations: { mine: 'stays', [ANNOTATION.generation]: '3' } },
+  });
+});
+
+test('a Mysql is older than an object only when that was applied from a later generation', () => {
+  assert.equal(isOlderThan(at(2), [undefined, {}, appliedFrom(1), appliedFrom(3)]), true);
+  assert.equal(isOlderThan(at(3), [undefined, {}, appliedFrom(1), appliedFrom(3)]), false);
+});
+
+test('the note of a generation counts only on an object that this very Mysql controls', () => {
+  assert.equal(isOlderThan(at(2), [appliedFrom(3, { uid: 'of-before', controller: true })]), false);
+  assert.equal(isOlderThan(at(2), [appliedFrom(3, { uid: 'mysql-uid', controller: false })]), false);
+});
+
+test('the note of a generation does not count when it is not a number', () => {
+  const { metadata } = appliedFrom(3);
+  const annotations = { [ANNOTATION.generation]: 'new' };
+  assert.equal(isOlderThan(at(2), [{ metadata: { ...metadata, annotations } }]), false);
+});

@@ -1,0 +1,109 @@
+/**
+ * Finds the points from which archiving can resume. A point is usable only while some member still has all
+ * binary logs after it.
+ */
+
+import { timestamp } from '../../api/timestamp.ts';
+import { Permanent } from '../../errors.ts';
+import { timelineOf } from '../../mysql/group/timeline.ts';
+import { contains, type GtidSet, parseGtidSet } from '../../mysql/gtid.ts';
+import type { Catalogue } from '../repository/catalogue.ts';
+import type { LogCatalogue } from '../repository/log-catalogue.ts';
+import { begunAt } from '../repository/log-names.ts';
+import { archivedBy, type Segment } from '../repository/segment-index.ts';
+import type { ReadLog } from './binlog-reader.ts';
+import type { BinlogSources } from './binlog-sources.ts';
+import { hasForked } from './detect-rollback.ts';
+
+export interface ResumePoint {
+  readonly history: string;
+  /** The start time of the chain of segments that this point continues. */
+  readonly since: string;
+  /** The transactions that need no upload, because they are archived or older than `since`. */
+  readonly have: GtidSet;
+  /** The time of the last archived commit. */
+  readonly last: string;
+  /** The last archived transaction of this chain that is unsafe to replay. */
+  readonly unsafe?: Segment['unsafe'];
+  /** The name of the newest segment in the timeline's folder. */
+  readonly newest: string | undefined;
+  /** True if a new chain starts at this point, so none of its segments is in the bucket yet. */
+  readonly isNew: boolean;
+}
+
+export interface ArchiveContext {
+  readonly log: LogCatalogue;
+  readonly backups: Catalogue;
+  readonly sources: BinlogSources;
+  /** Queries the members again. Resolves with undefined if no group has quorum. */
+  readonly rereadSources: () => Promise<BinlogSources | undefined>;
+  readonly read: ReadLog;
+  readonly clock: () => Date;
+  /** An estimate of when the newest segment was written, which shortens the listing of the bucket. */
+  readonly around: Date;
+}
+
+/**
+ * Yields the resume points, best first: after the newest segment, after the newest backup, and the present.
+ * Throws StoreError, any error from reading the members' logs, or Permanent if the newest segment's index is
+ * damaged.
+ */
+export async function* resumePoints(
+  { log, backups, sources, rereadSources, read, clock, around }: ArchiveContext,
+  signal: AbortSignal,
+): AsyncGenerator<ResumePoint> {
+  const { executed, common } = sources;
+  const now = clock();
+  const timeline = timelineOf(executed);
+  const segment = await log.newest(timeline, around, signal);
+  const isLost = segment !== undefined && (await hasForked(segment, sources, rereadSources, read, signal));
+  const fresh = { history: timeline, newest: segment?.name, isNew: true };
+  if (segment && !isLost)
+    yield {
+      ...fresh,
+      since: segment.since,
+      have: archivedBy(segment),
+      last: segment.last,
+      unsafe: segment.unsafe,
+      isNew: false,
+    };
+  const backup = await newestBackup(backups, timeline, signal);
+  if (backup && !isLost && contains(executed, backup.have))
+    yield { ...fresh, since: timestamp(backup.time), have: backup.have, last: timestamp(backup.time) };
+  // Start the new chain after every existing backup and segment, even if the clock was set back. Otherwise a
+  // restore could combine an earlier backup with this chain.
+  const latest = Math.max(
+    now.getTime(),
+    backup?.time.getTime() ?? 0,
+    ...(segment ? [begunAt(segment.name), Date.parse(segment.since)] : []),
+  );
+  const since = timestamp(new Date(latest + CHAIN_START_MARGIN_MS));
+  yield { ...fresh, since, have: common, last: since };
+}
+
+/**
+ * The margin in milliseconds that puts a new chain's start after every existing backup. A backup's time is a
+ * whole second, up to one second after its last transaction.
+ */
+const CHAIN_START_MARGIN_MS = 1_999;
+
+/** The maximum number of backups that the archiver keeps in memory while it lists a bucket. */
+const MAX_LISTED_BACKUPS = 2_000;
+
+/**
+ * Returns the GTID set and time of the newest backup. Returns undefined if there is none, or if it is damaged
+ * or belongs to another timeline.
+ */
+async function newestBackup(backups: Catalogue, timeline: string, signal: AbortSignal) {
+  const run = (await backups.runs(signal, MAX_LISTED_BACKUPS)).findLast(({ complete }) => complete);
+  if (!run) return undefined;
+  try {
+    const { gtidExecuted, time } = await backups.manifestOf(run, signal);
+    const have = parseGtidSet(gtidExecuted);
+    return timelineOf(have) === timeline ? { have, time: new Date(time) } : undefined;
+  } catch (error) {
+    // A damaged backup cannot be restored, so treat it as absent.
+    if (error instanceof Permanent || error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, rmSync } from 'node:fs';
+import { describe, test } from 'node:test';
+import { BackupBench, onlyMember } from '../../../test/support/backup-job.ts';
+import { CERTIFICATES, PAIR } from '../../../test/support/pair.ts';
+import { scriptedServer } from '../../../test/support/scripted-server.ts';
+import { selfSigned } from '../../tools/build/self-signed.ts';
+import { check } from './preflight.ts';
+
+/** A server that says it is the only member of its group. */
+const member = (state: () => string) =>
+  scriptedServer('9.7.4', (statement) => onlyMember(statement, state()));
+
+async function benchFor(port: number) {
+  const bench = await BackupBench.create();
+  bench.write('credentials/operator-password', 'secret\n');
+  rmSync(bench.path('job'), { recursive: true });
+  return { bench, job: () => bench.job({ DONORS: `localhost:${port}` }) };
+}
+
+describe('the check before a backup', () => {
+  test('leaves the members to copy from, by the names that other members know', async () => {
+    await using server = await member(() => 'ONLINE');
+    const { bench, job } = await benchFor(server.port);
+    await using _ = bench;
+    await check(job());
+    assert.equal(bench.read('job/donors'), `db-0:${server.port}\n`);
+    assert.deepEqual(await bench.fake.storage.names(), []);
+  });
+
+  test('fails when no member serves, with what each one says', async () => {
+    await using server = await member(() => 'ERROR');
+    const { bench, job } = await benchFor(server.port);
+    await using _ = bench;
+    await assert.rejects(check(job()), /no member is ONLINE in a group with quorum \(db-0:\d+ is ERROR/);
+  });
+
+  test('logs in only where it finds the certificate of the Secret, or an earlier one', async () => {
+    await using server = await member(() => 'ONLINE');
+    const { bench, job } = await benchFor(server.port);
+    await using _ = bench;
+    const unknown = /presents a certificate that the operator does not know/;
+    mkdirSync(bench.path('trust'));
+    await assert.rejects(check(job()), unknown);
+    bench.write('trust/tls.crt', (await selfSigned()).cert);
+    await assert.rejects(check(job()), unknown);
+    assert.deepEqual(server.users, []);
+    bench.write('trust/earlier', CERTIFICATES.join('\n'));
+    await check(job());
+    bench.write('trust/earlier', '');
+    bench.write('trust/tls.crt', PAIR.certificate);
+    await check(job());
+  });
+
+  test('waits for members, and says so', async () => {
+    let state = 'RECOVERING';
+    await using server = await member(() => state);
+    const { bench } = await benchFor(server.port);
+    await using _ = bench;
+    const said: string[] = [];
+    const say = (text: string) => {
+      said.push(text);
+      state = 'ONLINE';
+    };
+    await check({ ...bench.job({ DONORS: `localhost:${server.port}`, PATIENCE_SECONDS: '60' }), say });
+    assert.match(said.join('\n'), /^waiting: no member is ONLINE .*\nthe data will be copied from db-0\S+$/);
+  });
+
+  test('fails at once when the store refuses, before any member is asked', async () => {
+    await using server = await member(() => 'ONLINE');
+    const { bench } = await benchFor(server.port);
+    await using _ = bench;
+    const refused = (env: Readonly<Record<string, string>>, message: RegExp) =>
+      assert.rejects(check(bench.job({ DONORS: `localhost:${server.port}`, ...env })), message);
+    await refused({ AWS_ACCESS_KEY_ID: 'nobody' }, /Correct AWS_ACCESS_KEY_ID/);
+    await refused({ STORE_BUCKET: 'none' }, /Correct spec\.backup\.store\.bucket/);
+    bench.fake.fail('full');
+    await refused({}, /Make room in the store/);
+    bench.write('keys/passphrase', 'under another name');
+    await refused({}, /spec\.backup\.encryptionSecret names is missing, or has no value for "key"/);
+    await refused({ BACKUP_KEYS: bench.path('none'), DONORS: '' }, /DONORS is not set/);
+    assert.deepEqual(server.reported, []);
+  });
+
+  test('takes a store that lets nobody delete', async () => {
+    await using server = await member(() => 'ONLINE');
+    const { bench, job } = await benchFor(server.port);
+    await using _ = bench;
+    bench.fake.fail('forbidden', { when: ({ method }) => method === 'DELETE' });
+    await check(job());
+    assert.match(
+      bench.said[0] ?? '',
+      /nothing can be deleted in backups\/shop\/db, so old backups will stay: .*AccessDenied/,
+    );
+  });
+});

@@ -1,0 +1,65 @@
+/**
+ * The first step of a backup. It checks the encryption key, the store and the donors, so that a backup that
+ * cannot succeed fails before any data is copied.
+ */
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { Permanent, Retryable } from '../../errors.ts';
+import { type Job, SHARED } from '../job/job.ts';
+import { encryptingKey } from '../repository/encryption.ts';
+import { folderOf } from '../repository/names.ts';
+import { StoreError } from '../store/store.ts';
+import { chooseDonors, type DonorChoice } from './donors.ts';
+import { queryMembers } from './query-members.ts';
+
+/** The interval between queries of the members while waiting for a donor, in milliseconds. */
+const POLL_INTERVAL_MS = 1_000;
+
+/**
+ * Runs the checks before a backup. Writes the donors to job/donors, and the replay settings for the manifest
+ * to job/settings.json.
+ */
+export async function check(job: Job): Promise<undefined> {
+  const { settings, say } = job;
+  encryptingKey(settings.keys);
+  await tryStore(job);
+  const { donors, settings: recorded } = await findDonors(job);
+  const file = join(settings.volume, SHARED.donors);
+  await mkdir(dirname(file), { recursive: true });
+  await writeFile(file, donors.map((donor) => `${donor}\n`).join(''));
+  if (recorded) await writeFile(join(settings.volume, SHARED.recorded), JSON.stringify(recorded));
+  say(`the data will be copied from ${donors.join(', or else from ')}`);
+}
+
+async function tryStore({ settings: { cluster, place }, store, say, signal }: Job): Promise<void> {
+  // The probe always has the same key, so a store that forbids deletion keeps only one such object.
+  const probe = `${folderOf(cluster)}probe`;
+  await store.put(probe, Buffer.from('mysql-operator has tried whether it can write here\n'), signal);
+  try {
+    await store.delete(probe, signal);
+  } catch (error) {
+    // A refused deletion is no failure, because a write-once store is a valid way to protect backups.
+    if (!(error instanceof StoreError && error.reason === 'refused')) throw error;
+    say(`nothing can be deleted in ${place}, so old backups will stay: ${error.message}`);
+  }
+}
+
+export async function findDonors({ settings, say, signal }: Job): Promise<DonorChoice> {
+  const { donors: names, timeout } = settings;
+  if (names.length === 0) throw new Permanent('DONORS is not set (backup --help lists the variables)');
+  const end = performance.now() + timeout * 1_000;
+  for (let lastLogged = ''; ; ) {
+    const choice = chooseDonors(await queryMembers(names, settings, signal));
+    const { donors, wait, busy } = choice;
+    if (!wait) return choice;
+    if (performance.now() > end && !busy) {
+      if (donors.length === 0) throw new Retryable(`${wait}, and waiting for ${timeout} s did not help`);
+      say(`not waiting any longer: ${wait}`);
+      return choice;
+    }
+    if (wait !== lastLogged) say(`waiting: ${wait}`);
+    lastLogged = wait;
+    await pause(POLL_INTERVAL_MS, undefined, { signal });
+  }
+}

@@ -1,0 +1,67 @@
+import assert from 'node:assert/strict';
+import { buffer } from 'node:stream/consumers';
+import { test } from 'node:test';
+import { zstdDecompressSync } from 'node:zlib';
+import fc from '../../../test/support/property.ts';
+import { fromStored, Meter, toStored } from './chunk-encoding.ts';
+import { keyFrom } from './encryption.ts';
+
+const KEY = keyFrom(Buffer.from('a key for tests'));
+const keys = fc.constantFrom(undefined, KEY);
+const contents = fc.uint8Array({ maxLength: 5_000 });
+
+/** The same bytes, in chunks of `size`. */
+async function* chunksOf(bytes: Uint8Array, size = 1_000) {
+  for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
+}
+
+async function stored(plain: Uint8Array, key: typeof KEY | undefined) {
+  const meter = new Meter();
+  const bytes = await buffer(meter.through(toStored(chunksOf(plain), key)));
+  return { bytes, expected: { key: 'data-00001.tar.zst', ...meter.result() } };
+}
+
+test('a chunk comes back as it went, encrypted or not, in chunks of any size', async () => {
+  await fc.assert(
+    fc.asyncProperty(contents, keys, fc.integer({ min: 1, max: 100 }), async (plain, key, size) => {
+      const { bytes, expected } = await stored(plain, key);
+      assert.deepEqual(await buffer(fromStored(chunksOf(bytes, size), expected, key)), Buffer.from(plain));
+    }),
+    { numRuns: 50 },
+  );
+});
+
+test('no changed, cut or longer object passes for the one that was stored', async () => {
+  const plain = Buffer.from('some rows '.repeat(1_000));
+  for (const key of [undefined, KEY]) {
+    const { bytes, expected } = await stored(plain, key);
+    await fc.assert(
+      fc.asyncProperty(fc.nat(bytes.length - 1), async (at) => {
+        const flipped = Buffer.from(bytes);
+        flipped[at] = (flipped[at] ?? 0) ^ 1;
+        for (const damaged of [flipped, bytes.subarray(0, at), Buffer.concat([bytes, bytes.subarray(at)])])
+          await assert.rejects(buffer(fromStored(chunksOf(damaged), expected, key)));
+      }),
+      { numRuns: 50 },
+    );
+  }
+});
+
+test('without a key, any zstd reads an object; with one, nobody finds the data in it', async () => {
+  const plain = Buffer.from('some rows '.repeat(1_000));
+  assert.deepEqual(zstdDecompressSync((await stored(plain, undefined)).bytes), plain);
+  const one = await stored(plain, KEY);
+  const other = await stored(plain, KEY);
+  assert.throws(() => zstdDecompressSync(one.bytes));
+  // Reusing a nonce would break the security of AES-GCM.
+  assert.notDeepEqual(one.bytes.subarray(0, 12), other.bytes.subarray(0, 12));
+});
+
+test('an error of the source ends the chunk with that error', async () => {
+  async function* broken() {
+    yield Buffer.from('some');
+    throw new Error('the disk is gone');
+  }
+  for (const key of [undefined, KEY])
+    await assert.rejects(buffer(toStored(broken(), key)), /the disk is gone/);
+});

@@ -1,0 +1,540 @@
+/**
+ * Restores to a moment between two backups, over real files and a store that speaks S3. Their logs are small
+ * ones that no server could replay.
+ */
+import assert from 'node:assert/strict';
+import { createReadStream, existsSync, readdirSync } from 'node:fs';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { describe, test } from 'node:test';
+import { BackupBench } from '../../../test/support/backup-job.ts';
+import { binlogOf, queryOf, SOURCE, type Written } from '../../../test/support/binlog.ts';
+import { archived } from '../../../test/support/log-segment.ts';
+import { microsOf, microTimestamp } from '../../api/timestamp.ts';
+import { filterTransactions } from '../../mysql/binlog/filter-transactions.ts';
+import { newTimeline, UNMARKED } from '../../mysql/group/timeline.ts';
+import { formatGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
+import { upload } from '../full/upload.ts';
+import { readChecksums, writeChecksums } from '../job/checksums.ts';
+import { keyFrom } from '../repository/encryption.ts';
+import { LogCatalogue } from '../repository/log-catalogue.ts';
+import { newSegmentName } from '../repository/log-names.ts';
+import type { Segment } from '../repository/segment-index.ts';
+import { fetchBackup } from './fetch.ts';
+import { planForChecksums } from './plan-for-checksums.ts';
+
+type Env = Readonly<Record<string, string>>;
+
+const moment = (time: string): string => `2026-12-17T${time}Z`;
+const to = (time: string): Env => ({ TARGET_TIME: moment(time) });
+const before = (number: number): Env => ({ BEFORE_GTID: `${SOURCE}:${number}` });
+
+/** Transaction `number`, committed at that time. */
+const written = (number: number, time: string): Written => ({
+  number,
+  committedAt: microsOf(moment(time)) ?? assert.fail(time),
+});
+
+/** A backup that holds the transactions up to this one. Resolves with its name. */
+async function backUp(bench: BackupBench, time: string, last: number): Promise<string> {
+  bench.write('copy/shop/orders.ibd', `data of ${time}`);
+  bench.tell({ STARTED: moment(time), TIME: moment(time), GTID_EXECUTED: `${SOURCE}:1-${last}` });
+  bench.now = new Date(moment(time));
+  const outcome = await upload(bench.job());
+  assert.ok('backup' in outcome);
+  return outcome.backup.name;
+}
+
+/** Returns a function that uploads consecutive segments after transaction `last`, as the archiver would. */
+function archiveAfter(bench: BackupBench, last: number, since: string) {
+  let have = parseGtidSet(`${SOURCE}:1-${last}`);
+  let newest: string | undefined;
+  return async (
+    transactions: readonly Written[],
+    fields: Partial<Segment> = {},
+    key?: string,
+  ): Promise<Segment> => {
+    const times = transactions.map(({ committedAt = 0 }) => committedAt);
+    newest = newSegmentName(new Date(Math.max(...times) / 1_000), newest);
+    const added = parseGtidSet(`${SOURCE}:${transactions.map(({ number }) => number).join(':')}`);
+    const end = transactions.at(-1) ?? assert.fail();
+    const about = {
+      name: newest,
+      history: UNMARKED,
+      before: formatGtidSet(have),
+      added: formatGtidSet(added),
+      first: microTimestamp(Math.min(...times)),
+      last: microTimestamp(Math.max(...times)),
+      end: { gtid: `${SOURCE}:${end.number}`, committedAt: microTimestamp(end.committedAt ?? 0) },
+      since: moment(since),
+      ...fields,
+    };
+    have = union(have, added);
+    return archived(
+      bench.job(),
+      binlogOf(...transactions),
+      about,
+      key ? keyFrom(Buffer.from(key)) : undefined,
+    );
+  };
+}
+
+/**
+ * A night's backup and the log of the day, with a transaction a minute from 14:00 on: number 10, and so on. A
+ * segment has two of them.
+ */
+async function aDay(bench: BackupBench): Promise<readonly [Segment, Segment, Segment, Segment]> {
+  await backUp(bench, '03:00:41', 9);
+  const archive = archiveAfter(bench, 9, '03:00:41');
+  const minutes = (...all: readonly number[]) =>
+    archive(all.map((minute) => written(10 + minute, `14:0${minute}:00.000500`)));
+  return [await minutes(0, 1), await minutes(2, 3), await minutes(4, 5), await minutes(6, 7)];
+}
+
+const indexOf = ({ name }: Segment): string => `shop/db/log/${UNMARKED}/${name}.json`;
+
+/** What a restore has left for adopt.sh. */
+interface Fetched {
+  readonly table: string;
+  /** The numbers of the transactions in the log, in their order. */
+  readonly log: readonly number[];
+  readonly promised: string;
+  readonly message: string;
+}
+
+async function fetched(bench: BackupBench, env: Env = {}): Promise<Fetched> {
+  bench.now = new Date(moment('23:59:59'));
+  await fetchBackup(bench.job(env));
+  const log: number[] = [];
+  for (const file of readdirSync(bench.path('job/log')).sort()) {
+    const content = filterTransactions(
+      createReadStream(bench.path(`job/log/${file}`)),
+      ({ number }) => log.push(number) > 0,
+    );
+    for await (const _ of content);
+  }
+  const { restored } = JSON.parse(bench.read('job/outcome'));
+  return {
+    table: bench.read('copy/shop/orders.ibd'),
+    log,
+    promised: bench.read('job/promised').trimEnd(),
+    message: restored?.message,
+  };
+}
+
+const refused = (bench: BackupBench, env: Env, message: RegExp | string): Promise<void> =>
+  assert.rejects(fetched(bench, env), typeof message === 'string' ? { message } : message);
+
+/** True if any data or binlog object was requested, and not only listings, manifests and indexes. */
+const downloaded = ({ fake }: BackupBench, since: number): boolean =>
+  fake.requests.slice(since).some(({ key }) => /data-|binlog/.test(key));
+
+describe('a restore to a moment', () => {
+  test('brings the backup before it and what was committed by then, to the microsecond', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    for (const [target, last] of [
+      ['14:03:00.000499', 12],
+      ['14:03:00.0005', 13],
+      ['14:03:59', 13],
+    ] as const) {
+      const { table, log, promised, message } = await fetched(bench, to(target));
+      assert.equal(table, 'data of 03:00:41');
+      assert.equal(log.at(-1), last);
+      assert.equal(promised, `${SOURCE}:1-${last}`);
+      const end = `the binary log up to the commit of 2026-12-17T14:0${last - 10}:00.000500Z.`;
+      assert.match(message, /^Restored backup \w+-\w+, of 2026-12-17T03:00:41Z, and /);
+      assert.ok(message.endsWith(end), message);
+    }
+  });
+
+  test('goes on from the copy of a member that was hours behind, also when older backups are gone', async () => {
+    await using bench = await BackupBench.create();
+    const night = await backUp(bench, '03:00:41', 9);
+    const archive = archiveAfter(bench, 9, '03:00:41');
+    for (const hour of [4, 8, 12, 16]) await archive([written(6 + hour, `${hour}:00:00`.padStart(8, '0'))]);
+    await backUp(bench, '16:30:00', 10);
+    await bench.job().store.delete(`shop/db/backups/${night}/manifest.json`, bench.job().signal);
+    await backUp(bench, '16:40:00', 10);
+    assert.deepEqual((await fetched(bench)).log, [14, 18, 22]);
+  });
+
+  test('brings all there is when the bucket has nothing later, and says so', async () => {
+    await using bench = await BackupBench.create();
+    await backUp(bench, '01:00:00', 5);
+    const { table, message } = await fetched(bench, to('02:00:00'));
+    assert.equal(table, 'data of 01:00:00');
+    assert.match(message, /, of 2026-12-17T01:00:00Z\. The bucket has nothing later\.$/);
+    await aDay(bench);
+    const all = await fetched(bench, to('23:00:00'));
+    assert.deepEqual(all.log, [10, 11, 12, 13, 14, 15, 16, 17]);
+    assert.match(all.message, /the commit of 2026-12-17T14:07:00\.000500Z\. The bucket has nothing later\.$/);
+    const newest = await fetched(bench);
+    assert.deepEqual(newest.log, all.log);
+    assert.match(newest.message, /14:07:00\.000500Z\.$/);
+  });
+
+  test('is refused while it is in the future, and also when it has passed since: somebody wrote a local time as UTC', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    const asked = bench.fake.requests.length;
+    const restoreAt = (time: string, env: Env) => {
+      bench.now = new Date(moment(time));
+      return fetchBackup(bench.job(env));
+    };
+    const words =
+      /^Permanent: spec\.restore\.targetTime \(2026-12-17T15:02:59\.000000Z\) is later than .* 2026-12-17T14:05:00Z: is the time zone right\?/;
+    await assert.rejects(restoreAt('14:05:00', to('15:02:59')), words);
+    await assert.rejects(restoreAt('15:05:00', to('15:02:59')), words);
+    assert.equal(bench.fake.requests.length, asked);
+    // The user's clock may be slightly ahead.
+    await restoreAt('15:05:00', to('15:05:59'));
+    await assert.rejects(restoreAt('15:05:00', to('15:06:01')), /is the time zone right/);
+    await restoreAt('15:05:00', {});
+  });
+
+  test('is refused when a segment of the log is missing, with the moments that can be reached, and nothing is downloaded', async () => {
+    await using bench = await BackupBench.create();
+    const [, lost, next] = await aDay(bench);
+    await bench.fake.storage.remove(indexOf(lost));
+    const later = await backUp(bench, '16:00:00', 17);
+    const asked = bench.fake.requests.length;
+    await refused(
+      bench,
+      to('14:04:30'),
+      `spec.restore.targetTime (2026-12-17T14:04:30.000000Z) cannot be reached: what comes before binlog segment ${next.name} is missing. ` +
+        'You can set spec.restore.targetTime to a time from 2026-12-17T03:00:41Z to 2026-12-17T14:01:00.000500Z, ' +
+        `or choose a time from 2026-12-17T16:00:00Z on, the time of backup ${later}`,
+    );
+    assert.ok(!downloaded(bench, asked));
+    assert.deepEqual((await fetched(bench, to('14:01:00.0005'))).log, [10, 11]);
+    await refused(bench, to('14:01:00.000501'), /cannot be reached/);
+    assert.equal((await fetched(bench)).table, 'data of 16:00:00');
+  });
+
+  test('is refused in a gap of the archive, and before the archive has begun', async () => {
+    await using bench = await BackupBench.create();
+    const first = await backUp(bench, '01:00:00', 5);
+    await aDay(bench);
+    await archiveAfter(bench, 20, '15:00:00')([written(21, '15:01:00')]);
+    await refused(
+      bench,
+      to('02:00:00'),
+      new RegExp(`has a gap at .*03:00:41Z\\. You can take backup ${first} as it is, by spec`),
+    );
+    await refused(
+      bench,
+      to('15:02:00'),
+      /has a gap at 2026-12-17T15:00:00Z\. You can .* to 2026-12-17T14:07:00\.000500Z$/,
+    );
+    await refused(bench, {}, /^Permanent: the newest data cannot be reached/);
+    // The archiver has already reported the gap, so the verification does not fail.
+    assert.deepEqual((await fetched(bench, { ADOPT: 'verify' })).log.length, 8);
+  });
+
+  test('is refused after the end of the log when the next backup has more: nobody knows when that was committed', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    await backUp(bench, '20:00:00', 17);
+    assert.equal((await fetched(bench, to('15:00:00'))).log.length, 8);
+    const next = await backUp(bench, '22:00:00', 18);
+    await refused(
+      bench,
+      to('21:00:00'),
+      new RegExp(
+        `: there is no log of that time\\. .* from 2026-12-17T22:00:00Z on, the time of backup ${next}$`,
+      ),
+    );
+  });
+
+  test('is refused when the data took another way before that moment, as after a restore under the same name', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    const timeline = newTimeline(new Date(moment('14:30:00')), parseGtidSet(''), 'seed');
+    await archived(bench.job(), binlogOf(), { history: timeline, since: moment('14:31:00') });
+    await refused(
+      bench,
+      to('14:45:00'),
+      /a new timeline began at 2026-12-17T14:30:00Z, by a restore or an accepted loss\. You can .* to 2026-12-17T14:07:00\.000500Z$/,
+    );
+    assert.equal((await fetched(bench, to('14:29:59'))).log.length, 8);
+    // The old members kept writing after the others had accepted the loss.
+    const early = newTimeline(new Date(moment('14:06:30')), parseGtidSet(''), 'seed');
+    await archived(bench.job(), binlogOf(), { history: early, since: moment('14:31:00') });
+    await refused(bench, to('14:07:30'), /You can .* to 2026-12-17T14:06:29\.999999Z$/);
+    assert.equal((await fetched(bench, to('14:06:29.999999'))).log.length, 7);
+  });
+
+  test('is refused when a segment is damaged, with an earlier moment', async () => {
+    await using bench = await BackupBench.create();
+    const [, second, third] = await aDay(bench);
+    const { store, settings, signal } = bench.job();
+    const log = new LogCatalogue(store, settings.cluster);
+    const reachable = (time: string) =>
+      new RegExp(`You can set spec\\.restore\\.targetTime .* to 2026-12-17T${time}Z$`);
+    await log.complete({ ...third, added: `${SOURCE}:14-16` }, signal);
+    await refused(bench, to('14:05:30'), /has other transactions than its index says\. You can/);
+    await refused(bench, to('14:05:30'), reachable('14:03:00.000500'));
+    await store.put(log.key(second), Buffer.alloc(second.bytes), signal);
+    await refused(bench, to('14:05:30'), new RegExp(`binlog segment ${second.name} is damaged: `));
+    await refused(bench, to('14:05:30'), reachable('14:01:00.000500'));
+    assert.equal(existsSync(bench.path('job/promised')), false);
+    await refused(bench, { ADOPT: 'verify' }, /\. Make a new backup$/);
+    await bench.fake.storage.write(indexOf(second), Readable.from(['{}']));
+    await refused(bench, to('14:05:30'), new RegExp(`the index of binlog segment ${second.name} is damaged`));
+    assert.deepEqual((await fetched(bench, to('14:01:00.000499'))).log, [10]);
+  });
+
+  test('goes on from an older backup when the newest one is damaged', async () => {
+    await using bench = await BackupBench.create();
+    const [, , third, fourth] = await aDay(bench);
+    const damaged = await backUp(bench, '14:04:30', 14);
+    assert.deepEqual((await fetched(bench, to('14:05:30'))).log, [15]);
+    const object = `shop/db/backups/${damaged}/data-00001.tar.zst`;
+    const bytes = (await buffer(bench.fake.storage.read(object))).length;
+    await bench.fake.storage.write(object, Readable.from([Buffer.alloc(bytes)]));
+    const { table, log } = await fetched(bench, to('14:05:30'));
+    assert.deepEqual([table, log], ['data of 03:00:41', [10, 11, 12, 13, 14, 15]]);
+    // The result is the same if the damage is known before the download.
+    await bench.fake.storage.remove(object);
+    assert.deepEqual((await fetched(bench, to('14:05:30'))).log, log);
+    // There is no fallback for a verification, which must report the damage, or for a named backup.
+    const words = new RegExp(`backup ${damaged} is damaged`);
+    await refused(bench, { ADOPT: 'verify' }, words);
+    await refused(bench, { BACKUP: damaged }, words);
+    // If the log ends before the damaged backup, the older backup cannot replace it.
+    for (const segment of [third, fourth]) await bench.fake.storage.remove(indexOf(segment));
+    await refused(bench, to('14:05:30'), words);
+  });
+
+  test('goes on from an older backup when the newest one has later transactions, by the clock of the primary', async () => {
+    await using bench = await BackupBench.create();
+    await backUp(bench, '03:00:41', 9);
+    const archive = archiveAfter(bench, 9, '03:00:41');
+    await archive([written(10, '14:00:00'), written(11, '14:00:30')]);
+    // This backup's Job ran on a node whose clock was behind.
+    await backUp(bench, '14:00:20', 12);
+    const { table, log } = await fetched(bench, to('14:00:25'));
+    assert.deepEqual([table, log], ['data of 03:00:41', [10]]);
+    await archive([written(12, '14:00:40'), written(13, '14:00:50')]);
+    assert.deepEqual((await fetched(bench, to('14:00:35'))).log, [10, 11]);
+    assert.equal((await fetched(bench, to('14:00:45'))).table, 'data of 14:00:20');
+  });
+
+  test('tells when a clock was wrong, and somebody may miss what was committed then', async () => {
+    await using bench = await BackupBench.create();
+    await backUp(bench, '03:00:41', 9);
+    const archive = archiveAfter(bench, 9, '03:00:41');
+    await archive([written(10, '14:00:00'), written(11, '19:00:00'), written(12, '14:00:20')]);
+    const { log, message } = await fetched(bench, to('15:00:00'));
+    assert.deepEqual(log, [10]);
+    assert.match(
+      message,
+      /14:00:00\.000000Z\. Later .* earlier timestamps: spec\.restore\.beforeGtid can reach them\.$/,
+    );
+  });
+
+  test('needs the keys of all that it reads, and a server that is new enough, before anything is downloaded', async () => {
+    await using bench = await BackupBench.create();
+    await backUp(bench, '03:00:41', 9);
+    const archive = archiveAfter(bench, 9, '03:00:41');
+    await archive([written(10, '14:00:00')], {}, 'a key');
+    let asked = bench.fake.requests.length;
+    await refused(
+      bench,
+      {},
+      /binlog segment \S+ is encrypted with the key \w{16}, which spec\.restore\.encryptionSecret does not hold/,
+    );
+    assert.ok(!downloaded(bench, asked));
+    bench.write('keys/key', 'a key');
+    assert.deepEqual((await fetched(bench)).log, [10]);
+    await archive([written(11, '15:00:00')], { server: '9.8.0' }, 'a key');
+    asked = bench.fake.requests.length;
+    await refused(
+      bench,
+      {},
+      /MySQL 9\.7\.4 cannot replay a log of MySQL 9\.8\.0: set spec\.image to MySQL 9\.8\.0/,
+    );
+    assert.ok(!downloaded(bench, asked));
+  });
+
+  test('needs room for the log, too. A verification goes without it', async () => {
+    await using bench = await BackupBench.create();
+    await backUp(bench, '03:00:41', 9);
+    const segment = await archiveAfter(bench, 9, '03:00:41')([written(10, '14:00:00')]);
+    const { store, settings, signal } = bench.job();
+    await new LogCatalogue(store, settings.cluster).complete({ ...segment, rawBytes: 10 ** 15 }, signal);
+    await refused(
+      bench,
+      {},
+      /needs 16 bytes, and the log after it 1000 TB, and the volume has room for .*: set a larger spec\.storage\.size$/,
+    );
+    assert.deepEqual((await fetched(bench, { ADOPT: 'verify' })).log, []);
+    assert.ok(
+      bench.said.some((line) =>
+        line.includes('the binary log is not verified. To verify it, set a larger spec.backup.storage.size'),
+      ),
+    );
+  });
+});
+
+describe('a restore to before a transaction', () => {
+  test('brings all that was committed before it, without it', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    assert.deepEqual((await fetched(bench, before(13))).log, [10, 11, 12]);
+    assert.deepEqual((await fetched(bench, before(10))).log, []);
+    // Repeat with a newer backup that contains the transaction.
+    await backUp(bench, '14:04:30', 14);
+    assert.deepEqual((await fetched(bench, before(14))).log, [10, 11, 12, 13]);
+    assert.deepEqual((await fetched(bench, before(16))).log, [15]);
+  });
+
+  test('is refused when nobody knows it, with those that are known, when it is too old, and when it is one of other data', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    await refused(
+      bench,
+      before(99),
+      new RegExp(
+        `has no transaction ${SOURCE}:99: correct spec\\.restore\\.beforeGtid\\. In the bucket are ${SOURCE}:1 to 17$`,
+      ),
+    );
+    await refused(
+      bench,
+      before(9),
+      new RegExp(`none is as old as spec.restore.beforeGtid \\(${SOURCE}:9\\): `),
+    );
+    const timeline = newTimeline(new Date(moment('14:30:00')), parseGtidSet(''), 'seed');
+    await archived(bench.job(), binlogOf(), { history: timeline, since: moment('14:31:00') });
+    await refused(bench, before(13), /a new timeline began at 2026-12-17T14:30:00Z/);
+  });
+});
+
+describe('a restore past a transaction that is unsafe to replay', () => {
+  /**
+   * Archives a day with `statement` as transaction 11, at 14:01. Like those of release 3b61ee4, the indexes
+   * do not mark it as unsafe.
+   */
+  async function aDayWith(bench: BackupBench, statement: string, isAtomic = false): Promise<void> {
+    await backUp(bench, '03:00:41', 9);
+    const archive = archiveAfter(bench, 9, '03:00:41');
+    await archive([
+      written(10, '14:00:00'),
+      { ...written(11, '14:01:00'), event: queryOf(statement, isAtomic) },
+    ]);
+    await archive([written(12, '14:02:00'), written(13, '14:03:00')]);
+  }
+  const CONVERSION = 'ALTER TABLE t ENGINE = InnoDB';
+  const WORDS = new RegExp(`changed the engine of app\\.t, .*beforeGtid to ${SOURCE}:11$`);
+
+  test('is refused when rows would be missing, until a backup has them', async () => {
+    await using bench = await BackupBench.create();
+    await aDayWith(bench, CONVERSION);
+    for (const env of [{}, to('14:01:00'), before(13)]) await refused(bench, env, WORDS);
+    assert.ok(!existsSync(bench.path('job/promised')));
+    for (const env of [before(11), to('14:00:59')]) assert.deepEqual((await fetched(bench, env)).log, [10]);
+    await backUp(bench, '14:02:30', 12);
+    await refused(bench, to('14:02:29'), WORDS);
+    const { table, log, message } = await fetched(bench);
+    assert.deepEqual([table, log], ['data of 14:02:30', [13]]);
+    assert.doesNotMatch(message, /may differ/);
+  });
+
+  test('is replayed with everything after it when the user allows missing rows', async () => {
+    await using bench = await BackupBench.create();
+    await aDayWith(bench, CONVERSION);
+    const { log, message } = await fetched(bench, { ALLOW_MISSING_ROWS: 'true' });
+    assert.deepEqual(log, [10, 11, 12, 13]);
+    assert.match(message, /Rows are missing: .*changed the engine of app\.t/);
+    assert.ok(existsSync(bench.path('job/missing-rows')));
+    await fetched(bench, { ALLOW_MISSING_ROWS: 'true', ...before(11) });
+    assert.ok(!existsSync(bench.path('job/missing-rows')));
+  });
+
+  test('is refused when the backup ended later, but had copied the data before', async () => {
+    await using bench = await BackupBench.create();
+    await aDayWith(bench, CONVERSION);
+    await backUp(bench, '14:02:30', 10);
+    await refused(bench, {}, WORDS);
+  });
+
+  test('is not needed for a verification, which ends before it', async () => {
+    await using bench = await BackupBench.create();
+    await aDayWith(bench, CONVERSION);
+    const { log, promised } = await fetched(bench, { ADOPT: 'verify' });
+    assert.deepEqual([log, promised], [[10], `${SOURCE}:1-10`]);
+  });
+
+  test('says so when rows may differ', async () => {
+    await using bench = await BackupBench.create();
+    await aDayWith(bench, 'ALTER TABLE t ADD id INT AUTO_INCREMENT PRIMARY KEY', true);
+    const { log, message } = await fetched(bench);
+    assert.deepEqual(log, [10, 11, 12, 13]);
+    assert.match(message, /Rows may differ from the original: .* numbered the rows of app\.t/);
+  });
+});
+
+test('a restore to a time between two backups says when they record different settings', async () => {
+  for (const [digest, isReported] of [
+    ['berlin', false],
+    ['tokyo', true],
+  ] as const) {
+    await using bench = await BackupBench.create();
+    const record = (one: string) =>
+      bench.write('job/settings.json', JSON.stringify({ digest: one, variables: {}, systemZone: { 0: 0 } }));
+    record('berlin');
+    await backUp(bench, '03:00:41', 9);
+    await archiveAfter(bench, 9, '03:00:41')([written(10, '14:00:00'), written(11, '14:02:00')]);
+    record(digest);
+    await backUp(bench, '14:02:30', 11);
+    const { message } = await fetched(bench, to('14:01:00'));
+    assert.equal(/another setting changed before backup/.test(message), isReported, message);
+  }
+});
+
+describe('a verification with checksums of the live data', () => {
+  const VERIFY = { ADOPT: 'verify' };
+  const taken = (bench: BackupBench, executed: string) =>
+    writeChecksums(bench.path(''), { time: moment('14:05:00'), executed, tables: [], hadDdl: false });
+  const whyNot = async (bench: BackupBench) => {
+    const checksums = await readChecksums(bench.path(''));
+    return checksums && 'why' in checksums ? checksums.why : '';
+  };
+
+  test('restores the newest backup within their GTID set, and exactly the rest of it', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    await backUp(bench, '14:06:30', 16);
+    await taken(bench, `${SOURCE}:1-11:13-14`);
+    const { table, log, promised } = await fetched(bench, VERIFY);
+    assert.deepEqual([table, log, promised], ['data of 03:00:41', [10, 11, 13, 14], `${SOURCE}:1-11:13-14`]);
+    assert.equal(await whyNot(bench), '');
+  });
+
+  test('waits for the archive', async () => {
+    await using bench = await BackupBench.create();
+    await backUp(bench, '03:00:41', 9);
+    await taken(bench, `${SOURCE}:1-10`);
+    const archive = async () => void (await archiveAfter(bench, 9, '03:00:41')([written(10, '14:00:00')]));
+    const plan = await planForChecksums(bench.job({ ...VERIFY, PATIENCE_SECONDS: '9' }), new Map(), archive);
+    assert.equal(plan?.segments.length, 1);
+  });
+
+  test('goes on without them when the archive stays behind', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    await taken(bench, `${SOURCE}:1-18`);
+    assert.equal((await fetched(bench, VERIFY)).promised, `${SOURCE}:1-17`);
+    assert.match(await whyNot(bench), /the binlog archive lacks transactions/);
+  });
+
+  test('does not take a backup from before a restore', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    const earlier = parseGtidSet(`${SOURCE}:1-17`);
+    await taken(bench, `${SOURCE}:1-17,${newTimeline(new Date(moment('15:00:00')), earlier, 'restore')}:1`);
+    await fetched(bench, VERIFY);
+    assert.match(await whyNot(bench), /no backup of this timeline/);
+  });
+});

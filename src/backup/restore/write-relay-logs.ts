@@ -1,0 +1,62 @@
+/**
+ * Writes the archived log to the volume as relay logs. replay.sh then makes the private server a replica,
+ * which applies the events with several threads instead of as SQL text over one connection.
+ */
+import { createWriteStream } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { filterTransactions } from '../../mysql/binlog/filter-transactions.ts';
+import { mayHaveStatement } from '../../mysql/binlog/gtid-event.ts';
+import { GtidSetBuilder } from '../../mysql/binlog/gtid-set-builder.ts';
+import type { UnsafeTransaction } from '../../mysql/binlog/unsafe-to-replay.ts';
+import { formatGtidSet, parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
+import type { Progress } from '../job/progress.ts';
+import type { ArchiveReader } from './archive-reader.ts';
+import { mayBeLate, Selection } from './cutoff.ts';
+import type { RestorePlan } from './plan.ts';
+import { tooLate } from './target-errors.ts';
+import { Unusable } from './unusable-error.ts';
+
+/**
+ * Creates `folder` with the plan's transactions as relay logs, and the file `statements` beside it. Resolves
+ * with the selected transactions. Throws Unusable if a segment is damaged, or if the backup turns out to
+ * contain transactions past the cutoff.
+ */
+export async function writeRelayLogs(
+  { backup, segments, cutoff, only }: RestorePlan,
+  log: ArchiveReader,
+  folder: string,
+  progress: Progress,
+  onUnsafe: (unsafe: UnsafeTransaction) => void,
+): Promise<Selection> {
+  const selection = new Selection(parseGtidSet(backup.gtidExecuted), cutoff, only);
+  const statements = new GtidSetBuilder();
+  await mkdir(folder, { mode: 0o750 });
+  for (const [place, segment] of segments.entries()) {
+    const seen = new GtidSetBuilder();
+    const stored = log.read(segment, (chunks) => progress.through(chunks));
+    const wanted = filterTransactions(
+      stored,
+      (transaction, first) => {
+        seen.add(transaction.source, transaction.number);
+        const isTaken = selection.takes(transaction);
+        if (isTaken && mayHaveStatement(first)) statements.add(transaction.source, transaction.number);
+        return isTaken;
+      },
+      onUnsafe,
+    );
+    const name = `relay-restore.${String(place + 1).padStart(6, '0')}`;
+    await pipeline(wanted, createWriteStream(join(folder, name), { mode: 0o640 }));
+    if (!sameGtids(seen.set, parseGtidSet(segment.added)))
+      throw new Unusable(
+        segment.name,
+        `binlog segment ${segment.name} is damaged: it has other transactions than its index says`,
+      );
+    if (selection.isBaseLate && mayBeLate(backup.time, cutoff)) throw tooLate(cutoff, backup);
+  }
+  // Record the transactions that may contain SQL statements, because only they can change which tables use
+  // InnoDB.
+  await writeFile(join(dirname(folder), 'statements'), formatGtidSet(statements.set));
+  return selection;
+}

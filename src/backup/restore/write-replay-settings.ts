@@ -1,0 +1,51 @@
+/**
+ * Writes a backup's replay settings to the volume, for the server that replays the binary log
+ * (scripts/job/replay.sh).
+ */
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { REPLAY_VARIABLES, type ReplaySettings } from '../../mysql/config/replay-settings.ts';
+import { quoteBytes } from '../../mysql/sql/quote.ts';
+import { zoneFile } from './time-zone-file.ts';
+
+/**
+ * Writes the settings to `folder` as an option file, SQL statements and a time zone file. Without settings,
+ * the folder is only removed.
+ *
+ * Legacy (data of 3b61ee4): Backups of that release have no replay settings, so the settings of the restoring
+ * Mysql apply.
+ */
+export async function writeReplaySettings(
+  settings: ReplaySettings | undefined,
+  folder: string,
+): Promise<void> {
+  await rm(folder, { recursive: true, force: true });
+  if (!settings) return;
+  const options: string[] = [];
+  const statements = ['DO 0;'];
+  for (const [name, value] of Object.entries(settings.variables)) {
+    // Accept only known variables. Others may write to the bucket, and must not be able to set arbitrary
+    // server options.
+    const variable = REPLAY_VARIABLES.get(name);
+    if (!variable) continue;
+    // Never force partial_revokes off. The restoring Mysql may turn it on to replay a partial revoke made
+    // after the backup.
+    if (name === 'partial_revokes' && value === '0') continue;
+    if (variable.isStatic ? isNumber(value) : variable.isTable && isTableName(value))
+      options.push(`${name} = ${value}`);
+    else if (!variable.isStatic) statements.push(`SET GLOBAL ${name} = ${literalOf(value)};`);
+  }
+  await mkdir(folder);
+  await writeFile(join(folder, 'static.cnf'), `${options.join('\n')}\n`);
+  await writeFile(join(folder, 'dynamic.sql'), `${statements.join('\n')}\n`);
+  await writeFile(join(folder, 'zone'), zoneFile(settings.systemZone));
+}
+
+const isNumber = (value: string): boolean => /^\d+$/.test(value);
+/** True for a `database/table` name in InnoDB's spelling, which encodes special characters as in `@002d`. */
+const isTableName = (value: string): boolean => /^[\w@$-]+\/[\w@$-]+$/.test(value);
+
+function literalOf(value: string): string {
+  if (value === '') return 'NULL';
+  return isNumber(value) ? value : `_utf8mb4 ${quoteBytes(value)}`;
+}

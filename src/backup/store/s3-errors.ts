@@ -1,0 +1,60 @@
+/** Converts an error response of S3 or STS to a StoreError. */
+
+import { adviceFor, type SettingsOrigin } from './error-advice.ts';
+import { wellFormed } from './response-limits.ts';
+import { StoreError, type StoreFailure } from './store.ts';
+
+/** The fields of an error response, as the server sent them and not yet validated. */
+export interface ErrorResponse {
+  readonly status: number;
+  readonly code?: unknown;
+  /** The bucket's real region, if the response names it. */
+  readonly region?: unknown;
+}
+
+/**
+ * Converts an S3 error response to a StoreError with advice for its code. `what` describes the request in the
+ * message.
+ */
+export function toStoreError(what: string, refusal: ErrorResponse, origin: SettingsOrigin): StoreError {
+  const code = wellFormed(refusal.code);
+  const notS3Advice = `This is not an S3 response, or too large for one: is ${origin.field}.endpoint right?`;
+  return refusedWith(what, refusal, code ? adviceFor(code, origin, wellFormed(refusal.region)) : notS3Advice);
+}
+
+/**
+ * Builds a StoreError from a response's status and code, and appends `advice` if retrying cannot help. The
+ * message quotes no other text of the response, because the endpoint may be a server that the Mysql's owner
+ * is not allowed to read.
+ */
+export function refusedWith(what: string, refusal: ErrorResponse, advice: string | undefined): StoreError {
+  const code = wellFormed(refusal.code);
+  const reason = reasonOf(refusal.status, code);
+  const summary = `${what}: ${refusal.status}${code ? ` ${code}` : ''}`;
+  return new StoreError(
+    reason,
+    advice && reason === 'refused' ? `${summary}. ${advice}` : summary,
+    code ? { code } : {},
+  );
+}
+
+/**
+ * Error codes that are transient despite their status 400: the connection was too slow for the store, or STS
+ * is busy or cannot reach the cluster's OIDC provider.
+ */
+const TRANSIENT_CODES: ReadonlySet<string | undefined> = new Set([
+  'RequestTimeout',
+  'IDPCommunicationError',
+  'Throttling',
+  'ThrottlingException',
+]);
+/** The HTTP statuses below 500 after which a retry may succeed. */
+const TRANSIENT_STATUSES: ReadonlySet<number> = new Set([408, 409, 429]);
+/** The 5xx statuses that are not retried: 501 (not implemented) and 507 (the store is full). */
+const PERMANENT_STATUSES: ReadonlySet<number> = new Set([501, 507]);
+
+function reasonOf(status: number, code: string | undefined): StoreFailure {
+  if (code === 'NoSuchKey') return 'missing';
+  if (TRANSIENT_STATUSES.has(status) || TRANSIENT_CODES.has(code)) return 'unavailable';
+  return status >= 500 && !PERMANENT_STATUSES.has(status) ? 'unavailable' : 'refused';
+}

@@ -1,0 +1,51 @@
+/** Formats the parts that several status messages share. */
+
+import { ANNOTATION } from '../../api/names.ts';
+import type { Facts } from '../facts/facts.ts';
+import type { MemberView } from '../facts/member-view.ts';
+import { blockedText } from '../facts/write-blockers.ts';
+
+interface Named {
+  readonly name: string;
+}
+
+/** Joins the names as an English list: `a`, `a and b`, or `a, b and c`. */
+export function names(memberViews: readonly Named[]): string {
+  const all = memberViews.map((view) => view.name);
+  return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`;
+}
+
+/**
+ * Lists each member with its problem, separated by semicolons. The caller adds the full stop, so one at the
+ * end of a server's or kubelet's message is removed.
+ */
+export const troubles = (memberViews: readonly MemberView[]): string =>
+  memberViews
+    .map(
+      ({ name, state, trouble, progress }) =>
+        `${name} ${trouble.replace(/[.\s]+$/, '') || `is ${state}`}${progress ? ` (${progress})` : ''}`,
+    )
+    .join('; ');
+
+/** Returns a sentence for each member that cannot commit, with the cause and the remedy. */
+export const blockers = (memberViews: readonly MemberView[]): string =>
+  memberViews
+    .flatMap(({ name, blocker, report }) => (blocker ? `${name} ${blockedText(blocker, report)}.` : []))
+    .join(' ');
+
+/**
+ * Returns the instruction to accept the loss of the members in `more`. It shows the annotation's whole value,
+ * so that pasting it keeps the losses accepted earlier.
+ */
+export const acceptLossOf = ({ acceptance = [] }: Facts, more: readonly Named[]): string =>
+  `annotate with ${ANNOTATION.acceptDataLoss}: ${[...acceptance, ...more.map(({ name }) => name)].join(',')}`;
+
+/** The section of the manual on recovering data that no member has any more. */
+export const AFTER_TOTAL_LOSS = 'docs/user/backup.md#all-volumes-are-lost';
+
+/**
+ * A hint for users who have redirected the slow or general log, for example to /dev/stderr, in order to read
+ * it.
+ */
+export const READING_LOGS =
+  'kubectl mysql slow-log and general-log print these logs from their default files.';

@@ -1,0 +1,263 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aCluster, type ClusterBuilder, secondsAgo, settings, steps } from '../../../test/support/cluster.ts';
+import { conditionOf, type MysqlStatus } from '../../api/mysql.ts';
+import { ANNOTATION } from '../../api/names.ts';
+import type { SuccessfulReport } from '../../mysql/members.ts';
+import type { ServerSettings } from '../../mysql/server-settings.ts';
+import { configDigest } from '../desired/config-digest.ts';
+import { factsOf } from '../facts/facts.ts';
+import { outdatedBy } from '../features/backup/desired-outdated-backup.ts';
+import { statusOf } from '../report/status.ts';
+import { decide } from './decide.ts';
+
+const SAFE: ServerSettings = { running: {}, persisted: {}, binlog: { running: {}, isComplete: true } };
+const FILTER = { binlog_ignore_db: 'audit' };
+const FILTERING: ServerSettings = { ...SAFE, binlog: { running: FILTER, isComplete: false } };
+const ACCEPTED = { [ANNOTATION.acceptUnloggedWrites]: 'true' };
+
+/**
+ * Runs one reconcile and stores its status in the cluster. `said` has the settings that all members report,
+ * or a list by ordinal.
+ */
+function reconcile(
+  cluster: ClusterBuilder,
+  said: ServerSettings | readonly ServerSettings[] = SAFE,
+  agent: SuccessfulReport['agent'] = {},
+) {
+  const observed = cluster.observed();
+  const config = `${configDigest(observed.mysql.spec)} applied`;
+  const reports = observed.reports.map((report, ordinal) => ({
+    ...report,
+    settings: 'running' in said ? said : (said[ordinal] ?? SAFE),
+    agent: { config, ...agent },
+  }));
+  const facts = factsOf({ ...observed, reports });
+  const decision = decide(facts, settings);
+  const status = statusOf(facts, decision, []);
+  cluster.status({ settings: status.settings ?? {} });
+  const moves = steps(decision).filter((step) => /setPrimary|delete Pod|leave/.test(step));
+  return { ...decision, facts, status, moves };
+}
+const reasonOf = (status: MysqlStatus, type: string): string => {
+  const condition = conditionOf(status, type);
+  return `${condition?.status} ${condition?.reason}`;
+};
+
+describe('an entry of spec.config that loses writes', () => {
+  test('is refused for a new Mysql and as a change, and reaches no member', () => {
+    const { configMap, statefulSet } = aCluster().observed().children;
+    const changed = aCluster()
+      .online()
+      .child('configMap', () => configMap)
+      .child('statefulSet', () => statefulSet)
+      .spec({ config: FILTER });
+    const fresh = aCluster({ config: FILTER })
+      .replicas(undefined)
+      .child('configMap', () => undefined);
+    for (const cluster of [changed, fresh]) {
+      const { state, message, actions } = reconcile(cluster);
+      assert.equal(state, 'Invalid');
+      assert.match(message, /^spec.config.binlog_ignore_db keeps writes out of the binary log.*remove it\.$/);
+      assert.ok(actions.every((action) => action.do === 'annotate'));
+    }
+  });
+
+  test('that the members have already makes it Unsafe, and freezes no object', () => {
+    const cluster = aCluster({ config: FILTER })
+      .online()
+      .child('configMap', () => undefined);
+    const { state, message, status, actions } = reconcile(cluster, FILTERING);
+    assert.equal(state, 'Unsafe');
+    assert.match(
+      message,
+      /spec.config.binlog_ignore_db .*remove it.*checksum.*export.*accept-unlogged-writes/,
+    );
+    assert.deepEqual(
+      ['Ready', 'Available', 'Degraded'].map((type) => reasonOf(status, type)),
+      ['False Unsafe', 'True PrimaryWritable', 'True Unsafe'],
+    );
+    assert.ok(actions.some((action) => 'kind' in action && action.kind === 'ConfigMap'));
+  });
+
+  test('does not keep a group from starting again', () => {
+    const outage = (config = {}) => aCluster({ config }).offline(0).offline(1).offline(2).bootstrapped();
+    const { state, bootstrap } = reconcile(outage(FILTER), FILTERING);
+    assert.equal(state, reconcile(outage()).state);
+    assert.equal(bootstrap?.member, 'db-0');
+  });
+
+  test('counts although no server shows it', () => {
+    const { state, moves } = reconcile(aCluster({ config: { binlog_do_db: '' }, primary: 1 }).online());
+    assert.deepEqual([state, moves], ['Unsafe', []]);
+  });
+});
+
+describe('after writes may have bypassed the binary log', () => {
+  const PLANS: Record<string, (cluster: ClusterBuilder) => ClusterBuilder> = {
+    'a switchover': (cluster) => cluster.spec({ primary: 1 }),
+    'a rollout': (cluster) => cluster.pod(0, { outdated: true }),
+    'a scale-down': (cluster) => cluster.spec({ size: 2 }),
+  };
+  for (const [name, plan] of Object.entries(PLANS))
+    test(`${name} waits, also once the setting is gone, until the user accepts it`, () => {
+      const cluster = plan(aCluster().online());
+      for (const said of [FILTERING, SAFE]) {
+        const { state, moves } = reconcile(cluster, said);
+        assert.deepEqual([state, moves], ['Unsafe', []]);
+      }
+      assert.equal(reconcile(cluster.annotated(ACCEPTED)).moves.length, 1);
+    });
+
+  test('a primary that is blocked stays, too', () => {
+    const blocked = (said: ServerSettings) => {
+      const observed = aCluster({ primary: 1 }).online().observed();
+      const reports = observed.reports.map((report, ordinal) => ({
+        ...report,
+        settings: said,
+        agent: { blocker: ordinal === 0 ? 'DiskFull' : 'none' },
+      }));
+      return decide(factsOf({ ...observed, reports }), settings).state;
+    };
+    assert.deepEqual([SAFE, FILTERING].map(blocked), ['SwitchingOver', 'NotWritable']);
+  });
+
+  test('the annotation goes only after the status has let go', () => {
+    const cluster = aCluster().online().annotated(ACCEPTED);
+    const drops = (said: ServerSettings) =>
+      reconcile(cluster, said).actions.some((one) => one.do === 'annotate' && one.target.kind === 'Mysql');
+    assert.deepEqual([FILTERING, FILTERING, SAFE, SAFE].map(drops), [false, false, false, true]);
+    assert.equal(reconcile(cluster.annotated({})).state, 'Healthy');
+  });
+
+  test('only "true" accepts it', () => {
+    const cluster = aCluster({ primary: 1 })
+      .online()
+      .annotated({ [ANNOTATION.acceptUnloggedWrites]: 'false' });
+    assert.deepEqual(reconcile(cluster, FILTERING).moves, []);
+  });
+
+  test('a single member is cured by its restart, but does not grow unasked', () => {
+    const cluster = aCluster({ size: 1 }).online().pod(0, { outdated: true });
+    assert.deepEqual(reconcile(cluster, FILTERING).moves, ['delete Pod/db-0']);
+    assert.equal(reconcile(cluster.pod(0, { outdated: false })).state, 'Healthy');
+    assert.equal(reconcile(cluster.spec({ size: 3 })).state, 'Unsafe');
+  });
+
+  test('a filter for a database that does not exist holds nothing back', () => {
+    const idle = { ...SAFE, binlog: { running: FILTER, isComplete: true } };
+    const cluster = aCluster({ config: FILTER }).online();
+    assert.equal(reconcile(cluster, idle).state, 'Unsafe');
+    assert.equal(reconcile(cluster.spec({ config: {} }).pod(0, { outdated: true }), idle).moves.length, 1);
+  });
+
+  test('a filter stays known while the server cannot tell', () => {
+    const cluster = aCluster({ size: 1 }).online();
+    const { status } = reconcile(cluster, FILTERING);
+    assert.deepEqual(reconcile(cluster, { ...SAFE, binlog: undefined }).status.settings, status.settings);
+    assert.deepEqual(reconcile(cluster.silent(0)).status.settings, status.settings);
+  });
+});
+
+describe('Protected', () => {
+  const good = { name: 'earlier', time: secondsAgo(60), bytes: 1, seconds: 1 };
+  const backedUp = (size: number) =>
+    aCluster({ size, backup: { store: { bucket: 'b' }, continuous: false } })
+      .online()
+      .status({ backup: { lastSuccessfulBackup: good } });
+  const protection = (cluster: ClusterBuilder, said?: ServerSettings) =>
+    reconcile(cluster, said).facts.protection.reason;
+
+  test('is False while writes may bypass the log, and then until a later backup', () => {
+    const cluster = backedUp(1);
+    assert.equal(protection(cluster), 'Fresh');
+    assert.equal(protection(cluster, FILTERING), 'UnloggedWrites');
+    assert.equal(protection(cluster), 'BackupOutdated');
+    assert.ok(outdatedBy(cluster.observed().mysql, good, undefined));
+    const later = { ...good, time: secondsAgo(0) };
+    assert.equal(protection(cluster.status({ backup: { lastSuccessfulBackup: later } })), 'Fresh');
+  });
+
+  test('stays False while a backup may come from a member that lacks rows', () => {
+    const cluster = backedUp(3);
+    reconcile(cluster, FILTERING);
+    assert.equal(protection(cluster), 'UnloggedWrites');
+    assert.equal(protection(cluster.annotated(ACCEPTED)), 'BackupOutdated');
+  });
+
+  test('stays False while no member runs', () => {
+    const cluster = backedUp(1);
+    reconcile(cluster, { ...SAFE, persisted: { binlog_error_action: 'IGNORE_ERROR' } });
+    assert.equal(protection(cluster.spec({ size: 0 }).replicas(0).sizeBeforeStop(1)), 'UnloggedWrites');
+  });
+});
+
+describe('a setting that SQL has made', () => {
+  const idempotent = { replica_exec_mode: 'IDEMPOTENT' };
+  const said = [
+    SAFE,
+    { ...SAFE, running: idempotent, persisted: { ...idempotent, slave_exec_mode: 'IDEMPOTENT' } },
+  ];
+
+  test('is named once with its member and the way out, and ends by that', () => {
+    const cluster = aCluster().online();
+    const { state, message } = reconcile(cluster, said);
+    assert.equal(state, 'Unsafe');
+    assert.match(
+      message,
+      /^On db-1, replica_exec_mode = IDEMPOTENT .*RESET PERSIST replica_exec_mode; SET GLOBAL/,
+    );
+    assert.doesNotMatch(message, /slave/);
+    assert.equal(reconcile(cluster).state, 'Healthy');
+  });
+
+  test('is named on a standalone member', () => {
+    const alone = (settingsOfIt: ServerSettings) => {
+      const cluster = aCluster({ size: 1 }).online();
+      const observed = cluster.observed();
+      const reports = observed.reports.map((one) => ({
+        ...one,
+        standalone: true as const,
+        settings: settingsOfIt,
+      }));
+      return decide(factsOf({ ...observed, reports }), settings).state;
+    };
+    assert.deepEqual(said.map(alone), ['Healthy', 'Unsafe']);
+  });
+
+  test('keeps its member from being made the primary', () => {
+    assert.deepEqual(reconcile(aCluster({ primary: 1 }).online(), said).moves, []);
+    assert.equal(reconcile(aCluster({ primary: 2 }).online(), said).moves.length, 1);
+  });
+
+  test('is named for a member that it keeps out of the group', () => {
+    const cluster = aCluster().inView('v', [1, 2], { primary: 1 }).offline(0);
+    const { state, message } = reconcile(cluster, [{ ...SAFE, persisted: { binlog_format: 'MIXED' } }]);
+    assert.equal(state, 'Joining');
+    assert.match(message, /On db-0, binlog_format = MIXED .*RESET PERSIST binlog_format/);
+  });
+});
+
+test('trades of durability, a closed log and a root that differs are named beside Healthy', () => {
+  const cluster = aCluster({ size: 1, config: { 'slow-query-log': 1 } }).online();
+  const running = { sync_binlog: '0', innodb_doublewrite: 'ON', slow_query_log: '0', general_log: '0' };
+  const { state, message } = reconcile(cluster, { ...SAFE, running }, { root: 'denied' });
+  assert.equal(state, 'Healthy');
+  assert.match(
+    message,
+    /slow_query_log on, but it is off on db-0.*With sync_binlog = 0 on db-0.*root@% cannot log in/,
+  );
+  assert.doesNotMatch(message, /general_log/);
+  assert.match(
+    reconcile(cluster, SAFE, { root: 'missing' }).message,
+    /root@% is missing on db-0.*db-credentials/,
+  );
+  assert.doesNotMatch(reconcile(cluster).message, /root/);
+});
+
+test('a published value that does not parse is named, and one of a later release is not', () => {
+  const cluster = aCluster({ size: 1 }).online();
+  const { state, message } = reconcile(cluster, SAFE, { follow: 'running soon', later: '?' });
+  assert.equal(state, 'Healthy');
+  assert.match(message, /agent of db-0 publishes what this operator cannot read, so it is unknown: follow\./);
+});

@@ -1,0 +1,155 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aCluster, settings } from '../../../test/support/cluster.ts';
+import { PAIR } from '../../../test/support/pair.ts';
+import { ANNOTATION } from '../../api/names.ts';
+import type { Observed } from '../observe/observed.ts';
+import type { Children } from './owned.ts';
+import { changes } from './plan-changes.ts';
+
+const membership = { replicas: 3 };
+const inWords = (observed: Observed) =>
+  changes(observed, membership, settings).map(
+    (change) => `${change.do} ${change.kind} ${change.object.metadata.name}`,
+  );
+
+const converged = (): Observed => aCluster().observed();
+
+const NONE: Children = {
+  statefulSet: undefined,
+  primaryService: undefined,
+  readService: undefined,
+  nodesService: undefined,
+  secret: undefined,
+  tls: undefined,
+  configMap: undefined,
+  disruptionBudget: undefined,
+  doorbell: undefined,
+  membersPolicy: undefined,
+  jobsPolicy: undefined,
+  poolerPolicy: undefined,
+  replicationPolicy: undefined,
+  pooler: undefined,
+  poolerService: undefined,
+  poolerBudget: undefined,
+  awakeService: undefined,
+  backupJob: undefined,
+  verifyJob: undefined,
+  agentAccount: undefined,
+  agentRole: undefined,
+  agentRoleBinding: undefined,
+  agentToken: undefined,
+};
+
+describe('a new Mysql', () => {
+  test('gets all of its objects: those that the pods need first, the StatefulSet last', () => {
+    const observed = { ...aCluster().observed(), children: NONE, claims: [], access: undefined, pair: PAIR };
+    assert.deepEqual(inWords(observed), [
+      'create Secret db-credentials',
+      'create Secret db-certificate',
+      'apply ConfigMap db-config',
+      'apply Service db-nodes',
+      'apply Service db',
+      'apply Service db-read',
+      'apply PodDisruptionBudget db',
+      'apply StatefulSet db',
+    ]);
+  });
+});
+
+describe('a converged Mysql', () => {
+  test('gets no write, even when a new generation means the same', () => {
+    assert.deepEqual(inWords(converged()), []);
+    const observed = converged();
+    const mysql = { ...observed.mysql, metadata: { ...observed.mysql.metadata, generation: 9 } };
+    assert.deepEqual(inWords({ ...observed, mysql }), []);
+  });
+});
+
+describe('an applied object', () => {
+  test('says from which generation of the spec it was made', () => {
+    const [change] = changes({ ...converged(), children: NONE }, membership, settings).filter(
+      ({ kind }) => kind === 'StatefulSet',
+    );
+    assert.equal(change?.object.metadata?.annotations?.[ANNOTATION.generation], '1');
+  });
+});
+
+describe('one write is made for', () => {
+  type Made = { readonly [C in keyof Children]: NonNullable<Children[C]> };
+  const edited = (change: (children: Made) => Partial<Children>): Observed => {
+    const observed = converged();
+    return { ...observed, children: { ...observed.children, ...change(observed.children as Made) } };
+  };
+
+  test('an object that is gone', () => {
+    assert.deepEqual(inWords(edited(() => ({ readService: undefined }))), ['apply Service db-read']);
+  });
+
+  test('a field that somebody changed, and it names that very object', () => {
+    const observed = edited(({ statefulSet }) => ({
+      statefulSet: { ...statefulSet, metadata: { ...statefulSet.metadata, labels: {} } },
+    }));
+    assert.deepEqual(inWords(observed), ['apply StatefulSet db']);
+    assert.equal(
+      changes(observed, membership, settings)[0]?.live?.uid,
+      observed.children.statefulSet?.metadata?.uid,
+    );
+  });
+
+  test('a field that is no longer wanted', () => {
+    // The object still holds everything that is wanted, but the digest differs.
+    const observed = edited(({ configMap }) => ({
+      configMap: {
+        ...configMap,
+        metadata: {
+          ...configMap.metadata,
+          annotations: { [ANNOTATION.applied]: 'of an intent with one more field' },
+        },
+        data: { ...configMap.data, 'old.sh': '' },
+      },
+    }));
+    assert.deepEqual(inWords(observed), ['apply ConfigMap db-config']);
+  });
+
+  test('a Secret that lacks a key, as an apply to the live one', () => {
+    const observed = edited(({ secret }) => ({
+      secret: { ...secret, data: { ...secret.data, 'root-password': '' } },
+    }));
+    assert.deepEqual(inWords(observed), ['apply Secret db-credentials']);
+    assert.ok(changes(observed, membership, settings)[0]?.live);
+  });
+
+  test('each volume that is too small', () => {
+    const observed = converged();
+    const mysql = { ...observed.mysql, spec: { ...observed.mysql.spec, storage: { size: '20Gi' } } };
+    assert.deepEqual(inWords({ ...observed, mysql }), [
+      'apply ConfigMap db-config',
+      'apply PersistentVolumeClaim data-db-0',
+      'apply PersistentVolumeClaim data-db-1',
+      'apply PersistentVolumeClaim data-db-2',
+    ]);
+  });
+});
+
+describe('a group name that the user chose', () => {
+  test('stays in my.cnf while another key of the Secret is missing', () => {
+    const observed = converged();
+    const custom = '11111111-2222-5333-8444-555555555555';
+    const data = { 'group-name': Buffer.from(custom).toString('base64') };
+    const secret = observed.children.secret && { ...observed.children.secret, data };
+    const children = { ...observed.children, secret };
+    const [, configMap] = changes({ ...observed, children }, membership, settings);
+    assert.match(JSON.stringify(configMap?.object), new RegExp(custom));
+  });
+});
+
+describe('the disruption budget', () => {
+  test('lets drains take one member at a time', () => {
+    const budget = converged().children.disruptionBudget;
+    assert.deepEqual(budget?.spec, {
+      maxUnavailable: 1,
+      selector: { matchLabels: { app: 'mysql', 'mysql.example.com/cluster': 'db' } },
+    });
+  });
+});

@@ -1,0 +1,103 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aCluster, gtids, NOW, secondsAgo } from '../../../test/support/cluster.ts';
+import { requestId } from '../../api/consent-annotations.ts';
+import type { MysqlStatus } from '../../api/mysql.ts';
+import { ANNOTATION } from '../../api/names.ts';
+import { followKeys } from '../features/follow/desired.ts';
+import type { Observed } from '../observe/observed.ts';
+import { factsOf } from './facts.ts';
+
+const follow = { host: 'old', credentialsSecret: 'old' };
+const modeOf = (observed: Observed) => followKeys(factsOf(observed).observed.mysql)?.follow.split(' ')[0];
+const stateOf = (observed: Observed) => factsOf(observed).requests.present[0]?.state;
+
+/** Sets up a request annotation that has been open for a minute. */
+function waiting(
+  cluster: ReturnType<typeof aCluster>,
+  annotation: string,
+  value: string,
+  more: MysqlStatus = {},
+): Observed {
+  const id = requestId(annotation, value);
+  const present = [{ annotation, id, state: 'Open' as const, since: secondsAgo(60) }];
+  return cluster
+    .annotated({ [annotation]: value })
+    .status({ ...more, requests: { present, used: [id] } })
+    .observed();
+}
+
+for (const [key, value, mode] of [
+  [ANNOTATION.acceptDataLoss, 'source', 'force'],
+  [ANNOTATION.acceptDifferences, 'not-compared', 'promote'],
+] as const) {
+  const asked = () =>
+    aCluster({ follow: { ...follow, promote: true } })
+      .online()
+      .annotated({ [key]: value })
+      .observed();
+
+  test(`a follower that is restored with ${value} and its managed fields goes on following`, () => {
+    const observed = asked();
+    assert.equal(modeOf(observed), mode);
+    const metadata = { ...observed.mysql.metadata, creationTimestamp: secondsAgo(-60) };
+    assert.equal(modeOf({ ...observed, mysql: { ...observed.mysql, metadata } }), 'follow');
+  });
+
+  test(`so does one that has lost the status which recorded ${value}`, () => {
+    const observed = asked();
+    const annotations = { [ANNOTATION.usedRequests]: requestId(key, value) };
+    const claims = observed.claims.map((claim) => ({
+      ...claim,
+      metadata: { ...claim.metadata, annotations },
+    }));
+    assert.equal(modeOf({ ...observed, claims }), 'follow');
+  });
+}
+
+test('an open request does not hold in a Mysql that is restored with its status', () => {
+  const observed = waiting(aCluster(), ANNOTATION.acceptDataLoss, 'db-2');
+  const metadata = { ...observed.mysql.metadata, creationTimestamp: secondsAgo(30) };
+  assert.equal(stateOf({ ...observed, mysql: { ...observed.mysql, metadata } }), 'Ignored');
+});
+
+test('a rebuild lapses on a volume that is younger than the request', () => {
+  const on = (age: number) =>
+    factsOf(waiting(aCluster().claims(3, secondsAgo(age)), ANNOTATION.rebuild, 'db-2')).rebuildRequest;
+  assert.deepEqual([on(90), on(30)], ['db-2', undefined]);
+});
+
+test('a rebuild lapses when its member is errant after the clone', () => {
+  const cloned = (age: number) => {
+    const cluster = aCluster()
+      .inView('1:2', [0, 1], { primary: 0 })
+      .offline(2, `${gtids('1-10')},bbbbbbbb-0000-1000-8000-000000000000:1`, {
+        clonedAt: NOW.getTime() - age * 1_000,
+      });
+    return factsOf(waiting(cluster, ANNOTATION.rebuild, 'db-2')).rebuildRequest;
+  };
+  assert.deepEqual([cloned(90), cloned(30)], ['db-2', undefined]);
+});
+
+test('accepted differences lapse when the promotion is called off, and may come before it', () => {
+  const after = (status: MysqlStatus) =>
+    stateOf(waiting(aCluster({ follow }).online(), ANNOTATION.acceptDifferences, 'not-compared', status));
+  assert.deepEqual([after({}), after({ follow: { comparison: { state: 'Skipped' } } })], ['Open', 'Done']);
+});
+
+test('the loss of a source lapses when that returns while the promotion is held', () => {
+  const at = (line: string) => {
+    const cluster = aCluster({ follow, readOnly: true }).online();
+    const observed = waiting(cluster, ANNOTATION.acceptDataLoss, 'source', { follow: { channel: 'Broken' } });
+    const reports = observed.reports.map((report) => ({ ...report, agent: { follow: line } }));
+    return stateOf({ ...observed, reports });
+  };
+  assert.deepEqual([at('purged 0 - - -'), at('running 0 - - -')], ['Open', 'Done']);
+});
+
+test('members that are named beside the source are not given up in a later outage', () => {
+  const after = (status: MysqlStatus) =>
+    factsOf(waiting(aCluster({ follow }), ANNOTATION.acceptDataLoss, 'source,db-2', status)).acceptedLosses
+      .size;
+  assert.deepEqual([after({}), after({ primary: 'db-0' })], [1, 0]);
+});

@@ -1,0 +1,71 @@
+/**
+ * Finds the user's pending request annotations that have expired. A request expires when the situation has
+ * changed so that it would destroy other data than the user had in mind.
+ */
+
+import { REQUESTS, type RequestKey, recordedRequest } from '../../api/consent-annotations.ts';
+import type { MysqlSpec } from '../../api/mysql.ts';
+import { ANNOTATION, LOST_SOURCE } from '../../api/names.ts';
+import { millisOf } from '../../api/timestamp.ts';
+import type { Group } from '../../mysql/group/quorum.ts';
+import type { Follow } from '../features/follow/facts.ts';
+import type { Observed } from '../observe/observed.ts';
+import { isErrant, type MemberView } from './member-view.ts';
+import type { Claim } from './volume-claims.ts';
+
+interface ExpiryInput {
+  readonly observed: Observed;
+  readonly spec: MysqlSpec;
+  readonly group: Group | undefined;
+  readonly members: readonly MemberView[];
+  readonly claims: readonly Claim[];
+  readonly follow: Follow | undefined;
+  readonly acceptance: readonly string[] | undefined;
+  readonly rebuildRequest: string | undefined;
+}
+
+type ExpiryCheck = (facts: ExpiryInput, sinceMs: number) => boolean;
+
+/**
+ * True if a new outage has begun while the annotation that accepts data loss names both a follower's source
+ * and members. Such an annotation stays until the promotion, even while a group runs, and must not cover a
+ * later outage.
+ */
+const isAnotherOutage: ExpiryCheck = ({ group, acceptance = [], observed }) =>
+  !group &&
+  observed.mysql.status?.primary !== undefined &&
+  acceptance.length > 1 &&
+  acceptance.includes(LOST_SOURCE);
+
+/**
+ * True if a follower's source has come back after the user accepted its loss. Only a promotion that
+ * `spec.readOnly` or `spec.paused` delays lasts long enough for this.
+ */
+const isSourceBack: ExpiryCheck = ({ spec, follow, observed }) =>
+  Boolean(spec.readOnly || spec.paused) &&
+  follow?.channel?.state === 'running' &&
+  observed.mysql.status?.follow?.channel !== 'Running';
+
+const isPromotionCancelled: ExpiryCheck = ({ spec, observed }) =>
+  !spec.follow?.promote && observed.mysql.status?.follow?.comparison !== undefined;
+
+const isAnotherVolume: ExpiryCheck = ({ claims, rebuildRequest }, sinceMs) =>
+  claims.some(({ name, createdAt }) => name === rebuildRequest && createdAt > sinceMs);
+
+const isErrantAgain: ExpiryCheck = ({ members, rebuildRequest }, sinceMs) =>
+  members.some(
+    (view) => view.name === rebuildRequest && isErrant(view) && (view.report?.clonedAt ?? 0) > sinceMs,
+  );
+
+const EXPIRY_CHECKS: Readonly<Record<RequestKey, readonly ExpiryCheck[]>> = {
+  [ANNOTATION.acceptDataLoss]: [isAnotherOutage, isSourceBack],
+  [ANNOTATION.acceptDifferences]: [isPromotionCancelled],
+  [ANNOTATION.acceptUnloggedWrites]: [],
+  [ANNOTATION.rebuild]: [isAnotherVolume, isErrantAgain],
+};
+
+export const expiredRequests = (facts: ExpiryInput): readonly RequestKey[] =>
+  REQUESTS.filter((key) => {
+    const record = recordedRequest(facts.observed.mysql, key);
+    return record && EXPIRY_CHECKS[key].some((hasExpired) => hasExpired(facts, millisOf(record.since)));
+  });

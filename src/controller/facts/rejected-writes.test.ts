@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aCluster, type ClusterBuilder, settings } from '../../../test/support/cluster.ts';
+import { conditionOf } from '../../api/mysql.ts';
+import { decide } from '../decide/decide.ts';
+import { announcements } from '../report/kubernetes-events.ts';
+import { statusOf } from '../report/status.ts';
+import { factsOf } from './facts.ts';
+
+function reconcile(cluster: ClusterBuilder, agent: Readonly<Record<string, string>>) {
+  const observed = cluster.observed();
+  const facts = factsOf({ ...observed, reports: observed.reports.map((one) => ({ ...one, agent })) });
+  const decision = decide(facts, settings);
+  const status = statusOf(facts, decision, []);
+  cluster.status(status);
+  assert.equal(conditionOf(status, 'Ready')?.status, 'True');
+  const events = announcements(facts, decision, status).filter(({ reason }) => reason === 'WritesRejected');
+  return { condition: conditionOf(status, 'WritesRejected'), events: events.length };
+}
+
+test('an incompatible table is no fault until a write fails', () => {
+  const agent = { rejected: '0 0', incompatible_tables: '1 key:61.62' };
+  assert.deepEqual(reconcile(aCluster().online(), agent), { condition: undefined, events: 0 });
+});
+
+test('a rejection is announced once, outlasts a rescan and a silent agent, and clears', () => {
+  const cluster = aCluster().online();
+  const rejected = '161 150000000 key:62';
+  const { condition, events } = reconcile(cluster, {
+    rejected,
+    incompatible_tables: '7 key:61.62,engine:61.1B60',
+  });
+  assert.equal(events, 1);
+  assert.match(condition?.message ?? '', /^Writes that use b \(no primary key\).*161 MB.*150000000 bytes/);
+  assert.ok(condition?.message.endsWith('a.b (no primary key), a.`?``` (not InnoDB) and 5 more.'));
+  for (const agent of [{ rejected }, {}])
+    assert.deepEqual(reconcile(cluster, agent), { condition, events: 0 });
+  assert.equal(reconcile(cluster, { rejected: '0 0' }).condition, undefined);
+});

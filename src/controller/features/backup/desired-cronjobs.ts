@@ -1,0 +1,145 @@
+/**
+ * Builds the CronJobs `<name>-backup` and `<name>-verify`, which run even while the reconciler is down.
+ * Without a schedule they exist but are suspended, so that `kubectl create job shop-backup-now
+ * --from=cronjob/shop-backup` always works.
+ */
+import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
+import type { Volume } from 'kubernetes-types/core/v1.d.ts';
+import type { Named } from '../../../api/kubernetes-object.ts';
+import { type Mysql, type MysqlSpec, scratchClassOf } from '../../../api/mysql.ts';
+import { backupName, verifyName } from '../../../api/names.ts';
+import { NOT_BACKED_UP } from '../../../api/velero.ts';
+import { jobTemplate } from '../../desired/job.ts';
+import type { JobKind, Step } from '../../desired/job-step.ts';
+import { withTrust } from '../../desired/job-tls-trust.ts';
+import { ownedMetadata, withCommonMetadata } from '../../desired/owner.ts';
+import type { PodDefaults } from '../../desired/settings.ts';
+import { withinSpec } from '../../desired/volume-size.ts';
+
+type Backup = NonNullable<MysqlSpec['backup']>;
+
+/** A placeholder schedule, because Kubernetes requires one even for a suspended CronJob. */
+const PLACEHOLDER_SCHEDULE = '0 3 * * *';
+
+export const backupJob = (
+  mysql: Mysql,
+  backup: Backup,
+  image: string,
+  defaults?: PodDefaults,
+  canVerify = true,
+): Named<CronJob> => {
+  const keep = backup.retentionPolicy;
+  return cronJob(mysql, backup, {
+    kind: 'backup',
+    name: backupName(mysql.metadata.name),
+    image,
+    defaults,
+    schedule: backup.schedule,
+    verifiesMembers: canVerify,
+    steps: [
+      { name: 'check', of: 'operator', run: 'check' },
+      { name: 'clone', of: 'member', run: 'clone.sh' },
+      {
+        name: 'upload',
+        of: 'operator',
+        run: 'upload',
+        ...(keep ? { env: [{ name: 'KEEP', value: keep }] } : {}),
+      },
+    ],
+  });
+};
+
+/** The name of the container in a verification Job that takes checksums of the live tables. */
+export const CHECKSUM_STEP = 'checksum';
+
+const env = [{ name: 'ADOPT', value: 'verify' }];
+const FACTS: Step = { name: 'facts', of: 'member', run: 'facts.sh', env };
+const FETCH: Step = { name: 'fetch', of: 'operator', run: 'fetch', env };
+
+export const verifyJob = (
+  mysql: Mysql,
+  backup: Backup,
+  image: string,
+  defaults?: PodDefaults,
+  canVerify = true,
+): Named<CronJob> =>
+  cronJob(mysql, backup, {
+    kind: 'verify',
+    name: verifyName(mysql.metadata.name),
+    image,
+    defaults,
+    schedule: backup.verify,
+    verifiesMembers: canVerify && backup.compareRows === true,
+    steps: backup.compareRows
+      ? [
+          FACTS,
+          { name: CHECKSUM_STEP, of: 'operator', run: 'checksum', env },
+          FETCH,
+          { name: 'compare', of: 'operator', run: 'compare', env, withServer: true },
+        ]
+      : [FACTS, FETCH, { name: 'adopt', of: 'member', run: 'adopt.sh', env }],
+  });
+
+export const suspended = ({ spec, ...rest }: Named<CronJob>): Named<CronJob> => ({
+  ...rest,
+  ...(spec && { spec: { ...spec, suspend: true } }),
+});
+
+interface CronJobOptions {
+  readonly kind: JobKind;
+  readonly name: string;
+  readonly image: string;
+  readonly defaults: PodDefaults | undefined;
+  readonly schedule: string | undefined;
+  readonly verifiesMembers?: boolean;
+  readonly steps: readonly [Step, ...Step[]];
+}
+
+function cronJob(
+  mysql: Mysql,
+  backup: Backup,
+  { kind, name, image, defaults, schedule, verifiesMembers, steps }: CronJobOptions,
+): Named<CronJob> {
+  const { store, encryptionSecret } = backup;
+  const data = scratch(mysql, backup);
+  const job = jobTemplate({ mysql, kind, image, steps, data, store, encryptionSecret, defaults }, 1);
+  return {
+    apiVersion: 'batch/v1',
+    kind: 'CronJob',
+    metadata: ownedMetadata(mysql, name),
+    spec: {
+      schedule: schedule ?? PLACEHOLDER_SCHEDULE,
+      timeZone: 'Etc/UTC',
+      // A hibernated Mysql has no new writes, and no running member to copy.
+      suspend: schedule === undefined || mysql.spec.size === 0,
+      concurrencyPolicy: 'Forbid',
+      // Without this deadline, a CronJob that has missed 100 runs would never run again.
+      startingDeadlineSeconds: 3_600,
+      successfulJobsHistoryLimit: 1,
+      // Keep only one failed Job, because each retained pod also retains its scratch volume.
+      failedJobsHistoryLimit: 1,
+      jobTemplate: verifiesMembers ? withTrust(mysql.metadata.name, job) : job,
+    },
+  };
+}
+
+/** Builds the ephemeral scratch volume that is created and deleted with a Job's pod. */
+function scratch(mysql: Mysql, { storage }: Backup): Volume {
+  const { spec, status } = mysql;
+  const storageClassName = scratchClassOf(spec);
+  return {
+    name: 'data',
+    ephemeral: {
+      volumeClaimTemplate: {
+        metadata: withCommonMetadata(mysql, { labels: NOT_BACKED_UP }),
+        spec: {
+          accessModes: ['ReadWriteOnce'],
+          ...(storageClassName ? { storageClassName } : {}),
+          resources: {
+            requests: { storage: `${storage?.size ?? withinSpec(mysql, status?.storage?.size)}` },
+          },
+        },
+      },
+    },
+  };
+}

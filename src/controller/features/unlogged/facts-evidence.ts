@@ -1,0 +1,106 @@
+/**
+ * Merges new indicators of unlogged writes with the recorded ones, and gives the result a version
+ * (status.unloggedWrites.round). A new version requires a new comparison of the members and a new backup.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { Tables } from '../../facts/differing-tables.ts';
+import type { MemberView } from '../../facts/member-view.ts';
+import { harmOf, type SettingsFacts } from '../../facts/unsafe-settings.ts';
+import type { Claim } from '../../facts/volume-claims.ts';
+import type { Observed } from '../../observe/observed.ts';
+import type { NewEvidence } from './facts-new-evidence.ts';
+import { type Indicator, isSameIndicator, newEvidence, type UnloggedStatus } from './facts-new-evidence.ts';
+import type { Series } from './facts-recurring-evidence.ts';
+import { isTooSoon, seriesAfter } from './facts-recurring-evidence.ts';
+
+export interface UnloggedInput {
+  readonly observed: Observed;
+  readonly members: readonly MemberView[];
+  readonly staying: readonly MemberView[];
+  readonly primary: MemberView | undefined;
+  /** The number of members in the group, which hibernation does not reduce. */
+  readonly size: number;
+  readonly claims: readonly Claim[];
+  readonly tables: Tables;
+  readonly settings: SettingsFacts;
+}
+
+/**
+ * Whether unlogged writes may still be going on:
+ * - quiet: nothing bypasses the binary log now, so a comparison can clear the evidence.
+ * - open: a session has the binary log off, so a comparison would prove nothing.
+ * - deferred: indicators keep recurring, so a comparison can find a difference but cannot clear the evidence.
+ */
+type EvidenceState = 'quiet' | 'open' | 'deferred';
+
+export interface EvidenceVersion {
+  readonly state: EvidenceState;
+  /**
+   * The version of the evidence, which increases when the evidence changes. It is 0 before the first
+   * indicator.
+   */
+  readonly number: number;
+  readonly isNew: boolean;
+  /** The indicators of unlogged writes: those in the status and those that this reconcile has found. */
+  readonly indicators: Indicator[];
+  readonly marks: NewEvidence['marks'];
+  readonly openOn: readonly string[];
+  readonly series: Series | undefined;
+  /** Members that the last comparison left out, and that have not returned. */
+  readonly away: string[];
+}
+
+export function evidenceVersionOf(
+  input: UnloggedInput,
+  before: UnloggedStatus,
+  hasComparer: boolean,
+): EvidenceVersion {
+  const { observed, members, size } = input;
+  const found = newEvidence(members, before);
+  const { marks = [], openOn = [] } = isTooSoon(before.series, observed.at) ? before : found;
+  const series = seriesAfter(before, found.signs.length > 0, observed.at);
+  const deferredUntil = series?.deferredUntil;
+  const { away, returned } = leftOutBefore(input, before);
+  const others = [...returned, ...(hasComparer && size > 1 ? endedTroubles(input) : [])];
+  const hasChanged = before.series?.deferredUntil
+    ? !deferredUntil
+    : found.signs.length > 0 || !isDeepStrictEqual(openOn, before.openOn ?? []);
+  const isNew = hasChanged || others.length > 0;
+  const indicators = [...(before.signs ?? []), ...found.signs, ...others].filter(
+    (one, at, all) => all.findIndex((other) => isSameIndicator(one, other)) === at,
+  );
+  const state = deferredUntil ? 'deferred' : openOn.length > 0 ? 'open' : 'quiet';
+  return {
+    state,
+    number: (before.round ?? 0) + Number(isNew),
+    isNew,
+    indicators,
+    marks,
+    openOn,
+    series,
+    away,
+  };
+}
+
+function leftOutBefore(
+  { claims, staying }: UnloggedInput,
+  { leftOut = [] }: UnloggedStatus,
+): { away: string[]; returned: Indicator[] } {
+  const kept = leftOut.filter((name) => claims.some((claim) => claim.name === name));
+  const away = kept.filter((name) => !staying.some((member) => member.name === name));
+  return { away, returned: away.length < kept.length ? [{ sign: 'returned' }] : [] };
+}
+
+/**
+ * Returns indicators for problems that have just ended, such as differing table definitions or an unsafe
+ * setting, because the rows may still differ. Other rules report such problems while they last.
+ */
+function endedTroubles({ observed: { mysql }, tables, settings }: UnloggedInput): Indicator[] {
+  const skips = (all: readonly { name: string }[] = []) => all.some((one) => harmOf(one) === 'skipped');
+  const hasStoppedSkipping = skips(mysql.status?.settings?.unsafe) && !skips(settings.status?.unsafe);
+  return [
+    ...(mysql.status?.differingTables && !tables.record ? [{ sign: 'definitions' }] : []),
+    ...(hasStoppedSkipping ? [{ sign: 'skipped' }] : []),
+    ...(mysql.status?.settings?.membersMayDiffer && !settings.membersMayDiffer ? [{ sign: 'filtered' }] : []),
+  ];
+}

@@ -1,0 +1,116 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { stillHeld } from '../../test/support/garbage.ts';
+import { aConvergedStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
+import { LABEL } from '../api/names.ts';
+import { ObjectCache } from './observe/object-cache.ts';
+import { reconcile } from './reconcile.ts';
+
+/** Simulates one reconciler process with its own object cache. */
+function processOf(stage: Stage) {
+  const ports = { ...stage.ports, cache: new ObjectCache() };
+  return async () => {
+    stage.requests.length = 0;
+    const result = await reconcile(REF, ports, signal());
+    stage.cluster.settle();
+    const reads = stage.requests.filter((sent) => !isWrite(sent)).length;
+    return { ...result, reads };
+  };
+}
+
+/** The primary's server was killed, and one reconcile has seen it. */
+async function aFailover() {
+  const stage = await aConvergedStage({}, { usesSockets: true });
+  const reconcile = processOf(stage);
+  stage.cluster.model.kill(stage.server(0));
+  assert.equal((await reconcile()).reads, 9);
+  return { stage, reconcile };
+}
+
+describe('reconciles that follow a change', () => {
+  test('read only the Mysql and its pods, and move the labels', async () => {
+    const { stage, reconcile } = await aFailover();
+    await using _ = stage;
+    assert.equal((await reconcile()).reads, 2);
+    // The group elects a new primary after 6.5 s.
+    stage.advance(7_000);
+    assert.equal((await reconcile()).reads, 2);
+    const primaries = [0, 1, 2].filter(
+      (ordinal) => stage.live('Pod', `db-${ordinal}`).metadata.labels[LABEL.role] === 'primary',
+    );
+    assert.equal(primaries.length, 1);
+    assert.notEqual(primaries[0], 0);
+  });
+
+  test('read everything when the spec has changed', async () => {
+    const { stage, reconcile } = await aFailover();
+    await using _ = stage;
+    stage.apply({ config: { max_connections: '500' } });
+    const { reads, writes } = await reconcile();
+    assert.equal(reads, 9);
+    assert.ok(writes > 0);
+    assert.equal((await reconcile()).reads, 9, 'what was read is no longer so');
+  });
+
+  test('read everything before they do more than that', async () => {
+    const { stage, reconcile } = await aFailover();
+    await using _ = stage;
+    stage.advance(3_000);
+    // With all members down, the reconciler must record a bootstrap member and then start a group.
+    for (const ordinal of [0, 1, 2]) stage.cluster.model.leave(stage.server(ordinal));
+    await reconcile();
+    const { reads } = await reconcile();
+    assert.ok(reads >= 2 + 9, `${reads} reads`);
+    assert.ok(
+      [0, 1, 2].some((ordinal) => stage.server(ordinal).view),
+      'a group was started',
+    );
+  });
+
+  test('read everything when another process has written the status', async () => {
+    const { stage, reconcile } = await aFailover();
+    await using _ = stage;
+    const another = processOf(stage);
+    stage.advance(7_000);
+    assert.ok((await another()).writes > 0);
+    assert.equal((await reconcile()).reads, 9);
+  });
+
+  test('end with one that has read everything: no event tells of a Service that is gone', async () => {
+    const { stage, reconcile } = await aFailover();
+    await using _ = stage;
+    stage.advance(7_000);
+    let last = await reconcile();
+    const { api } = stage.cluster;
+    api.delete(api.kindOf('v1', 'Service'), REF.namespace, 'db-read');
+    for (; last.again; last = await reconcile()) stage.advance(500);
+    assert.equal(last.state, 'Healthy');
+    assert.ok(stage.live('Service', 'db-read'));
+  });
+
+  test('hold on to no object that was read while they wait for the members', async () => {
+    const { stage, reconcile } = await aFailover();
+    await using _ = stage;
+    const { cluster } = stage.ports;
+    const read: WeakRef<object>[] = [];
+    const get = cluster.get.bind(cluster);
+    const list = cluster.list.bind(cluster);
+    const noted = <Read>(answer: Read): Read => {
+      for (const object of [answer].flat()) if (object) read.push(new WeakRef(object));
+      return answer;
+    };
+    cluster.get = (...args) => get(...args).then(noted);
+    cluster.list = (...args) => list(...args).then(noted);
+    const { pollForChanges = assert.fail('it does not wait for the members alone') } = await reconcile();
+    assert.ok(read.length > 3);
+    assert.deepEqual(await stillHeld(read), []);
+    assert.equal(await pollForChanges(signal()), false);
+  });
+
+  test('read everything once the Mysql is at rest, as nothing is kept of it', async () => {
+    await using stage = await aConvergedStage();
+    const reconcile = processOf(stage);
+    assert.equal((await reconcile()).reads, 9);
+    assert.equal((await reconcile()).reads, 9);
+  });
+});

@@ -1,0 +1,10 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { newPassword } from './reconciler.ts';
+
+test('a new password passes the default policy of validate_password and needs no quotes', () => {
+  for (let count = 0; count < 1_000; count += 1) {
+    const password = newPassword();
+    for (const kind of [/[A-Z]/, /[a-z]/, /\d/, /-/, /^[-A-Za-z0-9]{25}$/]) assert.match(password, kind);
+  }
+});

@@ -1,0 +1,155 @@
+/**
+ * Assembles the reconciler from its ports and starts its HTTP server. The embedded test cluster passes in
+ * other ports, and runs the same code otherwise.
+ */
+
+import { randomInt } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Logger } from 'pino';
+import type { Mysql } from '../api/mysql.ts';
+import { type MysqlRef, refKey, refOf } from '../api/names.ts';
+import type { Cluster } from '../kubernetes/cluster.ts';
+import type { Members } from '../mysql/members.ts';
+import { readScripts } from '../mysql/scripts.ts';
+import { mysqlTenants } from '../mysql/tenants/client.ts';
+import type { Tenants } from '../mysql/tenants/port.ts';
+import { agentBuild } from '../runtime/agent-build-digest.ts';
+import type { Config } from '../runtime/config.ts';
+import { keepAlive } from '../runtime/server/keep-alive.ts';
+import { type RunningServer, startServer } from '../runtime/server/start.ts';
+import { issue } from './certificate-issuer.ts';
+import { type PoolerPasswords, type TestPoolerLogin, testPoolerLogin } from './features/pooler/observe.ts';
+import { poolerPasswords } from './features/pooler/observe-passwords.ts';
+import { type QueryDoorbell, queryDoorbell } from './features/sleep/observe-doorbells.ts';
+import { jobOwnerFrom } from './observe/job-owner.ts';
+import { ObjectCache } from './observe/object-cache.ts';
+import { ownImageFrom } from './observe/own-image.ts';
+import { type QueryRestoreProgress, queryRestoreProgress } from './observe/restore-progress.ts';
+import { reconcile } from './reconcile.ts';
+import type { ReconcileResult } from './result.ts';
+import { findMissed } from './resync/missed-events.ts';
+import { dispatchTenants } from './tenants/dispatch.ts';
+
+export interface ReconcilerOptions {
+  readonly config: Config;
+  readonly cluster: Cluster;
+  readonly members: Members;
+  readonly tenants?: Tenants;
+  readonly log: Logger;
+  readonly clock?: () => Date;
+  readonly host?: string;
+  /** Replaces the HTTP request for a restore's progress, because the embedded cluster has no real pods. */
+  readonly progress?: QueryRestoreProgress;
+  /**
+   * This option and the next two replace the requests to doorbell and pooler pods, for the embedded cluster.
+   */
+  readonly doorbell?: QueryDoorbell;
+  readonly pooler?: TestPoolerLogin;
+  readonly poolerPasswords?: PoolerPasswords;
+  /** Called after every reconcile, so that the caller can display the result. */
+  readonly onReconcile?: (ref: MysqlRef, result: ReconcileResult) => void;
+}
+
+const CHARACTER_CLASSES = ['ABCDEFGHIJKLMNOPQRSTUVWXYZ', 'abcdefghijklmnopqrstuvwxyz', '0123456789'];
+const pick = (letters: string): string => letters[randomInt(letters.length)] ?? '';
+
+/**
+ * Returns a random password of 25 characters (136 bits). It needs no quoting in any shell, and has a
+ * character of each class that MySQL's validate_password requires by default.
+ */
+export const newPassword = (): string =>
+  [
+    ...CHARACTER_CLASSES.map(pick),
+    '-',
+    ...Array.from({ length: 21 }, () => pick(CHARACTER_CLASSES.join(''))),
+  ].join('');
+
+export async function startReconciler(options: ReconcilerOptions): Promise<RunningServer> {
+  const {
+    config,
+    cluster,
+    members,
+    tenants = mysqlTenants(),
+    log,
+    clock = () => new Date(),
+    host,
+    onReconcile,
+    progress = queryRestoreProgress,
+    doorbell = queryDoorbell,
+    pooler = testPoolerLogin,
+  } = options;
+  const {
+    image,
+    namespace,
+    instance,
+    notifyUrl,
+    archiveUrl,
+    memberRouting,
+    jobProxy,
+    podDefaults,
+    clusterDomain,
+  } = config;
+  const settings = {
+    notifyUrl,
+    archiveUrl,
+    memberRouting,
+    jobProxy,
+    podDefaults,
+    clusterDomain,
+    namespace,
+    scripts: readScripts(),
+    newPassword,
+  };
+  const ownImage = image ? async () => image : ownImageFrom(cluster, { namespace, pod: instance });
+  const ports = {
+    cluster,
+    members,
+    tenants,
+    clock,
+    pause,
+    issue,
+    settings,
+    ownImage,
+    operator: { startedAt: clock(), build: agentBuild() },
+    progress,
+    doorbell,
+    pooler,
+    poolerPasswords: options.poolerPasswords ?? poolerPasswords(),
+    cache: new ObjectCache(settings.scripts),
+  };
+  const stayUp = keepAlive(notifyUrl, clock);
+  const enqueueForTenants = (mysql: Mysql): void => {
+    ports.cache.evict(mysql.metadata.uid);
+    server.enqueue(refOf(mysql), 'MysqlDatabase');
+  };
+  /**
+   * The Mysqls for which the resync has sent an event, so that their next reconcile compares the tenants'
+   * Secrets. If this process ends first, the resync sends the event again.
+   */
+  const resynced = new Set<string>();
+  const server: RunningServer = await startServer({
+    ...config,
+    log,
+    ...(host ? { host } : {}),
+    jobOwner: jobOwnerFrom(cluster),
+    adapterNamespace: namespace,
+    onResync: (ref) => resynced.add(refKey(ref)),
+    scan: (job, signal) => {
+      switch (job.kind) {
+        case 'scanTenants':
+          return dispatchTenants(ports, enqueueForTenants, signal);
+        case 'scanMissedEvents':
+          return findMissed(cluster, (ref) => server.enqueue(ref, 'missed event'), signal);
+      }
+    },
+    reconcile: async (ref, signal) => {
+      const comparesSecrets = resynced.delete(refKey(ref));
+      const result = await reconcile(ref, { ...ports, comparesSecrets }, signal);
+      if (result.defersSecretCheck && (result.again || result.failure)) resynced.add(refKey(ref));
+      if (result.hasTimeout) stayUp();
+      onReconcile?.(ref, result);
+      return result;
+    },
+  });
+  return server;
+}

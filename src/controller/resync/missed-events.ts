@@ -1,0 +1,31 @@
+/**
+ * Finds the edits of Mysqls whose events were missed. Knative replaces its event adapter whenever a namespace
+ * is created or deleted, and a new adapter does not report earlier changes. It does send events about adapter
+ * pods, so each of those makes the reconciler scan for unreconciled specs.
+ */
+import { type MysqlRef, refOf } from '../../api/names.ts';
+import type { Cluster } from '../../kubernetes/cluster.ts';
+import type { ReconcileResult } from '../../runtime/server/reconcile-result.ts';
+import { unreconciledEdit } from './unreconciled-edits.ts';
+
+/**
+ * The number of Mysqls in each page of a list. It is small because a page shares the memory with running
+ * reconciles.
+ */
+export const PAGE_SIZE = 200;
+
+/** Queues every Mysql that has an unreconciled edit. Throws Retryable or Permanent if the list fails. */
+export async function findMissed(
+  cluster: Cluster,
+  enqueue: (ref: MysqlRef) => void,
+  signal: AbortSignal,
+): Promise<ReconcileResult> {
+  let missed = 0;
+  for await (const page of cluster.pages('Mysql', { limit: PAGE_SIZE }, signal))
+    for (const mysql of page.filter(unreconciledEdit)) {
+      missed += 1;
+      enqueue(refOf(mysql));
+    }
+  const message = `the adapter was replaced: ${missed} Mysqls have changes that are not reconciled`;
+  return { state: 'Resynced', message, uid: undefined, writes: 0, again: false, failure: undefined };
+}

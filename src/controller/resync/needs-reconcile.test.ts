@@ -1,0 +1,111 @@
+/**
+ * Tests `status.resync` as real reconciles write it. Each call of `doubtOf` compares it with the legacy
+ * checks.
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { doubtOf } from '../../../test/support/doubt.ts';
+import { deleteObject, editObject, runNow } from '../../../test/support/hands.ts';
+import { aProtectedStage, STORE } from '../../../test/support/protected.ts';
+import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../../test/support/stage.ts';
+import { LABEL } from '../../api/names.ts';
+import { issue } from '../certificate-issuer.ts';
+import { resyncStatus } from '../report/resync.ts';
+
+const BACKUP = { store: STORE, schedule: '0 1 * * *', continuous: false };
+const FIRST_POD = { ...REF, name: 'db-0' };
+
+/** Reconciles until nothing is left to do, and compares both decisions before and after each reconcile. */
+async function convergeComparing(stage: Stage): Promise<void> {
+  for (let reconciles = 0; reconciles < 200; reconciles += 1) {
+    doubtOf(stage);
+    const { again, writes } = await stage.reconcile();
+    assert.ok(stage.live('Mysql').status.resync);
+    doubtOf(stage);
+    if (!again && writes === 0) return;
+    stage.advance(500);
+  }
+  assert.fail('the Mysql does not converge');
+}
+
+async function assertAtRest(stage: Stage): Promise<void> {
+  stage.advance(300_000);
+  stage.requests.length = 0;
+  assert.equal(doubtOf(stage), undefined);
+  await stage.reconcile();
+  assert.deepEqual(stage.requests.filter(isWrite), []);
+}
+
+const CHANGES: Readonly<Record<string, (stage: Stage) => void>> = {
+  'a switchover': (stage) => stage.apply({ primary: 1 }),
+  hibernation: (stage) => stage.apply({ size: 0 }),
+  'a new pooler': (stage) => stage.apply({ pooler: {} }),
+  'a new doorbell': (stage) => stage.apply({ sleep: { afterIdle: '1h' } }),
+  'a deleted primary': ({ cluster }) => deleteObject(cluster, 'v1', 'Pod', FIRST_POD),
+  'a deleted StatefulSet': ({ cluster }) => deleteObject(cluster, 'apps/v1', 'StatefulSet', REF),
+  'a removed role label': ({ cluster }) =>
+    editObject(cluster, 'v1', 'Pod', FIRST_POD, { metadata: { labels: { [LABEL.role]: null } } }),
+};
+
+for (const [what, change] of Object.entries(CHANGES))
+  test(`both decisions agree throughout ${what}, also after failed writes`, async () => {
+    await using stage = await aConvergedStage();
+    Object.assign(stage.ports, { issue });
+    change(stage);
+    assert.ok(doubtOf(stage));
+    // A failed status write leaves the same objects behind as a crash before the report.
+    for (const failsStatus of [false, true]) {
+      stage.intercept = (sent) =>
+        isWrite(sent) && sent.path.includes('/status') === failsStatus ? { status: 503 } : undefined;
+      await stage.reconcile();
+      doubtOf(stage);
+    }
+    stage.intercept = undefined;
+    await convergeComparing(stage);
+    await assertAtRest(stage);
+  });
+
+test('both decisions agree on a finished backup and on a late one', async () => {
+  await using stage = await aProtectedStage({ size: 1, backup: BACKUP });
+  await convergeComparing(stage);
+  runNow(stage.cluster, { ...REF, name: 'db-backup' }, 'manual');
+  for (let seconds = 0; seconds < 60 && !doubtOf(stage); seconds += 1) {
+    stage.advance(1_000);
+    await stage.cluster.jobs.rested();
+  }
+  assert.equal(doubtOf(stage), 'a backup Job has ended');
+  await convergeComparing(stage);
+  const { resync, backup } = stage.live('Mysql').status;
+  assert.equal(resync.next.time, backup.due);
+  const reasonAt = (offset: number) =>
+    doubtOf({ ...stage, ports: { ...stage.ports, clock: () => new Date(Date.parse(backup.due) + offset) } });
+  assert.deepEqual([reasonAt(-1), reasonAt(1)], [undefined, 'its backup is late']);
+});
+
+test('the earliest deadline of all features is stored', async () => {
+  await using stage = await aProtectedStage({ size: 1, backup: BACKUP });
+  const mysql = stage.live('Mysql');
+  const timeWith = (deferredUntil: string) => {
+    const status = { ...mysql.status, unloggedWrites: { series: { deferredUntil } } };
+    return resyncStatus({ ...mysql, status }, stage.ports.clock()).next?.time;
+  };
+  assert.equal(timeWith('2020-01-01T00:00:00Z'), '2020-01-01T00:00:00Z');
+  assert.equal(timeWith('2040-01-01T00:00:00Z'), mysql.status.backup.due);
+});
+
+test('a Mysql comes to rest with a CRD that lacks the field, and gets it after the CRD is upgraded', async () => {
+  await using stage = await aStage();
+  const { api } = stage.cluster;
+  const crds = api.kindOf('apiextensions.k8s.io/v1', 'CustomResourceDefinition');
+  const path = '/spec/versions/0/schema/openAPIV3Schema/properties/status/properties/resync';
+  const name = 'mysqls.example.com';
+  const { spec = null } = api.get(crds, '', name);
+  api.patch(crds, '', name, 'json', [{ op: 'remove', path }]);
+  stage.apply();
+  const { state, failure } = await stage.converged();
+  assert.deepEqual([state, failure, stage.live('Mysql').status.resync], ['Healthy', undefined, undefined]);
+  await assertAtRest(stage);
+  api.patch(crds, '', name, 'merge', { spec });
+  stage.apply({ primary: 1 });
+  await convergeComparing(stage);
+});

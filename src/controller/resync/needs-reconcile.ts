@@ -1,0 +1,41 @@
+/**
+ * Decides whether the resync triggers a reconcile of a Mysql, by comparing `status.resync` with the clock and
+ * the live objects. A needless reconcile writes nothing. A missed one waits for the hourly turn
+ * (schedule.ts).
+ */
+import type { Mysql } from '../../api/mysql.ts';
+import type { ResyncStatus } from '../../api/resync.ts';
+import { millisOf } from '../../api/timestamp.ts';
+import { legacyReasonToReconcile } from './legacy/converged.ts';
+import { unreconciledEdit } from './unreconciled-edits.ts';
+import { type Workload, workloadOf } from './workload.ts';
+import type { Summary } from './workload-summary.ts';
+
+/** Returns why the Mysql needs a reconcile, or undefined if it needs none. */
+export function reasonToReconcile(
+  mysql: Mysql,
+  summary: Summary | undefined,
+  now: Date,
+  agentBuild?: string,
+): string | undefined {
+  const { resync, agent } = mysql.status ?? {};
+  if (!resync) return legacyReasonToReconcile(mysql, summary, now, agentBuild);
+  const edit = unreconciledEdit(mysql);
+  if (edit) return edit;
+  if (resync.next && now.getTime() >= millisOf(resync.next.time)) return resync.next.reason;
+  if (agentBuild && agent?.build !== agentBuild) return 'the operator was upgraded';
+  if (!summary || summary.owner !== mysql.metadata.uid) return 'it has no StatefulSet of its own';
+  const key = changedKey(resync, workloadOf(summary, now));
+  return key && `${key} has changed`;
+}
+
+/** Returns the first key that differs. An unknown key, as from a later release, counts as changed. */
+function changedKey({ expected = {}, seenUntil = {} }: ResyncStatus, live: Workload): string | undefined {
+  for (const [key, value] of Object.entries(expected)) {
+    if (!live.properties.get(key)?.every((actual) => String(actual) === value)) return key;
+  }
+  for (const [key, time] of Object.entries(seenUntil)) {
+    if ((live.changedAt.get(key) ?? Number.POSITIVE_INFINITY) > millisOf(time)) return key;
+  }
+  return undefined;
+}

@@ -1,0 +1,718 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aDatabase, aNamespace } from '../../../test/support/databases.ts';
+import { deleteObject, editObject } from '../../../test/support/hands.ts';
+import { condition } from '../../../test/support/protected.ts';
+import { assertResyncedOnce, resyncOn } from '../../../test/support/resync.ts';
+import { aStage, isWrite, REF, signal } from '../../../test/support/stage.ts';
+import { databaseName, fitsGrant, type MysqlDatabase, readyOf } from '../../api/database.ts';
+import type { MysqlSpec } from '../../api/mysql.ts';
+import { API_VERSION, DATABASE_KIND, KIND } from '../../api/names.ts';
+import { textIn } from '../../api/secrets.ts';
+import { modelledTenants } from '../../dev/fakes/mysql/index.ts';
+import type { ServerState, TenantStep } from '../../mysql/tenants/plan-types.ts';
+import { resync } from '../resync/resync.ts';
+import { dispatchTenants } from './dispatch.ts';
+
+const refAt = (path: string) => aDatabase(path).metadata;
+const aSecret = (path: string, password: string) => ({
+  apiVersion: 'v1',
+  kind: 'Secret',
+  metadata: refAt(path),
+  stringData: { password },
+});
+
+async function shared(spec: Partial<MysqlSpec> | 'none' = {}) {
+  const stage = await aStage();
+  const { cluster } = stage;
+  const states = new Map<string, ServerState>();
+  const errors = new Map<TenantStep['do'], number>();
+  const fail = (step: TenantStep) => {
+    if (errors.has(step.do)) throw Object.assign(new Error('refused'), { errno: errors.get(step.do) });
+  };
+  Object.assign(stage.ports, { tenants: modelledTenants(states, fail) });
+  const find = (version: string, kind: string, path: string) =>
+    cluster.api.find(cluster.api.kindOf(version, kind), refAt(path).namespace, refAt(path).name) as never;
+  const site = Object.assign(stage, {
+    /** The server's error for each kind of step that fails. */
+    errors,
+    states,
+    /** Simulates an event about a MysqlDatabase, and returns whether the Mysql was reconciled. */
+    async dispatch() {
+      cluster.settle();
+      let isQueued = false;
+      await dispatchTenants(
+        stage.ports,
+        () => {
+          isQueued = true;
+        },
+        signal(),
+      );
+      if (isQueued) await stage.converged();
+      return isQueued;
+    },
+    create(...objects: object[]) {
+      stage.advance(1_000);
+      for (const object of objects) cluster.applyYaml(JSON.stringify(object));
+    },
+    put(...objects: object[]) {
+      site.create(...objects);
+      return site.dispatch();
+    },
+    remove(path: string) {
+      deleteObject(cluster, API_VERSION, DATABASE_KIND, refAt(path));
+      return site.dispatch();
+    },
+    change(more: Partial<MysqlSpec> = {}) {
+      stage.apply({ size: 1, sharing: { namespaces: ['a', 'b'] }, ...more });
+      return stage.converged();
+    },
+    object: (path: string): MysqlDatabase => find(API_VERSION, DATABASE_KIND, path),
+    reason: (path: string) => readyOf(site.object(path))?.reason,
+    secret: (path: string, key = 'password') => textIn(find('v1', 'Secret', path), key),
+    databases: () => [...states.values()].flatMap(({ databases }) => databases),
+    message: (path: string) => readyOf(site.object(path))?.message ?? '',
+    /** The limits of the accounts that can log in. */
+    limits: () =>
+      Object.fromEntries(
+        [...states.values()]
+          .flatMap(({ accounts }) => accounts.filter(({ isLocked }) => !isLocked))
+          .map(({ name, limit }) => [name, limit]),
+      ),
+    loseStatus(path: string) {
+      const { namespace, name } = refAt(path);
+      const kind = cluster.api.kindOf(API_VERSION, DATABASE_KIND);
+      const patch = [{ op: 'replace', path: '/status', value: {} }];
+      cluster.api.patch(kind, namespace, name, 'json', patch, { manager: 'test', subresource: 'status' });
+    },
+    unlocked: () =>
+      [...states.values()]
+        .flatMap(({ accounts }) => accounts.flatMap(({ name, isLocked }) => (isLocked ? [] : name)))
+        .sort(),
+  });
+  site.create(...['a', 'b', 'c'].map((name) => aNamespace(name)));
+  if (spec !== 'none') await site.change(spec);
+  return site;
+}
+
+test('an object that comes before its Mysql gets a Secret with the keys of spec.users', async () => {
+  await using site = await shared('none');
+  await site.put(aDatabase('a/my-shop', { name: undefined }));
+  assert.equal(site.reason('a/my-shop'), 'NotShared');
+  await site.change({ users: [{ name: 'app', owner: ['app'] }] });
+  assert.equal(site.reason('a/my-shop'), 'Ready');
+  assert.deepEqual(site.object('a/my-shop').status?.binding, { name: 'my-shop-my-shop' });
+  assert.match(
+    site.secret('a/my-shop-my-shop', 'uri'),
+    /^mysql:\/\/my-shop:.{28}@db\.default\.svc:3306\/a_my_shop$/,
+  );
+  for (const key of Object.keys(site.live('Secret', 'db-app').data))
+    assert.ok(site.secret('a/my-shop-my-shop', key), key);
+  assert.equal(await site.dispatch(), false);
+  deleteObject(site.cluster, API_VERSION, KIND, REF);
+  await site.dispatch();
+  assert.equal(site.reason('a/my-shop'), 'NotShared');
+});
+
+test('by default only its own namespace may ask, and another cannot tell whether the Mysql exists', async () => {
+  await using site = await shared('none');
+  await site.put(aDatabase('c/theirs'), aDatabase('default/ours', { mysql: { name: 'db' } }));
+  const before = site.object('c/theirs');
+  site.apply({ size: 1 });
+  await site.converged();
+  assert.deepEqual([site.object('c/theirs'), site.databases()], [before, ['ours']]);
+});
+
+test('a deletion or a withdrawn consent locks, and the same password works again afterwards', async () => {
+  await using site = await shared();
+  await site.put(aDatabase('a/one'), aDatabase('b/two'));
+  const password = site.secret('a/one-one');
+  await site.remove('a/one');
+  assert.deepEqual([site.unlocked(), site.secret('a/one-one')], [['two'], '']);
+  await site.put(aDatabase('b/one'));
+  assert.deepEqual([site.reason('b/one'), site.secret('b/one-one')], ['NameTaken', '']);
+  site.apply({ size: 1 });
+  await site.converged();
+  assert.deepEqual(
+    [site.unlocked(), site.reason('b/two'), site.databases()],
+    [[], 'NotShared', ['one', 'two']],
+  );
+  await site.put(aDatabase('a/one'));
+  await site.change();
+  assert.deepEqual([site.unlocked(), site.secret('a/one-one')], [['one', 'two'], password]);
+});
+
+test('the resync finds a changed namespace label, a lost deletion and an unanswered object', async () => {
+  const matchExpressions = [{ key: 'banned', operator: 'DoesNotExist' as const }];
+  await using site = await shared({
+    sharing: { namespaceSelector: { matchLabels: { sql: 'yes' }, matchExpressions } },
+  });
+  const posted = async () => {
+    const names: string[][] = [];
+    // Run the resync twice, since at most one of the runs is the Mysql's hourly turn.
+    for (const minutes of [0, 30]) {
+      const ofRun: string[] = [];
+      const clock = () => new Date(site.ports.clock().getTime() + minutes * 60_000);
+      const post = async ({ name }: { name: string }) => void ofRun.push(name);
+      await resync(
+        {
+          ...site.ports,
+          clock,
+          post,
+          period: 5,
+          concurrency: 1,
+          all: false,
+          onUndelivered: () => assert.fail(),
+        },
+        signal(),
+      );
+      names.push(ofRun);
+    }
+    await site.dispatch();
+    return names.toSorted((a, b) => a.length - b.length)[0];
+  };
+  site.create(aDatabase('c/one'), aDatabase('c/two'));
+  assert.deepEqual([await posted(), await posted()], [['mysqldatabases.example.com'], []]);
+  site.create(aNamespace('c', { sql: 'yes' }));
+  assert.deepEqual([await posted(), site.unlocked()], [['db'], ['one', 'two']]);
+  deleteObject(site.cluster, API_VERSION, DATABASE_KIND, refAt('c/two'));
+  assert.deepEqual([await posted(), site.unlocked()], [['db'], ['one']]);
+  site.create(aNamespace('c', { sql: 'yes', banned: '' }));
+  await posted();
+  assert.deepEqual([await posted(), site.unlocked()], [[], []]);
+});
+
+test('a list that is refused locks nobody, and does not degrade the Mysql', async () => {
+  await using site = await shared();
+  await site.put(aDatabase('a/one'));
+  for (const status of [403, 404, 500]) {
+    site.intercept = ({ path }) => (path.includes('mysqldatabases') ? { status } : undefined);
+    const { failure } = await site.reconcile();
+    assert.deepEqual(
+      [site.unlocked(), condition(site, 'Ready')?.status, Boolean(failure)],
+      [['one'], 'True', status === 500],
+    );
+  }
+});
+
+test('each bad object has its own cause, and holds up no other', async () => {
+  await using site = await shared({ users: [{ name: 'app', owner: ['later'] }] });
+  await site.put(
+    aSecret('a/clash-clash', 'theirs'),
+    aDatabase('a/clash'),
+    aDatabase('a/later'),
+    aDatabase('a/long', { name: '_'.repeat(33) }),
+    aDatabase('a/partly', { users: [{ name: 'partly' }, { name: 'app' }] }),
+    aDatabase('a/system', { name: 'MySQL_Operator' }),
+    aDatabase('a/vault', { users: [{ name: 'vault', passwordSecret: { name: 'none' } }] }),
+    aDatabase('b/good'),
+  );
+  assert.deepEqual(
+    ['a/clash', 'a/later', 'a/long', 'a/partly', 'a/system', 'a/vault', 'b/good'].map(site.reason),
+    ['SecretFailed', 'NameTaken', 'Refused', 'NameTaken', 'NameTaken', 'PasswordMissing', 'Ready'],
+  );
+  assert.deepEqual([site.secret('a/clash-clash'), site.secret('a/partly-app')], ['theirs', '']);
+  assert.deepEqual(
+    [site.unlocked(), condition(site, 'Ready')?.status],
+    [['clash', 'good', 'partly'], 'True'],
+  );
+});
+
+test('a Secret without an owner is adopted only if it was written for that account, and all others are named', async () => {
+  await using site = await shared();
+  const changes = {
+    own: {},
+    helm: { metadata: { labels: { 'app.kubernetes.io/managed-by': 'Helm' } } },
+    of_db: { metadata: { labels: { 'mysql.example.com/cluster': 'one' } } },
+    host: { data: { host: btoa('elsewhere') } },
+    login: { data: { username: btoa('other') } },
+  };
+  const secretOf = (user: string) => refAt(`a/one-${user.replace('_', '-')}`);
+  const users = Object.keys(changes).toReversed();
+  const rotate = (passwordVersion: number) =>
+    site.put(aDatabase('a/one', { users: users.map((name) => ({ name, passwordVersion })) }));
+  const passwords = () => users.map((user) => site.secret(`a/${secretOf(user).name}`));
+  const named = () => readyOf(site.object('a/one'))?.message.match(/one-[\w-]+/g);
+  await rotate(1);
+  const before = passwords();
+  for (const [user, change] of Object.entries(changes))
+    for (const patch of [{ metadata: { ownerReferences: null } }, change])
+      editObject(site.cluster, 'v1', 'Secret', secretOf(user), patch);
+  await rotate(2);
+  assert.deepEqual(
+    users.filter((_, index) => passwords()[index] !== before[index]),
+    ['own'],
+  );
+  assert.deepEqual(named(), ['one-login', 'one-host', 'one-of-db', 'one-helm']);
+  deleteObject(site.cluster, 'v1', 'Secret', secretOf('login'));
+  await site.converged();
+  assert.deepEqual(named(), ['one-host', 'one-of-db', 'one-helm']);
+});
+
+test('only its namespace drops a database, once, and not while another object asks for it', async () => {
+  await using site = await shared();
+  const drop = (path: string) => site.put(aDatabase(path, { name: 'one', ensure: 'absent' }));
+  await site.put(aDatabase('a/one'));
+  const isThere = () => site.databases().includes('one');
+  await drop('a/drop');
+  assert.deepEqual([site.reason('a/drop'), isThere()], ['DropRefused', true]);
+  await site.remove('a/one');
+  await site.remove('a/drop');
+  await drop('b/drop');
+  assert.deepEqual([site.reason('b/drop'), isThere()], ['DropRefused', true]);
+  await drop('a/drop');
+  assert.deepEqual([site.reason('a/drop'), isThere()], ['DropRefused', true]);
+  assert.equal(site.object('b/drop').status?.dropId, undefined);
+  const confirmDrop = site.object('a/drop').status?.dropId;
+  await site.put(aDatabase('a/drop', { name: 'one', ensure: 'absent', confirmDrop }));
+  assert.deepEqual([site.reason('a/drop'), isThere()], ['Dropped', false]);
+  await site.put(aDatabase('a/one'));
+  await site.change({ sharing: {} });
+  await site.remove('a/one');
+  await site.change();
+  assert.ok(isThere());
+});
+
+test('an old manifest neither drops nor takes the database that a later object has made', async () => {
+  await using site = await shared();
+  const [v1, v2] = ['a/v1', 'a/v2'].map((path) => aDatabase(path, { name: 'orders' }));
+  const dropped = aDatabase('a/v1', { name: 'orders', ensure: 'absent' });
+  for (const object of [v1, dropped, v2, v1]) await site.put(object ?? {});
+  assert.deepEqual(['a/v1', 'a/v2'].map(site.reason), ['NameTaken', 'Ready']);
+  await site.remove('a/v1');
+  await site.remove('a/v2');
+  await site.put(dropped);
+  assert.deepEqual([site.reason('a/v1'), site.databases()], ['DropRefused', ['orders']]);
+});
+
+for (const meanwhile of ['nothing', 'a lost status', 'a new object'])
+  test(`no manifest drops a second database, with ${meanwhile} in between`, async () => {
+    await using site = await shared();
+    const spent = [aDatabase('a/one', { ensure: 'absent' })];
+    for (const manifest of [aDatabase('a/one'), ...spent]) await site.put(manifest);
+    for (let round = 0; round < 2; round += 1) {
+      assert.deepEqual([site.reason('a/one'), site.databases()], ['Dropped', []]);
+      for (const manifest of spent) {
+        if (meanwhile === 'a new object') await site.remove('a/one');
+        await site.put(aDatabase('a/one'));
+        assert.deepEqual(site.unlocked(), ['one']);
+        if (meanwhile === 'a lost status') site.loseStatus('a/one');
+        await site.put(manifest);
+        assert.deepEqual([site.reason('a/one'), site.databases()], ['DropRefused', ['one']]);
+        assert.deepEqual(site.unlocked(), ['one']);
+      }
+      assert.equal((await site.reconcile()).writes, 0);
+      const confirmDrop = site.message('a/one').match(/set spec\.confirmDrop to (\S+)\.$/)?.[1];
+      const confirmed = aDatabase('a/one', { ensure: 'absent', confirmDrop });
+      await site.put(confirmed);
+      spent.push(confirmed);
+    }
+    assert.deepEqual([site.reason('a/one'), site.databases()], ['Dropped', []]);
+  });
+
+test('a revert does not drop a database that was restored from before its drop', async () => {
+  await using site = await shared();
+  await site.put(aDatabase('a/one'));
+  const backup = [...site.states];
+  await site.put(aDatabase('a/one', { ensure: 'absent' }));
+  for (const entry of backup) site.states.set(...entry);
+  for (const ensure of ['present', 'absent']) await site.put(aDatabase('a/one', { ensure }));
+  assert.deepEqual([site.reason('a/one'), site.databases()], ['DropRefused', ['one']]);
+});
+
+test('the users of a refused drop are locked once its object is deleted, and a lost status drops nothing', async () => {
+  await using site = await shared();
+  await site.put(aDatabase('a/one'));
+  await site.put(aDatabase('a/one', { ensure: 'absent', confirmDrop: 'wrong' }));
+  await site.put(aDatabase('a/one', { ensure: 'absent' }));
+  site.loseStatus('a/one');
+  await site.converged();
+  assert.deepEqual(
+    [site.reason('a/one'), site.databases(), site.unlocked()],
+    ['DropRefused', ['one'], ['one']],
+  );
+  await site.remove('a/one');
+  assert.deepEqual(site.unlocked(), []);
+});
+
+test('a database that cannot be created causes no further writes', async () => {
+  await using site = await shared();
+  site.errors.set('createDatabase', 3678);
+  await site.put(aDatabase('a/one'));
+  assert.deepEqual([site.reason('a/one'), (await site.reconcile()).writes], ['Refused', 0]);
+});
+
+test('the first drop of a name that was handed over before it existed needs no id', async () => {
+  await using site = await shared({
+    sharing: { namespaces: ['a'], handOver: [{ database: 'one', namespace: 'a' }] },
+  });
+  await site.put(aDatabase('a/other'));
+  for (const ensure of ['present', 'absent']) await site.put(aDatabase('a/one', { ensure }));
+  assert.equal(site.reason('a/one'), 'Dropped');
+});
+
+test('a drop that was cut short before it released the name counts too', async () => {
+  await using site = await shared();
+  await site.put(aDatabase('a/one'));
+  site.errors.set('own', 1114);
+  await site.put(aDatabase('a/one', { ensure: 'absent' }));
+  assert.deepEqual([site.reason('a/one'), site.databases()], ['Refused', []]);
+  site.errors.clear();
+  for (const ensure of ['present', 'absent']) await site.put(aDatabase('a/one', { ensure }));
+  assert.deepEqual([site.reason('a/one'), site.databases()], ['DropRefused', ['one']]);
+});
+
+test('a refused drop stays refused when the other object goes', async () => {
+  await using site = await shared();
+  await site.put(aDatabase('a/one'));
+  await site.change({ readOnly: true });
+  await site.put(aDatabase('a/one', { ensure: 'absent' }), aDatabase('a/two', { name: 'one' }));
+  await site.remove('a/two');
+  await site.change();
+  assert.deepEqual([site.reason('a/one'), site.databases()], ['DropRefused', ['one']]);
+});
+
+test('an object that comes back from another Mysql with ensure: absent drops nothing', async () => {
+  await using site = await shared();
+  for (const spec of [{}, { mysql: { name: 'other' } }, { ensure: 'absent' }])
+    await site.put(aDatabase('a/one', spec));
+  assert.deepEqual([site.reason('a/one'), site.databases()], ['DropRefused', ['one']]);
+});
+
+test('a user of two objects has one password, and counts once against the limit', async () => {
+  await using site = await shared({
+    sharing: { namespaces: ['a', 'b'], perNamespace: { maxConnections: 10 } },
+  });
+  const paths = ['a/one', 'a/two', 'b/three'];
+  await site.put(...paths.map((path) => aDatabase(path, { users: [{ name: 'app' }] })));
+  assert.deepEqual(paths.map(site.reason), ['Ready', 'Ready', 'NameTaken']);
+  assert.deepEqual(
+    [site.secret('a/two-app'), site.secret('a/two-app', 'database')],
+    [site.secret('a/one-app'), 'two'],
+  );
+});
+
+test('an older object does not take the user of a younger one', async () => {
+  await using site = await shared();
+  await site.put(aDatabase('a/one'));
+  await site.put(aDatabase('a/two'));
+  await site.put(aDatabase('a/one', { users: [{ name: 'one' }, { name: 'two', passwordVersion: 2 }] }));
+  assert.deepEqual(['a/one', 'a/two'].map(site.reason), ['NameTaken', 'Ready']);
+});
+
+test('while the primary fails to answer, no status says that a change is applied', async () => {
+  await using site = await shared();
+  await site.put(aDatabase('a/one'));
+  Object.assign(site.ports.tenants ?? {}, { apply: () => Promise.reject(new Error('no answer')) });
+  site.create(aDatabase('a/two'));
+  assert.equal((await site.reconcile()).failure?.name, 'Retryable');
+  assert.deepEqual(
+    [site.reason('a/two'), site.live('Mysql').status.sharing],
+    ['NotChecked', { databases: 2 }],
+  );
+});
+
+test('an object is not called unavailable while members with Ready pods do not answer', async () => {
+  await using site = await shared();
+  await site.put(aDatabase('a/one'));
+  site.ports.members.report = async (members) =>
+    members.map(({ name }) => ({ answered: false, name, why: 'does not answer' }));
+  await site.reconcile();
+  await site.pass(40_000);
+  await site.reconcile();
+  assert.equal(site.reason('a/one'), 'NotChecked');
+});
+
+test('the first object of a paused Mysql says that it waits', async () => {
+  await using site = await shared();
+  await site.change({ paused: true });
+  await site.put(aDatabase('a/one'));
+  assert.deepEqual([site.reason('a/one'), await site.dispatch()], ['Unavailable', false]);
+});
+
+test('limits count for each namespace, also the databases of deleted objects', async () => {
+  await using site = await shared({
+    sharing: { namespaces: ['a', 'b'], perNamespace: { maxDatabases: 1, maxConnections: 15 } },
+  });
+  await site.put(
+    aDatabase('a/one'),
+    aDatabase('b/two', { users: ['x', 'y', 'z'].map((name) => ({ name })) }),
+  );
+  assert.deepEqual([site.reason('b/two'), site.unlocked()], ['QuotaExceeded', ['one', 'x', 'y']]);
+  await site.remove('a/one');
+  await site.put(aDatabase('a/three'));
+  assert.match(readyOf(site.object('a/three'))?.message ?? '', /may have 1 databases, and has one/);
+});
+
+const withQuota = (maxConnections: number) => ({
+  sharing: { namespaces: ['a', 'b'], perNamespace: { maxConnections } },
+});
+const prod = aDatabase('a/prod', { users: [{ name: 'prod', maxConnections: 20 }] });
+
+for (const [edit, users, afterwards] of [
+  ['a new user', [{ name: 'billing' }, { name: 'bi' }], { billing: 10, bi: 10 }],
+  ['a raised limit', [{ name: 'billing', maxConnections: 20 }], { billing: 20 }],
+] as const)
+  for (const state of ['Healthy', 'Asleep'])
+    test(`${edit} beyond the quota is refused on the edited object, while the Mysql is ${state}`, async () => {
+      const sleep = state === 'Asleep' ? { sleep: { afterIdle: '1h' } } : {};
+      await using site = await shared({ ...withQuota(30), ...sleep });
+      await site.put(aDatabase('a/billing'), aDatabase('b/other'));
+      await site.put(prod);
+      site.advance(3_600_000);
+      assert.equal((await site.converged()).state, state);
+      site.loseStatus('a/prod');
+      await site.put(aDatabase('a/billing', { users }));
+      assert.deepEqual(['a/billing', 'a/prod'].map(site.reason), ['QuotaExceeded', 'Ready']);
+      assert.deepEqual(site.limits(), { billing: 10, prod: 20, other: 10 });
+      assert.match(site.message('a/billing'), /are taken \(prod has 20, billing has 10\)/);
+      assert.deepEqual([(await site.reconcile()).writes, condition(site, 'Ready')?.reason], [0, state]);
+      await site.change({ ...withQuota(40), ...sleep });
+      assert.deepEqual(site.limits(), { ...afterwards, prod: 20, other: 10 });
+      assert.equal(site.reason('a/billing'), 'Ready');
+    });
+
+test('a quota that is set, lowered and removed locks nobody, and each object states its limit', async () => {
+  await using site = await shared();
+  await site.put(aDatabase('a/billing'), prod);
+  await site.change(withQuota(10));
+  assert.deepEqual(site.unlocked(), ['billing', 'prod']);
+  assert.match(site.message('a/billing'), /billing is limited to 5 of this namespace's 10 connections/);
+  assert.match(site.message('a/prod'), /its limit is 5 instead of 20/);
+  await site.change(withQuota(1));
+  assert.deepEqual(site.limits(), { billing: 1, prod: 1 });
+  await site.change();
+  assert.deepEqual(site.limits(), { billing: 0, prod: 20 });
+});
+
+test('an account keeps its share while its password is missing, and across a withdrawn consent', async () => {
+  await using site = await shared(withQuota(30));
+  await site.put(aDatabase('a/billing'), prod);
+  await site.put(
+    aDatabase('a/billing', {
+      users: [{ name: 'bi' }, { name: 'billing', passwordSecret: { name: 'none' } }],
+    }),
+  );
+  assert.deepEqual(site.limits(), { billing: 10, prod: 20 });
+  await site.put(aDatabase('a/billing', { users: [{ name: 'bi' }, { name: 'billing' }] }));
+  await site.change({ sharing: {} });
+  await site.change(withQuota(30));
+  assert.deepEqual(site.limits(), { billing: 10, prod: 20 });
+});
+
+test('a passwordSecret is followed, and its loss changes no account', async () => {
+  const user = { passwordSecret: { name: 'vault' } };
+  await using site = await shared({ users: [{ name: 'app', ...user }] });
+  assert.match(
+    condition(site, 'Degraded')?.message ?? '',
+    /spec\.users\[app]: its passwordSecret vault does not exist/,
+  );
+  site.create(aDatabase('default/one', { users: [{ name: 'one', ...user }] }));
+  const passwords = async () => {
+    await site.converged();
+    return [site.secret('default/db-app'), site.secret('default/one-one'), site.reason('default/one')];
+  };
+  for (const password of ["it's @/é", 'second']) {
+    site.create(aSecret('default/vault', `\uFEFF${password}\r\n`));
+    assert.deepEqual(await passwords(), [password, password, 'Ready']);
+  }
+  site.create(aSecret('default/vault', ''));
+  assert.deepEqual([await passwords(), site.unlocked()], [['second', 'second', 'PasswordMissing'], ['one']]);
+});
+
+test("a Mysql's credentials are no passwordSecret", async () => {
+  await using site = await shared();
+  const passwordSecret = { name: 'db-credentials', key: 'root-password' };
+  await site.put(aDatabase('default/one', { users: [{ name: 'one', passwordSecret }] }));
+  assert.deepEqual([site.reason('default/one'), site.unlocked()], ['PasswordMissing', []]);
+});
+
+test('a reconcile at rest writes nothing, and reads as much for 60 objects as for 20', async () => {
+  await using site = await shared();
+  const paths = Array.from({ length: 60 }, (_, index) => `a/d${index}`);
+  const counts = [];
+  for (const count of [20, 60]) {
+    await site.put(...paths.slice(0, count).map((path) => aDatabase(path)));
+    site.requests.length = 0;
+    assert.equal((await site.reconcile()).writes, 0);
+    assert.deepEqual(site.requests.filter(isWrite), []);
+    counts.push(site.requests.length);
+  }
+  assert.equal(counts[0], counts[1]);
+
+  const secrets = ['a/d0-d0', 'a/d20-d20', 'a/d59-d59'];
+  const lose = () => secrets.map((path) => deleteObject(site.cluster, 'v1', 'Secret', refAt(path)));
+  lose();
+  await assertResyncedOnce(site);
+  assert.ok(secrets.every((path) => site.secret(path)));
+  lose();
+  for (const name of ['d0', 'd20', 'd59'])
+    editObject(site.cluster, API_VERSION, DATABASE_KIND, refAt(`a/${name}`), {
+      metadata: { annotations: { any: 'thing' } },
+    });
+  await site.dispatch();
+  assert.ok(secrets.every((path) => site.secret(path)));
+});
+
+async function asleep(size: number) {
+  const site = await shared({ size, sleep: { afterIdle: '1h' } });
+  site.advance(3_600_000);
+  assert.equal((await site.converged()).state, 'Asleep');
+  return site;
+}
+
+for (const size of [1, 3])
+  test(`a change wakes ${size} sleeping members without their idle time, and a stranger does not`, async () => {
+    await using site = await asleep(size);
+    assert.equal(await site.put(aDatabase('c/stranger')), false);
+    await site.put(aDatabase('a/one'));
+    assert.deepEqual([site.reason('a/one'), condition(site, 'Ready')?.reason], ['Ready', 'Asleep']);
+    await site.remove('a/one');
+    assert.deepEqual([site.unlocked(), condition(site, 'Ready')?.reason], [[], 'Asleep']);
+    assert.equal(await site.dispatch(), false);
+  });
+
+test('a Secret that cannot be written lets it sleep, and an annotation tries again', async () => {
+  await using site = await asleep(1);
+  site.intercept = ({ path }) => (path.includes('/a/secrets') ? { status: 500 } : undefined);
+  await site.put(aDatabase('a/one'));
+  assert.deepEqual([site.reason('a/one'), condition(site, 'Ready')?.reason], ['SecretFailed', 'Asleep']);
+  site.intercept = undefined;
+  editObject(site.cluster, API_VERSION, DATABASE_KIND, refAt('a/one'), {
+    metadata: { annotations: { any: 'thing' } },
+  });
+  await site.dispatch();
+  assert.deepEqual([site.reason('a/one'), condition(site, 'Ready')?.reason], ['Ready', 'Asleep']);
+});
+
+test('one resync acts on each changed Secret of a sleeping Mysql, which sleeps on', async () => {
+  await using site = await asleep(1);
+  await site.put(
+    aSecret('a/vault', 'first'),
+    aDatabase('a/one', { users: [{ name: 'one', passwordSecret: { name: 'vault' } }] }),
+    aDatabase('a/partly', { users: [{ name: 'partly' }, { name: 'one' }] }),
+  );
+  assert.deepEqual([site.reason('a/partly'), (await resyncOn(site)).delivered], ['NameTaken', 0]);
+  const { generation } = site.live('StatefulSet').metadata;
+  editObject(site.cluster, 'v1', 'Secret', refAt('a/one-one'), { data: { password: null } });
+  editObject(site.cluster, 'v1', 'Secret', refAt('a/vault'), { metadata: { labels: { any: 'thing' } } });
+  await assertResyncedOnce(site);
+  assert.deepEqual(
+    [site.secret('a/one-one'), site.live('StatefulSet').metadata.generation],
+    ['first', generation],
+  );
+
+  site.create(aSecret('a/vault', 'second'));
+  await assertResyncedOnce(site);
+  assert.equal(site.secret('a/one-one'), 'second');
+  deleteObject(site.cluster, 'v1', 'Secret', refAt('a/partly-partly'));
+  await assertResyncedOnce(site);
+  assert.ok(site.secret('a/partly-partly'));
+
+  await site.put(aSecret('a/clash-clash', 'theirs'), aDatabase('a/clash'));
+  deleteObject(site.cluster, 'v1', 'Secret', refAt('a/clash-clash'));
+  await assertResyncedOnce(site);
+  deleteObject(site.cluster, 'v1', 'Secret', refAt('a/vault'));
+  await resyncOn(site);
+  assert.deepEqual(
+    [site.reason('a/clash'), site.reason('a/one'), condition(site, 'Ready')?.reason],
+    ['Ready', 'PasswordMissing', 'Asleep'],
+  );
+});
+
+for (const [step, errno, spec, reason] of [
+  ['dropDatabase', 1205, { ensure: 'absent' }, 'Pending'],
+  ['setUser', 1819, { users: [{ name: 'weak' }] }, 'Refused'],
+] as const)
+  test(`a ${step} that keeps failing lets it sleep`, async () => {
+    await using site = await asleep(1);
+    await site.put(aDatabase('a/one'));
+    site.errors.set(step, errno);
+    await site.put(aDatabase('a/one', spec));
+    assert.deepEqual([site.reason('a/one'), condition(site, 'Ready')?.reason], [reason, 'Asleep']);
+    assert.equal((await site.reconcile()).writes, 0);
+  });
+
+test('a password that a read-only, sleeping Mysql cannot take is reported, and the resync rests', async () => {
+  await using site = await shared();
+  const users = [{ name: 'one', passwordSecret: { name: 'vault' } }];
+  await site.put(aSecret('a/vault', 'first'), aDatabase('a/one', { users }), aDatabase('a/other'));
+  await site.change({ readOnly: true, sleep: { afterIdle: '1h' } });
+  site.advance(3_600_000);
+  await site.converged();
+  site.create(aSecret('a/vault', 'second'));
+  await assertResyncedOnce(site);
+  assert.deepEqual(
+    [site.reason('a/one'), site.reason('a/other'), condition(site, 'Ready')?.reason],
+    ['Unavailable', 'Ready', 'Asleep'],
+  );
+  await site.change();
+  assert.deepEqual([site.reason('a/one'), site.secret('a/one-one')], ['Ready', 'second']);
+});
+
+test('a client that comes during such a wake is served, and keeps it awake', async () => {
+  await using site = await asleep(1);
+  site.create(aDatabase('a/one'));
+  await site.reconcile();
+  assert.equal(site.live('StatefulSet').spec.replicas, 1);
+  const client = site.cluster.clients.connect(REF, 'one');
+  assert.deepEqual([(await site.converged()).state, client.state], ['Healthy', 'served']);
+});
+
+for (const spec of [{ readOnly: true }, { paused: true }, { size: 0 }])
+  test(`with ${JSON.stringify(spec)}, changes wait and say so`, async () => {
+    await using site = await shared();
+    await site.put(aDatabase('a/one'));
+    await site.change(spec);
+    await site.put(aDatabase('a/two'));
+    assert.deepEqual(['a/one', 'a/two'].map(site.reason), [
+      'size' in spec ? 'Unavailable' : 'Ready',
+      'Unavailable',
+    ]);
+    await site.remove('a/one');
+    assert.deepEqual([site.unlocked(), site.live('Mysql').status.sharing.applied], [['one'], undefined]);
+    await site.change();
+    assert.deepEqual([site.unlocked(), site.reason('a/two')], [['two'], 'Ready']);
+  });
+
+for (const [blocker, unlocked] of [
+  ['TooManyConnections', []],
+  ['DiskFull', []],
+  ['GlobalReadLock', ['one']],
+] as const)
+  test(`with ${blocker}, an unwanted account is locked, or at least loses its sessions`, async (t) => {
+    await using site = await shared();
+    await site.put(aDatabase('a/one'));
+    const { members, tenants = assert.fail() } = site.ports;
+    const report = members.report.bind(members);
+    t.mock.method(members, 'report', async (...all: Parameters<typeof report>) =>
+      (await report(...all)).map((one) => ({ ...one, agent: {}, blocker })),
+    );
+    const ending = t.mock.method(tenants, 'endSessions');
+    site.apply({ size: 1 });
+    assert.equal((await site.reconcile()).state, 'NotWritable');
+    assert.deepEqual([site.unlocked(), ending.mock.calls[0]?.arguments[4]?.unwanted], [unlocked, unlocked]);
+  });
+
+test('a full primary ends no surplus session on a secondary', async (t) => {
+  await using site = await shared({ size: 3 });
+  await site.put(aDatabase('a/x'));
+  const { members, tenants = assert.fail() } = site.ports;
+  const report = members.report.bind(members);
+  t.mock.method(members, 'report', async (...all: Parameters<typeof report>) =>
+    (await report(...all)).map((one) => ({ ...one, agent: {}, blocker: 'TooManyConnections' })),
+  );
+  const ending = t.mock.method(tenants, 'endSessions');
+  await site.reconcile();
+  assert.deepEqual(
+    ending.mock.calls.map((call) => call.arguments[4]?.surplus),
+    [true, false, false],
+  );
+});
+
+test('long default names fit a grant and stay apart', () => {
+  const names = ['x', 'y'].map((end) =>
+    databaseName(aDatabase(`a${'-'.repeat(60)}a/${end}`, { name: undefined }) as never),
+  );
+  assert.deepEqual([names.every(fitsGrant), new Set(names).size], [true, 2]);
+});

@@ -1,0 +1,114 @@
+/** Lists the writes that follow a reconcile's actions, including the status, and runs them in order. */
+import type { Failure } from '../errors.ts';
+import { identityOf } from '../kubernetes/cluster.ts';
+import { type Applied, apply } from './apply/apply.ts';
+import { isAnnotationRemoval } from './apply-decision.ts';
+import { acceptedUsers } from './facts/users.ts';
+import { sendPasswords } from './features/pooler/observe-passwords.ts';
+import { versionsOf } from './observe/resource-versions.ts';
+import type { Decided } from './observe-and-decide.ts';
+import type { Ports } from './ports.ts';
+import { announceEnded } from './report/ended-sessions.ts';
+import { type ReportResult, report } from './report/report.ts';
+import { reconcileTenants, type TenantsResult } from './tenants/reconcile.ts';
+
+interface StepContext extends Decided {
+  readonly applied: Applied;
+  readonly ports: Ports;
+  readonly signal: AbortSignal;
+}
+
+/** The combined result of the steps that have run. `writes` and `failures` add up over all of them. */
+export interface WritesResult {
+  readonly writes: number;
+  readonly failures: readonly Failure[];
+  readonly tenants: TenantsResult;
+  readonly report: ReportResult;
+  readonly annotationWrites: number;
+}
+
+type StepResult = Partial<WritesResult>;
+type Step = (context: StepContext, earlier: WritesResult) => Promise<StepResult>;
+
+/**
+ * The writes that follow the actions, in order. The tenants come before the status, which summarises them. A
+ * step returns its failures, so the steps after it still run.
+ */
+const STEPS: readonly Step[] = [
+  postEndedSessionEvents,
+  sendPoolerPasswords,
+  serveTenants,
+  writeStatus,
+  removeRequestAnnotations,
+];
+
+export async function runWritesAfterActions(context: StepContext): Promise<WritesResult> {
+  const { mysql } = context.facts.observed;
+  const nothing = { writes: 0, failures: [] };
+  let written: WritesResult = {
+    ...nothing,
+    tenants: { ...nothing, status: mysql.status?.sharing, again: false },
+    report: { ...nothing, mysql },
+    annotationWrites: 0,
+  };
+  for (const step of STEPS) {
+    const { writes = 0, failures = [], ...outputs } = await step(context, written);
+    written = {
+      ...written,
+      ...outputs,
+      writes: written.writes + writes,
+      failures: [...written.failures, ...failures],
+    };
+  }
+  return written;
+}
+
+async function postEndedSessionEvents({ facts, applied, ports, signal }: StepContext): Promise<StepResult> {
+  return { failures: await announceEnded(facts, applied.ended ?? [], ports.cluster, signal) };
+}
+
+async function sendPoolerPasswords({ facts, ports }: StepContext): Promise<StepResult> {
+  const users = acceptedUsers(facts.users, facts.primary !== undefined);
+  sendPasswords(facts.observed, users, ports.poolerPasswords);
+  return {};
+}
+
+async function serveTenants({ facts, decision, ports, signal }: StepContext): Promise<StepResult> {
+  const tenants = await reconcileTenants({ facts, decision }, ports, signal);
+  return { writes: tenants.writes, failures: tenants.failures, tenants };
+}
+
+async function writeStatus(
+  { facts, decision, applied, ports, signal }: StepContext,
+  { tenants }: WritesResult,
+): Promise<StepResult> {
+  // The status keeps the old resource versions until the work is done, so that the resync sees a difference
+  // and requests another reconcile.
+  const isUnfinished = decision.transitional || applied.writes > 0 || applied.failures.length > 0;
+  const observedVersions = isUnfinished
+    ? facts.observedVersions
+    : versionsOf(facts.observed, ports.settings.memberRouting);
+  const reported = await report(
+    { ...facts, sharing: tenants.status, observedVersions },
+    decision,
+    applied.failures,
+    ports.cluster,
+    signal,
+  );
+  return { writes: reported.writes, failures: reported.failures, report: reported };
+}
+
+/**
+ * Removes the annotations of completed requests, but only if the status has recorded them. A GitOps tool may
+ * put an annotation back at once, and without that record the request would be carried out again.
+ */
+async function removeRequestAnnotations(
+  { facts, decision, ports, signal }: StepContext,
+  { report: { mysql, failures } }: WritesResult,
+): Promise<StepResult> {
+  const target = identityOf('Mysql', mysql);
+  const removals = failures.length > 0 ? [] : decision.actions.filter(isAnnotationRemoval);
+  const actions = removals.map((action) => ({ ...action, target }));
+  const removed = await apply({ ...decision, actions }, facts.observed, ports, signal);
+  return { writes: removed.writes, failures: removed.failures, annotationWrites: removed.writes };
+}

@@ -1,0 +1,22 @@
+/** Lets the agent's sessions task close the client sessions of a simulated server. */
+
+import type { SessionsPort } from '../../../../agent/tasks/close-sessions.ts';
+import { connected } from './agent-session.ts';
+import type { AgentPod } from './pod.ts';
+
+/**
+ * Returns the port of the sessions task. It reports no refused writes, because simulated writes belong to no
+ * session.
+ */
+export const sessionsPort = (pod: AgentPod): SessionsPort => ({
+  routeLag: 2_000,
+  roleLabel: () => pod.mounts.role,
+  refusedWrites: async () => undefined,
+  async closeSessions(which) {
+    const { sessions, believesWritable, isReadOnly } = connected(pod);
+    const count = which === 'all' && (isReadOnly || !believesWritable) ? sessions.open.size : 0;
+    if (count > 0) sessions.open.clear();
+    pod.acted();
+    return count;
+  },
+});

@@ -1,0 +1,204 @@
+/** Prints the progress of `npm start` as text or JSON, and passes the same rows to the status page. */
+import { styleText } from 'node:util';
+import type { Condition } from '../../../api/mysql.ts';
+import { type MysqlRef, refKey } from '../../../api/names.ts';
+import type { ReconcileResult } from '../../../controller/result.ts';
+import { TENANT_SCAN_SUBJECT } from '../../../runtime/event/queue-job.ts';
+import { WATCHED } from '../../../runtime/event/watched-kinds.ts';
+import { createLog } from '../../../runtime/log.ts';
+import type { ForwardedEvent } from '../../fakes/knative/index.ts';
+import type { Write } from './api-writes.ts';
+import type { StepEnd } from './job-steps.ts';
+
+/**
+ * What `npm start` prints. `summary` has the changes of state and the failures. `verbose` adds every event,
+ * reconcile and API write, and `json` has all of that as one JSON object a line.
+ */
+export type Format = 'summary' | 'verbose' | 'json';
+
+type Colour = 'green' | 'yellow' | 'red' | 'cyan' | 'dim' | 'bold';
+
+/** One line of the activity feed, such as an event, an API write or a change of state. */
+export interface Row {
+  readonly what: string;
+  readonly colour: Colour;
+  readonly subject: string;
+  readonly text: string;
+}
+
+/**
+ * The width of the subject column. It fits the sample's longest name, `PodDisruptionBudget
+ * default/mysql-sample`.
+ */
+const SUBJECT_WIDTH = 40;
+/** The HTTP status with which the reconciler accepts an event. */
+const ACCEPTED = 204;
+
+const readiness = (ready: boolean): Pick<Row, 'what' | 'colour'> =>
+  ready ? { what: 'ready', colour: 'green' } : { what: 'wait', colour: 'yellow' };
+
+export class Printer {
+  readonly #format: Format;
+  readonly #print: (line: string) => void;
+  readonly #started = performance.now();
+  /**
+   * The last line for a reconcile of each Mysql. A reconcile that wrote nothing and would repeat that line is
+   * not shown.
+   */
+  readonly #lastLines = new Map<string, string>();
+  /** The `mysql` command line that connects to each primary or pooler, by the Service's `namespace/name`. */
+  readonly clients = new Map<string, string>();
+  readonly #listeners = new Set<(row: Row) => void>();
+  #ended = false;
+  /** The logger for the reconciler and the archiver. */
+  readonly log = createLog('warn', { write: (line) => this.#logged(line) });
+
+  constructor(format: Format, print: (line: string) => void = console.log) {
+    this.#format = format;
+    this.#print = print;
+  }
+
+  /** Calls the listener with every row, printed or not. Returns a function that unsubscribes it. */
+  onRow(listener: (row: Row) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  get seconds(): number {
+    return Math.round((performance.now() - this.#started) / 100) / 10;
+  }
+
+  /** Prints `text` for a person, or `facts` as JSON. */
+  say(text: string, facts: Readonly<Record<string, unknown>>): void {
+    if (this.#format === 'json') this.#line(facts);
+    else this.#print(text);
+  }
+
+  event({ kind, namespace, name, verb, status, tries }: ForwardedEvent): void {
+    const again = tries > 1 ? `, ${tries} tries` : '';
+    const text = `${verb} → ${status || 'no answer'}${again}`;
+    this.#row(
+      { what: 'event', colour: 'dim', subject: `${kind} ${namespace}/${name}`, text },
+      { event: verb, kind, namespace, name, status, tries },
+      { isDetail: status === ACCEPTED },
+    );
+  }
+
+  notification(ref: MysqlRef, status: number): void {
+    const key = refKey(ref);
+    this.#row(
+      { what: 'nudge', colour: 'dim', subject: `Mysql ${key}`, text: `→ ${status || 'no answer'}` },
+      { nudge: key, status },
+      { isDetail: status === ACCEPTED },
+    );
+  }
+
+  resync(text: string, failed: boolean): void {
+    this.#row(
+      { what: 'resync', colour: 'dim', subject: 'all', text },
+      { resync: text },
+      { isDetail: !failed },
+    );
+  }
+
+  write({ object, verb }: Write): void {
+    this.#row(
+      { what: 'write', colour: 'cyan', subject: object, text: verb },
+      { write: verb, object },
+      { isDetail: true },
+    );
+  }
+
+  reconcile(ref: MysqlRef, { state, message, writes, failure }: ReconcileResult): void {
+    // An event about a Service such as `shop-read` also reconciles a Mysql of that full name, which rarely
+    // exists. Hide the resulting `Gone`.
+    if (state === 'Gone' && WATCHED.some((one) => one.isSuffixOptional && one.suffix?.test(ref.name))) return;
+    const key = refKey(ref);
+    const isDispatch = key === refKey(TENANT_SCAN_SUBJECT);
+    // A successful scan of MysqlDatabases needs no line, because each MysqlDatabase gets its own.
+    if (isDispatch && !failure) return;
+    const colour = failure ? 'red' : state === 'Healthy' ? 'green' : 'yellow';
+    const text = `${state}: ${message}${failure ? ` (${failure.message})` : ''}`;
+    const isRepeat = this.#lastLines.get(key) === text;
+    if (writes === 0 && isRepeat) return;
+    this.#lastLines.set(key, text);
+    this.#row(
+      { what: 'state', colour, subject: isDispatch ? 'MysqlDatabases' : `Mysql ${key}`, text },
+      { pass: key, state, message, writes, ...(failure ? { failure: failure.message } : {}) },
+      { isDetail: isRepeat },
+    );
+  }
+
+  step({ subject, text, failed }: StepEnd): void {
+    this.#row(
+      { what: 'job', colour: failed ? 'red' : 'green', subject, text },
+      { job: subject, text, failed },
+    );
+  }
+
+  /**
+   * Reports a change of a Mysql's Ready condition. The summary omits it, since `reconcile` prints its
+   * message.
+   */
+  ready(key: string, ready: boolean, message: string): void {
+    this.#row(
+      { ...readiness(ready), subject: `Mysql ${key}`, text: message },
+      { ready, mysql: key, message },
+      { isDetail: true },
+    );
+  }
+
+  database(key: string, { status, reason, message }: Condition): void {
+    const ready = status === 'True';
+    this.#row(
+      { ...readiness(ready), subject: `MysqlDatabase ${key}`, text: `${reason}: ${message}` },
+      { ready, database: key, reason, message },
+    );
+  }
+
+  /** Prints the `mysql` command that connects as root on a forwarded port, unless it was printed before. */
+  client(key: string, mysql: string, port: number, password: string): void {
+    const command = `${mysql} -h 127.0.0.1 -P ${port} -u root -p'${password.replaceAll("'", "'\\''")}'`;
+    if (this.clients.get(key) === command) return;
+    this.clients.set(key, command);
+    this.#row(
+      { what: 'client', colour: 'bold', subject: `Mysql ${key}`, text: command },
+      { client: key, port, password },
+    );
+  }
+
+  /** Prints the result of `--once` as the last line. Rows that arise during the shutdown are suppressed. */
+  result(object: Readonly<Record<string, unknown>>): void {
+    this.#print(JSON.stringify(object));
+    this.#ended = true;
+  }
+
+  /**
+   * Handles a line of the operator's log. It prints why an event was rejected, because the HTTP response has
+   * no body. It drops other warnings, since `reconcile` already prints failed reconciles. Errors indicate
+   * bugs in the operator, and are printed as they are.
+   */
+  #logged(line: string): void {
+    const { level, msg, why } = JSON.parse(line) as Readonly<Record<string, unknown>>;
+    if (msg === 'request refused')
+      this.#row(
+        { what: 'event', colour: 'red', subject: 'malformed', text: `→ 400: ${why}` },
+        { event: 'malformed', status: 400, why },
+      );
+    else if (level !== 'warn') this.#print(line.trimEnd());
+  }
+
+  /** Passes a row to the listeners and prints it. The summary format omits a row that is only a detail. */
+  #row(row: Row, facts: Readonly<Record<string, unknown>>, { isDetail = false } = {}): void {
+    for (const listener of this.#listeners) listener(row);
+    if (this.#format === 'json') return this.#line(facts);
+    if (this.#ended || (isDetail && this.#format === 'summary')) return;
+    const { what, colour, subject, text } = row;
+    const time = `${this.seconds.toFixed(1)}s`.padStart(7);
+    this.#print(`${time}  ${styleText(colour, what.padEnd(6))} ${subject.padEnd(SUBJECT_WIDTH)} ${text}`);
+  }
+
+  #line(facts: Readonly<Record<string, unknown>>): void {
+    if (!this.#ended) this.#print(JSON.stringify({ seconds: this.seconds, ...facts }));
+  }
+}

@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Bell } from './wake-loop.ts';
+
+test('a dial that gets no answer does not hold up the next one', async () => {
+  const answers = [new Promise<boolean>(() => undefined), Promise.resolve(true)];
+  const said: string[] = [];
+  const bell = new Bell({
+    greets: () => answers.shift() ?? assert.fail('it dials on'),
+    notify: async () => true,
+    timeout: 60_000,
+    log: (message) => void said.push(message),
+  });
+  await bell.ring();
+  assert.match(said.at(-1) ?? '', /the primary answers/);
+});

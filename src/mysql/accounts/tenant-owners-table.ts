@@ -1,0 +1,235 @@
+/**
+ * Reads and writes the owners table, which records the databases and accounts of tenants. Account attributes
+ * would not do: a follower does not replicate them, and a user can set its own together with its password.
+ */
+import { OWNERS_SCHEMA, OWNERS_TABLE } from '../../api/accounts.ts';
+import type { Grant } from '../members.ts';
+import { serverError } from '../sql/failure.ts';
+import type { MemberSession } from '../sql/member-session.ts';
+import { jsonIn, type Row } from '../sql/queryable.ts';
+import { quoteText } from '../sql/quote.ts';
+
+export interface Owner {
+  readonly kind: 'database' | 'user';
+  readonly name: string;
+  /** The namespace that owns the name, or '' if the database or user was dropped and the name is free. */
+  readonly namespace: string;
+  readonly claim?: NameClaim | undefined;
+}
+
+/** The MysqlDatabases that last requested a database or user. Only they may drop it. */
+export interface NameClaim {
+  /**
+   * The uid of the Mysql. Its name and group name would not do, because a restore may share both with its
+   * source.
+   */
+  readonly mysql: string;
+  /** The generation of each MysqlDatabase, by its uid. */
+  readonly objects: Readonly<Record<string, number>>;
+}
+
+interface DatabaseAccess {
+  readonly database: string;
+  readonly grants: readonly Grant[];
+  /** The digest of the WantedUser that was last applied. */
+  readonly digest?: string | undefined;
+  /**
+   * The digest of the WantedUser with which a test login succeeded. Undefined if the account has changed
+   * since.
+   */
+  readonly provenDigest?: string | undefined;
+}
+
+export interface ServerAccount {
+  readonly name: string;
+  readonly isLocked: boolean;
+  /** The namespace of the tenant that owns the account, or undefined if no tenant does. */
+  readonly namespace?: string | undefined;
+  /** The databases on which the operator has granted privileges to the account. */
+  readonly databases?: readonly DatabaseAccess[] | undefined;
+}
+
+/**
+ * Returns the lookup key of a database or user name. It ignores letter case, whatever lower_case_table_names
+ * is on this server or will be after a migration.
+ */
+export const ownerKey = (kind: Owner['kind'], name: string): string => `${kind} ${name.toLowerCase()}`;
+
+export const ownersByKey = (owners: readonly Owner[]): Map<string, Owner> =>
+  new Map(owners.map((owner) => [ownerKey(owner.kind, owner.name), owner]));
+
+export const OWNERS: string = `${OWNERS_SCHEMA}.${OWNERS_TABLE}`;
+/** True if a database or table does not exist (ER_BAD_DB_ERROR, ER_NO_SUCH_TABLE). */
+export const isMissing = (error: unknown): boolean => [1049, 1146].includes(serverError(error) ?? 0);
+export const noneIfMissing = (error: unknown): Row[] => {
+  if (isMissing(error)) return [];
+  throw error;
+};
+
+type OwnerRow = Owner & { readonly record: AccountRecord | undefined };
+
+/** Reads all rows of the owners table, or only the row of `user`. */
+export async function readOwners({ server }: MemberSession, user?: string): Promise<OwnerRow[]> {
+  const only = user ? `WHERE kind = 'user' AND name = ${quoteText(user)}` : '';
+  const found = await server.rows(`SELECT * FROM ${OWNERS} ${only} ORDER BY kind, name`).catch(noneIfMissing);
+  return found.map(({ kind, name, namespace, claim, account }) => ({
+    kind: kind === 'user' ? kind : 'database',
+    name: String(name),
+    namespace: String(namespace),
+    claim: jsonIn<NameClaim>(claim),
+    record: parseRecord(account),
+  }));
+}
+
+/** ER_BAD_FIELD_ERROR */
+const NO_SUCH_COLUMN = 1054;
+
+/**
+ * Runs a write to the owners table, and creates the table if it is missing.
+ *
+ * Legacy (data of ab5f151): The owners table of that release has no `claim` column, so the first write that
+ * needs the column adds it.
+ */
+async function write({ server }: MemberSession, statement: string): Promise<void> {
+  await server.query(statement).catch(async (error: unknown) => {
+    if (serverError(error) === NO_SUCH_COLUMN) await server.query(`ALTER TABLE ${OWNERS} ADD claim JSON`);
+    else if (isMissing(error)) {
+      await server.query(`CREATE DATABASE IF NOT EXISTS ${OWNERS_SCHEMA}`);
+      await server.query(
+        `CREATE TABLE IF NOT EXISTS ${OWNERS} (kind ENUM('database', 'user'), name VARCHAR(64), namespace VARCHAR(63) NOT NULL,` +
+          ' account JSON, claim JSON, PRIMARY KEY (kind, name)) ENGINE = InnoDB COLLATE ascii_general_ci',
+      );
+    } else throw error;
+    await server.query(statement);
+  });
+}
+
+const quoteClaim = (claim: NameClaim | undefined): string =>
+  claim ? quoteText(JSON.stringify(claim)) : 'NULL';
+
+export const writeOwner = (session: MemberSession, { kind, name, namespace, claim }: Owner): Promise<void> =>
+  write(
+    session,
+    `REPLACE INTO ${OWNERS} (kind, name, namespace, claim) VALUES (${[kind, name, namespace].map(quoteText)}, ${quoteClaim(claim)})`,
+  );
+
+export const writeClaim = (session: MemberSession, { kind, name, claim }: Owner): Promise<void> =>
+  write(
+    session,
+    `UPDATE ${OWNERS} SET claim = ${quoteClaim(claim)} WHERE kind = ${quoteText(kind)} AND name = ${quoteText(name)}`,
+  );
+
+/** The record of what the operator has applied to a tenant's account, stored in the owners table. */
+export interface AccountRecord {
+  /**
+   * The Group Replication name of the Mysql that wrote the record. It differs in data copied from another
+   * group.
+   */
+  readonly group: string;
+  /**
+   * A hash of the account's state, such as its password and privileges, from when it was completely set up.
+   */
+  readonly fingerprint?: string | undefined;
+  readonly databases: readonly RecordedAccess[];
+}
+
+export interface RecordedAccess {
+  readonly database: string;
+  /**
+   * The database name as it was written in GRANT. Whether wildcards are escaped depends on partial_revokes.
+   */
+  readonly pattern: string;
+  readonly grants: readonly Grant[];
+  /** The digest of the WantedUser. It is set only once the user has been applied completely. */
+  readonly digest?: string;
+  readonly hasLoggedIn?: true;
+}
+
+/**
+ * The JSON form of an AccountRecord.
+ *
+ * Legacy (data of ab5f151): That release records a single database for each tenant account, so the first
+ * database stays at the top level of the record and the rest go into `others`.
+ */
+type StoredRecord = Omit<AccountRecord, 'databases'> &
+  RecordedAccess & { readonly others?: readonly RecordedAccess[] };
+
+function parseRecord(json: string | null | undefined): AccountRecord | undefined {
+  const stored = jsonIn<StoredRecord>(json);
+  if (!stored) return undefined;
+  const { group, fingerprint, others = [], ...first } = stored;
+  return { group, fingerprint, databases: first.database ? [first, ...others] : [] };
+}
+
+export async function writeRecord(
+  { server }: MemberSession,
+  user: string,
+  { databases: [first, ...others], ...record }: AccountRecord,
+): Promise<void> {
+  const account = quoteText(JSON.stringify({ ...record, ...first, ...(others.length > 0 && { others }) }));
+  await server.query(
+    `UPDATE ${OWNERS} SET account = ${account} WHERE kind = 'user' AND name = ${quoteText(user)}`,
+  );
+}
+
+/**
+ * The CREATE USER clause that marks an account as a tenant's. It identifies accounts without a record in the
+ * owners table: those that were just created, and those that a follower's source has dropped.
+ */
+export const TENANT_ATTRIBUTE = `ATTRIBUTE '{"mysqlDatabase": true}'`;
+
+/**
+ * An SQL expression that hashes the state of the account `u`, to detect changes that could lock the user out
+ * of its database or let it into another.
+ */
+const FINGERPRINT = `LEFT(SHA2(CONCAT_WS(' ', HEX(authentication_string), ssl_type, max_user_connections, password_expired,
+    password_last_changed + INTERVAL NULLIF(IFNULL(password_lifetime, @@global.default_password_lifetime), 0) DAY < NOW(), @@global.partial_revokes,
+    (SELECT SUM(CRC32(CONCAT_WS(' ', HEX(Db), d.Select_priv, d.Insert_priv, d.Create_priv))) FROM mysql.db d WHERE d.User = u.User AND d.Host = u.Host)), 256), 16)`;
+
+export interface LiveAccount extends ServerAccount {
+  /** The account's connection limit, or 0 if it has none. */
+  readonly limit: number;
+  readonly fingerprint: string;
+  readonly record: AccountRecord | undefined;
+}
+
+/**
+ * The placeholder for the namespace of a tenant account that came with a follower's seed, and that the source
+ * has dropped since.
+ */
+export const FORMER_OWNER = '(none)';
+
+/** Reads all accounts of the server, or only `user@%`, and combines each with its row of the owners table. */
+export async function readAccounts(
+  session: MemberSession,
+  rows: readonly OwnerRow[],
+  user?: string,
+): Promise<LiveAccount[]> {
+  const only = user && quoteText(user);
+  const owners = rows.filter(({ kind }) => kind === 'user');
+  const byName = new Map(owners.map((owner) => [owner.name, owner]));
+  const found =
+    await session.server.rows(`SELECT User AS name, Host AS host, account_locked AS locked, User_attributes->'$.metadata.mysqlDatabase' IS NOT NULL AS marked,
+      max_user_connections AS most, ${FINGERPRINT} AS fingerprint FROM mysql.user u ${only ? `WHERE Host = '%' AND User = ${only}` : ''}`);
+  return found.map(({ name, host, locked, marked, most, fingerprint }) => {
+    const owner = String(host) === '%' ? byName.get(String(name)) : undefined;
+    const record = owner?.record;
+    return {
+      name: String(name),
+      isLocked: locked === 'Y',
+      namespace: owner && (record || Number(marked) === 1) ? owner.namespace || FORMER_OWNER : undefined,
+      databases: record?.databases.map(({ database, grants, digest, hasLoggedIn }) => ({
+        database,
+        grants,
+        digest,
+        provenDigest: hasLoggedIn && record.fingerprint === fingerprint ? digest : undefined,
+      })),
+      limit: Number(most),
+      fingerprint: String(fingerprint),
+      record,
+    };
+  });
+}
+
+export const readAccount = async (session: MemberSession, user: string): Promise<LiveAccount | undefined> =>
+  (await readAccounts(session, await readOwners(session, user), user))[0];

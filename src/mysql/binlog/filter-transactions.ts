@@ -1,0 +1,40 @@
+/** Filters the transactions of a binlog file as it streams. */
+import { isTransaction, MAGIC } from './events.ts';
+import { type Transaction, transactionIn } from './gtid-event.ts';
+import { Scanner } from './scanner.ts';
+import { type UnsafeTransaction, unsafeIn } from './unsafe-to-replay.ts';
+
+/**
+ * Yields the binlog file without the transactions for which `keep` returns false. `keep` is called once for
+ * each transaction, in order. `onUnsafe` is called for each event of a kept transaction that is unsafe to
+ * replay. Throws if the input is not a binlog file, or if it ends within an event.
+ */
+export async function* filterTransactions(
+  file: AsyncIterable<Uint8Array>,
+  keep: (transaction: Transaction, first: Buffer) => boolean,
+  onUnsafe?: (unsafe: UnsafeTransaction) => void,
+): AsyncGenerator<Uint8Array> {
+  let current: Transaction | undefined;
+  const scanner = new Scanner(
+    (event) => {
+      if (!isTransaction(event)) return true;
+      current = transactionIn(event);
+      return keep(current, event);
+    },
+    (event) => {
+      const unsafe = onUnsafe && current && unsafeIn(event, current);
+      if (unsafe) onUnsafe(unsafe);
+    },
+  );
+  let magic = MAGIC;
+  for await (const { buffer, byteOffset, length } of file) {
+    const chunk = Buffer.from(buffer, byteOffset, length);
+    const start = chunk.subarray(0, magic.length);
+    if (!magic.subarray(0, start.length).equals(start)) break;
+    magic = magic.subarray(start.length);
+    if (start.length > 0) yield start;
+    for (const kept of scanner.scan(chunk.subarray(start.length))) yield kept;
+  }
+  if (magic.length > 0) throw new Error('this is no binlog file');
+  scanner.end();
+}

@@ -1,0 +1,19 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from '../../../test/support/property.ts';
+import { formatGtidSet, parseGtidSet } from '../gtid.ts';
+import { GtidSetBuilder } from './gtid-set-builder.ts';
+
+test('a set that grows one by one is the set of them all, in whatever order they come', () => {
+  const A = 'aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa';
+  const transaction = fc.tuple(fc.constantFrom(A, `${A}:tag`), fc.integer({ min: 1, max: 40 }));
+  fc.assert(
+    fc.property(fc.array(transaction, { maxLength: 60 }), (all) => {
+      const growing = new GtidSetBuilder();
+      for (const [source, number] of all) growing.add(source, number);
+      const text = all.map(([source, number]) => `${source}:${number}`).join();
+      assert.equal(formatGtidSet(growing.set), formatGtidSet(parseGtidSet(text)));
+    }),
+    { numRuns: 1_000 },
+  );
+});

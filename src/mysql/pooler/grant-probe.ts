@@ -1,0 +1,32 @@
+/**
+ * Grants EXECUTE on the pooler's probe procedure to individual accounts, because MySQL has no public grants.
+ */
+
+import type { AccountName } from '../members.ts';
+import { serverError } from '../sql/failure.ts';
+import type { Sql } from '../sql/queryable.ts';
+import { quoteText } from '../sql/quote.ts';
+import { mayCall, RECORD } from './read-setup.ts';
+import { PROBE } from './routines.ts';
+
+export async function grantProbe(server: Sql, accounts: readonly AccountName[]): Promise<void> {
+  const names = accounts.map(({ user, host }) => `${quoteText(user)}@${quoteText(host)}`);
+  await server.results(`GRANT EXECUTE ON PROCEDURE ${PROBE} TO ${names.join(', ')}`);
+}
+
+/**
+ * Grants the probe to declared users if it has passed its self-test on this MySQL version, so that even their
+ * first sessions can share connections. Server errors are ignored, because `setUpPooler` retries and reports
+ * them.
+ */
+export async function grantProbeIfProven(server: Sql, users: readonly string[]): Promise<void> {
+  if (users.length === 0) return;
+  const due = `SELECT User AS user FROM mysql.user u WHERE Host = '%' AND User IN (${users.map(quoteText)}) AND account_locked = 'N'
+    AND JSON_UNQUOTE(JSON_EXTRACT(${RECORD}, '$.proven')) = @@version AND NOT ${mayCall(PROBE)}`;
+  try {
+    const accounts = (await server.rows(due)).map(({ user }) => ({ user: String(user), host: '%' }));
+    if (accounts.length > 0) await grantProbe(server, accounts);
+  } catch (error) {
+    if (serverError(error) === undefined) throw error;
+  }
+}

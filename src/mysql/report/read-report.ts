@@ -1,0 +1,157 @@
+/** Reads a member report, which is the member's own state and its view of the group, in one session. */
+
+import { parseSetUsers } from '../accounts/applied-users-record.ts';
+import { readSettings } from '../config/read-settings.ts';
+import { settingsDigest } from '../config/replay-settings.ts';
+import { applierReport } from '../group/applier-error.ts';
+import { harmlessFailure, type LastClone, lastClone } from '../group/clone.ts';
+import { IS_TAKING_OVER } from '../group/election.ts';
+import { isFenced } from '../group/fence.ts';
+import { asGroupOfOne, IS_STANDALONE } from '../group/standalone.ts';
+import { diagnoseStart } from '../group/start-diagnosis.ts';
+import { JOIN_OR_LEAVE, START } from '../group/start-stop.ts';
+import type { MemberReport, MemberRole, MemberState, Peer, StartFailures } from '../members.ts';
+import type { MemberSession } from '../sql/member-session.ts';
+import { NEVER_WAIT_FOR_GROUP } from '../sql/preamble.ts';
+import type { Row } from '../sql/queryable.ts';
+import { readPublished } from './agent-values.ts';
+import { CONNECTION_COLUMNS, readConnections } from './connections.ts';
+import { readBlocker } from './write-blocker.ts';
+
+export async function readReport(
+  name: string,
+  session: MemberSession,
+  duringBootstrap = false,
+): Promise<MemberReport> {
+  const { server, dialect, version, uuid } = session;
+  const [, [self], [running], peers] = await Promise.all([
+    dialect.users && server.query(NEVER_WAIT_FOR_GROUP).catch(() => undefined),
+    server.rows(
+      `SELECT @@global.gtid_executed AS executed, @@global.gtid_purged AS purged, @@global.super_read_only AS readonly, NOT @@global.read_only AS writable, @@report_host AS host, ${IS_STANDALONE} AS marked,` +
+        CONNECTION_COLUMNS,
+    ),
+    server.rows(JOIN_OR_LEAVE),
+    peersOf(session),
+  ]);
+  // A leaving member's view cannot be read until the STOP ends, and the member may still count in that view.
+  if (running?.doing === 'leave')
+    return { answered: false, name, why: 'is leaving its group', busy: 'leaving' };
+  const listed = peers.find((peer) => peer.uuid === uuid);
+  const up = listed !== undefined && listed.state !== 'OFFLINE';
+  // Outside a group, the query for the view id would block until a failing join ends.
+  const isInView = up && listed.state !== 'ERROR';
+  const viewId = isInView ? await viewOf(session, duringBootstrap && peers.length === 1) : undefined;
+  const [[channel], [attribute], clone, agent, fenced] = await Promise.all([
+    server.rows(
+      'SELECT RECEIVED_TRANSACTION_SET AS received FROM performance_schema.replication_connection_status' +
+        " WHERE CHANNEL_NAME = 'group_replication_applier'",
+    ),
+    dialect.users ? server.rows(dialect.users) : [],
+    lastClone(session),
+    readPublished(session),
+    isFenced(session),
+  ]);
+  const standalone = !up && Number(self?.marked) === 1 ? asGroupOfOne(uuid, String(self?.host)) : undefined;
+  const own = standalone ?? listed;
+  const start =
+    own?.state === 'ONLINE' ? undefined : await diagnoseStart(session, own?.state === 'RECOVERING');
+  const stopped = await applierReport(session, own?.state, compactGtids(self?.executed), clone);
+  const starting = own?.state !== 'ONLINE' && (await isStarting(session));
+  const isUnwatched = own?.state === 'ONLINE' && own.role === 'PRIMARY' && agent.blocker === undefined;
+  const blocker = isUnwatched ? await readBlocker(session) : undefined;
+  const connections = await readConnections(server, { self, state: own?.state, agent, blocker });
+  // An error here must not fail the rest of the report.
+  const replaySettings =
+    own?.role === 'PRIMARY' ? await settingsDigest(session).catch(() => undefined) : undefined;
+  const settings = await readSettings(session);
+  return {
+    answered: true,
+    name,
+    uuid,
+    version,
+    state: own?.state ?? 'OFFLINE',
+    role: own?.role,
+    viewId,
+    peers: up ? peers : [],
+    ...standalone,
+    executed: compactGtids(self?.executed),
+    ...(self?.purged ? { purged: compactGtids(self.purged) } : {}),
+    received: compactGtids(channel?.received),
+    superReadOnly: Number(self?.readonly) === 1,
+    ...(Number(self?.readonly) === 1 && Number(self?.writable) === 1 && { becomingReadOnly: true }),
+    fenced,
+    ...(fenced && (await electionOf(session, own?.role))),
+    ...(starting && { starting }),
+    ...(!up && running?.doing === 'join' && { joining: true }),
+    cloning: clone.running,
+    ...clone.progress,
+    halfCloned: clone.hasDroppedData,
+    clonedAt: clone.completedAt,
+    ...harmlessFailure(clone),
+    refused: clone.hasDroppedData ? failedClone(clone) : start?.refused,
+    agent,
+    settings,
+    ...connections,
+    ...(blocker ? { blocker } : {}),
+    ...(replaySettings && { replaySettings }),
+    users: parseSetUsers(attribute?.users),
+    ...(Number(attribute?.tenants) === 1 && { hasTenants: true }),
+    trouble:
+      start && !clone.hasDroppedData ? start.trouble : clone.failure && `clone failed: ${clone.failure}`,
+    ...stopped,
+  };
+}
+
+const electionOf = async ({ server }: MemberSession, role: MemberRole | undefined) =>
+  role === 'PRIMARY' &&
+  (await server.value(`SELECT ${IS_TAKING_OVER}`)) === '1' &&
+  ({ electing: true } as const);
+
+/**
+ * Returns the member's view id. The real id cannot be read until START returns, so a bootstrapping member
+ * gets a made-up one. That is safe because no other member shares its view.
+ */
+async function viewOf(session: MemberSession, mayBeBootstrapping: boolean): Promise<string | undefined> {
+  if (mayBeBootstrapping && (await isStarting(session))) return `${session.uuid}:1`;
+  const [row] = await session.server.rows(session.dialect.view);
+  return row?.view ? String(row.view) : undefined;
+}
+
+/**
+ * True while any session runs START GROUP_REPLICATION. Another reconciler process may have sent it, and the
+ * server continues even if that process has exited.
+ */
+export async function isStarting({ server }: MemberSession): Promise<boolean> {
+  const running = await server.rows(
+    `SELECT 1 AS running FROM performance_schema.threads WHERE PROCESSLIST_INFO = '${START}' AND PROCESSLIST_COMMAND = 'Query'`,
+  );
+  return running.length > 0;
+}
+
+/** Returns the member's own state in its group, or OFFLINE if the server knows of no group. */
+export const ownState = async (session: MemberSession): Promise<MemberState> =>
+  (await peersOf(session)).find((peer) => peer.uuid === session.uuid)?.state ?? 'OFFLINE';
+
+const peersOf = async ({ server, dialect }: MemberSession): Promise<Peer[]> =>
+  // A server that has never been in a group lists one member without an id.
+  (await server.rows(dialect.peers)).filter((row) => row.id).map(toPeer);
+
+const STATES: readonly MemberState[] = ['ONLINE', 'RECOVERING', 'OFFLINE', 'ERROR', 'UNREACHABLE'];
+const ROLES: readonly MemberRole[] = ['PRIMARY', 'SECONDARY'];
+
+const toPeer = (row: Row): Peer => ({
+  uuid: String(row.id),
+  host: String(row.host ?? ''),
+  state: STATES.find((state) => state === row.state) ?? 'OFFLINE',
+  role: ROLES.find((role) => role === row.role),
+});
+
+/**
+ * Counts a failed clone as five failed starts. The server remembers only the last clone, and a clone makes
+ * many attempts before it fails.
+ */
+const failedClone = ({ failedSecondsAgo }: LastClone): StartFailures | undefined =>
+  failedSecondsAgo === undefined ? undefined : { times: 5, secondsAgo: failedSecondsAgo };
+
+/** Removes the line breaks that MySQL puts into a long GTID set. */
+export const compactGtids = (set: unknown): string => String(set ?? '').replace(/\s+/g, '');

@@ -1,0 +1,62 @@
+/**
+ * Reserves rows for `SET sql_log_bin` in performance_schema's statement digest table. Once that table is full
+ * it adds no rows, but still counts in existing ones. A SET with an invalid value creates the row, and is not
+ * evidence of unlogged writes because it fails.
+ */
+import { SYSTEM_SCHEMAS } from '../sql/catalog.ts';
+import { serverError } from '../sql/failure.ts';
+import { quoteName, quoteText } from '../sql/quote.ts';
+import type { EvidenceReading, readEvidence, StatementDigest } from './unlogged-writes.ts';
+
+/** The spelling of sql_log_bin in the statement digests of myloader. */
+const MYLOADER = '`SQL_LOG_BIN`';
+/** The spelling of sql_log_bin in the statement digests of mysqldump. */
+const MYSQLDUMP = '@@SESSION . `SQL_LOG_BIN`';
+/**
+ * The common spellings of sql_log_bin, each of which gets a reserved digest row. They are reserved in order,
+ * so the row of the last one shows that all have a row.
+ */
+const SPELLINGS = [MYSQLDUMP, 'SESSION `SQL_LOG_BIN`', '`sql_log_bin`', 'SESSION `sql_log_bin`', MYLOADER];
+
+/**
+ * The maximum number of databases for which a digest row is reserved. A statement gets a separate row for
+ * each default database, and a dump is often loaded with a default database.
+ */
+const MAX_DATABASES = 20;
+const DATABASES = `SELECT SCHEMA_NAME AS name FROM information_schema.SCHEMATA
+  WHERE SCHEMA_NAME NOT IN (${SYSTEM_SCHEMAS.map(quoteText)}) ORDER BY 1 LIMIT ${MAX_DATABASES}`;
+
+type QueryRows = Parameters<typeof readEvidence>[0];
+
+const rowFor = (
+  { digests }: EvidenceReading,
+  spelling: string,
+  database?: string,
+): StatementDigest | undefined =>
+  digests.find((digest) => digest.text === `SET ${spelling} = ?` && digest.database === database);
+
+/**
+ * Returns when the reserved digest rows were created, or undefined if the digest table had no room for them.
+ */
+export const reservedAt = (reading: EvidenceReading): string | undefined => rowFor(reading, MYLOADER)?.since;
+
+/**
+ * Creates the reserved digest rows that `reading` lacks, and returns true if a spelling was missing. This
+ * changes the session's default database.
+ */
+export async function reserveRows(queryRows: QueryRows, reading: EvidenceReading): Promise<boolean> {
+  if (reading.evidence.isIncomplete) return false;
+  const ignoringError = (statement: string) =>
+    queryRows(statement).catch((error: unknown) => {
+      if (serverError(error) === undefined) throw error;
+    });
+  const set = (spelling: string) => ignoringError(`SET ${spelling.replace(' . ', '.')} = 2`);
+  const missing = SPELLINGS.filter((spelling) => !rowFor(reading, spelling));
+  for (const spelling of missing) await set(spelling);
+  for (const { name } of await queryRows(DATABASES)) {
+    if (rowFor(reading, MYSQLDUMP, String(name))) continue;
+    await ignoringError(`USE ${quoteName(String(name))}`);
+    await set(MYSQLDUMP);
+  }
+  return missing.length > 0;
+}

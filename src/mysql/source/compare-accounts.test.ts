@@ -1,0 +1,104 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { accountsOf, type Described } from '../../../test/support/accounts.ts';
+import { parseAccounts } from './accounts-query.ts';
+import { differingAccounts, isHostName } from './compare-accounts.ts';
+
+type Side = Record<string, Described>;
+
+const said = (theirs: Side, ours: Side, resolvesNames = true): string =>
+  differingAccounts(accountsOf(theirs), accountsOf(ours), resolvesNames)
+    .map(({ name, detail }) => `${name} ${detail.split(':')[0]}`)
+    .join('; ');
+
+test('an account that is new, gone, locked or changed is named with what differs', () => {
+  assert.equal(
+    said(
+      { same: {}, new: {}, locked: { isLocked: true }, two: { changed: ['secondPassword', 'roles'] } },
+      { same: {}, gone: {}, locked: {}, two: {} },
+    ),
+    'gone@% it was dropped on the source; locked@% it differs in lock; new@% it is missing here; two@% it differs in second password, roles',
+  );
+});
+
+test("a tenant's account is no difference, unless the source has given its name to somebody else", () => {
+  const locked = { isLocked: true };
+  const theirs = {
+    ...accountsOf({ kept: {}, late: {}, reused: {} }),
+    tenants: new Set(['kept@%', 'late@%']),
+  };
+  const ours = accountsOf({ kept: locked, gone: locked, reused: locked });
+  assert.deepEqual(
+    differingAccounts(theirs, { ...ours, tenants: new Set(ours.all.keys()) }, true).map(({ name }) => name),
+    ['reused@%'],
+  );
+});
+
+test('a difference has another version when the rights or limits on the source change, but not the passwords', () => {
+  const versionWith = (there: Described) =>
+    differingAccounts(accountsOf({ a: there }), accountsOf({}), true)[0]?.version;
+  assert.equal(versionWith({ changed: ['password', 'secondPassword'] }), versionWith({}));
+  const changes = (['grants', 'revokes', 'roles', 'defaultRoles', 'limits'] as const).map((aspect) => ({
+    changed: [aspect],
+  }));
+  assert.equal(new Set([{}, { isLocked: true }, ...changes].map(versionWith)).size, 7);
+});
+
+test('of an account that nobody logs in to, only the rights count', () => {
+  const role = { isLocked: true };
+  assert.equal(said({ role: { ...role, isPortable: false, changed: ['password'] } }, { role }), '');
+  assert.equal(
+    said({ definer: { hasPlugin: false, isPortable: false, changed: ['password'] } }, { definer: role }),
+    '',
+  );
+  assert.equal(said({ role: { ...role, changed: ['grants'] } }, { role }), 'role@% it differs in grants');
+});
+
+test('an account whose plugin is missing here, or that the copy has locked, is named', () => {
+  const named = 'iam@% its way to log in does not work here';
+  assert.equal(said({ iam: { isPortable: false } }, { iam: { isLocked: true } }), named);
+  assert.equal(said({ iam: {} }, { iam: { hasPlugin: false } }), named);
+  assert.equal(said({ iam: { isPortable: false } }, { iam: { isPortable: false } }), '');
+});
+
+test('addresses and their patterns are no host names', () => {
+  const addresses = ['%', '', '10.%', '10.0.0._', '10.0.0.0/8', '10.0.0.0/255.0.0.0', '::1', 'fd00:%'];
+  const names = ['localhost', '%.example.com', 'db1', '1and1.com'];
+  assert.deepEqual([...addresses, ...names].filter(isHostName), names);
+});
+
+test('an account at a host name is named while clients of the source can use it', () => {
+  const office = { 'app@%.example.com': {} };
+  assert.match(said(office, office), /^app@%.example.com clients cannot log in by a host name/);
+  assert.equal(said(office, office, false), '');
+  assert.equal(said({ 'app@%.example.com': { isLocked: true } }, office), '');
+  assert.equal(said({}, office), '');
+});
+
+test('an account at localhost is named, unless it has a twin at % or is a package’s', () => {
+  const local = { 'alone@localhost': {}, 'app@localhost': {}, app: {}, 'debian-sys-maint@localhost': {} };
+  assert.match(said(local, local), /^alone@localhost [^;]*$/);
+});
+
+test('dynamic privileges are compared where both versions have them, under either name', () => {
+  const older = ['BACKUP_ADMIN', 'OF_A_PLUGIN', 'SET_USER_ID'];
+  const newer = ['ALLOW_NONEXISTENT_DEFINER', 'BACKUP_ADMIN', 'FLUSH_PRIVILEGES', 'SET_ANY_DEFINER'];
+  const differs = (there: string[], here: string[]) =>
+    differingAccounts(
+      accountsOf({ a: { holds: there } }, older),
+      accountsOf({ a: { holds: here } }, newer),
+      true,
+    ).length > 0;
+  assert.equal(differs(older, newer), false);
+  assert.equal(differs([], ['BACKUP_ADMIN']), true);
+  assert.equal(differs(['BACKUP_ADMIN +'], ['BACKUP_ADMIN']), true);
+  assert.equal(differs(['SET_USER_ID'], []), true);
+});
+
+test('a name may have any characters, and a reply that is incomplete is refused', () => {
+  const line = '011|A,B,,|[-1]|25|a|b@\nc';
+  const { all, privileges } = parseAccounts([line, '[[1, "BACKUP_ADMIN"]]']);
+  assert.deepEqual([[...all.keys()], [...privileges]], [['a|b@\nc@%'], [[1, 'BACKUP_ADMIN']]]);
+  for (const lines of [[], [line], ['other', '[]'], [line, '[1]']])
+    assert.throws(() => parseAccounts(lines), SyntaxError);
+});

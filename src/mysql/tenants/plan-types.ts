@@ -1,0 +1,60 @@
+/** The input and output types of the tenant planner: the server's state, and the steps of a plan. */
+import type { StoredObjects } from '../accounts/definers.ts';
+import type { Owner, ServerAccount } from '../accounts/tenant-owners-table.ts';
+import type { WantedUser } from '../members.ts';
+import type { TenantOutcome } from './port.ts';
+
+export interface PlannedAccount extends ServerAccount {
+  /**
+   * Set if the account's record was copied from another group. The account is `outdated` if it differs from
+   * the record or is missing, as after a follower's promotion.
+   */
+  readonly copy?: 'exact' | 'outdated' | undefined;
+  /** The account's connection limit, or 0 if it has none. */
+  readonly limit?: number;
+  /** The account's open sessions on the primary. They are counted only if there is a connection quota. */
+  readonly sessions?: number;
+}
+
+export interface ServerState {
+  readonly owners: readonly Owner[];
+  readonly databases: readonly string[];
+  /** The incarnation number of each database whose name has been used before, by name in lower case. */
+  readonly incarnations?: ReadonlyMap<string, number>;
+  readonly accounts: readonly PlannedAccount[];
+  readonly stored?: readonly StoredObjects[];
+  /** The stored objects that mention another database, on which their definer is to lose a privilege. */
+  readonly mentions?: readonly StoredObjects[];
+}
+
+type OnName = 'createDatabase' | 'dropDatabase' | 'lock' | 'recreate' | 'dropUser';
+
+export type TenantStep =
+  | { readonly do: 'own' | 'claim'; readonly owner: Owner }
+  | { readonly do: OnName; readonly name: string }
+  | { readonly do: 'setIncarnation'; readonly name: string; readonly incarnation: number }
+  | { readonly do: 'revoke'; readonly name: string; readonly database: string }
+  | {
+      readonly do: 'setUser';
+      readonly user: WantedUser;
+      readonly namespace: string;
+      readonly database: string;
+      readonly retainsOld: boolean;
+      /** True if the same settings were applied before, so that most likely only the test login remains. */
+      readonly isRetry: boolean;
+    };
+
+export const stepsFor = (act: OnName, all: readonly { readonly name: string }[]): TenantStep[] =>
+  all.map(({ name }) => ({ do: act, name }));
+
+/** The steps for one MysqlDatabase, with the outcome that it has if they all succeed. */
+export interface RequestPlan extends TenantOutcome {
+  readonly id: string;
+  readonly steps: readonly TenantStep[];
+}
+
+export interface TenantPlan {
+  /** The steps that run before those of any request, so that access is revoked before any is granted. */
+  readonly first: readonly TenantStep[];
+  readonly requests: readonly RequestPlan[];
+}

@@ -1,0 +1,162 @@
+/**
+ * The dry run of an import. It goes through the dump without writing, and collects every problem that would
+ * stop the import.
+ */
+
+import { withTimeout } from '../../../util/with-timeout.ts';
+import { CommandError } from '../../client/kubectl.ts';
+import { formatBytes } from '../../client/progress.ts';
+import { pattern } from '../parse/masked-sql.ts';
+import type { Statement } from '../parse/read.ts';
+import { longValueBytes } from '../parse/rows.ts';
+import { DumpLineError } from '../parse/split.ts';
+import { Catalog, type ServerObjects } from './catalog.ts';
+import { ADVICE, LIMIT_ADVICE, PACKET_ADVICE } from './error-advice.ts';
+import type { ImportMessages } from './messages.ts';
+import { missingFeatures, type ServerFeatures } from './missing-features.ts';
+import { isSystemSchema, type Rewriter } from './rewrite.ts';
+import { programKind } from './stored-programs.ts';
+import type { ServerError, TrialRun } from './trial-run.ts';
+import { refusalsOf } from './unsupported-statements.ts';
+
+export interface DryRunServer extends ServerObjects, ServerFeatures {
+  /** The server's max_allowed_packet in bytes, which limits the length of a statement. */
+  readonly longest: number;
+  /**
+   * The value of group_replication_transaction_size_limit, or Infinity if no limit applies, as outside a
+   * group.
+   */
+  readonly transactionLimitBytes: number;
+  /** The server's SQL keywords, in lower case. */
+  readonly keywords: ReadonlySet<string>;
+}
+
+/** The maximum number of statements whose trial run is in flight. Pipelining saves a round trip for each. */
+const MAX_IN_FLIGHT = 32;
+/**
+ * How long to wait for the result of a trial run. A timeout is needed because with `--force`, the mysql
+ * client silently continues after it has lost its connection.
+ */
+const TRIAL_TIMEOUT_MS = 120_000;
+/**
+ * The size of the largest statement that gets a trial run. Longer ones hold data, which is not worth sending
+ * twice.
+ */
+const MAX_TRIAL_BYTES = 1e6;
+const BUILT_IN = pattern`(?<![\w$.@])([a-z]\w*)\(`;
+
+export class DryRun {
+  readonly #server: DryRunServer;
+  readonly #catalog: Catalog;
+  readonly #rewriter: Rewriter;
+  readonly #probe: Pick<TrialRun, 'judge' | 'lacksFunction'>;
+  readonly #obstacles: ImportMessages;
+  readonly #outstanding: Promise<unknown>[] = [];
+  readonly #functions = new Map<string, Promise<boolean>>();
+
+  constructor(
+    server: DryRunServer,
+    rewriter: Rewriter,
+    probe: Pick<TrialRun, 'judge' | 'lacksFunction'>,
+    obstacles: ImportMessages,
+  ) {
+    this.#server = server;
+    this.#catalog = new Catalog(server);
+    this.#rewriter = rewriter;
+    this.#probe = probe;
+    this.#obstacles = obstacles;
+  }
+
+  async run(statements: AsyncIterable<Statement>): Promise<void> {
+    for await (const statement of statements) {
+      this.#see(statement);
+      await this.#drain(MAX_IN_FLIGHT);
+    }
+    await this.#drain(0);
+  }
+
+  #see(statement: Statement): void {
+    const { kind, sql, line, database } = statement;
+    const found = isSystemSchema(database) ? [] : [...refusalsOf(statement)];
+    const all = this.#rewritten(statement, found);
+    const sent = kind === 'rows' ? all.findLast((one) => one !== 'COMMIT') : all.at(-1);
+    const getsTrial = found.length === 0 && kind !== 'rows' && sql.text.length <= MAX_TRIAL_BYTES;
+    const own = sql.with(sent ?? sql.text);
+    if (!isSystemSchema(database)) found.push(...this.#catalog.see({ ...statement, sql: own }));
+    if (sent) found.push(...missingFeatures(statement, this.#server));
+    found.push(...all.flatMap((text) => this.#exceededLimits({ ...statement, sql: sql.with(text) })));
+    for (const why of found) this.#obstacles.add(why, line);
+    if (!sent || !getsTrial) return;
+    const verdict = this.#probe.judge(own, statement, this.#catalog.defaultsOf(database));
+    const judged = verdict.then((error) => error && this.#obstacles.add(described(error, statement), line));
+    // Keep a rejection as a value. #drain throws it when it reaches this entry.
+    this.#outstanding.push(
+      Promise.all([judged, ...this.#unknownFunctions(statement)]).catch((error) => error),
+    );
+  }
+
+  #exceededLimits({ kind, sql }: Statement): readonly string[] {
+    const { longest, transactionLimitBytes: limit } = this.#server;
+    const found: string[] = [];
+    if (sql.text.length >= longest)
+      found.push(`this statement is longer than ${formatBytes(longest)}. ${PACKET_ADVICE}`);
+    if (kind === 'rows' && sql.text.length > limit && longValueBytes(sql) > limit)
+      found.push(
+        `its values exceed the ${formatBytes(limit)} that the group takes in one transaction: ${LIMIT_ADVICE}`,
+      );
+    return found;
+  }
+
+  /**
+   * Returns the statements that the import would send for `statement`. Adds the reason for a refusal to
+   * `found`.
+   */
+  #rewritten(statement: Statement, found: string[]): readonly string[] {
+    try {
+      return this.#rewriter.rewrite(statement);
+    } catch (error) {
+      if (!(error instanceof DumpLineError)) throw error;
+      if (!found.includes(error.why)) found.push(error.why);
+      return [];
+    }
+  }
+
+  /**
+   * Reports the calls in a view to built-in functions that MySQL lacks, such as MariaDB's. The trial run
+   * misses them: the server takes an unknown name for a stored function, and looks it up only once the view's
+   * tables exist.
+   */
+  #unknownFunctions({ sql, line, database, isInDump }: Statement): readonly Promise<void>[] {
+    if (!isInDump || programKind(sql) !== 'VIEW') return [];
+    return sql
+      .matches(BUILT_IN)
+      .map(([, name = '']) => name.toLowerCase())
+      .filter((name) => !this.#server.keywords.has(name) && !this.#catalog.hasFunction(database, name))
+      .map(async (name) => {
+        const isLacking = this.#functions.get(name) ?? this.#probe.lacksFunction(name);
+        this.#functions.set(name, isLacking);
+        if (await isLacking)
+          this.#obstacles.add(
+            `this view calls ${name}(), which MySQL lacks: rewrite or remove the view`,
+            line,
+          );
+      });
+  }
+
+  async #drain(left: number): Promise<void> {
+    while (this.#outstanding.length > left) {
+      const timedOut = new CommandError('the server has stopped answering');
+      const outcome = await withTimeout(this.#outstanding.shift(), TRIAL_TIMEOUT_MS, timedOut);
+      if (outcome instanceof Error) throw outcome;
+    }
+  }
+}
+
+function described({ errno, message }: ServerError, { table }: Statement): string {
+  const summary = message
+    .replace(/^You have an error in your SQL syntax.*? to use near/, 'Syntax error near')
+    .replace(/ at line (\d+)$/, (_, line) => (line === '1' ? '' : ` in line ${line} of the statement`))
+    .replace(/\s+/g, ' ')
+    .replace(/\.$/, '');
+  return `${table ? `${table}: ` : ''}${summary} (error ${errno}). ${ADVICE[errno] ?? 'Change it in the dump, or on the source.'}`;
+}

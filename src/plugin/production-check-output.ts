@@ -1,0 +1,14 @@
+/** Formats the findings of `kubectl mysql check NAME` as a table. */
+import type { Finding } from './production-checks.ts';
+import { type Paint, table } from './terminal-format.ts';
+
+const COLOUR = { ok: 'green', no: 'red', unknown: 'bold' } as const;
+
+export const describeFindings = (findings: readonly Finding[], paint: Paint): string =>
+  table(
+    findings.map(({ result, check, message, remedy }) => [
+      paint(COLOUR[result], result),
+      check,
+      remedy ? `${message.replace(/\.$/, '')}. ${remedy}` : message,
+    ]),
+  );

@@ -1,0 +1,194 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { parseAllDocuments } from 'yaml';
+import type { Mysql } from '../api/mysql.ts';
+import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME } from '../api/names.ts';
+import type { ProductionFacts } from './production-check-inputs.ts';
+import { exitStatusOf, judgeProduction } from './production-checks.ts';
+
+type Change = Partial<ProductionFacts>;
+
+const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+const shipped = (path: string) => parseAllDocuments(read(`knative/${path}`)).map((each) => each.toJS());
+const [policy, binding] = shipped('policy/member-agent.yaml');
+const day = (number: number): string => `2026-12-0${number}T00:00:00Z`;
+const backup = { store: { bucket: 'backups' }, verify: '0 5 * * 0' };
+const lastVerified = { name: 'first', time: day(2), place: 'here' };
+const resources = { limits: { cpu: '1', memory: '2Gi' } };
+const sleep = { afterIdle: '30m' };
+/** A time at which the verification that was scheduled for Sunday the 6th is overdue. */
+const late = { now: new Date(day(8)) };
+const protection = (status: string) => ({ conditions: [{ type: 'Protected', status }] });
+const shop = (spec: object = {}, status: object = {}) => ({
+  mysql: {
+    metadata: { name: 'shop', generation: 2 },
+    spec: { size: 3, resources: { limits: { cpu: 1, memory: '2Gi' } }, backup, ...spec },
+    status: { observedGeneration: 2, ...protection('True'), backup: { lastVerified }, ...status },
+  } as unknown as Mysql,
+});
+const failedOn = (number: number): Change =>
+  shop({}, { backup: { lastVerified, lastFailedVerification: { time: day(number) } } });
+const afterBackup = (good: object, spec: object = {}): Change =>
+  shop(spec, { backup: { lastVerified, lastSuccessfulBackup: good } });
+/** Returns a status whose last verification names no store, as earlier releases record it. */
+const withoutStore = (newest: string): Change =>
+  shop(
+    {},
+    {
+      backup: {
+        lastVerified: { name: 'first', time: day(2) },
+        lastSuccessfulBackup: { name: newest, place: 'here' },
+      },
+    },
+  );
+const agent = { name: AGENT_CONTAINER, volumeMounts: [{ name: AGENT_TOKEN_VOLUME, mountPath: '/' }] };
+const onNodes = (...nodes: number[]) => ({
+  members: nodes.map((node) => ({
+    spec: { nodeName: `n${node}`, containers: [{ name: 'mysqld', resources }, agent] },
+  })),
+});
+const inZones = (...zones: string[]) => ({
+  nodes: zones.map((zone, node) => ({
+    metadata: { name: `n${node}`, labels: { 'topology.kubernetes.io/zone': zone } },
+  })),
+});
+const aDefaultClass = (name: string, reclaimPolicy: string, created: number) => ({
+  metadata: {
+    name,
+    creationTimestamp: day(created),
+    annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' },
+  },
+  provisioner: 'any',
+  reclaimPolicy,
+});
+
+const READY: ProductionFacts = {
+  ...shop(),
+  now: new Date(day(4)),
+  ...onNodes(0, 1, 2),
+  ...inZones('a', 'b', 'c'),
+  classes: [aDefaultClass('kept', 'Retain', 1), aDefaultClass('plain', 'Delete', 2)],
+  rules: shipped('monitoring/alerts.yaml'),
+  policies: [policy],
+  bindings: [binding],
+};
+const judged = (change: Change) => judgeProduction({ ...READY, ...change }, (command) => command);
+const forbidden = { unreadable: 'you may not' };
+const storage = { storageClassName: 'kept' };
+
+const inState = (reason: string): Change =>
+  shop({}, { conditions: [...protection('True').conditions, { type: 'Ready', status: 'False', reason }] });
+const UNAPPLIED =
+  'unknown memory-limit, unknown requests, unknown backup, unknown restore, unknown scratch-class';
+
+const CASES: readonly (readonly [string, Change, string])[] = [
+  ['all in place', {}, ''],
+  ['no resources', shop({ resources: undefined }), 'no memory-limit, no requests'],
+  ['only a memory limit', shop({ resources: { limits: { memory: '2Gi' } } }), 'no requests'],
+  [
+    'a request of 0',
+    shop({ resources: { limits: { cpu: 1, memory: '2Gi' }, requests: { cpu: '0m' } } }),
+    'no requests',
+  ],
+  [
+    'an earlier pod',
+    shop({}, { members: [{ state: 'ONLINE', awaitsRestart: ['AdminInterface'] }] }),
+    'no restart',
+  ],
+  ['a silent member', shop({}, { members: [{ state: 'Unanswering' }] }), 'unknown restart'],
+  ['two members', shop({ size: 2 }), 'no nodes, no zones'],
+  ['two of three on a node', onNodes(0, 1, 1), 'no nodes, no zones'],
+  ['two of four on a node', { ...shop({ size: 4 }), ...onNodes(0, 1, 2, 2) }, 'no nodes, no zones'],
+  ['two of five on a node', { ...shop({ size: 5 }), ...onNodes(0, 1, 1, 2, 2) }, ''],
+  ['two zones', inZones('a', 'b', 'a'), 'no zones'],
+  ['a node without a zone', inZones('a', 'b'), 'unknown zones'],
+  ['asleep', onNodes(), 'unknown nodes, unknown zones'],
+  ['no backups', shop({ backup: undefined }), 'no backup, no restore'],
+  ['not Protected', shop({}, protection('False')), 'no backup'],
+  ['perhaps Protected', shop({}, protection('Unknown')), 'unknown backup'],
+  ['a stale status', shop({}, { observedGeneration: 1 }), UNAPPLIED],
+  ...['Paused', 'Invalid', 'NameConflict'].map((state) => [state, inState(state), UNAPPLIED] as const),
+  ['another state that is not ready', inState('Joining'), ''],
+  ['never verified', shop({}, { backup: {} }), 'no restore'],
+  ['a failure since the verification', failedOn(3), 'no restore'],
+  ['a failure before it', failedOn(1), ''],
+  ['a verification that may still run', { now: new Date(day(7)) }, ''],
+  ['a missed verification', { ...late, ...afterBackup({ name: 'first' }) }, 'no restore'],
+  ['one missed in sleep', { ...late, ...afterBackup({ name: 'first' }, { sleep }) }, ''],
+  ['the same with a newer backup', { ...late, ...afterBackup({ name: 'second' }, { sleep }) }, 'no restore'],
+  [
+    'one missed in hibernation',
+    { ...late, ...afterBackup({ name: 'first' }, { size: 0 }) },
+    'no nodes, no zones',
+  ],
+  ['an unreadable schedule', shop({ backup: { ...backup, verify: '99 * * * *' } }), 'unknown restore'],
+  ['a verification in this store', afterBackup({ name: 'second', place: 'here' }), ''],
+  ['one in an earlier store', afterBackup({ name: 'second', place: 'there' }), 'no restore'],
+  ['one that names no store', withoutStore('second'), 'unknown restore'],
+  ['the same of the newest backup', withoutStore('first'), ''],
+  ['Protected past its due time', shop({}, { backup: { lastVerified, due: day(3) } }), 'unknown backup'],
+  [
+    'a member from before the resources',
+    { members: [...onNodes(0, 1).members, { spec: { nodeName: 'n2', containers: [{ name: 'mysqld' }] } }] },
+    'no memory-limit, no requests, no restart',
+  ],
+  ['a restore that differs', shop({}, { backup: { lastVerified, difference: {} } }), 'no restore'],
+  ["the members' retaining class", shop({ storage }), 'no scratch-class'],
+  [
+    'another for scratch',
+    shop({ storage, backup: { ...backup, storage: { storageClassName: 'plain' } } }),
+    '',
+  ],
+  ['sharing without limits', shop({ sharing: { namespaceSelector: {} } }), 'no sharing-limits'],
+  [
+    'sharing with one limit',
+    shop({ sharing: { namespaces: ['a'], perNamespace: { maxDatabases: 1 } } }),
+    'no sharing-limits',
+  ],
+  [
+    'sharing with both',
+    shop({ sharing: { namespaces: ['a'], perNamespace: { maxDatabases: 0, maxConnections: 9 } } }),
+    '',
+  ],
+  ['no class', { classes: [] }, 'no scratch-class'],
+  ['other rules', { rules: [{ spec: { groups: [{ rules: [{ alert: 'Other' }] }] } }] }, 'no alerts'],
+  ['no policy', { policies: [] }, 'no admission-policy'],
+  [
+    'a binding that warns',
+    { bindings: [{ spec: { ...binding.spec, validationActions: ['Warn'] } }] },
+    'no admission-policy',
+  ],
+  [
+    'forbidden pods',
+    { members: forbidden },
+    'unknown memory-limit, unknown requests, unknown nodes, unknown zones, unknown restart',
+  ],
+  ['forbidden bindings', { bindings: forbidden }, 'unknown admission-policy'],
+  [
+    'rights in one namespace',
+    { nodes: forbidden, classes: forbidden, rules: forbidden, policies: forbidden },
+    'unknown zones, unknown scratch-class, unknown alerts, unknown admission-policy',
+  ],
+];
+
+for (const [name, change, expected] of CASES)
+  test(`${name}: ${expected || 'ok'}`, () => {
+    const open = judged(change).filter(({ result }) => result !== 'ok');
+    assert.equal(open.map(({ result, check }) => `${result} ${check}`).join(', '), expected);
+    assert.ok(open.every(({ remedy }) => remedy));
+  });
+
+test('the exit status tells unknown from ok, and a failure outweighs it', () => {
+  assert.equal(exitStatusOf(judged({})), 0);
+  assert.equal(exitStatusOf(judged({ nodes: forbidden })), 3);
+  assert.equal(exitStatusOf(judged({ nodes: forbidden, rules: [] })), 1);
+});
+
+test('the checklist has the same checks', () => {
+  const listed = read('docs/user/production.md').match(/(?<=^\| `)[a-z-]+(?=` \|)/gm);
+  assert.deepEqual(
+    listed,
+    judged({}).map(({ check }) => check),
+  );
+});

@@ -1,0 +1,338 @@
+/**
+ * The production readiness checks of `kubectl mysql check NAME`. docs/user/production.md lists the same
+ * checks.
+ */
+import type { StorageClass } from 'kubernetes-types/storage/v1.d.ts';
+import { agentContainerOf } from '../api/agent-container.ts';
+import type { RestartItem } from '../api/awaits-restart.ts';
+import { conditionOf, type MysqlSpec, scratchClassOf } from '../api/mysql.ts';
+import { verifyName } from '../api/names.ts';
+import { traitsOf } from '../api/state-traits.ts';
+import { timestamp } from '../api/timestamp.ts';
+import { nextRun } from '../backup/status/schedule.ts';
+import type { ProductionFacts } from './production-check-inputs.ts';
+
+interface Verdict {
+  readonly result: 'ok' | 'no' | 'unknown';
+  readonly message: string;
+  /** The action that the user should take. Absent only if the result is `ok`. */
+  readonly remedy?: string;
+}
+
+export interface Finding extends Verdict {
+  readonly check: string;
+}
+
+/** Adds the user's namespace and context to a command. */
+type AddKubectlOptions = (command: string) => string;
+
+const POLICY = 'mysql-operator-member-agent';
+const ZONE = 'topology.kubernetes.io/zone';
+const MIN_GROUP_SIZE = 3;
+/**
+ * How long after its scheduled time a backup verification counts as overdue. It may start an hour late, and
+ * run for a day.
+ */
+const VERIFICATION_GRACE_MS = 25 * 3_600_000;
+
+const ok = (message: string): Verdict => ({ result: 'ok', message });
+const no = (message: string, remedy: string): Verdict => ({ result: 'no', message, remedy });
+const unknown = (message: string, remedy: string): Verdict => ({ result: 'unknown', message, remedy });
+const unread = ({ unreadable }: { readonly unreadable: string }, kind: string): Verdict =>
+  unknown(unreadable, `Check again as someone who can list ${kind}`);
+
+type ProductionCheck = (facts: ProductionFacts, typed: AddKubectlOptions) => Verdict;
+
+/**
+ * Wraps a check that reads the spec, so that it reports `unknown` instead of `ok` until the operator has
+ * applied that spec.
+ */
+const onceApplied =
+  (judge: ProductionCheck): ProductionCheck =>
+  (facts, typed) => {
+    const verdict = judge(facts, typed);
+    if (verdict.result !== 'ok') return verdict;
+    const { metadata, status } = facts.mysql;
+    if (status?.observedGeneration !== metadata.generation) return notReconciled(typed);
+    const state = conditionOf(status, 'Ready')?.reason ?? '';
+    return traitsOf(state)?.holdsSpec
+      ? unknown(
+          `the spec is not applied in the state ${state}`,
+          `See: ${typed(`kubectl mysql status ${metadata.name}`)}`,
+        )
+      : verdict;
+  };
+
+const wait = (typed: AddKubectlOptions): string => `Wait, or run: ${typed('kubectl mysql check')}`;
+const notReconciled = (typed: AddKubectlOptions): Verdict =>
+  unknown('the operator has not reconciled the current spec yet', wait(typed));
+
+const CHECKS: Readonly<Record<string, ProductionCheck>> = {
+  'memory-limit': onceApplied((facts, typed) => onMembers(facts, typed, memoryLimit)),
+  requests: onceApplied((facts, typed) => onMembers(facts, typed, requests)),
+  nodes: (facts) => placement(facts, (hosts) => spread(hosts, 'node', 'kubernetes.io/hostname')),
+  zones: (facts) => placement(facts, (hosts) => zones(facts, hosts)),
+  backup: onceApplied(backup),
+  restore: onceApplied(restore),
+  'scratch-class': onceApplied(scratchClass),
+  'sharing-limits': (facts, typed) =>
+    isShared(facts.mysql.spec)
+      ? onceApplied(sharingLimits)(facts, typed)
+      : ok('no other namespace is admitted'),
+  restart,
+  alerts,
+  'admission-policy': admissionPolicy,
+};
+
+export const judgeProduction = (facts: ProductionFacts, typed: AddKubectlOptions): readonly Finding[] =>
+  Object.entries(CHECKS).map(([check, judge]) => ({ check, ...judge(facts, typed) }));
+
+/**
+ * Returns 1 if a check failed, otherwise 3 if a result is unknown, and otherwise 0. A CI pipeline with few
+ * permissions can choose to accept 3. Exit status 2 already means wrong usage.
+ */
+export function exitStatusOf(findings: readonly Finding[]): number {
+  if (findings.some(({ result }) => result === 'no')) return 1;
+  return findings.some(({ result }) => result === 'unknown') ? 3 : 0;
+}
+
+const isPositive = (quantity: string | number | undefined): boolean => Number.parseFloat(`${quantity}`) > 0;
+
+type Resources = MysqlSpec['resources'];
+
+/**
+ * Applies a check to spec.resources, and then to each member's pod. The pods may still have old resources
+ * while the Mysql is paused or a rolling update waits.
+ */
+function onMembers(
+  { mysql, members }: ProductionFacts,
+  typed: AddKubectlOptions,
+  judge: (resources: Resources) => Verdict,
+): Verdict {
+  const specVerdict = judge(mysql.spec.resources);
+  if (specVerdict.result !== 'ok') return specVerdict;
+  if ('unreadable' in members) return unread(members, 'pods');
+  const behind = members.find(
+    ({ spec }) => judge(spec?.containers.find(({ name }) => name === 'mysqld')?.resources).result !== 'ok',
+  );
+  if (!behind) return specVerdict;
+  return no(
+    `${behind.metadata?.name} does not have spec.resources yet`,
+    `Follow the rolling update with: ${typed(`kubectl mysql status ${mysql.metadata.name}`)}`,
+  );
+}
+
+function memoryLimit(resources: Resources): Verdict {
+  const limit = resources?.limits?.memory;
+  return isPositive(limit)
+    ? ok(`${limit}`)
+    : no("none, so MySQL's buffers are not sized", 'Set spec.resources.limits.memory, for example to 2Gi');
+}
+
+function requests(resources: Resources): Verdict {
+  // Kubernetes uses the limit as the request if no request is set.
+  const amounts = { ...resources?.limits, ...resources?.requests };
+  const missing = ['cpu', 'memory'].filter((resource) => !isPositive(amounts[resource]));
+  if (missing.length === 0) return ok(`cpu ${amounts.cpu}, memory ${amounts.memory}`);
+  return no(
+    `no ${missing.join(' or ')} is reserved for the members`,
+    `Set ${missing.map((resource) => `spec.resources.requests.${resource}`).join(' and ')}`,
+  );
+}
+
+function placement(
+  { mysql, members }: ProductionFacts,
+  judge: (hosts: readonly string[]) => Verdict,
+): Verdict {
+  const { size } = mysql.spec;
+  if (size < MIN_GROUP_SIZE)
+    return no(`a size of ${size} allows no failover`, `Set spec.size to ${MIN_GROUP_SIZE} or more`);
+  if ('unreadable' in members) return unread(members, 'pods');
+  const hosts = members.flatMap(({ spec }) => spec?.nodeName ?? []);
+  if (hosts.length < size)
+    return unknown(`${hosts.length} of ${size} members are on a node`, 'Check again while all members run');
+  return judge(hosts);
+}
+
+function zones({ nodes }: ProductionFacts, hosts: readonly string[]): Verdict {
+  if ('unreadable' in nodes) return unread(nodes, 'nodes');
+  const zoneOf = new Map(nodes.map(({ metadata }) => [metadata?.name, metadata?.labels?.[ZONE]]));
+  const unlabelled = hosts.find((host) => !zoneOf.get(host));
+  if (unlabelled) return unknown(`the node ${unlabelled} names no zone`, `Label the nodes with ${ZONE}`);
+  return spread(
+    hosts.flatMap((host) => zoneOf.get(host) ?? []),
+    'zone',
+    ZONE,
+  );
+}
+
+/**
+ * Checks that a majority of members survives the loss of any one node or zone. `places` has the node or zone
+ * of each member.
+ */
+function spread(places: readonly string[], kind: string, topologyKey: string): Verdict {
+  const count = (place: string): number => places.filter((each) => each === place).length;
+  const crowded = places.find((place) => count(place) * 2 >= places.length);
+  if (!crowded) return ok(`a majority survives the loss of any ${kind}`);
+  return no(
+    `the ${kind} ${crowded} has ${count(crowded)} of ${places.length} members, so its loss stops writes`,
+    `Spread an odd number over three ${kind}s or more, by spec.podTemplate.topologySpreadConstraints on ${topologyKey}`,
+  );
+}
+
+function backup(
+  { mysql: { metadata, spec, status }, now }: ProductionFacts,
+  typed: AddKubectlOptions,
+): Verdict {
+  if (!spec.backup) return no('there are no backups', 'Set spec.backup, with a store and a schedule');
+  const condition = conditionOf(status, 'Protected');
+  if (!condition || status?.observedGeneration !== metadata.generation) return notReconciled(typed);
+  const due = status.backup?.due;
+  if (condition.status === 'True' && due && now > new Date(due))
+    return unknown(`the status has no result for the backup that was due by ${due}`, wait(typed));
+  if (condition.status === 'True') return ok('Protected is True');
+  return (condition.status === 'False' ? no : unknown)(
+    `${condition.reason}: ${condition.message}`,
+    `${condition.reason === 'FirstBackup' ? 'Follow' : 'Remove that cause, and follow'} it with: ${typed(`kubectl mysql backups ${metadata.name}`)}`,
+  );
+}
+
+function restore(
+  { mysql: { metadata, spec, status }, now }: ProductionFacts,
+  typed: AddKubectlOptions,
+): Verdict {
+  const { lastVerified: passed, lastFailedVerification: failed, difference } = status?.backup ?? {};
+  if (!spec.backup?.verify)
+    return no(
+      'no schedule proves that backups restore',
+      'Set spec.backup.verify, for example to "0 5 * * 0"',
+    );
+  const cronJob = verifyName(metadata.name);
+  // Suggest a unique Job name, because the Job from an earlier suggestion may still exist.
+  const verify = typed(
+    `kubectl create job ${cronJob}-${now.getTime().toString(36)} --from=cronjob/${cronJob}`,
+  );
+  if (difference) return no('a restore differed from the live data', `Take a backup, then run: ${verify}`);
+  if (failed && (!passed || Date.parse(failed.time) > Date.parse(passed.time)))
+    return no(`the last verification failed: ${failed.message}`, `Remove that cause, then run: ${verify}`);
+  if (!passed) return no('no backup has been verified yet', `Run: ${verify}`);
+  const newest = status?.backup?.lastSuccessfulBackup;
+  if (passed.place && newest?.place && passed.place !== newest.place)
+    return no('no backup with this store and key has been verified yet', `Run: ${verify}`);
+  const verified = `verified at ${passed.time}`;
+  // Legacy (data of 3b61ee4): Statuses of that release do not record which store and key were verified, so
+  // `kubectl mysql check` trusts only a verification of the newest backup.
+  if (!passed.place && passed.name !== newest?.name)
+    return unknown(`${verified}, but the status does not say with which store and key`, `Run: ${verify}`);
+  const next = nextRun(spec.backup.verify, new Date(passed.time));
+  if (!next) return unknown(`${verified}, and the schedule has no next run`, 'Correct spec.backup.verify');
+  if (now.getTime() <= next.getTime() + VERIFICATION_GRACE_MS) return ok(verified);
+  if (!spec.sleep && spec.size > 0)
+    return no(
+      `${verified}, but not at ${timestamp(next)} or since`,
+      `Look at the CronJob ${cronJob}, and run: ${verify}`,
+    );
+  // Verifications are suspended while a Mysql sleeps or hibernates, so it is enough that the newest backup
+  // was verified.
+  return passed.name === newest?.name
+    ? ok(`the newest backup was ${verified}`)
+    : no(
+        `only an older backup was ${verified}: verification is suspended while the members are stopped`,
+        `Run: ${verify}`,
+      );
+}
+
+function scratchClass({ mysql: { spec }, classes }: ProductionFacts): Verdict {
+  if (!spec.backup) return ok('none is used without backups');
+  if ('unreadable' in classes) return unread(classes, 'storageclasses');
+  const name = scratchClassOf(spec);
+  const used = name ? classes.find(({ metadata }) => metadata?.name === name) : defaultOf(classes);
+  const remedy = 'Set spec.backup.storage.storageClassName to a class with reclaimPolicy: Delete';
+  if (!used) return no(`there is no ${name ? `StorageClass ${name}` : 'default StorageClass'}`, remedy);
+  return used.reclaimPolicy === 'Retain'
+    ? no(`${used.metadata?.name} retains a volume after each backup and verification`, remedy)
+    : ok(`${used.metadata?.name} deletes its volumes`);
+}
+
+/** Returns the default StorageClass. If several are marked as default, Kubernetes uses the newest. */
+function defaultOf(classes: readonly StorageClass[]): StorageClass | undefined {
+  const created = ({ metadata }: StorageClass): string => `${metadata?.creationTimestamp}`;
+  const keys = ['storageclass', 'storageclass.beta'].map(
+    (group) => `${group}.kubernetes.io/is-default-class`,
+  );
+  return classes
+    .filter(({ metadata }) => keys.some((key) => metadata?.annotations?.[key] === 'true'))
+    .sort((one, other) => created(other).localeCompare(created(one)))[0];
+}
+
+const isShared = ({ sharing }: MysqlSpec): boolean =>
+  Boolean(sharing?.namespaces?.length || sharing?.namespaceSelector);
+
+function sharingLimits({ mysql: { spec } }: ProductionFacts): Verdict {
+  const limits = spec.sharing?.perNamespace ?? {};
+  const missing = (['maxConnections', 'maxDatabases'] as const).filter((key) => limits[key] === undefined);
+  if (missing.length === 0)
+    return ok(`${limits.maxConnections} connections and ${limits.maxDatabases} databases for each namespace`);
+  return no(
+    `one namespace can take ${limits.maxConnections ? 'any number of databases' : 'all connections'}`,
+    `Set ${missing.map((key) => `spec.sharing.perNamespace.${key}`).join(' and ')}`,
+  );
+}
+
+const AWAITED: Readonly<Record<string, string>> = {
+  MemorySettings: 'the settings against OOM kills, with a lower transaction size limit',
+  AdminInterface: 'the administrative interface',
+  PreemptiveGarbageCollection: "a bound on certification's memory, which needs a restart of the whole group",
+} satisfies Record<RestartItem, string>;
+
+function restart(
+  { mysql: { metadata, status }, members }: ProductionFacts,
+  typed: AddKubectlOptions,
+): Verdict {
+  const rollout = `Run: ${typed(`kubectl rollout restart statefulset ${metadata.name}`)}`;
+  const waiting = status?.members?.filter(({ awaitsRestart }) => awaitsRestart) ?? [];
+  const items = [...new Set(waiting.flatMap(({ awaitsRestart = [] }) => awaitsRestart))];
+  if (items.length > 0)
+    return no(
+      `missing on ${waiting.map(({ name }) => name).join(', ')}: ${items.map((item) => AWAITED[item] ?? item).join('; ')}`,
+      items.join() === 'PreemptiveGarbageCollection'
+        ? 'Restart the whole group when it may be down: set spec.size to 0, and back once it is Hibernated'
+        : rollout,
+    );
+  if ('unreadable' in members) return unread(members, 'pods');
+  // Legacy (pods of 3b61ee4): Pods of that release have no agent container, so `kubectl mysql check`
+  // recommends a rolling restart.
+  const oldest = members.find(({ spec }) => !agentContainerOf(spec));
+  if (oldest) return no(`${oldest.metadata?.name} is of a release without the agent's container`, rollout);
+  const silent = status?.members?.find(
+    ({ state, agentFailure }) => agentFailure || (state !== 'ONLINE' && state !== 'Missing'),
+  );
+  return silent
+    ? unknown(
+        `${silent.name} does not report whether it needs a restart`,
+        'Check again while all members run',
+      )
+    : ok('no member needs a restart');
+}
+
+function alerts({ rules }: ProductionFacts): Verdict {
+  if ('unreadable' in rules) return unread(rules, 'prometheusrules in all namespaces');
+  const all = rules.flatMap(({ spec }) => spec?.groups ?? []).flatMap((group) => group.rules ?? []);
+  return all.some(({ alert }) => alert === 'MysqlUnavailable')
+    ? ok('the rules are installed')
+    : no(
+        'no PrometheusRule has the alert MysqlUnavailable',
+        'Apply mysql-operator-monitoring.yaml, which needs the Prometheus operator',
+      );
+}
+
+function admissionPolicy({ policies, bindings }: ProductionFacts): Verdict {
+  const remedy = 'Apply mysql-operator-policy.yaml, which needs Kubernetes 1.30';
+  if ('unreadable' in policies) return unread(policies, 'validatingadmissionpolicies');
+  if (!policies.some(({ metadata }) => metadata?.name === POLICY))
+    return no("missing, so a member's token can change the images of its cluster's pods", remedy);
+  if ('unreadable' in bindings) return unread(bindings, 'validatingadmissionpolicybindings');
+  return bindings.some(({ spec }) => spec?.policyName === POLICY && spec.validationActions?.includes('Deny'))
+    ? ok('installed')
+    : no(`no binding enforces ${POLICY}`, remedy);
+}

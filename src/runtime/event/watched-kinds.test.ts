@@ -1,0 +1,15 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { owned } from '../../controller/desired/owned.ts';
+import { concernOf } from './route-to-mysql.ts';
+import { WATCHED } from './watched-kinds.ts';
+
+test('the event of each watched object leads to its Mysql, whatever that is called', () => {
+  for (const { apiVersion, kind, plural } of WATCHED)
+    for (const [, { name }] of owned.filter(([, one]) => one.kind === kind))
+      for (const mysql of ['db', 'db-0', 'db-config', 'db-pooler', 'db-read']) {
+        const subject = `/apis/${apiVersion}/namespaces/shop/${plural}/${name(mysql)}`;
+        const concern = concernOf({ type: 'dev.knative.apiserver.ref.delete', subject } as never);
+        assert.ok(concern.is === 'mysql' && [concern.ref.name, concern.also?.name].includes(mysql), subject);
+      }
+});

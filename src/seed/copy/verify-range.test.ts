@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { WHOLE } from '../../mysql/checksum/ranges.ts';
+import type { Column, Table } from '../../mysql/sql/catalog.ts';
+import { prove } from './verify-range.ts';
+
+const column = (name: string, type: string): Column => ({
+  name,
+  type,
+  definition: type,
+  charset: undefined,
+  collation: undefined,
+  generated: undefined,
+});
+const columns = [column('id', 'int'), column('price', 'float'), column('a', 'json'), column('b', 'json')];
+const table: Table = {
+  schema: 'app',
+  name: 't',
+  engine: 'InnoDB',
+  columns,
+  key: undefined,
+  rows: 1,
+  bytes: 1,
+};
+
+/** A fake server whose checksum differs whenever the query includes a column in `changed`. */
+const server = (changed: string[], rows = 1) => ({
+  query: async (sql: string) => [
+    [`${rows}`, `${Number(changed.some((name) => sql.includes(`\`${name}\``)))}`, '0'],
+  ],
+});
+const verdictOn = (changed: string[], rows?: number) =>
+  prove({ source: server([]), target: server(changed, rows) }, table, WHOLE);
+
+test('an equal range is proven, and one that differs only in JSON names that column', async () => {
+  assert.deepEqual(await verdictOn([]), { kind: 'proven', inexact: [] });
+  assert.deepEqual(await verdictOn(['b']), { kind: 'proven', inexact: ['b'] });
+});
+
+test('a column that is named already is not read again, and excuses no other one', async () => {
+  const withNamed = (changed: string[]) =>
+    prove({ source: server([]), target: server(changed) }, table, WHOLE, new Set(['b']));
+  assert.deepEqual(await withNamed(['b']), { kind: 'proven', inexact: [] });
+  assert.deepEqual(await withNamed(['a', 'b']), { kind: 'proven', inexact: ['a'] });
+  assert.deepEqual(await withNamed(['price', 'b']), { kind: 'different', columns: ['price'] });
+});
+
+test('an inexact column excuses neither another one nor a missing row', async () => {
+  assert.deepEqual(await verdictOn(['price', 'b']), { kind: 'different', columns: ['price'] });
+  assert.deepEqual(await verdictOn([], 0), { kind: 'different', columns: [] });
+});
