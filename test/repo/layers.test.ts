@@ -84,7 +84,7 @@ test('no file imports itself by way of others', () => {
 
 test('an import that closes a cycle of files is found', () => {
   const back = { from: 'mysql/sql/connect.ts', to: 'mysql/sql/member-session.ts', isOwn: true };
-  assert.match(cycleIn([...all, back], normalize) ?? '', /sql\/connect.ts → mysql\/sql\/member.ts/);
+  assert.match(cycleIn([...all, back], normalize) ?? '', /sql\/connect.ts → mysql\/sql\/member-session.ts/);
 });
 
 test('what decides does no I/O', () => {

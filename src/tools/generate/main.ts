@@ -3,19 +3,21 @@
  * their sources. With `-- --check`, it only reports the files that are out of date.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { compile, type JSONSchema } from 'json-schema-to-typescript';
 import { parse } from 'yaml';
 import { command } from '../command.ts';
 import { reference, type SchemaNode } from './crd-reference-page.ts';
 import { dashboard } from './dashboard.ts';
 import { environment } from './environment-page.ts';
+import { legacyTable } from './legacy-table.ts';
 import { metrics } from './metrics-page.ts';
 import { states } from './states-page.ts';
 
 const HELP = `npm run generate -- [options]
 
-Writes the types in src/api and the reference of their fields from crds, the dashboard from its source, and the pages on
-states, environment variables and metrics from the code and from knative/monitoring.
+Generates the types in src/api and the field references from the CRDs. Also generates the dashboard, and the
+pages on states, environment variables, metrics and code for earlier releases.
 
   --check   write nothing, and exit with 1 if a generated file is out of date
   --help    this text`;
@@ -64,6 +66,7 @@ async function main({ check = false }): Promise<number> {
   const generated = {
     ...(await ofKind('Mysql', 'mysql')),
     ...(await ofKind('MysqlDatabase', 'database')),
+    'docs/design/legacy.md': legacyTable(fileURLToPath(at(''))),
     'docs/reference/states.md': states(),
     'docs/reference/environment.md': environment(),
     'docs/reference/metrics.md': metrics(
