@@ -1,6 +1,6 @@
 /** Writes the status when it differs, by compare-and-swap, and then posts Events about the change. */
 
-import type { Mysql, MysqlStatus } from '../../api/mysql.ts';
+import type { Mysql } from '../../api/mysql.ts';
 import { asFailure, type Failure } from '../../errors.ts';
 import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
 import type { Decision } from '../decide/decision.ts';
@@ -33,7 +33,7 @@ export async function report(
   if (sameStatus(mysql.status, status)) return { writes: 0, failures: [], mysql };
   let writes = 0;
   try {
-    mysql = await writeStatus(mysql, status, cluster, signal);
+    mysql = await cluster.applyStatus(identityOf('Mysql', mysql), status, signal);
     writes += 1;
     for (const announcement of announcements(facts, decision, status)) {
       await cluster.announce(announcement, signal);
@@ -42,27 +42,5 @@ export async function report(
     return { writes, failures: [], mysql };
   } catch (error) {
     return { writes, failures: [asFailure(error)], mysql };
-  }
-}
-
-/**
- * Applies the status and returns the updated Mysql.
- *
- * Legacy (data of 7254da1): With the CRD of that release, the API server refuses a status that has
- * `status.resync`, so the write is repeated without that field.
- */
-async function writeStatus(
-  mysql: Mysql,
-  status: MysqlStatus,
-  cluster: Cluster,
-  signal: AbortSignal,
-): Promise<Mysql> {
-  const target = identityOf('Mysql', mysql);
-  try {
-    return await cluster.applyStatus(target, status, signal);
-  } catch (error) {
-    if (!asFailure(error).message.includes('.status.resync: field not declared in schema')) throw error;
-    const { resync: _, ...declared } = status;
-    return cluster.applyStatus(target, declared, signal);
   }
 }

@@ -104,13 +104,6 @@ const normalize = (status: Fields<MysqlStatus>): MysqlStatus =>
     typeof value === 'string' && key !== 'executed' ? shorten(value, MAX_TEXT_CHARS) : value,
   );
 
-/**
- * Returns true if the live status needs no write. Undefined values in `next` count as absent.
- *
- * Legacy (data of 7254da1): The CRD of that release cannot store `status.resync`, so the absence of that
- * field alone causes no status write.
- */
-export function sameStatus(live: MysqlStatus | undefined, next: MysqlStatus): boolean {
-  const compared = live?.resync ? next : { ...next, resync: undefined };
-  return isDeepStrictEqual(live, JSON.parse(JSON.stringify(compared)));
-}
+/** Returns true if the live status needs no write. Undefined values in `next` count as absent. */
+export const sameStatus = (live: MysqlStatus | undefined, next: MysqlStatus): boolean =>
+  isDeepStrictEqual(live, JSON.parse(JSON.stringify(next)));

@@ -92,20 +92,3 @@ test('the earliest deadline of all features is stored', async () => {
   assert.equal(timeWith('2020-01-01T00:00:00Z'), '2020-01-01T00:00:00Z');
   assert.equal(timeWith('2040-01-01T00:00:00Z'), mysql.status.backup.due);
 });
-
-test('a Mysql comes to rest with a CRD that lacks the field, and gets it after the CRD is upgraded', async () => {
-  await using stage = await aStage();
-  const { api } = stage.cluster;
-  const crds = api.kindOf('apiextensions.k8s.io/v1', 'CustomResourceDefinition');
-  const path = '/spec/versions/0/schema/openAPIV3Schema/properties/status/properties/resync';
-  const name = 'mysqls.example.com';
-  const { spec = null } = api.get(crds, '', name);
-  api.patch(crds, '', name, 'json', [{ op: 'remove', path }]);
-  stage.apply();
-  const { state, failure } = await stage.converged();
-  assert.deepEqual([state, failure, stage.live('Mysql').status.resync], ['Healthy', undefined, undefined]);
-  await assertAtRest(stage);
-  api.patch(crds, '', name, 'merge', { spec });
-  stage.apply({ primary: 1 });
-  await convergeComparing(stage);
-});

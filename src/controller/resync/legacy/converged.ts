@@ -2,7 +2,7 @@
  * Decides whether a Mysql needs a reconcile when its status has no `resync` field. New features add nothing
  * here: they declare their needs in report/resync.ts.
  *
- * Legacy (data of 7254da1): The statuses and the CRD of that release lack `status.resync`, so the resync
+ * Legacy (data of 7254da1): The statuses of that release lack `status.resync`, so the resync
  * derives from the other fields whether a Mysql needs a reconcile.
  */
 import { type Mysql, type MysqlStatus, mayBeProtected } from '../../../api/mysql.ts';
