@@ -16,7 +16,7 @@ export interface AgentSettings {
   /** The raw environment, for variables that only one task reads. */
   readonly env: NodeJS.ProcessEnv;
   /**
-   * Returns a duration in milliseconds that tests can shorten through an environment variable. The variable
+   * Returns a duration in milliseconds that tests can change through an environment variable. The variable
    * and `fallback` are in seconds.
    */
   duration(variable: string, fallback: number): number;

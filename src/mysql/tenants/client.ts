@@ -35,9 +35,12 @@ const value = async ({ server }: MemberSession, query: string): Promise<unknown>
 
 /**
  * Creates the `Tenants` client. `reach` overrides the address of servers that do not listen at their pod's IP
- * and the default port.
+ * and the default port. `extraLoginMs` lengthens the timeouts for a server that shares a busy machine.
  */
-export function mysqlTenants(reach?: (member: Member) => Pick<Target, 'host' | 'port'>): Tenants {
+export function mysqlTenants(
+  reach?: (member: Member) => Pick<Target, 'host' | 'port'>,
+  extraLoginMs = 0,
+): Tenants {
   function on<T>(
     member: Member,
     access: Access,
@@ -48,10 +51,10 @@ export function mysqlTenants(reach?: (member: Member) => Pick<Target, 'host' | '
     const target = {
       ...place,
       ...access.operator,
-      connectTimeout: BUDGET_MS,
+      connectTimeout: BUDGET_MS + extraLoginMs,
       replyLimit: ACCOUNTS_REPLY_LIMIT_BYTES,
     };
-    return onMember(target, TIMEOUT_MS, signal, (session) => work(session, target)).catch(
+    return onMember(target, TIMEOUT_MS + extraLoginMs, signal, (session) => work(session, target)).catch(
       (error: unknown) => {
         throw toFailure(member.name, error);
       },

@@ -13,8 +13,6 @@ import { answerOf, quickGroup, signPublished, signsOf } from '../support/tables.
 
 const skip = noMysqld || without('clone', '8.0.17');
 const DIGESTS = 'performance_schema.events_statements_summary_by_digest';
-/** How long the agent lets its last scan delay the end of the pod. */
-const LAST_SCAN_TIMEOUT_MS = 2_000;
 
 const published = async (pod: Pod) => readValue((await answerOf(pod)).agent, 'unlogged');
 const scanned = async (pod: Pod) => (await published(pod)) ?? false;
@@ -204,18 +202,10 @@ describe('the signs on a single member', { skip }, () => {
   });
 
   test('the mark of a write just before the pod ends is there in the next pod', async () => {
-    for (let attempt = 1; ; attempt += 1) {
-      await pod.sql('SET SQL_LOG_BIN=0');
-      const { set } = (await signsOf(pod)).marks;
-      const began = performance.now();
-      await pod.run('stop.sh');
-      const mayHaveTimedOut = performance.now() - began >= LAST_SCAN_TIMEOUT_MS;
-      await pod.replace();
-      const kept = (await eventually('a scan', 120, () => scanned(pod))).marks.set;
-      // The agent may lose the mark if its last scan times out, so such an attempt proves nothing.
-      if (kept !== set && mayHaveTimedOut && attempt < 3) continue;
-      assert.equal(kept, set);
-      return;
-    }
+    await pod.sql('SET SQL_LOG_BIN=0');
+    const { set } = (await signsOf(pod)).marks;
+    await pod.run('stop.sh');
+    await pod.replace();
+    assert.equal((await eventually('a scan', 120, () => scanned(pod))).marks.set, set);
   });
 });

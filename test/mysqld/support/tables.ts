@@ -21,7 +21,13 @@ export async function quickGroup(
   const pods = await Promise.all(
     Array.from({ length: size }, async (_, ordinal) => {
       const pod = await machine.prepared(ordinal);
-      pod.variables = { TICK_SECONDS: `${tickSeconds}`, ALERT_SECONDS: '0', REJECTED_TICKS: '50' };
+      pod.variables = {
+        TICK_SECONDS: `${tickSeconds}`,
+        ALERT_SECONDS: '0',
+        REJECTED_TICKS: '50',
+        // A busy machine can take longer than the default for the scan at the end of a pod.
+        FINAL_SCAN_SECONDS: '20',
+      };
       pod.start();
       await answers(pod, 120);
       return pod;

@@ -10,7 +10,6 @@ import { requestedUsers } from '../../../src/controller/desired/users.ts';
 import { tenantsOf, wantedTenants } from '../../../src/controller/tenants/desired-state.ts';
 import { mysqlTenants } from '../../../src/mysql/tenants/client.ts';
 import type { MayWrite, Tenants } from '../../../src/mysql/tenants/port.ts';
-import { messageOf } from '../../../src/util/message-of.ts';
 import { aDatabase } from '../../support/databases.ts';
 import { eventually } from '../../support/eventually.ts';
 import { aMysql } from '../../support/settings.ts';
@@ -36,20 +35,9 @@ export function live(path: string, spec: object = {}, age = 0) {
   return { ...object, metadata } as MysqlDatabase;
 }
 
-/** The adapter allows 3 s for a login, which a busy machine can exceed. The reconciler retries that too. */
-const retryingLogin = <T>(call: () => Promise<T>): Promise<T> =>
-  eventually('the operator logs in', 30, async () => ({ result: await call() }), {
-    isFatal: (error) => !messageOf(error).includes('no answer within 3 s'),
-  }).then(({ result }) => result);
-
-/** Returns the real `Tenants` adapter for this pod. It retries a login that times out, and no other error. */
-export function tenantsOn(pod: Pod): Tenants {
-  const real = mysqlTenants(() => ({ host: pod.member.address, port: pod.port }));
-  return {
-    apply: (...args) => retryingLogin(() => real.apply(...args)),
-    endSessions: (...args) => retryingLogin(() => real.endSessions(...args)),
-  };
-}
+/** Returns the real `Tenants` adapter for this pod, with more than the 3 s that a login has in production. */
+export const tenantsOn = (pod: Pod): Tenants =>
+  mysqlTenants(() => ({ host: pod.member.address, port: pod.port }), 20_000);
 
 export function withTenants(beforeStart: (pod: Pod) => void) {
   let machine: Machine;

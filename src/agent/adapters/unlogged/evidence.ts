@@ -5,16 +5,17 @@ import { join } from 'node:path';
 import { agentEvidence } from '../../../mysql/protocol/unlogged-writes.ts';
 import { reservedAt, reserveRows } from '../../../mysql/report/reserve-statement-digests.ts';
 import { OWN_LOG_OFF, readEvidence } from '../../../mysql/report/unlogged-writes.ts';
-import type { EvidencePort } from '../../tasks/unlogged/evidence.ts';
+import { type EvidencePort, FINAL_SCAN_TIMEOUT_MS } from '../../tasks/unlogged/evidence.ts';
 import { readText } from '../files.ts';
 import type { PodContext } from '../pod-context.ts';
 import { readMemoryTables } from './memory-tables.ts';
 import type { StatementCount } from './statement-count.ts';
 
-export function evidencePort({ server, folders }: PodContext, count: StatementCount): EvidencePort {
+export function evidencePort({ server, folders, duration }: PodContext, count: StatementCount): EvidencePort {
   // The file is outside the data directory, because a clone replaces that directory.
   const file = join(folders.volume, '.unlogged-writes');
   return {
+    finalScanTimeout: duration('FINAL_SCAN_SECONDS', FINAL_SCAN_TIMEOUT_MS / 1_000),
     statementCount: () => count.value,
     scan: (signal) =>
       server.inSession(signal, async (sql) => {

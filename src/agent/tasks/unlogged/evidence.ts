@@ -31,6 +31,8 @@ export interface EvidenceScan extends ServerEvidence {
 }
 
 export interface EvidencePort {
+  /** The maximum time by which the final scan may delay the pod's termination, in milliseconds. */
+  readonly finalScanTimeout?: number;
   /**
    * Returns a value that changes with each statement that could leave evidence of unlogged writes. The value
    * is cached, so this sends no query.
@@ -57,8 +59,8 @@ export interface EvidenceWatcher {
 /** The pause after a scan, as a multiple of the scan's duration. */
 const PAUSE_FACTOR = 50;
 const MAX_PAUSE_MS = 30_000;
-/** The maximum time by which the final scan may delay the pod's termination. */
-const FINISH_TIMEOUT_MS = 2_000;
+/** The default for `finalScanTimeout` of the port. */
+export const FINAL_SCAN_TIMEOUT_MS = 2_000;
 /**
  * The number of notifications allowed in quick succession. After that, one is sent per MAX_BACKOFF_MS, so
  * that a client that keeps setting sql_log_bin does not keep the reconciler awake.
@@ -185,7 +187,12 @@ export function watchingEvidence(
     },
     async finish() {
       const over = new AbortController();
-      await withTimeout(check(over.signal), FINISH_TIMEOUT_MS, undefined, clock).catch(() => undefined);
+      await withTimeout(
+        check(over.signal),
+        port.finalScanTimeout ?? FINAL_SCAN_TIMEOUT_MS,
+        undefined,
+        clock,
+      ).catch(() => undefined);
       over.abort();
     },
   };

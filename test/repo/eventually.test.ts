@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runInThisContext } from 'node:vm';
 import { pollCluster } from '../e2e/support/kubectl.ts';
-import { eventually, eventuallyPasses, scaled } from './eventually.ts';
+import { eventually, eventuallyPasses, scaled } from '../support/eventually.ts';
 
 const NO_PAUSE = { pauseMs: () => 0 };
 const untyped = JSON.parse('{}');
