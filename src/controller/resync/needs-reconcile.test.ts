@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { doubtOf } from '../../../test/support/doubt.ts';
 import { deleteObject, editObject, runNow } from '../../../test/support/hands.ts';
 import { aProtectedStage, STORE } from '../../../test/support/protected.ts';
-import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../../test/support/stage.ts';
+import { aConvergedStage, isWrite, REF, type Stage } from '../../../test/support/stage.ts';
 import { LABEL } from '../../api/names.ts';
 import { issue } from '../certificate-issuer.ts';
 import { resyncStatus } from '../report/resync.ts';
