@@ -139,7 +139,7 @@ spec:
           labels: { severity: warning }
           annotations:
             summary: Event delivery to the reconciler is failing
-            description: In the last half hour, the function has accepted no event, and rejected or not answered at least one
+            description: In the last half hour, the reconciler has accepted no event, and rejected or not answered at least one
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqleventsrefused
         - alert: MysqlPausedLong
           # no `for`: a restart of kube-state-metrics would start its clock anew

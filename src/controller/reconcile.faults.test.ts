@@ -26,7 +26,7 @@ describe('a write that is refused for good', () => {
     assert.equal(events.filter(({ reason }) => reason === 'Refused').length, 1);
   });
 
-  test('does not wake the function again and again when each refusal has another request id', async () => {
+  test('does not wake the reconciler again and again when each refusal has another request id', async () => {
     await using stage = await aConvergedStage();
     let requests = 0;
     refusing(stage, () => {

@@ -244,7 +244,7 @@ test('an event of a Job or its pod leads to the Mysql, whatever the Job is calle
   }
 });
 
-test('Jobs get the image of the function, also when a proxy comes first in its pod', async () => {
+test('Jobs get the image of the reconciler, also when a proxy comes first in its pod', async () => {
   await using stage = await aStage();
   const containers = ['istio-proxy', 'function', 'queue-proxy'].map((name) => ({ name, image: `${name}:1` }));
   const metadata = { name: 'own', labels: { 'app.kubernetes.io/name': 'mysql-operator' } };

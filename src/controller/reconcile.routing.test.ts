@@ -82,7 +82,7 @@ describe('member routing', () => {
     assert.ok(await isEmptiedAfter(401));
   });
 
-  test('falls back to the function when a policy refuses its objects, and the Mysql is Ready', async () => {
+  test('falls back to the reconciler when a policy refuses its objects, and the Mysql is Ready', async () => {
     await using stage = await aRoutedStage();
     stage.intercept = (sent) =>
       isWrite(sent) && sent.path.includes('/serviceaccounts/') ? { status: 403 } : undefined;

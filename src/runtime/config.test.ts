@@ -10,7 +10,7 @@ import {
   resyncVariables,
 } from './config.ts';
 
-describe('the configuration of the function', () => {
+describe('the configuration of the reconciler', () => {
   test('has a default for every variable', () => {
     const config = readConfig({}, undefined);
     assert.equal(config.port, 8_080);
@@ -20,7 +20,7 @@ describe('the configuration of the function', () => {
     assert.equal(config.kubeconfig, undefined);
   });
 
-  test('lets the members post to the function’s own Knative Service and namespace', () => {
+  test('lets the members post to the reconciler’s own Knative Service and namespace', () => {
     assert.equal(readConfig({ K_SERVICE: 'ours' }, 'db').notifyUrl, 'http://ours.db.svc/');
     assert.equal(
       readConfig({ K_SERVICE: 'ours', NUDGE_URL: 'http://10.0.0.1:80/' }, 'db').notifyUrl,

@@ -29,7 +29,7 @@ function aSeed({ isRestored = false, version = '8.4.6', preflight = {}, failing 
         discard: step('discard'),
         disableEvents: step('events'),
         check: async () => ({
-          ...{ refusal: undefined, obstacles: [], notes: [], canClone: false, excludedSchemas: [] },
+          ...{ refusal: undefined, obstacles: [], warnings: [], canClone: false, excludedSchemas: [] },
           ...preflight,
         }),
         checkBucket: async () => byBucket || undefined,
@@ -45,8 +45,8 @@ function aSeed({ isRestored = false, version = '8.4.6', preflight = {}, failing 
   return { run, done: () => calls.join(' ') };
 }
 
-test('copies the rows, and tells the notes of the copy and of the preflight', async () => {
-  const { run, done } = aSeed({ preflight: { notes: ['Keep the log.'] } });
+test('copies the rows, and tells the warnings of the copy and of the preflight', async () => {
+  const { run, done } = aSeed({ preflight: { warnings: ['Keep the log.'] } });
   assert.equal(await run(), 'Copied old. A column differs. Keep the log.');
   assert.equal(done(), 'empty copy events stop adopt.sh');
 });
@@ -89,7 +89,7 @@ test('refuses an image that cannot follow', async () => {
   await assert.rejects(aSeed({ version: '8.0.26' }).run(), /set spec.image to 8.0.27 or later/);
 });
 
-test('keeps whole notes within the bytes of an Event, and says that there are more', () => {
+test('keeps whole warnings within the bytes of an Event, and says that there are more', () => {
   assert.equal(
     outcomeMessage('Copied old.', ['First.', `${'я'.repeat(450)}.`, 'Last.']),
     'Copied old. First. Last. The log of the Job has more notes.',

@@ -57,7 +57,7 @@ async function fill(job: Seed): Promise<void> {
   say(`checking ${source.host}`);
   await steps.startEmpty();
   const preflight = await steps.check(source);
-  for (const line of [...preflight.obstacles, ...preflight.notes]) say(line);
+  for (const line of [...preflight.obstacles, ...preflight.warnings]) say(line);
   const refusal = preflight.refusal ?? (await steps.checkBucket(source));
   if (refusal) {
     await steps.discard();
@@ -69,7 +69,7 @@ async function fill(job: Seed): Promise<void> {
   await steps.disableEvents();
   await server.stop();
   steps.keepOutcome(
-    outcomeMessage(`${isCloned ? 'Cloned' : 'Copied'} ${source.host}.`, [...warnings, ...preflight.notes]),
+    outcomeMessage(`${isCloned ? 'Cloned' : 'Copied'} ${source.host}.`, [...warnings, ...preflight.warnings]),
   );
   say(['the copy is complete.', ...warnings].join(' '));
 }

@@ -125,7 +125,7 @@ export class ServerSteps implements SeedSteps {
     await target.query(`SET GLOBAL gtid_purged = ${quoteText(executed)}`, QUERY_TIMEOUT_MS);
     await target.query('ALTER INSTANCE ENABLE INNODB REDO_LOG', FLUSH_TIMEOUT_MS);
     writeFileSync(this.#path(SHARED.promised), `${executed}\n`);
-    return [...copied.notes, ...accounts, ...(await missingDefiners(target))];
+    return [...copied.warnings, ...accounts, ...(await missingDefiners(target))];
   }
 
   async disableEvents(): Promise<void> {

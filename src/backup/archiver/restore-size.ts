@@ -41,7 +41,7 @@ export async function recoveryAfter(
     const { server, dataBytes, time } = manifest;
     let logBytes = 0;
     let segments = 0;
-    for await (const { rawBytes, last } of log.segments(point.history, new Date(time), signal)) {
+    for await (const { rawBytes, last } of log.segments(point.timeline, new Date(time), signal)) {
       if (Date.parse(last) >= Date.parse(time)) logBytes += rawBytes;
       if (++segments === MAX_COUNTED_SEGMENTS) break;
     }

@@ -16,7 +16,7 @@ import type { BinlogSources } from './binlog-sources.ts';
 import { hasForked } from './detect-rollback.ts';
 
 export interface ResumePoint {
-  readonly history: string;
+  readonly timeline: string;
   /** The start time of the chain of segments that this point continues. */
   readonly since: string;
   /** The transactions that need no upload, because they are archived or older than `since`. */
@@ -57,7 +57,7 @@ export async function* resumePoints(
   const timeline = timelineOf(executed);
   const segment = await log.newest(timeline, around, signal);
   const isLost = segment !== undefined && (await hasForked(segment, sources, rereadSources, read, signal));
-  const fresh = { history: timeline, newest: segment?.name, isNew: true };
+  const fresh = { timeline, newest: segment?.name, isNew: true };
   if (segment && !isLost)
     yield {
       ...fresh,

@@ -111,7 +111,7 @@ async function shipSegment(
   { cluster, log, store, key, sources, read, clock }: Shipment,
   signal: AbortSignal,
 ): Promise<{ readonly point: ResumePoint; readonly isEnd: boolean; readonly bytes: number }> {
-  const { history: timeline, since, have } = point;
+  const { timeline, since, have } = point;
   const name = newSegmentName(clock(), point.newest);
   const encryption = key && { encryption: { key: key.fingerprint } };
   const source = read(member, have, SEGMENT_BYTES, signal);

@@ -16,7 +16,7 @@ const EMPTY_STATUS: ArchiverStatus = { history: '', since: '', last: '', gtids: 
 
 /** Returns the archiver status after a successful run that started at `began` and ended at `now`. */
 export function statusAfter(
-  { point: { history: timeline, since, last, have, unsafe }, isDone }: Shipped,
+  { point: { timeline, since, last, have, unsafe }, isDone }: Shipped,
   before: ArchiverStatus | undefined,
   began: Date,
   now: Date,

@@ -48,7 +48,7 @@ export interface ExpectedResponse {
   /** The root element that the response must have. The SDK would treat any other XML as an empty result. */
   readonly root?: string;
   /** The size limit of the response in bytes. The default is MAX_RESPONSE_BYTES. */
-  readonly most?: number;
+  readonly maxBytes?: number;
   /** The timeout in milliseconds for the response's headers, and again for its body. */
   readonly silence?: number;
 }
@@ -71,7 +71,7 @@ export class Exchange {
   /** Sends the request and checks the response. This implements the SDK's RequestHandler. */
   async handle(request: SdkRequest): Promise<{ response: SdkResponse }> {
     const { method, headers } = request;
-    const { isObject, root, most = MAX_RESPONSE_BYTES, silence } = this.#expected;
+    const { isObject, root, maxBytes = MAX_RESPONSE_BYTES, silence } = this.#expected;
     const url = urlOf(request);
     const body = typeof request.body === 'string' ? Buffer.from(request.body) : request.body;
     this.what = `${method} ${url.origin}${url.pathname}`;
@@ -84,7 +84,7 @@ export class Exchange {
     this.#status = httpResponse.status;
     const isSuccess = [200, 204, 206].includes(httpResponse.status);
     if (isSuccess && isObject) return this.#response([]);
-    const xml = await readAtMost(httpResponse.body, isSuccess ? most : MAX_RESPONSE_BYTES);
+    const xml = await readAtMost(httpResponse.body, isSuccess ? maxBytes : MAX_RESPONSE_BYTES);
     if (!xml || !isCheapToParse(xml)) throw new Error('the reply is beyond the limits');
     // A slow store sends status 200 first and may report an error in the body. The SDK misses that error if a
     // line break follows it.

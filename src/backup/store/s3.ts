@@ -114,7 +114,7 @@ export class S3Store implements Store {
     const input = { ...BUCKET, EncodingType: 'url', Prefix: this.#options.prefix + prefix } as const;
     // Only the first page is read. The next sweep handles the rest.
     const page = await this.#request((sdk) => new sdk.ListMultipartUploadsCommand(input), signal, {
-      most: MAX_PAGE_BYTES,
+      maxBytes: MAX_PAGE_BYTES,
     });
     for (const { Key, UploadId, Initiated } of page.Uploads ?? []) {
       if (UploadId && Initiated && Initiated < before)
@@ -139,7 +139,7 @@ export class S3Store implements Store {
       MaxKeys: Buffer.byteLength(ours) > 200 ? 500 : undefined,
     } as const;
     // Require the root element. Otherwise a proxy's HTML page would be read as a bucket without backups.
-    const expected = { root: 'ListBucketResult', most: MAX_PAGE_BYTES };
+    const expected = { root: 'ListBucketResult', maxBytes: MAX_PAGE_BYTES };
     const page = await this.#request((sdk) => new sdk.ListObjectsV2Command(input), signal, expected);
     // A store without ListObjectsV2 sends no continuation token, and would seem to have at most 1,000
     // objects.

@@ -27,7 +27,7 @@ export interface SessionDeferral {
    * have exceeded the grace period.
    */
   readonly actions: readonly Action[];
-  readonly notes: readonly string[];
+  readonly messages: readonly string[];
   /** The time at which the change first had to wait, for status.awaitingSessionsSince. */
   readonly since?: string;
   /**
@@ -62,7 +62,7 @@ export function deferForSessions(facts: Facts, state: State, all: readonly Actio
   const actions = judged.flatMap(({ action, servers }) => nextStep(action, servers, wait));
   const servers = judged.flatMap((one) => one.servers);
   const waiting = servers.filter(mustWait);
-  const notes = [
+  const messages = [
     ...new Set(
       waiting.length > 0
         ? waiting.map((one) => waitingSentence(one, wait))
@@ -72,7 +72,7 @@ export function deferForSessions(facts: Facts, state: State, all: readonly Actio
   ];
   // Keep the start time of the wait while the change is pending, because its command may have to be repeated.
   if (waiting.length === 0)
-    return { actions, notes, ...(recorded && servers.length > 0 && { since: recorded }) };
+    return { actions, messages, ...(recorded && servers.length > 0 && { since: recorded }) };
   // While long DDL runs, reset the start time, so that other sessions get a full grace period afterwards. Do
   // not reset it while client sessions block the DDL: the age of a lock is unknown, so only the time waited
   // can expire it.
@@ -80,8 +80,8 @@ export function deferForSessions(facts: Facts, state: State, all: readonly Actio
     waiting.some(({ awaited }) => awaited.some((one) => isLongDdl(one, wait))) &&
     waiting.every(({ blocking }) => blocking.every(({ isOwn, kind }) => isOwn || kind === 'ddl'));
   return startsAnew
-    ? { actions, notes, awaits: 'ddl' }
-    : { actions, notes, awaits: 'timeout', since: recorded ?? timestamp(at) };
+    ? { actions, messages, awaits: 'ddl' }
+    : { actions, messages, awaits: 'timeout', since: recorded ?? timestamp(at) };
 }
 
 /**

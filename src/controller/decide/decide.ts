@@ -82,7 +82,7 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
   const sentences = [
     ...ignoredRequestWarnings(facts),
     ...rebuildWarnings(facts, conclusion),
-    ...sessions.notes,
+    ...sessions.messages,
     ...idleLockWarnings(facts),
     ...warningsFor(state, facts),
     ...agentSentences(facts),

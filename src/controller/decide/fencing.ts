@@ -12,9 +12,9 @@ import type { Rule } from './conclusion.ts';
  * bootstrap and afterwards only by its agent: a command from the reconciler could race with the promotion.
  */
 function isDue({ primary, readOnly, follow }: Facts): boolean {
-  const answer = primary?.report;
-  if (!answer || (follow && !follow.isPromoted)) return false;
-  return readOnly ? !(answer.fenced && answer.superReadOnly) : answer.fenced === true;
+  const report = primary?.report;
+  if (!report || (follow && !follow.isPromoted)) return false;
+  return readOnly ? !(report.fenced && report.superReadOnly) : report.fenced === true;
 }
 
 /**

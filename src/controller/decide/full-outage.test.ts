@@ -199,7 +199,7 @@ describe('the way to give up a silent member', () => {
   const outage = (since: number, degraded?: number) =>
     allAt(gtids('1-5')).bootstrapped().unavailable(since, degraded).silent(2);
 
-  test('is told once the outage has lasted; from then on the function does not requeue', () => {
+  test('is told once the outage has lasted; from then on the reconciler does not requeue', () => {
     const { message, transitional } = outage(60).decide().decision;
     assert.match(message, wayOut);
     assert.equal(transitional, false);

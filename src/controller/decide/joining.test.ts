@@ -126,7 +126,7 @@ describe('a member that the group refuses', () => {
     }
   });
 
-  test('tries ever later after that, and the function sleeps in between', () => {
+  test('tries ever later after that, and the reconciler sleeps in between', () => {
     /** Returns the seconds until the next join after the given number of refusals. */
     const pause = (times: number) =>
       Array.from({ length: 600 }, (_, seconds) => seconds).find(
@@ -147,7 +147,7 @@ describe('a member that the group refuses', () => {
     assert.notDeepEqual(trying.actions, actions);
   });
 
-  test('does not let the function sleep while another member is joining', () => {
+  test('does not let the reconciler sleep while another member is joining', () => {
     const cluster = aCluster({ size: 4 })
       .inView('v', [0, 1, 3], { primary: 0, sees: { 3: 'RECOVERING' } })
       .offline(2, '', { refused: { times: 9, secondsAgo: 1 } });

@@ -25,7 +25,7 @@ describe('a group that lost its majority', () => {
     assert.equal(decision.transitional, false);
   });
 
-  test('lets the function sleep while only a change from outside can bring members back', () => {
+  test('lets the reconciler sleep while only a change from outside can bring members back', () => {
     const cluster = survivor()
       .pod(1, { unscheduled: 'full' })
       .withoutPod(2)

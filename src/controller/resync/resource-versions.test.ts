@@ -56,7 +56,7 @@ for (const state of ['Healthy', 'Asleep'])
     assert.equal(textIn(stage.live('Secret', 'db-app'), 'password'), 'second');
   });
 
-test('the resync asks again when the function has stopped or failed halfway through a change', async () => {
+test('the resync asks again when the reconciler has stopped or failed halfway through a change', async () => {
   await using stage = await withUser();
   for (const reconciles of [1, 2, 3]) {
     setPassword(stage, `after${reconciles}`);

@@ -70,8 +70,8 @@ export const afterFailure = (failure: unknown): ServerResult => ({
 function lastOutcome({ object, request }: Tenant): TenantOutcome | undefined {
   const ready = readyOf(object);
   if (ready?.status !== 'True') return undefined;
-  const [, ...notes] = ready.message.split(/(?<=\.) /);
-  return { users: request?.users.flatMap(({ name, password }) => (password ? name : [])) ?? [], notes };
+  const [, ...warnings] = ready.message.split(/(?<=\.) /);
+  return { users: request?.users.flatMap(({ name, password }) => (password ? name : [])) ?? [], warnings };
 }
 
 /**

@@ -59,7 +59,7 @@ export async function publish(
     // Keep `status.binding` while a login fails, so that workloads stay bound to the Secret.
     const isBound =
       outcome.users.includes(first) || (object.status?.binding?.name === name && !request?.absent);
-    const message = [verdict.message, ...(outcome.notes ?? [])].join(' ');
+    const message = [verdict.message, ...(outcome.warnings ?? [])].join(' ');
     const size = sizeStatus(outcome, object.status?.size);
     const report = { ...verdict, message, ...size, ...(isBound && { binding: { name } }) };
     const given = mergeVersions(object.spec.users.map((user) => passwords.get(user)?.versions));

@@ -12,8 +12,8 @@ import { MysqlMembers } from '../../mysql/client/client.ts';
 import { InvalidConfig, readConfig } from '../../runtime/config.ts';
 import { applyFile, startEmbedded } from './embedded.ts';
 import { whenInterrupted } from './interrupt.ts';
+import { introduction } from './introduction.ts';
 import { HELP, InvalidOption, parseOptions, type StartOptions } from './options.ts';
-import { introduction } from './output/introduction.ts';
 import { Printer } from './output/printer.ts';
 
 const interrupted = whenInterrupted();

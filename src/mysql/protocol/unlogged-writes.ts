@@ -27,7 +27,7 @@ export const SERVER_INDICATORS = [
 export type ServerIndicator = (typeof SERVER_INDICATORS)[number];
 
 /** An opaque token for each observed indicator. The token changes whenever the indicator occurs again. */
-export type Marks = { readonly [Sign in ServerIndicator]?: string };
+export type Marks = { readonly [Indicator in ServerIndicator]?: string };
 
 export interface ServerEvidence {
   readonly marks: Marks;

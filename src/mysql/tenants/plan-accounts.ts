@@ -110,7 +110,7 @@ export class AccountPlanner {
       id: request.id,
       steps: parts.flatMap(({ steps = [] }) => steps),
       users: parts.flatMap(({ users = [] }) => users),
-      notes: parts.flatMap(({ notes = [] }) => notes),
+      warnings: parts.flatMap(({ warnings = [] }) => warnings),
       trouble: parts.find(({ trouble }) => trouble)?.trouble,
     };
   }
@@ -201,7 +201,7 @@ export class AccountPlanner {
     return this.#kept.map(({ name, database, objects }): Part => {
       const trouble = this.#keptFor(objects, name);
       if (database === request.database) return { trouble };
-      return this.#requestsFor(name).includes(request) ? { notes: [trouble.message] } : {};
+      return this.#requestsFor(name).includes(request) ? { warnings: [trouble.message] } : {};
     });
   }
 
@@ -260,16 +260,16 @@ export class AccountPlanner {
     const defined = this.#definedBy(name).filter((one) => !(absent && isInDatabase(database, one)));
     if (defined.length === 0 && !this.#names.mayDrop('user', name, request)) {
       const warning = `${stays} this object did not have it on this Mysql: the Mysql's owner can drop it with ensure: absent in the Mysql's spec.users.`;
-      return account ? { notes: [warning] } : {};
+      return account ? { warnings: [warning] } : {};
     }
     if (defined.length === 0)
       return {
         steps: [...stepsFor('dropUser', account ? [account] : []), ...this.#names.release('user', name)],
       };
     const own = defined.filter((one) => this.#owns(namespace, one));
-    if (own.length === 0) return { notes: [`${stays} it is a definer in somebody else's database.`] };
+    if (own.length === 0) return { warnings: [`${stays} it is a definer in somebody else's database.`] };
     const message = `${stays} it is the definer of ${describeObjects(own)}: ${REDEFINE_ADVICE}.`;
-    return absent ? { notes: [message] } : { trouble: { reason: 'Refused', message } };
+    return absent ? { warnings: [message] } : { trouble: { reason: 'Refused', message } };
   }
 
   #runAsDefiner({ database }: TenantRequest): readonly StoredObjects[] {
@@ -288,7 +288,7 @@ export class AccountPlanner {
     const objects = this.#runAsDefiner(request).filter(({ definer }) => ADMINISTRATOR.test(definer));
     return objects.length > 0
       ? {
-          notes: [
+          warnings: [
             `The definer of ${describeObjects(objects)} has all privileges: unless that is intended, have the Mysql's owner drop these.`,
           ],
         }

@@ -63,7 +63,7 @@ export interface TenantOutcome {
   readonly users: readonly string[];
   readonly trouble?: TenantProblem | undefined;
   /** Warnings for the status, which do not keep the MysqlDatabase from being Ready. */
-  readonly notes?: readonly string[];
+  readonly warnings?: readonly string[];
   /** The size of the database's tables and indexes by InnoDB's statistics, if it was measured. */
   readonly bytes?: number;
 }

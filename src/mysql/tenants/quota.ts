@@ -20,7 +20,7 @@ interface Limited {
   /** The user with its assigned connection limit, or undefined if the quota has nothing left for it. */
   readonly user?: WantedUser;
   readonly trouble?: TenantProblem | undefined;
-  readonly notes?: readonly string[];
+  readonly warnings?: readonly string[];
 }
 
 const MAX_NAMED = 10;
@@ -73,7 +73,7 @@ export class ConnectionQuota {
       return { user, trouble: this.#exceeded(requested, request, effect) };
     }
     const warning = `The user ${name} is limited to ${share} of this namespace's ${this.#quota} connections: set its maxConnections to change that.`;
-    return { user, notes: [warning] };
+    return { user, warnings: [warning] };
   }
 
   #demandOf(name: string, found: PlannedAccount | undefined): Demand | undefined {

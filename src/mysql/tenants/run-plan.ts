@@ -78,7 +78,7 @@ async function runRequest(plan: RequestPlan, run: (step: TenantStep) => Promise<
       else return { users: [], trouble: verdict, mayLast: step.do === 'dropDatabase' };
     }
   }
-  return { users, trouble, lacksClaim, notes: plan.notes ?? [] };
+  return { users, trouble, lacksClaim, warnings: plan.warnings ?? [] };
 }
 
 function problemOf(step: TenantStep, error: unknown): TenantProblem {

@@ -43,11 +43,11 @@ export async function withTableStats(
       const leftOut = (others.get(schema) ?? [])
         .map(({ name, engine }) => ({ schema, name: String(name), engine: String(engine) }))
         .filter(isMissingFromBackups);
-      const notes = [
-        ...(outcome.notes ?? []),
+      const warnings = [
+        ...(outcome.warnings ?? []),
         ...(leftOut.length > 0 ? [`${describeMissingFromBackups(leftOut)}.`] : []),
       ];
-      described.set(id, { ...outcome, notes, bytes: sizes.get(schema) ?? 0 });
+      described.set(id, { ...outcome, warnings, bytes: sizes.get(schema) ?? 0 });
     }
     return described;
   } catch (error) {

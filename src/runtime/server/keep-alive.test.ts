@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { keepAlive } from './keep-alive.ts';
 
-test('the function asks its own Service, at most every five seconds', async () => {
+test('the reconciler asks its own Service, at most every five seconds', async () => {
   const paths: unknown[] = [];
   await using server = createServer((request, response) => {
     paths.push(request.url);

@@ -27,11 +27,11 @@ function pausesOf(result: ReconcileResult): number[] {
   return pauses;
 }
 
-test('the function does not requeue when there is nothing to wait for', () => {
+test('the reconciler does not requeue when there is nothing to wait for', () => {
   assert.equal(nextRequeue(converged, NO_REQUEUES, timeout), undefined);
 });
 
-test('the function requeues after half a second, then ever less often, and stops after 240 requeues', () => {
+test('the reconciler requeues after half a second, then ever less often, and stops after 240 requeues', () => {
   const pauses = pausesOf(underWay);
   assert.equal(pauses.length, 240);
   assert.equal(pauses[0], 500);
@@ -62,7 +62,7 @@ test('a reconcile that failed Permanent is not tried again', () => {
   );
 });
 
-test('the function requeues only 60 times while something is refused, unless other things change', () => {
+test('the reconciler requeues only 60 times while something is refused, unless other things change', () => {
   const refused = { ...underWay, failure: new Permanent('no such order in MySQL 5.7') };
   assert.equal(pausesOf(refused).length, 60);
   assert.equal(pausesOf({ ...refused, writes: 1 }).length, 240);

@@ -41,7 +41,7 @@ export interface Copied {
   /** The columns in which some value differs from the source, because SQL cannot transfer it exactly. */
   readonly inexact: readonly InexactColumn[];
   /** Warnings for the user, as whole sentences. */
-  readonly notes: readonly string[];
+  readonly warnings: readonly string[];
 }
 
 /** The number of key ranges that are copied concurrently. */
@@ -118,7 +118,7 @@ async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copie
     ({ schema, table, column }) => `${shownTable({ schema, name: table })}.${shownName(column)}`,
   );
   for (const name of names) say(`values of ${name} differ from the source`);
-  return { executed: snapshot.executed, inexact, notes: names.length > 0 ? [inexactWarning(names)] : [] };
+  return { executed: snapshot.executed, inexact, warnings: names.length > 0 ? [inexactWarning(names)] : [] };
 }
 
 function inexactWarning(names: readonly string[]): string {

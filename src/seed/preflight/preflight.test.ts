@@ -87,11 +87,11 @@ function refuses({ obstacles, refusal }: Result, expected: RegExp) {
   assert.equal(obstacles.length, 1, refusal);
   assert.match(refusal ?? '', expected);
 }
-function notes({ refusal, notes }: Result, expected: RegExp) {
+function warns({ refusal, warnings }: Result, expected: RegExp) {
   assert.equal(refusal, undefined);
-  assert.match(notes.join('\n'), expected);
+  assert.match(warnings.join('\n'), expected);
 }
-const passes = ({ obstacles, notes }: Result) => assert.deepEqual([...obstacles, ...notes], []);
+const passes = ({ obstacles, warnings }: Result) => assert.deepEqual([...obstacles, ...warnings], []);
 
 test('a plain source passes without a word', () => {
   passes(check());
@@ -131,12 +131,12 @@ describe('the binary log', () => {
   test('is kept by the setting of RDS, and not by the variable', () => {
     const rds = { ...on('rds'), ...having({ binlog_expire_logs_seconds: '1' }) };
     refuses(check(rds), /rds_set_configuration\('binlog retention hours', 24\)/);
-    assert.doesNotMatch(check({ ...rds, rdsRetentionHours: { value: 24 } }).notes.join(), /binary log/);
-    notes(
+    assert.doesNotMatch(check({ ...rds, rdsRetentionHours: { value: 24 } }).warnings.join(), /binary log/);
+    warns(
       check({ ...rds, rdsRetentionHours: FAILED }),
       /check of how long it keeps its binary log has failed/,
     );
-    notes(check({ ...on('rds'), ...having({ aurora_version: '3.08.0' }) }), /Aurora may purge/);
+    warns(check({ ...on('rds'), ...having({ aurora_version: '3.08.0' }) }), /Aurora may purge/);
   });
 
   test('is purged at once by Azure with the value that means never elsewhere', () => {
@@ -147,12 +147,12 @@ describe('the binary log', () => {
 
   test('that expires soon is an obstacle only when no copy can be fast enough', () => {
     const minute = having({ binlog_expire_logs_seconds: '60' });
-    notes(check(minute), /for 60 s, and a copy that takes longer/);
+    warns(check(minute), /for 60 s, and a copy that takes longer/);
     refuses(check({ ...minute, dataBytes: { value: 100e9 } }), /for 60 s, too short to copy 100 GB/);
     passes(check(having({ binlog_expire_logs_seconds: '60', binlog_expire_logs_auto_purge: 'OFF' })));
     const day = having({ binlog_expire_logs_seconds: '0', expire_logs_days: '1' });
     passes(check(day));
-    notes(check({ ...day, dataBytes: { value: 1e12 } }), /for 86400 s/);
+    warns(check({ ...day, dataBytes: { value: 1e12 } }), /for 86400 s/);
   });
 });
 
@@ -185,7 +185,7 @@ describe('privileges', () => {
       'GRANT SELECT ON `performance_schema`.* TO `mover`@`%`',
     ];
     const schemas = { value: ['my_app'] };
-    notes(check({ schemas, ...granted(global, ...each) }), /grant them on each new database too/);
+    warns(check({ schemas, ...granted(global, ...each) }), /grant them on each new database too/);
     refuses(
       check({ schemas: { value: ['my_app', 'other'] }, ...granted(global, ...each) }),
       /GRANT SELECT, SHOW/,
@@ -225,7 +225,7 @@ describe('settings', () => {
   });
 });
 
-test('settings that change only the results of clients are a note', () => {
+test('settings that change only the results of clients are a warning', () => {
   const settings = (mode: string, revokes: string) =>
     new Map([
       ['sql_mode', mode],
@@ -235,7 +235,7 @@ test('settings that change only the results of clients are a note', () => {
     { settings: { value: settings('', 'OFF') } },
     { settings: settings('ANSI_QUOTES', 'ON') },
   );
-  notes(result, /^Its clients would get other results here: set sql_mode: "" in spec.config\.$/);
+  warns(result, /^Its clients would get other results here: set sql_mode: "" in spec.config\.$/);
 });
 
 test('tables are named up to eight', () => {
@@ -248,7 +248,7 @@ test('tables are named up to eight', () => {
 
 test('a stale view stops a copy, but not a clone', () => {
   refuses(check({ staleViews: tables('app.stale') }), /repair or drop app.stale/);
-  notes(check({ ...CLONABLE, staleViews: tables('app.stale') }), /repair or drop app.stale/);
+  warns(check({ ...CLONABLE, staleViews: tables('app.stale') }), /repair or drop app.stale/);
 });
 
 test('native passwords need the plugin, which 9 does not have', () => {
@@ -260,22 +260,22 @@ test('native passwords need the plugin, which 9 does not have', () => {
 
 test("a provider's own are named, and so is the cutover without read_only", () => {
   const result = check({ ...on('aiven'), providerAccounts: { value: ['repluser'] } });
-  notes(result, /^It cannot be made read-only/);
-  notes(result, /Left out.*: the database metrics_user_telegraf, repluser\./);
+  warns(result, /^It cannot be made read-only/);
+  warns(result, /Left out.*: the database metrics_user_telegraf, repluser\./);
   assert.ok(result.excludedSchemas.includes('metrics_user_telegraf'));
   assert.ok(!check().excludedSchemas.includes('metrics_user_telegraf'));
 });
 
-test('what a copy by SQL leaves out is a note, also where a clone is tried first', () => {
+test('what a copy by SQL leaves out is a warning, also where a clone is tried first', () => {
   const leftOut = { value: ["'root'@'10.%'", 'mysql.mine'] };
-  notes(check({ leftOut }), /^The copy leaves out 'root'@'10.%', mysql.mine: /);
-  notes(check({ ...CLONABLE, leftOut }), /^If the clone fails, the copy leaves out 'root'/);
+  warns(check({ leftOut }), /^The copy leaves out 'root'@'10.%', mysql.mine: /);
+  warns(check({ ...CLONABLE, leftOut }), /^If the clone fails, the copy leaves out 'root'/);
 });
 
 test('only a heartbeat that is replicated must be stopped', () => {
   const result = check({ heartbeats: tables('mysql.heartbeat', 'percona.heartbeat') });
-  notes(result, /stop whatever writes percona.heartbeat\./);
-  notes(result, /mysql.heartbeat is not replicated/);
+  warns(result, /stop whatever writes percona.heartbeat\./);
+  warns(result, /mysql.heartbeat is not replicated/);
 });
 
 describe('a check that could not run', () => {
@@ -284,7 +284,7 @@ describe('a check that could not run', () => {
       refuses(check({ [fact]: FAILED }), /The check of .* has failed: error 3024/);
   });
 
-  test('is a note otherwise', () => {
+  test('is a warning otherwise', () => {
     for (const fact of [
       'filtersLog',
       'staleViews',
@@ -295,7 +295,7 @@ describe('a check that could not run', () => {
       'leftOut',
       'settings',
     ])
-      notes(check({ [fact]: FAILED }), /The check of .* has failed: error 3024/);
+      warns(check({ [fact]: FAILED }), /The check of .* has failed: error 3024/);
   });
 
   test('is no second obstacle where SELECT is missing', () => {

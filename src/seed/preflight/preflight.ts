@@ -31,7 +31,7 @@ export interface Preflight {
   /** The full text of each obstacle, for the log. */
   readonly obstacles: readonly string[];
   /** Warnings that do not stop the copy, the most important first. */
-  readonly notes: readonly string[];
+  readonly warnings: readonly string[];
   readonly canClone: boolean;
   /** The schemas that the copy skips: MySQL's system schemas and those of the managed service. */
   readonly excludedSchemas: readonly string[];
@@ -46,7 +46,7 @@ const MAX_REASON_CHARS = 900;
 const unchecked = (reason: string): Preflight => ({
   refusal: shorten(reason, MAX_REASON_CHARS),
   obstacles: [reason],
-  notes: [],
+  warnings: [],
   canClone: false,
   excludedSchemas: excludedSchemasOf(undefined),
 });
@@ -59,7 +59,7 @@ export function preflightOf(host: string, facts: PreflightFacts): Preflight {
   return {
     refusal: obstacles.length === 0 ? undefined : refusalOf(host, obstacles),
     obstacles,
-    notes: texts('note').map((text) => `${text}.`),
+    warnings: texts('warning').map((text) => `${text}.`),
     canClone: canClone(facts),
     excludedSchemas: excludedSchemasOf(valueIn(facts.source.provider)),
   };

@@ -182,12 +182,12 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
       `INSERT INTO j (id, price, day, opaque, plain, used, unused)
         VALUES (1, JSON_OBJECT('p', 19.90), JSON_ARRAY(CURDATE()), JSON_ARRAY(x'ff'), '[19.90, "2021-01-01"]', 2, 1)`,
     );
-    const { inexact, notes } = await copy(source, target);
+    const { inexact, warnings } = await copy(source, target);
     assert.deepEqual(
       inexact.map(({ column }) => column),
       ['price', 'day', 'opaque', 'shown', 'used'],
     );
-    assert.match(`${notes}`, /they differ in app\.j\.price, app\.j\.day, /);
+    assert.match(`${warnings}`, /they differ in app\.j\.price, app\.j\.day, /);
   });
 
   test('names the column of a JSON value that is not valid UTF-8', async () => {
@@ -247,7 +247,7 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
     await onSource(
       // the source may be a Mysql, which writes here
       'CREATE DATABASE mysql_operator CHARACTER SET utf8mb4',
-      'CREATE TABLE mysql_operator.notes (id INT PRIMARY KEY)',
+      'CREATE TABLE mysql_operator.warnings (id INT PRIMARY KEY)',
       'CREATE TABLE places (lat FLOAT PRIMARY KEY, n INT)',
       'INSERT INTO places VALUES (51.507351, 0)',
       'CREATE TABLE log (id INT AUTO_INCREMENT PRIMARY KEY, words TEXT, FULLTEXT (words))',

@@ -25,7 +25,7 @@ describe('the preflight', { skip: noMysqld || without('followers', '8.0.27') }, 
       connect: () => connect(source.port, user, password),
       own: { ...own, ...ours },
     });
-    return { ...result, said: result.notes.join('\n') };
+    return { ...result, said: result.warnings.join('\n') };
   }
 
   const copiedUsers = async () =>
@@ -68,8 +68,8 @@ describe('the preflight', { skip: noMysqld || without('followers', '8.0.27') }, 
 
   test('has nothing to say of a server with the defaults', async () => {
     await source.sql('CREATE DATABASE app', 'CREATE TABLE app.t (id INT NOT NULL, UNIQUE (id))');
-    const { obstacles, notes } = await check();
-    assert.deepEqual([...obstacles, ...notes], []);
+    const { obstacles, warnings } = await check();
+    assert.deepEqual([...obstacles, ...warnings], []);
   });
 
   test('names a wrong password', async () => {
@@ -134,7 +134,7 @@ describe('the preflight', { skip: noMysqld || without('followers', '8.0.27') }, 
     ]);
   });
 
-  test('notes accounts at host names, a short retention and a heartbeat', async () => {
+  test('warns of accounts at host names, a short retention and a heartbeat', async () => {
     await source.sql(
       "CREATE USER byname@'%.example.com' IDENTIFIED BY 'pw', byaddress@'10.%' IDENTIFIED BY 'pw'",
       'SET GLOBAL binlog_expire_logs_seconds = 600',
@@ -148,7 +148,7 @@ describe('the preflight', { skip: noMysqld || without('followers', '8.0.27') }, 
     assert.match(said, /stop whatever writes percona.heartbeat/);
   });
 
-  test("notes the accounts, and the objects in MySQL's schemas, that a copy leaves out", async (t) => {
+  test("warnings the accounts, and the objects in MySQL's schemas, that a copy leaves out", async (t) => {
     const objects = [
       'TABLE mysql.mine',
       'TABLE sys.mine',
@@ -181,7 +181,7 @@ describe('the preflight', { skip: noMysqld || without('followers', '8.0.27') }, 
     );
   });
 
-  test('notes settings that change results, but not another name for the same time zone', async () => {
+  test('warns of settings that change results, but not another name for the same time zone', async () => {
     await source.sql("SET GLOBAL time_zone = '+02:17', GLOBAL sql_mode = '', GLOBAL event_scheduler = OFF");
     const { refusal, said } = await check();
     assert.equal(refusal, undefined);
@@ -197,8 +197,8 @@ describe('the preflight', { skip: noMysqld || without('followers', '8.0.27') }, 
   test("leaves nothing out of a plain server for having a provider's name", async () => {
     const users = ['azure_superuser', 'cloudsqlproxy', 'metrics_user_x', 'mover', 'rdsadmin', 'repluser'];
     await source.sql(`CREATE USER IF NOT EXISTS ${users}`, 'CREATE DATABASE metrics_user_telegraf');
-    const { notes, excludedSchemas } = await check();
-    assert.deepEqual(notes, []);
+    const { warnings, excludedSchemas } = await check();
+    assert.deepEqual(warnings, []);
     assert.ok(!excludedSchemas.includes('metrics_user_telegraf'));
     assert.deepEqual(await copiedUsers(), users);
   });

@@ -97,7 +97,7 @@ export function withTenants(beforeStart: (pod: Pod) => void) {
         logins,
         isComplete,
         text: [...outcomes.values()]
-          .flatMap(({ trouble, notes = [] }) => [trouble?.message, ...notes])
+          .flatMap(({ trouble, warnings = [] }) => [trouble?.message, ...warnings])
           .join(' '),
         reasons: wanted.requests.map(({ id }) =>
           outcomes.has(id) ? (outcomes.get(id)?.trouble?.reason ?? 'Ready') : 'Unavailable',

@@ -53,11 +53,11 @@ export function fullTextPort({ server, folders }: PodContext): FullTextPort {
       return { ...found, tables };
     },
     loadRecovery: () => readFile(file, 'utf8').then(recovery.read, () => undefined),
-    async saveRecovery(noted) {
+    async saveRecovery(record) {
       // The restore's reasons for skipping a rebuild are obsolete once all indexes are rebuilt, or after
       // another recovery.
       await rm(skippedFile, { force: true });
-      await writeFile(file, recovery.write(noted));
+      await writeFile(file, recovery.write(record));
     },
   };
 }

@@ -68,15 +68,15 @@ async function carryOut(
   const numberAt = ({ logs }: Volume, index: number): number => logs[index]?.number ?? 0;
   const keep = numberAt(before, count);
   const attempt = async () => {
-    const answer = await port.purgeBefore(keep).catch((error: unknown) => ({ error }));
-    return { answer, volume: await measure() };
+    const result = await port.purgeBefore(keep).catch((error: unknown) => ({ error }));
+    return { result, volume: await measure() };
   };
 
   if (before.free < MIB) await port.releaseReserve();
-  let { answer, volume } = await attempt();
+  let { result, volume } = await attempt();
   // Disconnect all binary log readers, because the server does not show which one holds the log. They
   // reconnect by themselves.
-  if (answer === 'in use' && numberAt(volume, 0) < numberAt(before, urgent)) {
+  if (result === 'in use' && numberAt(volume, 0) < numberAt(before, urgent)) {
     log('the volume is nearly full: disconnecting the readers of the binary log');
     await port
       .disconnectReaders()
@@ -84,10 +84,10 @@ async function carryOut(
         log(`could not disconnect the readers of the binary log: ${messageOf(error)}`),
       );
     await clock.sleep(READER_EXIT_WAIT_MS);
-    ({ answer, volume } = await attempt());
+    ({ result, volume } = await attempt());
   }
   if (numberAt(volume, 0) >= keep) return { volume, held };
-  const why = typeof answer === 'string' ? 'the oldest one is in use' : messageOf(answer.error);
+  const why = typeof result === 'string' ? 'the oldest one is in use' : messageOf(result.error);
   log(`binary logs are not purged: ${why}`);
   return { volume, held: 'refused' };
 }

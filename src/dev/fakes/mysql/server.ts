@@ -233,8 +233,8 @@ export class Server {
   receiveRows(rows: Rows | undefined): void {
     if (!rows) return;
     const { transactions } = this;
-    const news = Object.entries(rows).filter(([gtid]) => !isIn(transactions, gtid));
-    this.volume.rows = { ...this.volume.rows, ...Object.fromEntries(news) };
+    const added = Object.entries(rows).filter(([gtid]) => !isIn(transactions, gtid));
+    this.volume.rows = { ...this.volume.rows, ...Object.fromEntries(added) };
   }
 
   /**

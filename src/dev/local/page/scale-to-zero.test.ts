@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { IDLE_WINDOW_MS, ScaleToZeroEstimate } from './scale-to-zero.ts';
 
-describe('the sleep of the function', () => {
+describe('the sleep of the reconciler', () => {
   test('ends with a request, and begins again when there was none for as long as Knative waits', () => {
     const sleep = new ScaleToZeroEstimate();
     assert.deepEqual(sleep.spells(0), []);

@@ -1,5 +1,5 @@
 /**
- * The findings of preflight checks. An obstacle stops the copy, and a warning (the kind `note`) does not.
+ * The findings of preflight checks. An obstacle stops the copy, and a warning does not.
  * Each text is a sentence without its full stop.
  */
 
@@ -7,14 +7,14 @@ import { andMore } from '../../../util/abbreviate-list.ts';
 import type { PreflightFacts, Reading } from './facts.ts';
 
 export interface Finding {
-  readonly kind: 'obstacle' | 'note';
+  readonly kind: 'obstacle' | 'warning';
   readonly text: string;
 }
 
 export type Check = (facts: PreflightFacts) => readonly Finding[];
 
 export const obstacle = (text: string): Finding => ({ kind: 'obstacle', text });
-export const warning = (text: string): Finding => ({ kind: 'note', text });
+export const warning = (text: string): Finding => ({ kind: 'warning', text });
 
 /**
  * Runs `check` on a value that was read. If the read failed, reports that `subject` could not be checked;

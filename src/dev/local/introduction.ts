@@ -1,7 +1,7 @@
 /** The text that `npm start` prints first: its addresses, and commands to try. */
-import { applyCommand } from '../../paths.ts';
-import { RESYNC_COMMAND } from '../command-names.ts';
-import type { Format } from './printer.ts';
+import { applyCommand } from '../paths.ts';
+import { RESYNC_COMMAND } from './command-names.ts';
+import type { Format } from './output/printer.ts';
 
 interface Addresses {
   readonly sink: string;
