@@ -323,12 +323,7 @@ export function readResyncConfig(env: Environment): ResyncConfig {
   return {
     ...apiAccess(env),
     logLevel: logLevel(env),
-    sink: httpUrl(
-      'K_SINK',
-      env.K_SINK ?? '',
-      ['http:', 'https:'],
-      "the function's address (the URL of the reconciler)",
-    ),
+    sink: httpUrl('K_SINK', env.K_SINK ?? '', ['http:', 'https:'], "the function's address"),
     archiveSink: env.ARCHIVE_SINK
       ? httpUrl('ARCHIVE_SINK', env.ARCHIVE_SINK, ['http:', 'https:'], "the archiver's address")
       : undefined,
