@@ -69,16 +69,16 @@ export class EmbeddedCluster extends KubernetesCluster {
   }
 
   /**
-   * The time of the next scheduled work of a controller or server. The agents' ticks are excluded, because
-   * they never end.
+   * The time of the next scheduled work of a controller or MySQL server, or undefined if there is none. The
+   * agents' main loops are excluded, because they always have another iteration scheduled.
    */
   override get nextDue(): number | undefined {
     return earliest(super.nextDue, this.model.nextDue);
   }
 
   /**
-   * Lets the servers, the controllers and the garbage collector do all that they can do now. The agents begin
-   * the ticks that are due.
+   * Runs all work of the simulated servers, the controllers and the garbage collector that is due now. It
+   * also starts the due iterations of the agents' main loops, without waiting for them.
    */
   override settle(): void {
     this.model.advance(this.#clock().getTime());

@@ -53,7 +53,10 @@ export class EventSources {
     clients.onNotification((namespace, name) => void operator({ namespace, name }));
   }
 
-  /** Returns a function that stops the event sources. They have been posting since construction. */
+  /**
+   * Returns a function that stops the event sources. It starts nothing, because the constructor has already
+   * started them.
+   */
   run(): () => Promise<void> {
     return async () => {
       this.#stopped = true;

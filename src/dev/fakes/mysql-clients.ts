@@ -27,11 +27,17 @@ interface Doorbell {
   held: number;
 }
 
-/** The interval between the doorbell's attempts to reach the primary. */
+/**
+ * The interval at which the doorbell, the pod that holds connections while a sleeping Mysql wakes, tries to
+ * reach the primary.
+ */
 const DIAL_INTERVAL_MS = 250;
-/** The longest time that the doorbell holds a client. */
+/**
+ * The longest time that a client's connection is held while a sleeping Mysql wakes. After that, the
+ * connection fails.
+ */
 const MAX_HOLD_MS = 120_000;
-/** The longest pause between the doorbell's notifications to the reconciler. */
+/** The longest pause between two requests to the reconciler to wake a sleeping Mysql for a waiting client. */
 const MAX_NOTIFY_PAUSE_MS = 15_000;
 
 export class ModelledClients implements Runtime {

@@ -218,7 +218,10 @@ function restored(file: string): Restored & { readonly kubeconfig: string } {
   }
 }
 
-/** Applies the file and returns the Mysqls in it. Throws InvalidOption. */
+/**
+ * Applies a YAML manifest to the embedded cluster and returns the Mysqls in it. Throws InvalidOption if the
+ * file cannot be read or applied.
+ */
 export function applyFile(cluster: EmbeddedCluster, file: string): JsonObject[] {
   try {
     return cluster.applyYaml(readFileSync(file, 'utf8')).filter((object) => object.kind === KIND);
@@ -231,7 +234,10 @@ const holds = (mysql: JsonObject | undefined, type: string): boolean =>
   mysql !== undefined && conditionOf(mysql, type)?.status === 'True';
 const isReady = (mysql: JsonObject | undefined): boolean => holds(mysql, 'Ready');
 
-/** Shows when a Mysql becomes Ready, and when it is no longer Ready. */
+/**
+ * Prints each change of a Mysql's readiness and, with real servers, how to connect to it. Returns a function
+ * that stops the printing.
+ */
 function showReadiness({ api }: EmbeddedCluster, show: Printer, servers: Servers | undefined): () => void {
   return api.onChange(({ type, before, stored: { object, namespace, name } }) => {
     if (object.kind !== KIND || type === 'DELETED') return;

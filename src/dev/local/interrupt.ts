@@ -3,8 +3,9 @@
 const POLL_MS = 1_000;
 
 /**
- * Resolves on Ctrl-C or SIGTERM, when the launcher in bin.ts disconnects, or when the parent npm process has
- * exited, since npm forwards no signal. A second Ctrl-C ends the process at once, which is Node's default.
+ * Resolves on Ctrl-C or SIGTERM, when the launcher (cli-launcher.ts) disconnects, or when the parent npm
+ * process has exited, since npm forwards no signal. A second Ctrl-C ends the process at once, which is Node's
+ * default.
  */
 export const whenInterrupted = (): Promise<void> =>
   new Promise((resolve) => {

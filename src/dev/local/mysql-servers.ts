@@ -94,7 +94,8 @@ async function startServers(
       resolve: (text) => {
         const known = names[text];
         if (known) return known;
-        // The address of a headless Service resolves to the local addresses of all its pods.
+        // Replace a Service's in-cluster address, `name.namespace.svc:port`, with a comma-separated list of
+        // its pods' local addresses.
         return text.replace(/^([^.:]+)\.([^.:]+)\.svc:\d+$/, (whole, service, namespace) => {
           const ports = api ? portsOf(api, processes.book, namespace, service) : [];
           return ports.map((port) => `${LOOPBACK_HOST}:${port}`).join() || whole;

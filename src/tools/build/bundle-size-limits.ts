@@ -5,7 +5,10 @@
  */
 import type { BundleName } from './bundle.ts';
 
-/** The time that Knative takes to start an empty Service. */
+/**
+ * The time that Knative takes to cold-start a Service that does nothing. The bundles' load time budgets are
+ * fractions of it.
+ */
 const PLATFORM_START_MS = 1_430;
 const BUNDLE_BUDGET_MS = PLATFORM_START_MS / 20;
 /**

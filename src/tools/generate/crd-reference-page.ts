@@ -70,8 +70,8 @@ function rows(path: string, node: SchemaNode, isInInternal = false): string[][] 
 }
 
 /**
- * Formats a field's default. An object is not shown, because it exists only to make the defaults of its
- * fields apply.
+ * Formats a field's default value as Markdown. Returns '' if there is none or if it is an object: a CRD
+ * defaults an object only so that Kubernetes also applies the defaults of the nested fields.
  */
 const shown = (value: unknown): string =>
   value === undefined || typeof value === 'object' ? '' : `\`${String(value)}\``;

@@ -3,7 +3,10 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { table } from './markdown-table.ts';
 
-/** One place in the source that serves an earlier release. */
+/**
+ * A comment paragraph that marks code as needed only for the pods or stored data of an earlier operator
+ * release.
+ */
 export interface LegacyMarker {
   readonly kind: 'pods' | 'data';
   readonly commit: string;
@@ -15,7 +18,10 @@ const COMMENT = /^ *\/\*\*[\s\S]*?\*\/|(?:^ *(?:\/\/|#)(?: .*)?\n)+/gm;
 const COMMENT_SYNTAX = /\*\/$|^ *(?:\/\*\*|\*\/?|\/\/|#)/gm;
 const MARKER = /Legacy\s+\((pods|data)\s+of\s+([0-9a-f]{7})\):([\s\S]*?)(?=\n *\n|Legacy\s+\(|$)/g;
 
-/** Returns the markers in a source file. Each one reaches to the end of its paragraph. */
+/**
+ * Parses the comment paragraphs in a source file that mark code as needed only for an earlier operator
+ * release.
+ */
 export const legacyMarkersIn = (source: string): LegacyMarker[] =>
   (source.match(COMMENT) ?? [])
     .flatMap((comment) => [...comment.replace(COMMENT_SYNTAX, '').matchAll(MARKER)])

@@ -197,7 +197,8 @@ const SCHEMA = {
     // Helm adds `global` when this chart is a subchart.
     global: { type: 'object' },
   },
-  // Never require a new value, because `helm upgrade --reuse-values` does not add new defaults.
+  // Do not add new chart values to this list. `helm upgrade --reuse-values` does not fill in new defaults, so
+  // the upgrade would fail validation.
   //
   // Legacy (data of 3b61ee4): Helm releases of that chart lack the values that were added later, so the
   // chart's schema leaves them optional.

@@ -66,7 +66,8 @@ function readBase(folder: string, architecture: Architecture) {
   const [top]: [Descriptor] = JSON.parse(readFileSync(join(folder, 'index.json'), 'utf8')).manifests;
   const manifest: { config: Descriptor; layers: Descriptor[] } = JSON.parse(read(top).toString());
   const { architecture: found, config, rootfs } = JSON.parse(read(manifest.config).toString());
-  // For a single-architecture image, skopeo ignores the architecture that was requested.
+  // Check the architecture, because skopeo copies a single-architecture image even if another architecture
+  // was requested.
   if (found !== architecture)
     throw new Misused(
       `--base has no image for ${architecture}, only for ${found}: name one with both amd64 and arm64`,

@@ -1,4 +1,7 @@
-/** Manages the agents of all simulated members, and the virtual clock that drives their ticks. */
+/**
+ * Manages the agents of all simulated members, and the virtual clock that drives their ticks. A tick is one
+ * iteration of an agent's main loop.
+ */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { LABEL } from '../../../api/names.ts';
 import { type Api, textAt } from '../kubernetes/index.ts';
@@ -9,8 +12,8 @@ import type { Sinks } from './ports/pod.ts';
 import { TICKS_TO_REACT } from './tick-schedule.ts';
 
 /**
- * The maximum number of ticks that `catchUp` gives an agent. It allows for three reactions in a row, because
- * a task's reaction to one change is itself a change.
+ * The maximum number of loop iterations (ticks) that `catchUp` runs for an agent. An agent's reaction to a
+ * change is itself a change that it may react to, so this allows for a chain of three reactions.
  */
 const CATCH_UP_TICKS = 3 * TICKS_TO_REACT;
 
@@ -37,7 +40,7 @@ export class ModelledAgents implements AgentEnvironment {
     return this.#api();
   }
 
-  /** The virtual time of the next tick of any agent. A running agent always has a next tick. */
+  /** The virtual time at which any agent next runs its main loop, or undefined if no agent is running. */
   get nextTick(): number | undefined {
     return this.ticks.next;
   }
@@ -76,15 +79,17 @@ export class ModelledAgents implements AgentEnvironment {
   }
 
   /**
-   * Starts the ticks that are due by the model's clock. After a jump of that clock, each agent ticks once.
+   * Starts an iteration of the main loop in each agent that is due at the current virtual time. If the clock
+   * has jumped over several of an agent's iterations, only one runs.
    */
   advance(): void {
     this.ticks.advance(this.model.now);
   }
 
   /**
-   * Ticks each agent, without advancing the clock, until it has reacted to all changes. This is for tests
-   * that move the clock in jumps.
+   * Runs each agent's main loop, without advancing the clock, until the agent has reacted to all changes or
+   * `CATCH_UP_TICKS` is reached. Tests that move the clock in jumps need this, because a jump skips
+   * iterations.
    */
   async catchUp(): Promise<void> {
     await nextTurn();

@@ -1,6 +1,6 @@
 /**
- * Simulates the agent's container in a member's pod. It starts and kills the agent's process, schedules its
- * ticks, and plays the preStop hook.
+ * Simulates the agent's container in a member's pod. It starts and kills the agent's process, schedules the
+ * iterations of its main loop (ticks), and simulates the preStop hook.
  */
 import type { Api, SidecarState } from '../kubernetes/index.ts';
 import type { GroupModel, Server } from '../mysql/index.ts';
@@ -15,8 +15,8 @@ import { AT_REST_AFTER_MS, nextTickAt, TICKS_TO_REACT } from './tick-schedule.ts
 export interface AgentHooks {
   readonly log?: (server: Server, message: string) => void;
   /**
-   * Called before and after each call that an agent makes to one of its ports. Only agent processes that
-   * start after the hook was set call it.
+   * Called before and after each call that an agent makes to one of its ports, its interfaces to MySQL, files
+   * and Kubernetes. The hook applies only to agent processes that start after it was set.
    */
   readonly step?: (agent: AgentContainer, step: AgentStep) => void;
   /** Returns the delay, in milliseconds, of an agent's next read of the Mysql or patch of a pod. */
@@ -27,7 +27,7 @@ export interface AgentHooks {
 export interface AgentEnvironment {
   readonly model: GroupModel;
   readonly api: Api;
-  /** A separate virtual clock on which only the agents' ticks are scheduled. */
+  /** A separate virtual clock that schedules only the iterations of the agents' main loops (ticks). */
   readonly ticks: VirtualTime;
   /** The containers whose agents have recently seen or made a change. */
   readonly busy: Set<AgentContainer>;
@@ -73,7 +73,10 @@ export class AgentContainer implements AgentPod {
     return this.#process !== undefined;
   }
 
-  /** True if the agent is able to tick now and may need more ticks to react to the last change. */
+  /**
+   * True if the agent has run its main loop too few times since the last change to have reacted to it, and
+   * can start another iteration now.
+   */
   get isBehind(): boolean {
     return this.#ticksSinceChange < TICKS_TO_REACT && this.isRunning && !this.#isTicking;
   }
@@ -143,8 +146,8 @@ export class AgentContainer implements AgentPod {
   }
 
   /**
-   * Records that something visible to the agent may have changed, so that the agent ticks at its full rate
-   * again.
+   * Records that something visible to the agent may have changed. A simulated agent slows its main loop down
+   * while nothing changes, and this restores the normal rate.
    */
   recordChange(): void {
     if (!this.isRunning) return;
@@ -154,7 +157,10 @@ export class AgentContainer implements AgentPod {
     this.#schedule();
   }
 
-  /** Ticks now, unless the last tick is still under way. */
+  /**
+   * Starts one iteration of the agent's main loop, unless the agent is down or the previous iteration is
+   * still running. `mustBeFull` makes it include the less frequent checks.
+   */
   tick(mustBeFull = false): void {
     if (this.model.now - this.#changedAt >= AT_REST_AFTER_MS) this.#node.busy.delete(this);
     if (!this.#process || this.#isTicking) return;
@@ -179,7 +185,10 @@ export class AgentContainer implements AgentPod {
     this.#node.changed(this.server);
   }
 
-  /** Implements `Running.runSidecar`. A changed image restarts the agent, and an undefined image stops it. */
+  /**
+   * Makes the agent's container run from `image`, on behalf of the fake kubelet, and returns its state. A
+   * changed image restarts the agent, and an undefined image stops it.
+   */
   run(image: string | undefined): SidecarState {
     const before = this.#image;
     this.#image = image ?? '';

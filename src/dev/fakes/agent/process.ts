@@ -1,6 +1,7 @@
 /**
- * Simulates one process of a member's agent, which runs the real tasks in the real loop. A test can kill the
- * process before or after any call to a port.
+ * Simulates one process of a member's agent, which runs the real tasks in the real loop. The tasks reach
+ * MySQL, files and Kubernetes through interfaces called ports, and a test can kill the process before or
+ * after any call to one.
  */
 import { ticking } from '../../../agent/tasks/loop.ts';
 import { Publisher } from '../../../agent/tasks/publisher.ts';
@@ -9,9 +10,12 @@ import { sessionPort } from './ports/agent-session.ts';
 import type { AgentPod } from './ports/pod.ts';
 import { agentTasksOf } from './tasks.ts';
 
-/** The moment just before or after an agent calls a port, at which a test may kill the agent. */
+/**
+ * The moment just before or after an agent calls out to MySQL, a file or Kubernetes. A test may kill the
+ * agent at any such moment.
+ */
 export interface AgentStep {
-  /** The names of the port and the method, such as `api.patchPod`. */
+  /** The interface and method that the agent calls, such as `api.patchPod`. */
   readonly call: string;
   readonly when: 'before' | 'after';
   readonly args: readonly unknown[];
@@ -23,20 +27,27 @@ export interface ProcessOptions {
   readonly pod: AgentPod;
   /** The files in which the agent keeps state across its restarts, as JSON text by name. */
   readonly remembered: Map<string, string>;
-  /** Milliseconds between two ticks of a real agent. */
+  /** The normal interval between two iterations of the agent's main loop, in milliseconds. */
   readonly period: number;
   readonly log: (message: string) => void;
-  /** Called before and after each call to a port. The callback may kill the process. */
+  /**
+   * Called before and after each of the agent's calls to MySQL, a file or Kubernetes. The callback may kill
+   * the process.
+   */
   readonly onStep: ((step: AgentStep) => void) | undefined;
 }
 
-/** Every fifth tick is a full one, which also runs the less frequent checks, as in the real agent. */
+/**
+ * As in the real agent, every fifth iteration (tick) of the main loop is a full one, which also runs the less
+ * frequent checks.
+ */
 const TICKS_PER_FULL = 5;
 const TICKS_PER_REPEAT = 10;
 const SECOND = 1_000;
 /**
- * A sleep up to this long counts as polling, and lasts until the next tick instead. Polling can find
- * something new only after a change, and a tick follows every change.
+ * A task that sleeps for at most this long is assumed to be polling, and is instead woken by the next
+ * iteration of the agent's main loop. The task misses nothing, because every change in the simulation
+ * triggers such an iteration.
  */
 const MAX_POLL_MS = 100;
 
@@ -44,7 +55,10 @@ export class AgentProcess {
   /** Runs the agent's graceful shutdown, as SIGTERM does. */
   readonly finish: () => Promise<void>;
   readonly #options: ProcessOptions;
-  /** Callbacks that wake the polling tasks at the next tick. */
+  /**
+   * Callbacks that wake the tasks that sleep between two polls. The next iteration of the agent's main loop
+   * calls them.
+   */
   readonly #polls: (() => void)[] = [];
   readonly #newLoop: () => () => Promise<Tick>;
   #loop: (() => Promise<Tick>) | undefined;
@@ -78,8 +92,8 @@ export class AgentProcess {
   async tick(mustBeFull: boolean): Promise<void> {
     const { pod, period } = this.#options;
     for (const wake of this.#polls.splice(0)) wake();
-    // If a full tick fell into the pause since the last tick, make up for it by starting a new loop, whose
-    // first tick is always full.
+    // The simulation skips iterations of the loop while nothing changes, so the less frequent checks may be
+    // overdue. If so, start a new loop, whose first iteration always runs them.
     if (!this.#loop || mustBeFull || pod.model.now - this.#fullAt > TICKS_PER_FULL * period)
       this.#loop = this.#newLoop();
     try {
@@ -91,8 +105,8 @@ export class AgentProcess {
   }
 
   /**
-   * Kills the process: its further calls to ports have no effect, and its sleeps never end. Requests that it
-   * has already sent still arrive.
+   * Kills the simulated process: its further calls to MySQL, files and Kubernetes throw, and its sleeps never
+   * end. Requests that it has already sent still arrive.
    */
   kill(): void {
     this.#isAlive = false;
@@ -100,7 +114,8 @@ export class AgentProcess {
   }
 
   /**
-   * Rethrows an error unless the process was killed, in which case every call to a port is expected to throw.
+   * Rethrows an error unless the simulated process was killed. Errors are expected after a kill, because the
+   * tasks' code keeps running while all of its I/O throws.
    */
   #rethrowIfAlive(error: unknown): void {
     if (this.#isAlive) throw error;

@@ -42,7 +42,8 @@ interface Ports {
   readonly pod: AgentPod;
   readonly session: PublishPort;
   /**
-   * Wraps a port so that a test can observe each call and kill the agent at it. Every port must be wrapped.
+   * Wraps a port, which is a task's interface to MySQL, files or Kubernetes, so that a test can observe each
+   * call and kill the agent at it. Every port must be wrapped.
    */
   port<Port extends object>(name: string, port: Port): Port;
 }

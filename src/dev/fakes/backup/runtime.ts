@@ -258,8 +258,8 @@ class JobPod implements Running {
   #end(exitCode: number, message: string): void {
     if (this.#isOver) return;
     this.ended.push({ exitCode, message, at: this.#options.model.now });
-    // The `serve.sh` container exits successfully together with the step that it serves, whose simulation
-    // includes its work.
+    // The `serve.sh` container only runs a temporary mysqld for the container that has just exited. It is not
+    // simulated separately, so record its successful exit now.
     if (this.#current?.name === 'serve')
       this.ended.push({ exitCode: 0, message: '', at: this.#options.model.now });
     if (exitCode === 0) this.#begin();

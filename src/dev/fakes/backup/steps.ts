@@ -1,7 +1,7 @@
 /**
  * Simulates what each container of a Job does to the members, the volume and the bucket. A simulated server's
- * data is its GTID set and its named rows. Naming, manifests, retention and the choice of a backup use the
- * production code.
+ * data is its GTID set, and an optional string for each transaction that stands for a row. Naming, manifests,
+ * retention and the choice of a backup use the production code.
  */
 import { createHash } from 'node:crypto';
 import { text } from 'node:stream/consumers';
@@ -242,8 +242,9 @@ async function find(context: StepContext): Promise<undefined> {
 }
 
 /**
- * Plans a restore to exactly the GTID set of the live checksums. Returns undefined if there are no checksums
- * or that set cannot be reached. Throws Retryable while the binlog archive may still catch up.
+ * Plans a verification's restore to exactly the GTID set at which the running Mysql's tables were
+ * checksummed, so that the two can be compared. Returns undefined if there are no checksums or that set
+ * cannot be reached. Throws Retryable while the binlog archive may still catch up.
  */
 async function planToChecksums({ env, store, left, now }: StepContext): Promise<RestorePlan | undefined> {
   const { checksums } = left;

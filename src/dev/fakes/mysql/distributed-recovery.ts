@@ -27,8 +27,9 @@ const DONOR_IS_BUSY = 'clone failed: Too many concurrent clone operations. Maxim
 export class DistributedRecovery {
   readonly #options: RecoveryOptions;
   /**
-   * The latest clone recipient of each donor. The saved `Server.life` shows whether the recipient has
-   * restarted or left the group since.
+   * The latest clone recipient of each donor. `life` is the recipient's generation counter at the start of
+   * the clone. If the counter has changed, the recipient has restarted or left the group, so that clone is
+   * over.
    */
   readonly #recipients = new WeakMap<Server, { readonly server: Server; readonly life: number }>();
 

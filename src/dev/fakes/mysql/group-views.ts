@@ -54,14 +54,15 @@ export class Views {
 
   /**
    * Removes the server from its group gracefully. A group without a majority cannot agree on a new view, so
-   * it treats the server as a silent member.
+   * it keeps listing the server and sees it become UNREACHABLE.
    */
   depart(server: Server): void {
     const { view } = server;
     if (!view) return;
     const agreed = server.hasMajority;
     server.view = undefined;
-    // A silent member stays listed, even if it has restarted and no longer holds the view.
+    // A member that has stopped responding stays in the membership list until it is expelled, even if it has
+    // since restarted and forgotten the group.
     const rest = view.members.filter(
       (member) => member !== server && (member.view === view || member.silentSince !== undefined),
     );
@@ -88,12 +89,13 @@ export class Views {
   }
 
   /**
-   * Handles a silent server that can communicate again. If the others have expelled it, it goes to ERROR
-   * after `staleViewMs`. Otherwise it catches up.
+   * Handles a server that can communicate again after a pause or a network fault. If the others have expelled
+   * it, it goes to ERROR after `staleViewMs`. Otherwise it catches up.
    */
   reconnected(server: Server, staleViewMs: number): void {
     const { view, life } = server;
-    // A server that is in no group remains silent to the members that still list it.
+    // A server that has left its group sends no group messages even after it reconnects, so members that
+    // still list it continue to see it as unreachable.
     if (!view) return this.#changed(server);
     const newer = view.members.find((member) => member.view && member.view !== view)?.view;
     if (newer && !newer.members.includes(server)) {
@@ -147,8 +149,8 @@ export class Views {
   }
 
   /**
-   * Schedules another attempt to expel the members that are still silent, because this server's return may
-   * have restored the majority.
+   * Schedules another attempt to expel the members that are still unreachable. Expelling needs a majority,
+   * which the return of the given server may have restored.
    */
   #suspectAgain({ view }: Server): void {
     const { unreachable, expel } = this.#times;

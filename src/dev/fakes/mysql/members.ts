@@ -57,8 +57,8 @@ export class ModelMembers implements Members {
     { expected, history: timeline, standalone, readOnly }: BootstrapOptions,
   ): Promise<void> {
     const server = this.#connect(member);
-    // The group may have started since the reconciler decided to bootstrap it, and may have new transactions.
-    // Nothing is left to do then, so `expected` is not checked.
+    // If the server is already in a group, another bootstrap has succeeded since the reconciler decided on
+    // this one. Return before the GTID check below, which the group's new transactions would fail.
     if (server.view) return;
     const executed = formatGtidSet(server.volume.executed);
     if (executed !== expected) {

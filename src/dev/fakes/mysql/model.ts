@@ -156,8 +156,9 @@ export class GroupModel {
   }
 
   /**
-   * Restores a backup to the volume of the bootstrap member, and begins a new timeline. A volume that an
-   * earlier restore has filled is left unchanged. Returns false if the volume holds other data.
+   * Restores a backup to the volume of the member that will bootstrap the group, and adds the GTID that marks
+   * a new transaction history (timeline). Returns true on success, or if an earlier restore has filled the
+   * volume. Returns false if the volume holds other data.
    */
   restore(
     uid: string,
@@ -317,7 +318,10 @@ export class GroupModel {
 
   // The following methods simulate administrative SQL statements.
 
-  /** Commits the empty transaction that marks the start of a timeline (src/mysql/group/timeline.ts). */
+  /**
+   * Commits an empty transaction whose GTID marks the start of a new transaction history, or timeline
+   * (src/mysql/group/timeline.ts).
+   */
   mark(server: Server, timeline: string): void {
     this.#transactions.mark(server, `${timeline}:1`, this.now);
   }
@@ -438,8 +442,9 @@ export class GroupModel {
   }
 
   /**
-   * Commits a transaction with a given GTID, even on a fenced server. Followers use this for their source's
-   * transactions and for their promotion. Returns true if a majority has the transaction.
+   * Commits a transaction with a given GTID, even on a read-only primary. A Mysql that replicates from an
+   * external source uses this for the source's transactions and to record its own promotion. Returns true if
+   * a majority has the transaction.
    */
   commitAs(server: Server, gtid: string, row?: string): boolean {
     const isAcknowledged = this.#transactions.commitAs(server, gtid, this.now, row);
@@ -459,8 +464,8 @@ export class GroupModel {
   }
 
   /**
-   * Simulates a DDL statement after which `keylessTables` lack a primary key. Without that argument, the
-   * statement starts and keeps running.
+   * Simulates a DDL statement. With `keylessTables`, the statement finishes and leaves exactly those tables
+   * without a primary key. Without that argument, it starts and keeps running.
    */
   alterTables(server: Server, keylessTables?: readonly string[]): void {
     server.ddlCount += 1;
@@ -481,8 +486,8 @@ export class GroupModel {
   }
 
   /**
-   * Fences or unfences every member of the server's group. A fence disables the Group Replication member
-   * action that makes a primary writable.
+   * Sets whether the server's group refuses all writes (is fenced). This simulates disabling, on every
+   * member, the Group Replication member action that makes a primary writable.
    */
   fence(server: Server, isFenced: boolean): void {
     for (const { volume } of server.view?.members ?? [server])
@@ -583,8 +588,8 @@ export class GroupModel {
     server.sessions = new Sessions();
     server.logSwitches = 0;
     server.isLogOff = false;
-    // The operator counts failed starts of Group Replication in the error log, which is empty after a
-    // restart.
+    // Reset the count of failed Group Replication starts. On a real server, the operator reads that count
+    // from the error log, which is empty after a restart.
     server.refusals = 0;
     server.applierError = undefined;
     server.hangs = false;

@@ -34,7 +34,8 @@ export interface Volume {
   /** True if the volume's server refuses writes even as the primary. */
   fenced?: boolean;
   /**
-   * The rows of the executed and received transactions. A transaction has a row only if its writer named one.
+   * The rows of the executed and received transactions, by GTID. A row is a string that a test may attach to
+   * a write in order to trace it.
    */
   rows?: Rows;
   /**
@@ -43,7 +44,9 @@ export interface Volume {
   unloggedTables?: readonly string[];
   /** The error of a transaction that cannot be applied to this data. Only a clone clears it. */
   unappliable?: ApplierError;
-  /** The agent's saved evidence of unlogged writes, which it keeps on the data volume. */
+  /**
+   * The indicators of writes that bypassed the binary log, as the agent has saved them on the data volume.
+   */
   marks?: Marks;
   /** The binary log files that have been rotated and not purged, oldest first. */
   closedLogs?: readonly ClosedLog[];
@@ -102,7 +105,10 @@ export class Server {
   process: 'starting' | 'running' | 'paused' | 'stopped' = 'starting';
   state: MemberState = 'OFFLINE';
   view: View | undefined;
-  /** True if the server's last bootstrap or join was told that the administrative port may be blocked. */
+  /**
+   * True if the operator last started Group Replication on this server without using the administrative port,
+   * because other members might be unable to reach that port.
+   */
   isAdminPortClosed = false;
   /**
    * The view in which the server timed out waiting for a majority. While in ERROR, the server still lists the
@@ -161,8 +167,8 @@ export class Server {
    */
   life = 0;
   /**
-   * The value of `life` when the server was made read-only without a persistent fence. The server stays
-   * read-only until it restarts or leaves its group.
+   * The value of the generation counter `life` when the server was made temporarily read-only. The server is
+   * read-only while the two are equal, that is, until it restarts or leaves its group.
    */
   readOnlyInLife: number | undefined;
 

@@ -25,7 +25,7 @@ export interface Times {
    * group_replication_unreachable_majority_timeout.
    */
   readonly unreachableMajority: number;
-  /** The interval between two ticks of a member's agent. */
+  /** The interval between two iterations of the main loop of a member's agent. */
   readonly tick: number;
 }
 

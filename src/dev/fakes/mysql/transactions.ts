@@ -24,9 +24,11 @@ export interface Content {
 export class Transactions {
   readonly #acknowledged = new Map<string, GtidSet>();
   /**
-   * The highest transaction number so far. All groups share this counter, so that a GTID identifies one
-   * write. A write that names its row is identified by the row instead: it gets its primary's next number, as
-   * in MySQL, so two groups may give the same GTID to different rows.
+   * The highest GTID sequence number used by any group. A write normally takes the next one, so that tests
+   * can identify the write by its GTID alone.
+   *
+   * A write that carries a `row` value can be identified by that value. It takes its own primary's next
+   * number instead, as in MySQL, so two diverged groups may give the same GTID to different rows.
    */
   #last = 0;
   /** The commit time of each transaction, by GTID, in milliseconds since 1970. */
@@ -71,8 +73,9 @@ export class Transactions {
   }
 
   /**
-   * Commits a transaction with a given GTID, even on a fenced primary. Followers use this for their source's
-   * transactions and for their promotion.
+   * Commits a transaction with a given GTID, even on a read-only primary. A Mysql that replicates from an
+   * external source uses this for the source's transactions and to record its own promotion. Returns false if
+   * the server is not a primary with a majority.
    */
   commitAs(primary: Server, gtid: string, now: number, row?: string): boolean {
     if (!primary.believesWritable || !primary.hasMajority) return false;
@@ -105,7 +108,8 @@ export class Transactions {
   }
 
   /**
-   * Returns the latest digest of this kind that the server has applied, or undefined if it has applied none.
+   * Returns the digest of the user definitions, or of the pooler's account, that the server has most recently
+   * applied. Returns undefined if it has applied none.
    */
   digestOf(what: 'users' | 'pooler', { volume: { executed } }: Server): string | undefined {
     return [...this.#digests[what]].findLast(([gtid]) => contains(executed, parseGtidSet(gtid)))?.[1];

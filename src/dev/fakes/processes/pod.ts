@@ -70,8 +70,9 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   '/app/seed.cjs': programPath('seed'),
 };
 /**
- * False for a Node flag of the image that cannot be used locally. `--jitless` disables WebAssembly, which
- * Node needs to run TypeScript, and versions newer than the image's reject the pooler's scavenger flag.
+ * Returns false for a Node flag in a container's command that must be dropped locally. `--jitless` disables
+ * WebAssembly, which Node needs to run TypeScript. Node versions after 24 reject the pooler's `--scavenger-…`
+ * garbage collector flag.
  */
 const worksOnThisNode = (arg: string): boolean =>
   arg !== '--jitless' && (process.versions.node.startsWith('24.') || !arg.startsWith('--scavenger-'));
@@ -100,7 +101,10 @@ export class PodProcesses implements Running {
   #container: Container | undefined;
   readonly #sidecars = new Map<string, Sidecar>();
   readonly #prepared = Promise.withResolvers<void>();
-  /** For a doorbell or pooler: the local address of the primary's Service. */
+  /**
+   * The local `host:port` that forwards to the primary's Service. It is set only in the pods that proxy
+   * client connections: doorbells and poolers.
+   */
   #primary: string | undefined;
   /** The processes that `kubectl exec` is running in this pod. */
   readonly #execs = new Set<ChildProcess>();
@@ -147,8 +151,8 @@ export class PodProcesses implements Running {
     const folder = dirname(this.#options.installation.mysqld);
     const PATH = folder === '.' ? process.env.PATH : `${folder}:${process.env.PATH}`;
     const quoted = whole.map((part) => `'${part.replaceAll("'", "'\\''")}'`).join(' ');
-    // `script` waits for all of its children. The extra shell keeps the process group's watchdog from
-    // becoming one of them.
+    // `script` provides the terminal, and waits for all of its child processes. Run it under an extra shell,
+    // or it would inherit the watchdog process that `spawnGuarded` starts and wait for that forever.
     const onTerminal = ['sh', '-c', 'script -qec "$0" /dev/null; exit', quoted];
     const env = { ...this.#environment(container), PATH, TERM: process.env.TERM };
     const child = spawnGuarded(tty ? onTerminal : whole, env, { stdin: 'pipe' });
@@ -291,7 +295,8 @@ export class PodProcesses implements Running {
   }
 
   /**
-   * Runs the init containers of a Job one after the other, until one fails, and then its containers together.
+   * Runs a Job's pod and appends each container's exit to `ended`. The init containers run in sequence, and
+   * then the main containers in parallel. If an init container fails, no later container starts.
    */
   async #runToCompletion(ended: ContainerExit[]): Promise<void> {
     const { pod, changed } = this.#options;
@@ -302,8 +307,8 @@ export class PodProcesses implements Running {
       if (this.#terminating.signal.aborted) return;
       const running = containers.map((container) => this.#run(container, textsAt(container, 'command')));
       this.#container = running[0];
-      // The first container writes the termination message for all. The others normally exit with it, but
-      // must be killed if the pod was deleted before the first had connected to them.
+      // The other containers serve the first, and normally exit when it has finished. If the pod is deleted
+      // before the first has connected to them, they would keep waiting, so kill them.
       void running[0]?.ended.then(() => {
         if (this.#terminating.signal.aborted) for (const one of running.slice(1)) void one.kill();
       });

@@ -32,8 +32,9 @@ function listenOn(port: number): Promise<Server | undefined> {
 }
 
 /**
- * Yields every second port of the blocks that this process reserves. A process holds a block for as long as
- * it listens on the block's first port.
+ * Yields candidate ports from blocks that this process reserves, skipping every other port to leave room for
+ * a server's administrative port. A process reserves a block against parallel runs by listening on the
+ * block's first port.
  */
 async function* ownPorts(): AsyncGenerator<number, undefined> {
   for (let first = FIRST_PORT; first < LAST_PORT; first += BLOCK_PORTS) {

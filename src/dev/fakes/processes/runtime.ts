@@ -100,8 +100,8 @@ export class Processes implements Runtime, AsyncDisposable {
   }
 
   /**
-   * Stops all pods in parallel, without hooks and with a short grace period. A user is waiting for the exit,
-   * and MySQL's data survives a kill.
+   * Stops all pods in parallel, without preStop hooks and with a short grace period, so that the user does
+   * not wait long for the program to exit. This is safe because MySQL's data survives a kill.
    */
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(

@@ -25,7 +25,10 @@ export class Sidecar implements SidecarState {
   #starts = 0;
   /** Aborted to end the restart loop, when the sidecar is stopped or its image changes. */
   #wanted = new AbortController();
-  /** Resolves when the containers of all images so far have exited. */
+  /**
+   * Resolves when the sidecar's current restart loop and all earlier ones have ended. After a change of
+   * image, the new container waits for this, so that two never run at once.
+   */
   #over: Promise<unknown>;
 
   constructor(options: SidecarOptions) {

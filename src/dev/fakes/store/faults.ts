@@ -27,9 +27,9 @@ export interface ReceivedRequest {
 }
 
 export interface Injection {
-  /** How many requests fail. Default: one. */
+  /** The number of matching requests that get the fault. The default is one. */
   readonly times?: number;
-  /** Which requests fail. Default: all. */
+  /** Selects the requests that can get the fault. By default, every request matches. */
   readonly when?: (request: ReceivedRequest) => boolean;
 }
 

@@ -1,4 +1,4 @@
-/** Prints the progress of `npm start` as text or JSON, and passes the same rows to the status page. */
+/** Prints the progress of `npm start` as text or JSON, and passes the same lines to the status page. */
 import { styleText } from 'node:util';
 import type { Condition } from '../../../api/mysql.ts';
 import { type MysqlRef, refKey } from '../../../api/names.ts';
@@ -58,7 +58,10 @@ export class Printer {
     this.#print = print;
   }
 
-  /** Calls the listener with every row, printed or not. Returns a function that unsubscribes it. */
+  /**
+   * Calls the listener with every line of the activity feed, including those that the terminal's output
+   * format hides. Returns a function that unsubscribes it.
+   */
   onRow(listener: (row: Row) => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
@@ -68,7 +71,7 @@ export class Printer {
     return Math.round((performance.now() - this.#started) / 100) / 10;
   }
 
-  /** Prints `text` for a person, or `facts` as JSON. */
+  /** Prints `facts` as one JSON line under `--json`, and otherwise prints `text`. */
   say(text: string, facts: Readonly<Record<string, unknown>>): void {
     if (this.#format === 'json') this.#line(facts);
     else this.#print(text);
@@ -110,8 +113,8 @@ export class Printer {
   }
 
   reconcile(ref: MysqlRef, { state, message, writes, failure }: ReconcileResult): void {
-    // An event about a Service such as `shop-read` also reconciles a Mysql of that full name, which rarely
-    // exists. Hide the resulting `Gone`.
+    // The Service `shop-read` could belong to the Mysql `shop` or to one named `shop-read`, so its events
+    // reconcile both. The second rarely exists, so do not print that it is `Gone`.
     if (state === 'Gone' && WATCHED.some((one) => one.isSuffixOptional && one.suffix?.test(ref.name))) return;
     const key = refKey(ref);
     const isDispatch = key === refKey(TENANT_SCAN_SUBJECT);
@@ -137,8 +140,8 @@ export class Printer {
   }
 
   /**
-   * Reports a change of a Mysql's Ready condition. The summary omits it, since `reconcile` prints its
-   * message.
+   * Reports that a Mysql has become Ready or is no longer Ready. The line is printed only with `--verbose` or
+   * `--json`, because the default output already shows the same message as the result of the reconcile.
    */
   ready(key: string, ready: boolean, message: string): void {
     this.#row(
@@ -167,7 +170,10 @@ export class Printer {
     );
   }
 
-  /** Prints the result of `--once` as the last line. Rows that arise during the shutdown are suppressed. */
+  /**
+   * Prints the result of `--once` as JSON, and silences the activity feed so that the result stays the last
+   * line during the shutdown.
+   */
   result(object: Readonly<Record<string, unknown>>): void {
     this.#print(JSON.stringify(object));
     this.#ended = true;
@@ -188,7 +194,10 @@ export class Printer {
     else if (level !== 'warn') this.#print(line.trimEnd());
   }
 
-  /** Passes a row to the listeners and prints it. The summary format omits a row that is only a detail. */
+  /**
+   * Passes a line of the activity feed to the listeners and prints it. With `isDetail`, the line is printed
+   * only under `--verbose` or `--json`.
+   */
   #row(row: Row, facts: Readonly<Record<string, unknown>>, { isDetail = false } = {}): void {
     for (const listener of this.#listeners) listener(row);
     if (this.#format === 'json') return this.#line(facts);

@@ -14,8 +14,8 @@ import type { AgentPod } from './pod.ts';
 export const respondsLocally = ({ process, hangs }: Server): boolean => process === 'running' && !hangs;
 
 /**
- * Returns the pod's server so that a port can run a statement on it. Throws Disconnected if the server does
- * not respond.
+ * Returns the pod's simulated server, so that the caller can run a statement on it. Throws Disconnected if
+ * the server does not respond.
  */
 export function connected({ server }: AgentPod): Server {
   if (!respondsLocally(server)) throw new Disconnected(`${server.pod} does not answer`);
@@ -26,8 +26,8 @@ export function sessionPort(pod: AgentPod): StatusPort & PublishPort {
   const { server, model } = pod;
   let connection = 0;
   /**
-   * The value of `server.starts` when the session was opened. If the two differ, a restart has ended the
-   * session.
+   * How many times mysqld had started when this session was opened. If `server.starts` differs now, a restart
+   * has ended the session.
    */
   let openIn: number | undefined;
 

@@ -7,8 +7,8 @@ import { connected } from './agent-session.ts';
 import type { AgentPod } from './pod.ts';
 
 /**
- * Returns the port of the applier task. It reports no blockers, because no simulated session blocks an
- * applier.
+ * Returns the interface through which the agent reads a simulated server's replication backlog and sets its
+ * election weight. It reports no blocking sessions, because simulated sessions never block the applier.
  */
 export const applierPort = (pod: AgentPod): ApplierPort => ({
   settings: () => replicationSettingsIn(pod.config(REPLICATION_KEY)),

@@ -5,8 +5,8 @@ import { connected } from './agent-session.ts';
 import type { AgentPod } from './pod.ts';
 
 /**
- * Returns the port of the sessions task. It reports no refused writes, because simulated writes belong to no
- * session.
+ * Returns the interface through which the agent closes a simulated server's client sessions. It has no count
+ * of writes that failed on a read-only server, because simulated writes belong to no session.
  */
 export const sessionsPort = (pod: AgentPod): SessionsPort => ({
   routeLag: 2_000,

@@ -1,6 +1,7 @@
 /**
- * Connects the agent's follow task to a simulated server, its replication channel and its source. The
- * simulation has no accounts, scheduled events or passwords, and the channel's lock is always free.
+ * Connects the agent's follow task, which replicates from an external source server, to a simulated member,
+ * channel and source. The simulation has no accounts, scheduled events or passwords, and the lock that guards
+ * the channel is always free.
  */
 import {
   type ChannelPort,
@@ -25,7 +26,10 @@ import { stallPort } from './stall.ts';
 /** The size that each unapplied transaction is assumed to have in the relay log. */
 const TRANSACTION_BYTES = 1_000;
 const PORT = 3306;
-/** The longest delay of the source's response. It equals the timeout of the real adapter. */
+/**
+ * The longest time by which the simulation delays a response of the replication source. It equals the real
+ * agent's timeout for that request.
+ */
 const MAX_RESPONSE_DELAY_MS = 5_000;
 
 const SETUP: Setup = {
@@ -147,8 +151,9 @@ function sourcePort(pod: AgentPod): SourcePort {
   let last = { state: '', since: model.now };
   return {
     async status({ host }) {
-      // A pending promotion polls the source four times a second, possibly for hours. To keep the simulation
-      // fast, the responses get slower while nothing changes, as the ticks do.
+      // While a follower waits to be promoted, its agent polls the source four times a second, possibly for
+      // hours. Simulating every poll would be slow, so the response is delayed more the longer nothing has
+      // changed.
       const delay = Math.min((model.now - last.since) / 3, MAX_RESPONSE_DELAY_MS);
       if (delay >= 1_000 && (pod.config('promotion') || !pod.config('follow').startsWith('follow')))
         await new Promise<void>((resolve) => model.after(Math.floor(delay), resolve));
@@ -170,9 +175,9 @@ function sourcePort(pod: AgentPod): SourcePort {
 }
 
 /**
- * Returns the port that compares a follower's rows with its source's. All simulated rows are in one table.
- * Only transactions that both servers have are compared, because the real adapter waits for the others to
- * arrive.
+ * Returns the interface through which the agent compares a follower's rows with its replication source's. All
+ * simulated rows are in one table. Only transactions that both servers have are compared, because a real
+ * comparison waits for the others to arrive.
  */
 function rowsPort(pod: AgentPod): RowsPort {
   const table = { schema: 'app', name: 't' };
@@ -194,7 +199,10 @@ function rowsPort(pod: AgentPod): RowsPort {
 
 type Instrument = <Port extends object>(name: string, port: Port) => Port;
 
-/** Returns the port of the follow task. `instrument` wraps the port and each of its nested ports. */
+/**
+ * Returns the interface through which the agent manages replication from a simulated external source.
+ * `instrument` wraps it and each nested interface, so that a test can observe the calls.
+ */
 export const followPort = (pod: AgentPod, instrument: Instrument = (_, port) => port): FollowPort =>
   instrument('follow', {
     followerGroup: () => followerGroupIn(pod.config('my.cnf')),

@@ -7,8 +7,8 @@ import type { AgentPod } from './pod.ts';
 const noSql = (): Promise<never> => Promise.reject(new Error('a modelled server runs no SQL'));
 
 /**
- * Returns a port that always reports the `spec.initSql` files as skipped, because a simulated server runs no
- * SQL.
+ * Returns a stub of the interface through which the agent runs the `spec.initSql` files. It always reports
+ * them as skipped, because a simulated server runs no SQL.
  */
 export const initSqlPort = (pod: AgentPod): InitSqlPort => ({
   isSecret: false,

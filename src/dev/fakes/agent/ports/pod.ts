@@ -1,6 +1,6 @@
 /**
- * Declares the view of a simulated pod on which all of the agent's ports are built. The pod's state survives
- * a restart of the agent, as the run directory of a real pod does.
+ * Declares what a simulated agent can access in its pod: the server, the mounted files and the network. The
+ * pod's state survives a restart of the agent, as the run directory of a real pod does.
  */
 import type { MysqlRef } from '../../../../api/names.ts';
 import type { Api } from '../../kubernetes/index.ts';
@@ -42,8 +42,8 @@ export interface AgentPod {
    */
   post(sink: keyof Sinks, timeout: number): Promise<number>;
   /**
-   * Records that a port has changed something or produced a result. The agent then ticks at its full rate
-   * again, so that its tasks can react.
+   * Records that the agent has changed something or obtained a result. Its main loop, which the simulation
+   * slows down while nothing happens, then returns to the normal rate so that its tasks can react.
    */
   acted(): void;
 }

@@ -10,12 +10,12 @@ import { at, type JsonObject, objectsAt, StatusError, textAt, textsAt } from '..
 import { connected, respondsLocally } from './agent-session.ts';
 import type { AgentPod } from './pod.ts';
 
-/** The timeout of a request to the API server, as in the real adapter. */
+/** The timeout of a simulated agent's request to the API server. It equals the real agent's. */
 const REQUEST_TIMEOUT_MS = 5_000;
 
 /**
- * Returns the port of the routing task. `instrument` wraps the API client that `withApi` passes to its
- * callback.
+ * Returns the interface through which the agent reads its group's membership and sets the pods' role labels.
+ * `instrument` wraps the Kubernetes client, so that a test can observe the calls.
  */
 export function routingPort(pod: AgentPod, instrument: (api: RoutingApi) => RoutingApi): RoutingPort {
   const { server } = pod;

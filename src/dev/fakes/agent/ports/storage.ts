@@ -33,8 +33,9 @@ export const archivePort = (pod: AgentPod): ArchivePort => ({
 });
 
 /**
- * Returns the port of the storage task. In the simulation, no reader keeps a binary log open, and neither the
- * file size settings nor the reserved space have any effect.
+ * Returns the interface through which the agent measures a simulated volume and purges its binary logs. In
+ * the simulation, no reader keeps a binary log open, and neither the file size settings nor the reserved
+ * space have any effect.
  */
 export function storagePort(pod: AgentPod): StoragePort {
   const { volume } = pod.server;

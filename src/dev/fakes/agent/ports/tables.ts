@@ -6,7 +6,10 @@ import type { FaultyTable } from '../../../../mysql/protocol/tables.ts';
 import { connected } from './agent-session.ts';
 import type { AgentPod } from './pod.ts';
 
-/** The summary of table definitions that every member reports, since the simulation has no definitions. */
+/**
+ * The count and digest of table definitions that every simulated member reports. They are constant, because
+ * the simulation stores no table definitions.
+ */
 const DEFINITIONS = { count: 0, digest: '0', databases: [] };
 const MAX_LISTED_TABLES = 5;
 

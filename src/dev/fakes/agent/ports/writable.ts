@@ -6,8 +6,8 @@ import type { AgentPod } from './pod.ts';
 import { fileSystemOf } from './storage.ts';
 
 /**
- * Returns a port that detects a read-only primary and a full volume. It reports no blocked commits, because
- * simulated commits never wait.
+ * Returns the interface through which the agent detects a read-only primary and a full volume. It reports no
+ * blocked commits, because simulated commits never wait.
  */
 export const writablePort = (pod: AgentPod): WritablePort => ({
   async checkPrimary() {

@@ -369,8 +369,8 @@ const SERVER_OWNED_METADATA = [
 ];
 
 /**
- * Returns the part of an object that a write may change: the status for the status subresource, and otherwise
- * everything else.
+ * Returns the part of an object that a write may change: the status for a write to the status subresource,
+ * and otherwise everything else. For a kind without that subresource, it returns the whole object.
  */
 function partOf(kind: Kind, object: JsonObject, subresource: 'status' | undefined): JsonObject {
   if (!kind.status) return object;

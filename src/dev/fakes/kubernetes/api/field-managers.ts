@@ -27,8 +27,8 @@ export const othersOwning = (managers: Managers, path: Path, id: ManagerId): Man
   managers.filter((manager) => !isSame(manager, id) && manager.fields.has(path));
 
 /**
- * Replaces the entry of `manager` and takes the fields `taken` from all others. Entries without a field are
- * dropped.
+ * Returns the field managers with the entry of `manager` replaced, and with the fields in `taken` removed
+ * from all other entries. Entries that own no field are dropped.
  */
 export function withManager(managers: Managers, manager: Manager, taken: Iterable<Path> = []): Managers {
   const lost = new Set(taken);

@@ -33,7 +33,7 @@ function fieldFrom(text: string): readonly [number, Field] {
 
 /**
  * Decodes a protobuf request body. For a kind or field that protobuf-messages.ts lacks, it throws
- * UnsupportedMediaType with a workaround.
+ * UnsupportedMediaType, whose message tells the user to apply YAML instead.
  */
 export function fromProtobuf(bytes: Uint8Array): JsonObject {
   // Skip the four magic bytes. In the envelope that follows, field 1 is the object's type and field 2 is the

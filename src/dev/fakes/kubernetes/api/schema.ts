@@ -1,7 +1,7 @@
 /**
- * Applies the defaults of a CRD's structural schema, and prunes unknown fields. Validation is in validate.ts.
- * These three steps depend on each other, so they are implemented here rather than by a library. Only CEL
- * uses one (cel.ts).
+ * Applies the defaults of a CRD's structural schema, and prunes unknown fields. Defaulting, pruning and
+ * validation (validate-custom-resource.ts) depend on each other, so they are written by hand. Only the CEL
+ * rules are evaluated by a library (cel.ts).
  */
 import { copy, isObject, type Json } from './json.ts';
 
@@ -64,8 +64,8 @@ export function applyDefaults(schema: Schema, value: Json): void {
 }
 
 /**
- * Removes fields that the schema does not know, in place; returns their paths. metadata.ts checks the
- * metadata.
+ * Removes the fields that the schema does not declare, in place, and returns their paths. It skips the
+ * object's metadata, which `pruneMetadata` handles.
  */
 export function prune(schema: Schema, value: Json, path = ''): string[] {
   if (Array.isArray(value)) {

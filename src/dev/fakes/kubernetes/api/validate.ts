@@ -137,7 +137,7 @@ function checkObject(schema: Schema, value: JsonObject, path: string): FieldErro
       .map((key) => fault(within(key), 'FieldValueRequired', 'Required value')),
     ...tooMany(Object.keys(value).length, maxProperties, path),
     ...Object.entries(value).flatMap(([key, child]) => {
-      // Skip the object's metadata, which metadata.ts validates.
+      // Skip the object's metadata, which `metadataFaults` validates.
       const property = path === '' && key === 'metadata' ? undefined : propertyOf(schema, key);
       return property ? check(property, child, within(key)) : [];
     }),

@@ -86,8 +86,8 @@ export class CronJobController {
     );
     const next = schedule.nextRun(now);
     if (next) this.#work.addAt(key, next.getTime());
-    // Only the most recent missed start is made up for. The extra millisecond includes a start that is due
-    // right now.
+    // Find the latest scheduled time up to now; any missed before it are skipped. The search excludes its
+    // starting time, so add a millisecond to include a run that is due right now.
     const [due] = schedule.previousRuns(1, new Date(now.getTime() + 1));
     if (!due || !isWanted(cronJob, due, now)) return { active };
     const policy = textAt(cronJob, 'spec', 'concurrencyPolicy');

@@ -42,7 +42,7 @@ export function tallyOf(pods: readonly JsonObject[]): Tally {
 
 const countIn = (job: JsonObject, field: string): number => Number(at(job, 'status', field) ?? 0);
 
-/** How many more pods have to succeed. */
+/** Returns how many more pods must succeed for the Job to reach `spec.completions`. */
 export const missingIn = (job: JsonObject, { succeeded }: Tally): number =>
   Number(at(job, 'spec', 'completions') ?? 1) - countIn(job, 'succeeded') - succeeded.length;
 

@@ -30,7 +30,9 @@ const STATUS = { ...MANAGER, subresource: 'status' } as const;
  */
 const ABSENT_CLASS = /^(bad|missing)/;
 
-/** Returns the name of a claim's volume. A dynamically provisioned volume is named after the claim's UID. */
+/**
+ * Returns the identifier of a claim's volume: `spec.volumeName` if it is set, and otherwise the claim's UID.
+ */
 const volumeOf = (claim: JsonObject): string => textAt(claim, 'spec', 'volumeName') ?? uidOf(claim);
 
 export class Kubelet {
@@ -230,7 +232,10 @@ export class Kubelet {
   }
 }
 
-/** Returns the counter value from which `#nextAddress` made this IP address, or 0 for an empty string. */
+/**
+ * Returns the sequence number in the last two octets of a pod's IP address, or 0 for an empty string. A
+ * restarted kubelet continues to allocate addresses after the highest number.
+ */
 const numberOf = (address: string): number =>
   address
     .split('.')

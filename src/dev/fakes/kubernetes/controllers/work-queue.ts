@@ -18,8 +18,8 @@ export class WorkQueue {
   }
 
   /**
-   * Schedules a sync of `key` for a time in milliseconds since the epoch. Any earlier sync of that key
-   * cancels it.
+   * Schedules a sync of `key` for a time in milliseconds since the epoch. If the key is synced before then
+   * for another reason, the scheduled sync is dropped.
    */
   addAt(key: string, at: number): void {
     this.#due.set(key, at);
