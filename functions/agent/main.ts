@@ -16,7 +16,8 @@ async function main(): Promise<void> {
   const settings = settingsFrom(process.env);
   await afterFirstStart(clock, firstStartPort(settings), ending.signal);
   const { runAgent } = await import('../../src/agent/agent.ts');
-  // After a signal during mysqld's first start, skip the agent: the server has no role to hand over yet.
+  // If the pod was told to stop during mysqld's first start, do not run the agent at all. That server cannot
+  // be the primary yet, so the shutdown needs no switchover.
   if (!ending.signal.aborted) await runAgent(settings, log, ending.signal);
   // Exit explicitly, because background work may still be waiting for a server.
   process.exit(0);

@@ -1,4 +1,7 @@
-/** Entry point of the seed Job, which makes a follower's first copy of its replication source. */
+/**
+ * Entry point of the seed Job, which makes the initial data copy for a Mysql that replicates from another
+ * server (spec.follow).
+ */
 import { existsSync, writeFileSync } from 'node:fs';
 import { isExpected } from '../../src/backup/job/failure.ts';
 import { passedProxy } from '../../src/backup/job/proxy.ts';

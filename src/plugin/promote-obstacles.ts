@@ -11,7 +11,10 @@ import { stateMessageOf } from './wait.ts';
 /** Adds the user's namespace and context to a command. */
 type AddKubectlOptions = (command: string) => string;
 
-/** The states in which a promotion request never reaches the members' agents. */
+/**
+ * The reasons of the Ready condition with which a promotion cannot start, because the operator does not pass
+ * the request on to the members.
+ */
 const STUCK: readonly string[] = ['Invalid', 'NameConflict'] satisfies State[];
 
 const BEFORE_WRITERS_START =
@@ -68,8 +71,8 @@ export function obstacleInComparison(mysql: Mysql, typed: AddKubectlOptions): st
   const { name } = mysql.metadata;
   const comparison = mysql.status?.follow?.comparison;
   const accepted = acceptedDifferences(mysql);
-  // Read the accepted differences from the annotation. It does not change the generation, so even a current
-  // status may not reflect it yet.
+  // The user accepts differences through an annotation, so check that directly. An annotation does not change
+  // metadata.generation, so even a status with the current observedGeneration may not reflect it yet.
   if (!comparison || !isCurrent(mysql) || accepted === NOT_COMPARED || isSourceDeclaredLost(mysql))
     return undefined;
   const accepting = (id: string | undefined) => `  ${typed(`kubectl mysql promote ${name} --accept ${id}`)}`;

@@ -16,8 +16,9 @@ const isAvailabilityUnknown = ({ status }: Mysql): boolean =>
   conditionOf(status, 'Available')?.status === 'Unknown';
 const stateOf = (mysql: Mysql): string => conditionOf(mysql.status, 'Ready')?.reason ?? 'New';
 /**
- * Returns the headline message. In a steady state, the Degraded condition takes precedence over Ready,
- * because a Mysql can be serving while part of its spec is refused.
+ * Returns the message to print at the top of the status: normally that of the Ready condition. If the Mysql
+ * is in a steady state such as Healthy but is also Degraded, it returns the message of Degraded, which would
+ * otherwise go unnoticed, as when part of the spec is refused.
  */
 const messageOf = (mysql: Mysql): string =>
   (isConditionTrue(mysql, 'Degraded') && traitsOf(stateOf(mysql))?.isSteady

@@ -193,8 +193,8 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Invocation
     throw new CommandError(`${name} has no spec.backup, so the location of its backups is unknown`);
   const { store, encryptionSecret } = spec.backup;
   const { image, config, resources, podTemplate, jobPodTemplate, networkPolicy } = spec;
-  // The copy may need the full size to which the volumes have grown. Drop maxSize, because the storage
-  // provider may have rounded that size up beyond it.
+  // If the original's volumes expand automatically, give the restored Mysql their current size. Drop maxSize,
+  // because the storage provider may have rounded the current size up beyond that maximum.
   const grown = spec.storage?.maxSize && source.status?.storage?.size;
   const storage = grown ? { ...spec.storage, size: grown, maxSize: undefined } : spec.storage;
   const manifest = {

@@ -1,6 +1,7 @@
 /**
- * The client of scripts/job/serve.sh, which runs in another container of the pod. Each request is written to
- * a file and announced by a line in a named pipe. Only one request runs at a time.
+ * Sends commands, such as to start or stop a Job's temporary mysqld, to scripts/job/serve.sh, which runs in
+ * another container of the pod. Each request is written to a file and announced by a line in a named pipe.
+ * Only one request runs at a time.
  */
 import {
   closeSync,

@@ -1,7 +1,7 @@
 /**
- * Controls a Job's private server: a mysqld of the members' image that runs in a second container
- * (`withServer` of a Step) on the volume's `copy` folder. It listens only on a Unix socket, has no binary
- * log, and starts with super_read_only.
+ * Controls a Job's private server: a temporary mysqld that no client can reach. It runs from the members'
+ * image in a second container of the Job's pod, with the volume's `copy` folder as its data directory. It
+ * listens only on a Unix socket, has no binary log, and starts with super_read_only.
  */
 import { join } from 'node:path';
 import { AS_BYTES } from '../mysql/sql/driver.ts';
@@ -62,8 +62,8 @@ export class PrivateServer {
   }
 
   /**
-   * Runs a script of scripts/job and waits for it to exit. The script starts its own mysqld, so stop the
-   * private server first.
+   * Runs a script of scripts/job in the MySQL container, and waits for it to exit. The script starts its own
+   * mysqld, so call `stop` first if this one is running.
    */
   async run(script: string, variables: Readonly<Record<string, string>> = {}): Promise<ScriptEnd> {
     const assignments = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
@@ -81,16 +81,16 @@ export class PrivateServer {
       user: 'mysql',
       timeout: QUERY_TIMEOUT_MS,
       multipleStatements: false,
-      // The seed loads rows with LOAD DATA LOCAL.
+      // LOCAL_FILES is needed because the initial copy for spec.follow loads rows with LOAD DATA LOCAL.
       ...(asBytes ? AS_BYTES : { flags: ['LOCAL_FILES'] }),
     });
   }
 }
 
 /**
- * Runs `work` with the private server, and then makes the server's container exit. If the server dies, this
- * rejects without waiting for `work`, with the cause from the server's log instead of a lost-connection
- * error.
+ * Runs `work` with a handle on the Job's temporary mysqld, and then makes that server's container exit. If
+ * the server dies, this rejects without waiting for `work`, with the cause from the server's log instead of a
+ * lost-connection error.
  */
 export async function withPrivateServer<Value>(
   { RUN: run = '/var/run/mysqld' }: NodeJS.ProcessEnv,

@@ -55,8 +55,8 @@ export async function copyAccounts(
   const tenants = await readTenants(source);
   await source.query('COMMIT', QUERY_TIMEOUT_MS);
   await target.query('FLUSH PRIVILEGES', QUERY_TIMEOUT_MS);
-  // Lock the tenants' accounts here. adopt.sh knows only the tenants in the copied snapshot, which is older
-  // than these accounts.
+  // Lock the accounts that belong to the source's MysqlDatabases. The later step adopt.sh does so too, but
+  // finds them in the copied data, and would miss those created since the data's snapshot.
   if (tenants.length > 0) await target.query(lockTenants(tenants), QUERY_TIMEOUT_MS);
   for (const grant of lost) say(`a privilege was not granted: ${grant}`);
   return [
@@ -66,8 +66,8 @@ export async function copyAccounts(
 }
 
 /**
- * Copies, as locked accounts, those whose authentication does not work here, because they may still be roles
- * or definers. Resolves with the ones that were not locked on the source.
+ * Copies the accounts whose authentication method does not work on the target, and locks them. They are still
+ * needed as roles or definers. Resolves with the names of those that were not locked on the source.
  */
 async function copyAsLocked(source: Queryable, target: Queryable): Promise<string[]> {
   const table = await sharedTable(source, target, 'user');

@@ -1,7 +1,8 @@
 /**
- * Keeps a reapplied manifest of a finished migration from bringing the source's old data back, by looking for
- * an earlier promotion in the bucket. The check runs before the copy, because even a follower that is never
- * promoted takes backups, and a restore picks the newest.
+ * Protects against reapplying the YAML of a finished migration (spec.follow with `promote`), which would copy
+ * the old source again and lose all writes since the cutover. It detects this case by finding the earlier
+ * promotion in the backup bucket. The check runs before the copy, because the outdated copy would take
+ * backups even without being promoted, and a restore picks the newest backup.
  */
 import type { Job } from '../backup/job/job.ts';
 import { Catalogue } from '../backup/repository/catalogue.ts';
@@ -21,7 +22,7 @@ interface StoredData {
 }
 
 const MANIFESTS_AT_ONCE = 16;
-/** The S3 and Azure error codes for a bucket that does not exist, and so holds no later data. */
+/** The S3 and Azure error codes for a bucket that does not exist. Such a bucket is treated as empty. */
 const NO_BUCKET: readonly string[] = ['NoSuchBucket', 'ContainerNotFound'];
 
 /** Yields the GTID set of every backup, newest first, and then that of each timeline's archive. */
@@ -40,8 +41,10 @@ async function* storedIn({ settings, store, signal }: Bucket): AsyncGenerator<St
 }
 
 /**
- * Resolves with a refusal if the bucket has a promotion that the source lacks, or cannot be read. Other
- * transactions do not count: in a failback, the bucket may have some whose loss the user has accepted.
+ * Resolves with an error message if the backup bucket cannot be read, or holds newer data than the
+ * replication source: data with a GTID that marks a follower's promotion and is missing from `ofSource`.
+ * Other missing GTIDs do not count, because in a failback the bucket may have transactions whose loss the
+ * user has accepted.
  */
 export async function refusalByBucket(bucket: Bucket, ofSource: GtidSet): Promise<string | undefined> {
   const { place } = bucket.settings;

@@ -10,17 +10,26 @@ import type { Source } from './source.ts';
 import { outcomeMessage } from './success-message.ts';
 
 export interface SeedSteps {
-  /** Starts the private server on a new, empty data directory. */
+  /** Starts the Job's temporary mysqld on a new, empty data directory. */
   startEmpty(): Promise<void>;
-  /** Stops the private server and removes its data. */
+  /** Stops the Job's temporary mysqld and removes its data. */
   discard(): Promise<void>;
   check(source: Source): Promise<Preflight>;
-  /** Resolves with a refusal if the copy would be promoted in place of later data in the bucket. */
+  /**
+   * Resolves with an error message if a promotion is requested, but the backup bucket cannot be read or has
+   * newer data than the source, from a Mysql that was promoted earlier. Otherwise resolves with undefined.
+   */
   checkBucket(source: Source): Promise<string | undefined>;
-  /** Copies the source into the empty private server by SQL. Resolves with warnings about what differs. */
+  /**
+   * Makes a logical copy of the source in the Job's temporary mysqld, which must be empty. Resolves with
+   * warnings about values and accounts that could not be copied exactly.
+   */
   copy(source: Source, preflight: Preflight): Promise<readonly string[]>;
   disableEvents(): Promise<void>;
-  /** Saves the success message on the volume for adopt.sh, which reports it even after a retry. */
+  /**
+   * Saves the success message on the volume. The last step, adopt.sh, reports it as the termination message,
+   * even if that step runs in a later pod of the Job.
+   */
   keepOutcome(message: string): void;
 }
 
@@ -32,12 +41,15 @@ export interface Seed {
 }
 
 /**
- * The oldest MySQL version that can be a follower. It introduced member actions and the MYSQL communication
- * stack.
+ * The oldest MySQL version that supports spec.follow, which needs two features that Group Replication gained
+ * in it: member actions and the MYSQL communication stack.
  */
 const MIN_FOLLOWER_VERSION = '8.0.27';
 
-/** Runs the seed and resolves with the termination message. */
+/**
+ * Makes the initial copy of the replication source, unless an earlier pod has finished it, and turns it into
+ * a member's data directory. Resolves with the Job's termination message.
+ */
 export async function seed(job: Seed): Promise<string> {
   if (!(await job.server.isRestored())) await fill(job);
   const { exitCode, message } = await job.server.run('adopt.sh');
@@ -75,8 +87,8 @@ async function fill(job: Seed): Promise<void> {
 }
 
 /**
- * Tries to clone the source, and returns true on success. The private server runs afterwards: on the cloned
- * data, or empty after a failure.
+ * Tries to copy the source with the CLONE plugin, and returns true on success. Either way, the Job's
+ * temporary mysqld is running afterwards: on the cloned data, or on an empty data directory after a failure.
  */
 async function clone({ server, steps, say }: Seed, source: Source): Promise<boolean> {
   await steps.discard();

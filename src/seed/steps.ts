@@ -1,4 +1,7 @@
-/** Implements the steps of a seed on real servers and the Job's volume. */
+/**
+ * Implements the steps of the seed Job, which makes the initial copy for spec.follow. They act on the source,
+ * the Job's temporary mysqld and its volume; seed.ts decides their order.
+ */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SHARED } from '../backup/job/job.ts';

@@ -1,4 +1,4 @@
-/** Builds the message of a successful seed, which the user sees in an Event. */
+/** Builds the message that the user sees in an Event when the initial copy for spec.follow has succeeded. */
 import { andMore } from '../util/abbreviate-list.ts';
 
 /** The size limit of the message. Kubernetes allows 1 kB for the text of an Event. */

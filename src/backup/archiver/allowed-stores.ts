@@ -71,8 +71,9 @@ const isAmazon = (store: StoreSpec): boolean =>
   store.endpoint ? S3.test(originOf(store) ?? '') : new RegExp(`^(${REGION})?$`).test(store.region ?? '');
 
 /**
- * True if an IDENTITY_BUCKETS entry (`bucket` or `bucket/prefix`) matches the store. A prefix must match
- * exactly, because longer paths are the folders of namespaces.
+ * True if an entry of the allowlist IDENTITY_BUCKETS (`bucket` or `bucket/prefix`) matches the store. The
+ * prefix must be equal and not merely start with the entry, because each namespace keeps its backups in a
+ * subfolder of that prefix, which a longer prefix could enter.
  */
 const covers = (entry: string, { bucket, prefix = '' }: StoreSpec): boolean =>
   entry.includes('/') ? normalizePath(entry) === normalizePath(`${bucket}/${prefix}`) : entry === bucket;
@@ -100,11 +101,12 @@ export const isListedPrefix = (store: StoreSpec, { identityBuckets }: StorePolic
 const TIMELINE = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 /**
- * True if a prefix could lead into a backup or a timeline folder of another Mysql.
+ * True if a store prefix, given as its folder names, could point inside a backup or the binlog archive of
+ * another Mysql: it contains `.`, `..`, `log/<timeline UUID>` or `backups/<backup name>`.
  *
  * Every key ends in namespace/name/kind/folder/object, so no prefix gives two Mysqls the same key, but one
  * Mysql could add objects inside the other's folders. An ordinary prefix such as company/mysql/backups is
- * allowed, because the catalogues ignore the objects under it.
+ * allowed, because the other Mysql's listings ignore the objects under it.
  */
 function mayEnterOtherBackups(folders: readonly string[]): boolean {
   return folders.some(

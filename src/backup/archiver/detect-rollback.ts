@@ -42,8 +42,8 @@ export async function hasForked(
   }
   const { end, server } = segment;
   if (!end || compareVersions(server, MIN_VERSION_WITH_SAME_TIMESTAMPS) < 0) return false;
-  // If every member has purged the transaction, its timestamp cannot be compared. Assume no fork then,
-  // because a rollback loses recent transactions.
+  // If every member has purged the transaction, its timestamp cannot be compared. Assume that there was no
+  // rollback then, because a rollback loses recent transactions, and a purged one is old.
   const committedAt = await commitTimeOf(end.gtid, members, read, signal);
   return committedAt !== undefined && committedAt !== end.committedAt;
 }
@@ -55,8 +55,9 @@ export async function hasForked(
 const MAX_CANDIDATES = 10;
 
 /**
- * Returns the newest of these transactions that is still in a member's log. When the first segment of a chain
- * is empty, it records this transaction for fork detection.
+ * Returns the GTID and commit time of the newest of these transactions that is still in a member's binary
+ * log. An empty binlog segment has no last transaction of its own, so it records this one. If the same GTID
+ * later has another commit time, the volumes were rolled back.
  */
 export async function newestOf(
   transactions: GtidSet,

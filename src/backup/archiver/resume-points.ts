@@ -17,17 +17,26 @@ import { hasForked } from './detect-rollback.ts';
 
 export interface ResumePoint {
   readonly timeline: string;
-  /** The start time of the chain of segments that this point continues. */
+  /**
+   * The time since which the archive has no gap. It identifies the chain (the unbroken sequence of binlog
+   * segments) that this point continues.
+   */
   readonly since: string;
   /** The transactions that need no upload, because they are archived or older than `since`. */
   readonly have: GtidSet;
   /** The time of the last archived commit. */
   readonly last: string;
-  /** The last archived transaction of this chain that is unsafe to replay. */
+  /**
+   * The last transaction archived after `since` whose replay may not reproduce the original rows, such as
+   * IMPORT TABLESPACE.
+   */
   readonly unsafe?: Segment['unsafe'];
   /** The name of the newest segment in the timeline's folder. */
   readonly newest: string | undefined;
-  /** True if a new chain starts at this point, so none of its segments is in the bucket yet. */
+  /**
+   * True if this point continues no existing binlog segment, so that archiving starts a new unbroken sequence
+   * of segments (a chain).
+   */
   readonly isNew: boolean;
 }
 
@@ -70,8 +79,8 @@ export async function* resumePoints(
   const backup = await newestBackup(backups, timeline, signal);
   if (backup && !isLost && contains(executed, backup.have))
     yield { ...fresh, since: timestamp(backup.time), have: backup.have, last: timestamp(backup.time) };
-  // Start the new chain after every existing backup and segment, even if the clock was set back. Otherwise a
-  // restore could combine an earlier backup with this chain.
+  // Date the new sequence of segments after every existing backup and segment, even if the clock was set
+  // back. Otherwise a restore could replay these segments on an earlier backup, which they do not continue.
   const latest = Math.max(
     now.getTime(),
     backup?.time.getTime() ?? 0,
@@ -82,8 +91,9 @@ export async function* resumePoints(
 }
 
 /**
- * The margin in milliseconds that puts a new chain's start after every existing backup. A backup's time is a
- * whole second, up to one second after its last transaction.
+ * The margin in milliseconds that is added to the start time when the binlog archive begins anew, so that
+ * every existing backup is dated before it. A backup's time is a whole second, up to one second after its
+ * last transaction.
  */
 const CHAIN_START_MARGIN_MS = 1_999;
 

@@ -21,8 +21,8 @@ export interface Shipment extends ArchiveContext {
   /** The encryption key, or undefined if segments are not encrypted. */
   readonly key: Key | undefined;
   /**
-   * True if the archive may skip purged transactions and start a new chain. False while a member that is not
-   * ONLINE may still return with those logs.
+   * True if the archiver may skip transactions that the ONLINE members have purged, and so leave a gap in the
+   * archive. False while a member that is not ONLINE may still return with those logs.
    */
   readonly mayLeaveGap: boolean;
 }

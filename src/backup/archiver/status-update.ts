@@ -53,12 +53,12 @@ export const hasStatusChanged = (after: ArchiverStatus, before: ArchiverStatus |
   JSON.stringify({ ...after, at: '' }) !== JSON.stringify({ ...before, at: '' });
 
 /**
- * True if the reconciler should be notified of the archive's state.
+ * True if the archiver should send the reconciler an event about the state of the binlog archive.
  *
- * A new chain of segments, which needs a new backup, and an archive that has caught up are both reported
- * until the Mysql's status shows them, because an event may be lost. A new permanent failure and the end of a
- * failure are reported once. A transient failure is not reported: if it lasts, the primary's agent reports
- * it.
+ * Two changes are reported until the Mysql's status shows them, because an event may be lost: the archive has
+ * begun anew, as after a gap, and needs a new backup; or it was behind and has caught up. A new permanent
+ * failure and the end of a failure are reported once. A transient failure is not reported: if it lasts, the
+ * primary's agent reports it.
  */
 export const shouldNotifyOfArchive = (
   after: ArchiverStatus,
@@ -86,9 +86,10 @@ export function shouldNotifyOfRestore(archiverStatus: ArchiverStatus, mysql: Mys
 }
 
 /**
- * True if the reconciler should be notified of a transaction that is unsafe to replay and is not in the last
- * backup. The notification repeats until the Protected condition is False. If another problem has already
- * made it False, the notification is sent only once.
+ * True if the reconciler should be notified that a new backup is needed, because the log since the last one
+ * has a transaction whose replay may not reproduce the original rows. The notification repeats until the
+ * Mysql's Protected condition is False. If another problem has already made it False, the notification is
+ * sent only once.
  */
 export function shouldNotifyOfUnsafe(
   after: ArchiverStatus,

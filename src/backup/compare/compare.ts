@@ -14,8 +14,8 @@ import { tableSum } from './table-checksum.ts';
 import { differingTables, notCompared, type Restored, verdictOf } from './verdict.ts';
 
 /**
- * The number of tables to read before the private server is restarted. Each table takes 16 kB of memory that
- * mysqld frees only when it exits.
+ * The number of tables to checksum before the Job's temporary mysqld is restarted. Each table takes 16 kB of
+ * memory that mysqld frees only when it exits.
  */
 const TABLES_PER_START = 10_000;
 

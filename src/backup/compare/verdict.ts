@@ -36,8 +36,8 @@ export function differingTables(live: readonly TableSum[], restored: readonly Ta
 }
 
 /**
- * Returns the executed GTID set without timeline markers, because adopt.sh adds a marker to the restored
- * copy.
+ * Returns the executed GTID set without the empty transactions that mark the start of a timeline. The restore
+ * adds such a marker to the copy, whose set would otherwise never equal that of the live data.
  */
 const writesIn = ({ executed }: Restored) => withoutMarkers(parseGtidSet(executed));
 

@@ -19,8 +19,8 @@ export type DonorReply =
       /** True if the member is the donor of a running clone. It would refuse a second one. */
       readonly serving: boolean;
       /**
-       * The member's replay settings. Absent if the member is not ONLINE, or its MySQL version is too old for
-       * backups.
+       * The member's settings that affect the result of a binlog replay, such as its system time zone. Absent
+       * if the member is not ONLINE, or its MySQL version is too old for backups.
        */
       readonly settings?: ReplaySettings;
     }
@@ -35,7 +35,10 @@ export interface DonorChoice {
   readonly wait: string | undefined;
   /** True if every suitable donor is serving another clone. That always ends, so the wait has no timeout. */
   readonly busy?: boolean;
-  /** The replay settings of the primary, which writes the binary log. */
+  /**
+   * The settings, such as the system time zone, with which a restore must replay the binary log. They are
+   * read from the primary, which writes that log.
+   */
   readonly settings?: ReplaySettings;
 }
 
@@ -52,14 +55,16 @@ export function chooseDonors(replies: readonly DonorReply[]): DonorChoice {
     const agreeing = members.filter(({ report }) => report.viewId === viewId);
     return state === 'ONLINE' && agreeing.length * 2 > peers.length;
   });
-  // Use only the newest timeline. Members that were declared lost may still run a group on the previous one.
+  // Use only members on the newest timeline (history of transactions). After the user has accepted a loss of
+  // data, the members that were given up may still run a group of their own on the previous timeline.
   const current = newestTimeline(quorate.map(({ report }) => report));
   const online = quorate.filter(({ report }) => newestTimeline([report]) === current);
   if (online.length === 0)
     return { donors: [], wait: `no member is ONLINE in a group with quorum (${describeReplies(replies)})` };
 
-  // A donor must match the primary's table definitions and replay settings, so that the backup has what
-  // clients see. With other settings, as during a rollout, DDL produces other tables or values.
+  // A donor must match the primary's table definitions, and its settings that affect DDL, so that the backup
+  // has what clients see. While those settings differ, as during a rollout, the same DDL produces different
+  // tables or values.
   const primary = online.find(({ report }) => report.role === 'PRIMARY');
   const wanted = tableDigest(primary?.report);
   const settings = (primary ?? online[0])?.settings;

@@ -17,8 +17,9 @@ import { queryMembers } from './query-members.ts';
 const POLL_INTERVAL_MS = 1_000;
 
 /**
- * Runs the checks before a backup. Writes the donors to job/donors, and the replay settings for the manifest
- * to job/settings.json.
+ * Checks the encryption key and the store, and waits for a member to clone. For the Job's later steps, it
+ * writes the possible donors to job/donors, and the server settings that a binlog replay needs to
+ * job/settings.json.
  */
 export async function check(job: Job): Promise<undefined> {
   const { settings, say } = job;

@@ -52,8 +52,9 @@ export async function targetOf({ host, port }: Address, { credentials, trust }: 
 }
 
 /**
- * Returns the pinned certificates from the folder `trust`. Returns undefined if the folder is not mounted,
- * which means that some member cannot be verified (docs/adr/0024).
+ * Returns the TLS certificates that a member may present, from the mounted folder `trust`. Returns undefined
+ * if the folder is absent, and any certificate is then accepted. The operator omits the mount while some
+ * member's certificate cannot be verified (docs/adr/0024).
  */
 function certificatesIn(trust: string): readonly string[] | undefined {
   if (!existsSync(trust)) return undefined;
@@ -61,8 +62,8 @@ function certificatesIn(trust: string): readonly string[] | undefined {
 }
 
 /**
- * Resolves a name to all of its addresses, since a headless Service has one for each pod. An unknown name
- * yields a `silent` reply.
+ * Resolves a host name to all of its addresses, since a headless Service has one for each pod. If the lookup
+ * fails, it returns one entry that reports the host as unreachable (`silent`).
  */
 async function addressesOf({ host, port }: Address): Promise<readonly (Address | DonorReply)[]> {
   try {

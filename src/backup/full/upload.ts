@@ -102,8 +102,8 @@ export async function upload(job: Job, chunkSize = CHUNK_SIZE): Promise<Terminat
 }
 
 /**
- * Returns the replay settings that `backup check` wrote to the volume, or undefined if the server is too old
- * to report them.
+ * Returns the server settings that a binlog replay needs, which the earlier step `backup check` wrote to the
+ * volume. Returns undefined if that step recorded none, as for an old MySQL version.
  */
 async function readRecordedSettings(volume: string): Promise<ReplaySettings | undefined> {
   const file = join(volume, SHARED.recorded);

@@ -14,13 +14,22 @@ export interface Job {
 
 /** The files and folders that the containers of a Job's pod share, relative to the volume. */
 export const SHARED = {
-  /** The data directory. In a backup, clone.sh writes it; in other Jobs, it is the input of adopt.sh. */
+  /**
+   * The copied data directory. In a backup, clone.sh writes it. In other Jobs, adopt.sh verifies it or turns
+   * it into a member's data directory.
+   */
   copy: 'copy',
   donors: 'job/donors',
   facts: 'job/facts',
-  /** The primary's replay settings, which `backup check` writes for the manifest. */
+  /**
+   * The file with the primary's settings that a binlog replay needs. `backup check` writes it, and `backup
+   * upload` copies it into the backup's manifest.
+   */
   recorded: 'job/settings.json',
-  /** The folder with the replay settings of the backup that is being restored. */
+  /**
+   * The folder with the server settings that the backup recorded, under which the restore replays the binary
+   * log.
+   */
   settings: 'job/settings',
   /** The checksums of the live data, in a verification with spec.backup.compareRows. */
   checksums: 'job/checksums.json',
@@ -29,8 +38,8 @@ export const SHARED = {
   missingRows: 'job/missing-rows',
   outcome: 'job/outcome',
   /**
-   * The termination message that replaces `outcome` if the replay had to empty tables other than MEMORY
-   * tables.
+   * The file with an alternative termination message, which adds a warning. It is reported instead of
+   * `outcome` if the binlog replay had to empty non-InnoDB tables (other than MEMORY tables).
    */
   emptied: 'job/emptied',
   /** Records when the restore to spec.restore.targetTime was first attempted. */

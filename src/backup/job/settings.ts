@@ -38,7 +38,10 @@ export interface BackupJobSettings {
   readonly credentials: string;
   readonly trust: string;
   readonly keys: string;
-  /** How many seconds to wait for a donor, or for the archive to reach the checksums of the live data. */
+  /**
+   * How many seconds to wait for a member that can be cloned. A verification waits as long for the binlog
+   * archive to reach the GTID set at which it took checksums of the live data.
+   */
   readonly timeout: number;
   /** The address on which `backup fetch` serves its progress. */
   readonly progress: { readonly port: number; readonly host: string | undefined };

@@ -12,7 +12,10 @@ import { formatIndex, parseIndex, type Segment } from './segment-index.ts';
  */
 const CONCURRENCY = 16;
 const HOUR_MS = 3_600_000;
-/** The size limit of a segment index. It suffices for GTID sets with 4,000 server UUIDs. */
+/**
+ * The size limit of the JSON index file that describes a binlog segment. It suffices for GTID sets with 4,000
+ * server UUIDs.
+ */
 const MAX_INDEX_BYTES = 256 * 1024;
 const MAX_TIMELINES = 10_000;
 /**
@@ -59,7 +62,10 @@ export class LogCatalogue {
     );
   }
 
-  /** Returns all timelines that have an archive, oldest first. */
+  /**
+   * Returns the UUIDs of all timelines (histories of transactions) that have a folder in the binlog archive,
+   * oldest first.
+   */
   async timelines(signal: AbortSignal): Promise<readonly string[]> {
     const found: string[] = [];
     for (let after: string | undefined = ''; after !== undefined; ) {
@@ -75,7 +81,10 @@ export class LogCatalogue {
     return found;
   }
 
-  /** Writes the index, which turns the uploaded object into a valid segment. */
+  /**
+   * Writes the JSON index file of an uploaded binlog segment. Readers ignore a segment until its index
+   * exists.
+   */
   async complete(segment: Segment, signal: AbortSignal): Promise<void> {
     await this.#store.put(
       this.#index(segment.history, segment.name),
@@ -99,9 +108,10 @@ export class LogCatalogue {
   }
 
   /**
-   * Returns the keys of the objects whose names sort before `limit`, and the last indexed segment that was
-   * listed, which must be kept. Timelines sort by age, and the listing skips the rest of a timeline at its
-   * first recent index.
+   * Lists the candidates for pruning. `old` has the keys of the objects whose names, which begin with a
+   * timestamp, sort before `limit`. `newest` is the last complete segment seen, which the caller must keep.
+   * Keys are listed oldest first, so the rest of a timeline's folder is skipped at the first segment that is
+   * to stay.
    */
   async #begunBefore(limit: string, keptTimelines: readonly string[], signal: AbortSignal) {
     const old: string[] = [];

@@ -24,8 +24,9 @@ export const LOG_OVERLAP_MS = 24 * 3_600_000;
 
 export interface Pruned {
   /**
-   * The time of the oldest remaining backup, not counting those kept as exceptions to the policy. Undefined
-   * if it could not be determined.
+   * The time of the oldest remaining backup, or undefined if it could not be determined. Backups that are
+   * kept beyond the retention policy do not count: those of an earlier Mysql's data, and the last one with
+   * all tables.
    */
   readonly first: string | undefined;
   /** Warnings for the user, as sentences without a full stop. */
@@ -35,7 +36,10 @@ export interface Pruned {
 export interface Retention {
   /** The retention policy, such as 30d, or undefined to keep all backups. */
   readonly keep: string | undefined;
-  /** The GTID set of the current data. Only backups of timelines from which this data descends can expire. */
+  /**
+   * The GTID set of the current data. A backup can expire only if this data descends from it, which protects
+   * the backups of an unrelated earlier Mysql of the same name.
+   */
   readonly executed: string;
 }
 
@@ -120,9 +124,10 @@ export async function prune(
 }
 
 /**
- * Returns the newest expired backup that has the rows of all tables, if no remaining backup has them all.
- * Once a table is converted from InnoDB, later backups lack its rows. Only this one backup is kept, without
- * its log, or one tenant's table could fill the bucket.
+ * Returns the newest expired backup (among `due`) that has the rows of all tables, if no backup in `staying`
+ * has them all. The caller keeps it, because once a table is converted from InnoDB, later backups lack its
+ * rows. Only this one backup is kept, without its binary log: if all pruning stopped, a single non-InnoDB
+ * table could make the bucket fill up.
  */
 async function lastWithAllTables(
   due: readonly BackupRun[],

@@ -8,8 +8,9 @@ import { type Store, StoreError } from '../store/store.ts';
 
 const TIMEOUT_MINUTES = 5;
 /**
- * The size limit divided by this number limits the JSON values in a document; valid documents use more bytes
- * for each value. Size alone is not enough, because `[{},{},…]` takes twenty times its length once parsed.
+ * A document may contain one JSON value for this many bytes of its size limit, which valid documents never
+ * reach. The number of values is limited as well as the size, because `[{},{},…]` takes twenty times its
+ * length in memory once parsed.
  */
 const BYTES_PER_VALUE = 32;
 const BEFORE_A_VALUE: ReadonlySet<number> = new Set(Buffer.from('{[,'));

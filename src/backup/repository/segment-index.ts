@@ -25,15 +25,18 @@ export interface Segment {
   readonly name: string;
   /** The Mysql that the segment belongs to, as `namespace/name`. */
   readonly cluster: string;
-  /** The UUID that marks this timeline (src/mysql/group/timeline.ts). */
+  /**
+   * The UUID of the segment's timeline: the history of transactions that began with the Mysql's creation,
+   * restore or last accepted loss of data (src/mysql/group/timeline.ts).
+   */
   readonly history: string;
   /** The MySQL version of the member from which the log was read. */
   readonly server: string;
   /** The GTID set that a server must have before it replays this segment. */
   readonly before: string;
   /**
-   * The GTID set of the segment's transactions. It is empty in a chain's first segment if nothing had been
-   * written yet.
+   * The GTID set of the segment's transactions. It can be empty in the segment with which archiving starts or
+   * restarts, if nothing had been written yet.
    */
   readonly added: string;
   /**
@@ -49,14 +52,15 @@ export interface Segment {
    */
   readonly end?: { readonly gtid: string; readonly committedAt: string };
   /**
-   * The start of the segment's chain. The archive has no gap from this time on, so a backup of this time or
-   * later can be rolled forward to any later point. Segments with a different `since` must not be mixed with
-   * these, because GTIDs are reused after a fork.
+   * The time since which the archive has no gap, so that a backup of this time or later can be rolled forward
+   * to any later point. Segments with the same `since` form a chain. A restore must not mix chains, because
+   * GTIDs are reused after the volumes were rolled back.
    */
   readonly since: string;
   /**
-   * The chain's last transaction that is unsafe to replay, in this segment or an earlier one. It is carried
-   * forward so that the archiver needs only the newest index.
+   * The last transaction after `since` whose replay may not reproduce the original rows, such as IMPORT
+   * TABLESPACE. It may be in an earlier segment, and is carried forward so that the archiver needs only the
+   * newest index.
    *
    * Legacy (data of 3b61ee4): Segment indexes of that release never have `unsafe`, so its absence does not
    * prove that a segment is safe.
@@ -72,7 +76,8 @@ export interface Segment {
 }
 
 /**
- * Returns the transactions that are archived up to and including this segment, or are older than its chain.
+ * Returns the GTID set that a server has after it has replayed this segment. The archiver need not upload any
+ * of these transactions again.
  */
 export const archivedBy = ({ before, added }: Pick<Segment, 'before' | 'added'>): GtidSet =>
   union(parseGtidSet(before), parseGtidSet(added));

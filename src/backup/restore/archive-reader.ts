@@ -23,8 +23,9 @@ type Chunks = AsyncIterable<Uint8Array>;
  */
 const DONOR_LAG_MS = 3_600_000;
 /**
- * Indexes are read for at least this many milliseconds past a backup's time. If several chains of segments
- * started at once, only one of them continues by then.
+ * A restore lists binlog segments until at least this many milliseconds after the backup's time, even if its
+ * target is earlier. Two archiver instances may each have started a sequence of segments at once, and only
+ * the later segments show which sequence was continued.
  */
 const CHAIN_SETTLE_MS = 5 * 60_000;
 
@@ -42,8 +43,8 @@ export class ArchiveReader {
   }
 
   /**
-   * Returns the chain of segments from a backup to the cutoff, or as far as the archive goes. Only indexes
-   * are read.
+   * Returns the unbroken sequence of binlog segments from a backup to the restore's target (`cutoff`), or as
+   * far as the archive goes. Only the segments' index files are downloaded.
    */
   async follow(backup: Manifest, cutoff: Cutoff): Promise<Chain> {
     const timeline = timelineOf(parseGtidSet(backup.gtidExecuted));
@@ -86,8 +87,9 @@ export class ArchiveReader {
   }
 
   /**
-   * Returns the start of the timeline after `own`, in milliseconds since 1970, if it is not past the cutoff.
-   * A backup of `own` cannot be rolled forward beyond that time.
+   * Returns when the timeline `own` was superseded by a restore or an accepted loss of data, in milliseconds
+   * since 1970. Returns undefined if that did not happen by the restore's target time. A backup of `own`
+   * cannot be rolled forward beyond the returned time.
    */
   async #nextTimelineStart(own: string, cutoff: Cutoff): Promise<number | undefined> {
     const until = 'until' in cutoff ? cutoff.until / 1_000 : Number.POSITIVE_INFINITY;

@@ -70,8 +70,9 @@ export class Selection {
   #isDoubtful = false;
 
   /**
-   * `base` is the backup's GTID set. `only` restricts the selection to a GTID set that a member once had; the
-   * member may have committed in another order than the log.
+   * `base` is the backup's GTID set. If `only` is given, transactions outside that GTID set are skipped too.
+   * This reproduces the exact state of one member, which a cutoff alone cannot do, because that member may
+   * have committed in another order than the archived log.
    */
   constructor(base: GtidSet, cutoff: Cutoff, only?: GtidSet) {
     this.#only = only;

@@ -33,8 +33,9 @@ const EMPTIED =
   ' The binary log could not be applied to a table that is not InnoDB, so the replay emptied all such tables.';
 
 /**
- * Writes the data to copy/ and the log to job/log/. It also writes to job/ the GTID set that adopt.sh must
- * reach and the message that adopt.sh reports.
+ * Downloads a backup to copy/ on the volume, and the binary log after it to job/log/. For the next step,
+ * adopt.sh, it also writes the GTID set that the replay must reach and the termination message to report on
+ * success.
  */
 export async function fetchBackup(job: Job): Promise<undefined> {
   const { settings, say } = job;
@@ -65,9 +66,10 @@ export async function fetchBackup(job: Job): Promise<undefined> {
 }
 
 /**
- * Returns when a restore to this target time was first attempted, and records that on the volume. A target in
- * the future must stay refused when the restore is retried an hour later. It may be a local time written as
- * UTC, and would then also restore the mistake that the user wants to undo.
+ * Returns when a restore to this target time was first attempted, and records that on the volume. A target
+ * that was in the future at the first attempt must stay refused, even if it has passed by the time of a
+ * retry. Such a target is often a local time written as UTC, and would also restore the mistake that the user
+ * wants to undo.
  */
 async function firstRequestedAt({ settings: { volume, targetTime }, clock }: Job): Promise<Date> {
   const file = join(volume, SHARED.asked);

@@ -1,7 +1,7 @@
 /**
- * The SQL script that rebuilds a restore's full-text indexes. A table is skipped if its trial build fails,
- * which changes nothing. Any other error ends the client and the run, because an index may be missing by
- * then.
+ * Generates the SQL script that rebuilds the full-text indexes of restored data. The script first builds a
+ * duplicate of each index as a trial, and leaves the table unchanged if that fails. Any later error aborts
+ * the script and this attempt of the restore, because an index may already have been dropped.
  */
 import type { ListedTable } from '../../mysql/full-text/list-tables.ts';
 import {
@@ -45,8 +45,9 @@ function rebuilding({ definition, stopwords, ...table }: ListedTable): string[] 
 }
 
 /**
- * The script for these tables. A table whose own stopword list cannot be read, as with a very long name, gets
- * the server's list. Such tables come first, because rebuilding the others clears the server's setting.
+ * Returns the SQL script that rebuilds the full-text indexes of these tables. A table whose own stopword list
+ * cannot be read, as with a very long name, gets the server's list. Such tables come first, because
+ * rebuilding the others clears the server's setting.
  */
 export function scriptFor(tables: readonly ListedTable[]): string {
   const ordered = tables.toSorted((a, b) => Number(Boolean(a.stopwords)) - Number(Boolean(b.stopwords)));

@@ -1,6 +1,7 @@
 /**
- * Writes the script and options that rebuild a restore's full-text indexes, between the two runs of adopt.sh.
- * A backup is a clone, whose full-text indexes may lack rows.
+ * The `backup full-text` step of a restore. It writes the SQL script and server options with which the next
+ * step (adopt.sh) rebuilds the full-text indexes. They need a rebuild because a backup is made with CLONE,
+ * after which such indexes may lack rows.
  */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,8 +20,9 @@ export interface FullTextPaths {
 const TOKENIZER_OPTIONS =
   /^(?:loose[_-])?(?:(?:innodb_ft_m(?:in|ax)|ngram)_token_size|innodb_ft_\w*stopword\w*)\b.*/gm;
 /**
- * How many runs may begin the rebuild. Skipping a table does not help when its rebuild ends the server or the
- * pod, as at a limit on memory or ephemeral storage. After two such runs, the restore goes without a rebuild.
+ * The maximum number of restore attempts that may start to rebuild the full-text indexes. Later attempts skip
+ * the rebuild. Otherwise a rebuild that kills the server or the pod, as at a limit on memory or ephemeral
+ * storage, would make the restore fail for ever.
  */
 const MAX_ATTEMPTS = 2;
 
@@ -34,7 +36,8 @@ export function writeFullTextRebuild(
   rmSync(at(SHARED.fullTextRebuild), { force: true });
   const { lastSpace, tables } = listingIn(textIn(at(SHARED.fullTextTables)));
   if (tables.length === 0 || !existsSync(at(SHARED.copy))) return;
-  // Write the recovery record, from which the status later names the tables that were not rebuilt.
+  // Record the highest tablespace id before the rebuild. A rebuilt index gets a higher id, so the Mysql's
+  // status can later name the tables that were not rebuilt.
   const record = recovery.write({ at: clock().getTime() / 1_000, lastSpace });
   writeFileSync(join(at(SHARED.copy), RECOVERY_FILE), record);
   const attempts = Number(textIn(at(SHARED.fullTextAttempts)));
@@ -45,7 +48,8 @@ export function writeFullTextRebuild(
     return;
   }
   writeFileSync(at(SHARED.fullTextAttempts), `${attempts + 1}`);
-  // The backup's settings come last and override my.cnf, so that each index keeps the words that it had.
+  // The backup's token sizes and stopword settings come last and override my.cnf, so that each rebuilt index
+  // contains the same words as the original.
   const settings = [join(config, 'my.cnf'), join(at(SHARED.settings), 'static.cnf')].flatMap(
     (file) => textIn(file).match(TOKENIZER_OPTIONS) ?? [],
   );

@@ -32,8 +32,9 @@ export interface RestorePlan {
   /** True if the archive ends before spec.restore.targetTime. */
   readonly isShort: boolean;
   /**
-   * The name of the next backup, if it has different replay settings. The bucket does not record when they
-   * changed between the two backups.
+   * The name of the next backup, if it recorded different values for the settings that affect a binlog
+   * replay, such as the time zone. The restore then warns, because the change may have happened within the
+   * replayed log.
    */
   readonly changedBefore?: string;
 }
@@ -151,8 +152,9 @@ async function namedBackup(name: string, { place, runs, read }: Bucket): Promise
 }
 
 /**
- * Plans a verification: the newest backup and all the log that continues it. A gap at which the archiver
- * started a new chain is no failure here, because the status reports it until the next backup.
+ * Plans a test restore of the newest backup and all the binary log that continues it. Throws Permanent at a
+ * gap in the log, unless the archiver already knows of the gap: the Mysql's status reports such a gap until
+ * the next backup.
  */
 async function forVerification({ runs, read, log }: Bucket): Promise<RestorePlan> {
   const backup = await read(runs.at(-1) ?? runs[0]);
@@ -205,8 +207,9 @@ async function unlessDamaged(manifest: Promise<Manifest>): Promise<Manifest | un
 }
 
 /**
- * Returns a reason if the log ends although the next backup of the same timeline has more transactions. Their
- * commit times are unknown, so no point between the two can be restored.
+ * Returns an error text if the archived log ends too early: the `next` backup continues the same history, but
+ * has transactions that the log lacks. Their commit times are unknown, so no point between the log's end and
+ * that backup can be restored. Otherwise returns undefined.
  */
 function whyShort({ have, reached }: Chain, next: Manifest): string | undefined {
   const later = parseGtidSet(next.gtidExecuted);

@@ -29,8 +29,8 @@ export type ChainEnd =
   /** The chain ends because the archive has no later segment. */
   | { readonly is: 'last' }
   /**
-   * The archive has later segments, but they do not connect to the chain. `why` is for the user. `isKnown` is
-   * true if the archiver itself started a new chain.
+   * The archive has later segments, but transactions before them are missing. `why` is the message for the
+   * user. `isKnown` is true if the gap is already on record, as when the archiver noticed it and began anew.
    */
   | { readonly is: 'gap'; readonly why: string; readonly isKnown: boolean }
   /**
@@ -117,9 +117,9 @@ function lastAfter(base: GtidSet, { segment: { last, end }, added }: Link): numb
 const micros = (moment: string): number => microsOf(moment) ?? Number.NaN;
 
 /**
- * Returns the segments of the chain that was current at a backup's time. Earlier and later chains may use the
- * same GTIDs for other transactions. If two archiver instances started a chain at once, the chain that was
- * continued is chosen.
+ * Returns the segments of the chain (an unbroken sequence of segments, all with the same `since`) that was
+ * current at a backup's time. Earlier and later chains may use the same GTIDs for other transactions. If two
+ * archiver instances started a chain at once, the chain that was continued is chosen.
  */
 function chainFor(time: string, found: readonly Segment[]): readonly Segment[] {
   const early = found.filter(({ since }) => Date.parse(since) <= Date.parse(time));

@@ -1,5 +1,6 @@
 /**
- * Decides what a restore does about transactions that are unsafe to replay.
+ * Decides whether a restore fails, warns or stops early at an unsafe transaction: one whose replay may not
+ * reproduce the original rows, such as IMPORT TABLESPACE.
  *
  * Legacy (data of 3b61ee4): Segment indexes of that release do not record unsafe transactions, so a restore
  * finds them in the binary log itself.
@@ -24,12 +25,13 @@ export interface SafeLog {
 }
 
 /**
- * Writes the plan's binary log to `folder` through `writeLog`, and checks it for unsafe transactions. Throws
- * Permanent if rows would be missing, unless the user allows that.
+ * Writes the plan's binary log to `folder` through `writeLog`, and checks it for transactions whose replay
+ * may not reproduce the original rows. Throws Permanent if rows would be missing, unless the user allows
+ * that.
  *
- * A verification stops before such a transaction instead of failing. The Protected condition already reports
- * the transaction until the next backup, whereas a failed verification would still be reported after that
- * backup.
+ * A test restore (`verify`) stops before such a transaction instead of failing. The Mysql's Protected
+ * condition already reports the problem, and clears when the next backup solves it. A failed verification
+ * would still be reported after that backup.
  */
 export async function writeSafeLog(
   plan: RestorePlan,

@@ -1,6 +1,6 @@
 /**
- * Writes the archived log to the volume as relay logs. replay.sh then makes the private server a replica,
- * which applies the events with several threads instead of as SQL text over one connection.
+ * Writes the archived binary log to the volume as relay logs. replay.sh then makes the Job's temporary mysqld
+ * a replica, which applies the events with several threads instead of as SQL text over one connection.
  */
 import { createWriteStream } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
@@ -55,8 +55,9 @@ export async function writeRelayLogs(
       );
     if (selection.isBaseLate && mayBeLate(backup.time, cutoff)) throw tooLate(cutoff, backup);
   }
-  // Record the transactions that may contain SQL statements, because only they can change which tables use
-  // InnoDB.
+  // Save the GTIDs of the transactions that may contain SQL statements, such as DDL. If replay.sh has to
+  // filter out non-InnoDB tables, it stops at these transactions, because only they can change a table's
+  // engine.
   await writeFile(join(dirname(folder), 'statements'), formatGtidSet(statements.set));
   return selection;
 }

@@ -1,6 +1,6 @@
 /**
- * Writes a backup's replay settings to the volume, for the server that replays the binary log
- * (scripts/job/replay.sh).
+ * Writes the server settings that a backup recorded, such as the time zone, to the volume.
+ * scripts/job/replay.sh applies them, so that replayed DDL has the same result as on the original server.
  */
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -20,8 +20,9 @@ export interface Recovery {
 
 export interface ArchiverStatus {
   /**
-   * The UUID that marks the timeline (src/mysql/group/timeline.ts). Like `since`, `last`, `gtids` and `at`,
-   * it is empty until a run has succeeded.
+   * The UUID of the timeline (history of transactions) that is being archived; see
+   * src/mysql/group/timeline.ts. Like `since`, `last`, `gtids` and `at`, it is empty until an archiver run
+   * has succeeded.
    */
   readonly history: string;
   /**
@@ -43,8 +44,8 @@ export interface ArchiverStatus {
    */
   readonly missingBackup?: string;
   /**
-   * The last archived transaction that is unsafe to replay. The field stays set even after a backup contains
-   * the transaction.
+   * The last archived transaction whose replay may not reproduce the original rows, such as IMPORT
+   * TABLESPACE. The field stays set even after a backup contains the transaction.
    */
   readonly unsafe?: UnsafeTransaction & { readonly foundAt: string };
   /** The failure of the last run. Absent if that run succeeded. */

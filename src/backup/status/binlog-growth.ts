@@ -14,8 +14,9 @@ const MIN_INTERVAL = '1h';
  */
 const NEARLY_FULL = 0.8;
 /**
- * A nearly full volume makes a backup due only if the log takes more than this fraction of it. With less log,
- * a backup would free too little space.
+ * When data and binary log would nearly fill the volume of a restore, an extra backup is taken only if the
+ * log exceeds this fraction of the volume. A new backup saves a restore only the log, so with less log it
+ * would hardly help.
  */
 const MIN_LOG_FRACTION = 0.05;
 

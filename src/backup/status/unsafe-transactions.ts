@@ -1,5 +1,6 @@
 /**
- * Decides whether a restore from the last backup would have to replay a transaction that is unsafe to replay.
+ * Decides whether a restore from the last backup would meet an unsafe transaction: one whose replay may not
+ * reproduce the original rows, such as IMPORT TABLESPACE.
  */
 import { millisOf } from '../../api/timestamp.ts';
 import type { UnsafeTransaction } from '../../mysql/binlog/unsafe-to-replay.ts';
@@ -9,8 +10,8 @@ import type { ArchiverStatus } from './archiver-status.ts';
 import type { BackupDone } from './termination-message.ts';
 
 /**
- * Returns the archive's last unsafe transaction, or undefined if there is none or the backup already contains
- * it.
+ * Returns the last archived transaction whose replay may not reproduce the original rows. Returns undefined
+ * if there is none, or if the backup already contains it, so that a restore need not replay it.
  */
 export function unsafeSince(
   { gtidExecuted, time, seconds }: Pick<BackupDone, 'gtidExecuted' | 'time' | 'seconds'>,
@@ -22,7 +23,7 @@ export function unsafeSince(
   if (gtidExecuted === undefined || !isGtidSet(gtidExecuted))
     return millisOf(time) - 1_000 * seconds > millisOf(unsafe.foundAt) ? undefined : unsafe;
   const held = parseGtidSet(gtidExecuted);
-  // A backup of a newer timeline counts too. After an accepted data loss the transaction may be gone, and no
-  // backup would ever contain it.
+  // The transaction no longer matters either if the backup is of a newer timeline. After an accepted data
+  // loss the transaction may be gone, and no backup would ever contain it.
   return timelineOf(held) > timeline || contains(held, parseGtidSet(unsafe.gtid)) ? undefined : unsafe;
 }

@@ -26,8 +26,9 @@ export interface StoreDetails {
    */
   readonly ca?: string | undefined;
   /**
-   * True if the IAM role is the archiver's own. `ca` is then not trusted for STS, because a Mysql's owner
-   * chose it.
+   * True if the store is accessed with the archiver's own IAM role, which all namespaces share. `ca` is then
+   * not trusted for connections to AWS STS, because the Mysql's owner supplies it and must not be able to
+   * intercept the role's token.
    */
   readonly isRoleShared?: boolean;
   /** The size of an upload part in bytes, at least 5 MiB. The default is 16 MiB. */

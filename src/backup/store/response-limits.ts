@@ -73,8 +73,8 @@ const SMALL_XML = 16 * 1024;
 /** The maximum number of tags in an XML response. A page of 1,000 objects has about 25,000. */
 const MAX_TAGS = 60_000;
 /**
- * The length up to which an XML tag counts as one towards the tag limit. Each further character adds one, and
- * having attributes adds ten.
+ * The length in characters up to which an XML tag counts as 1 towards MAX_TAGS, the limit on the cost of
+ * parsing a response. Each further character counts as 1 more, and a tag with attributes as 10 more.
  */
 const SHORT_TAG = 20;
 const TEXT_AND_TAG =

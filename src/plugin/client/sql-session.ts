@@ -99,9 +99,9 @@ export class SqlSession {
   }
 
   /**
-   * Opens a session whose statements are not recorded in performance_schema's statement digests, which
-   * statements on many tables would fill up. If the server refuses that, the client exits, and an ordinary
-   * session is returned.
+   * Opens a session whose statements are not recorded in performance_schema's digest table, which has a fixed
+   * size and would fill up with statements on many tables. If the server refuses to turn the recording off,
+   * an ordinary session is returned.
    */
   static async outOfDigests(kubectl: Kubectl, pod: string, options?: readonly string[]): Promise<SqlSession> {
     const session = new SqlSession(kubectl, pod, options);

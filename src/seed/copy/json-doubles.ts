@@ -26,8 +26,9 @@ const INTEGER_LIMIT = { positive: '18446744073709551615', negative: '92233720368
 const EXACT_DIGITS = 15;
 const MAX_ZEROS = 280;
 /**
- * The offsets to try on a 19-digit mantissa, in units of its last digit. Neighbouring doubles are 100 to
- * 2,200 units apart.
+ * The amounts to add to a 19-digit mantissa in the search for a decimal text that MySQL's inexact JSON parser
+ * reads as the wanted double. They are in units of the last digit, in which neighbouring doubles are 100 to
+ * 2,200 apart.
  */
 const OFFSETS = [0n, ...[100n, 300n, 800n, 2000n].flatMap((offset) => [offset, -offset])];
 

@@ -98,8 +98,9 @@ export async function transfer(
 }
 
 /**
- * Copies a range, sending the rows that contain surrogates as UCS-2. This is the slower fallback for a range
- * that `transfer` could not copy exactly.
+ * Copies a key range in which UTF-8 columns contain UTF-16 surrogate code points. MySQL refuses those as
+ * UTF-8 input, so the affected rows are sent as UCS-2. This is the slower fallback for a range that
+ * `transfer` could not copy exactly.
  */
 export async function transferWithSurrogates(
   pair: SessionPair,

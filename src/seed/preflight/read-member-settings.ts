@@ -1,6 +1,7 @@
 /**
- * Predicts the version and settings of this Mysql's members from the Job's private server, because no member
- * exists during the preflight.
+ * Predicts the version and settings of this Mysql's members, to compare them with those of the replication
+ * source. No member exists yet, so they are read from the temporary mysqld that the Job runs from the same
+ * image.
  */
 
 import { optionLines } from '../../mysql/config/options.ts';
@@ -17,8 +18,10 @@ const SET_BY: Readonly<Record<string, string>> = {
 };
 
 /**
- * Derives a member's settings from those of the private server. That server reads little of my.cnf and has no
- * event scheduler, so variables that my.cnf sets are dropped and the scheduler counts as ON.
+ * Predicts the global variables of a future member from `ofPrivate`, those of the Job's temporary mysqld.
+ * That server ignores most of the members' my.cnf, so its values for the variables that `myCnf` sets would be
+ * wrong, and are left out of the result. It also runs without the event scheduler, so event_scheduler is
+ * replaced with a member's default, ON.
  */
 export function memberSettings(ofPrivate: GlobalVariables, myCnf: string): GlobalVariables {
   const options = Object.fromEntries((myCnf.match(/^[a-z][\w.]*/gm) ?? []).map((name) => [name, null]));
@@ -27,8 +30,9 @@ export function memberSettings(ofPrivate: GlobalVariables, myCnf: string): Globa
 }
 
 /**
- * Reads the facts about the future members. `db` is a server of spec.image with the members' time zone,
- * init.cnf and replay settings. `myCnf` is the text of the members' my.cnf.
+ * Returns the version, variables and time zone that this Mysql's members will have. `db` is the Job's
+ * temporary mysqld, which has their image, their time zone and their settings that affect stored data and
+ * DDL. `myCnf` is the text of the members' my.cnf.
  */
 export async function readOwnServer(db: Queryable, myCnf: string): Promise<OwnServer> {
   const variables = await readVariables(db);

@@ -1,4 +1,7 @@
-/** The queries that the preflight runs on both the source and the private server. */
+/**
+ * Reads a server's variables, plugins and time zone. These queries run on both the replication source and the
+ * Job's temporary mysqld, so that the results can be compared before the copy.
+ */
 
 import { type GlobalVariables, parseSettings, SETTINGS } from '../../mysql/source/compare-settings.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../../mysql/sql/queryable.ts';

@@ -1,4 +1,7 @@
-/** Joins all obstacles into one message, so that the user does not have to discover them one at a time. */
+/**
+ * Joins all problems that prevent copying the replication source into one message, so that the user does not
+ * have to discover them one at a time.
+ */
 
 /**
  * The size limit of the refusal. The kubelet keeps 4,096 bytes of a termination message, and 12 KiB for all

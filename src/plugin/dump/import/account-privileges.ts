@@ -21,8 +21,8 @@ export interface AccountPrivileges {
 }
 
 /**
- * The privileges that a definer may need, named as in the grant tables. Among a tenant's users, only owners
- * have Trigger.
+ * The privileges that a definer may need, named as in the grant tables. Trigger also identifies the owners of
+ * a MysqlDatabase, because its other users lack that privilege.
  */
 const PRIVILEGES = ['Select', 'Execute', 'Trigger', 'Event'] as const;
 export type Privilege = (typeof PRIVILEGES)[number];

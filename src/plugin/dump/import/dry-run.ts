@@ -31,16 +31,19 @@ export interface DryRunServer extends ServerObjects, ServerFeatures {
   readonly keywords: ReadonlySet<string>;
 }
 
-/** The maximum number of statements whose trial run is in flight. Pipelining saves a round trip for each. */
+/**
+ * The maximum number of statements that have been sent to the server for validation and still await their
+ * result. Pipelining saves a round trip for each.
+ */
 const MAX_IN_FLIGHT = 32;
 /**
- * How long to wait for the result of a trial run. A timeout is needed because with `--force`, the mysql
- * client silently continues after it has lost its connection.
+ * How long to wait for the server to validate a statement. A timeout is needed because with `--force`, the
+ * mysql client silently continues after it has lost its connection.
  */
 const TRIAL_TIMEOUT_MS = 120_000;
 /**
- * The size of the largest statement that gets a trial run. Longer ones hold data, which is not worth sending
- * twice.
+ * The size of the largest statement that is sent to the server for validation before the import. Longer ones
+ * hold data, which is not worth sending twice.
  */
 const MAX_TRIAL_BYTES = 1e6;
 const BUILT_IN = pattern`(?<![\w$.@])([a-z]\w*)\(`;
@@ -122,9 +125,9 @@ export class DryRun {
   }
 
   /**
-   * Reports the calls in a view to built-in functions that MySQL lacks, such as MariaDB's. The trial run
-   * misses them: the server takes an unknown name for a stored function, and looks it up only once the view's
-   * tables exist.
+   * Reports the calls in a view to built-in functions that MySQL lacks, such as MariaDB's. Validating the
+   * view with PREPARE misses them: the server takes an unknown name for a stored function, and looks it up
+   * only once the view's tables exist.
    */
   #unknownFunctions({ sql, line, database, isInDump }: Statement): readonly Promise<void>[] {
     if (!isInDump || programKind(sql) !== 'VIEW') return [];

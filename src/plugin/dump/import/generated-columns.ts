@@ -20,7 +20,8 @@ export class GeneratedColumns {
       if (columns.some(isGenerated)) this.#tables.set(tableOf(statement), columns);
       else this.#tables.delete(tableOf(statement));
     }
-    // Forget renamed or altered tables, because a value may be dropped only if its column is certain.
+    // Forget the columns of renamed or altered tables. With an outdated column list, the value of an ordinary
+    // column could be replaced with DEFAULT.
     else if (sql.is(/\bRENAME\b/i)) this.#tables.clear();
     else if (kind === 'alter table' && !sql.is(/\b(DIS|EN)ABLE\s+KEYS\s*$/i))
       this.#tables.delete(tableOf(statement));

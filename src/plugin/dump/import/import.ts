@@ -38,8 +38,8 @@ class Import {
   bytes = 0;
   statements = 0;
   /**
-   * True if the dump may bypass the binary log, so its statements must appear in the statement digests.
-   * `survey` sets it.
+   * True if the dump may write without binary logging. The import's statements must then be recorded in
+   * performance_schema's digests, where the operator looks for such writes. `survey` sets this field.
    */
   needsDigests = false;
   /** The loader, which exists once loading has begun. Until then, the server is unchanged. */

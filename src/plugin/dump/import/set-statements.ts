@@ -6,8 +6,9 @@ import type { ReportChange } from './table-definitions.ts';
 
 const VARIABLE = pattern`^\s*(?:@@)?(?:(GLOBAL|PERSIST|PERSIST_ONLY|SESSION|LOCAL)(?:\.| ))?(${NAME}(?:\.\w+)?)\s*:?=`;
 /**
- * Matches the SQL modes of MySQL 5.7 and MariaDB that MySQL 8 lacks. They can be removed: MySQL rounds
- * fractional seconds by default, and a dump lists the parts of a combination mode too.
+ * Matches the SQL modes of MySQL 5.7 and MariaDB that MySQL 8 lacks, which the import removes.
+ * TIME_ROUND_FRACTIONAL is MySQL's default behaviour. A combination mode such as MSSQL is redundant, because
+ * a dump also lists the modes that it consists of.
  */
 const UNKNOWN_MODE =
   /^(NO_AUTO_CREATE_USER|NO_(FIELD|KEY|TABLE)_OPTIONS|DB2|MAXDB|MSSQL|MYSQL323|MYSQL40|ORACLE|POSTGRESQL|IGNORE_BAD_TABLE_OPTIONS|TIME_ROUND_FRACTIONAL)$/i;

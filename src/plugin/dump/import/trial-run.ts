@@ -35,14 +35,15 @@ const BOILERPLATE =
 
 const USER_VARIABLE = String.raw`(?<!@)@(?:[\w$.]+|${NAME})`;
 /**
- * Matches the assignments that the trial run executes, and captures the variable's name. They set user
- * variables, or settings that affect how a definition is interpreted. Others, such as gtid_next, could make
- * the trial run write.
+ * Matches the SET assignments that are safe to execute while a dump is only being validated, and captures the
+ * variable's name. They set user variables, or settings that affect how a definition is interpreted. Others,
+ * such as gtid_next, could cause a write.
  */
 const SAFE_ASSIGNMENT = pattern`^\s*(?:(?:NAMES|CHARACTER SET|CHARSET)\b|(?:SESSION |@@(?:SESSION\.)?)?(${USER_VARIABLE}|sql_mode|time_zone|character_set_\w+|collation_\w+|default_collation_for_utf8mb4|innodb_strict_mode|explicit_defaults_for_timestamp|sql_(?:require|generate_invisible)_primary_key)\s*:?=)`;
 const MENTIONED = pattern`${USER_VARIABLE}`;
 /**
- * Matches any parenthesis except that of CONCAT or REPLACE. It may call a stored function, which could write.
+ * Matches an expression that may call a stored function, and so could write: one with any opening parenthesis
+ * other than that of CONCAT or REPLACE.
  */
 const MAY_WRITE = /(?<![=,(]\s*(?:CONCAT|REPLACE))\(/i;
 

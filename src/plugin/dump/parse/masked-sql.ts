@@ -119,7 +119,8 @@ export class Sql {
   }
 
   /**
-   * Returns a part of the SQL. The part reuses the existing mask, so it may begin inside a versioned comment.
+   * Returns a part of the SQL. The part inherits its `mask` (the text with comments and quoted content
+   * blanked out) instead of being scanned again, so it may begin inside a versioned comment.
    */
   slice(from: number, end?: number): Sql {
     const part = this.with(this.text.slice(from, end));
@@ -128,8 +129,9 @@ export class Sql {
   }
 
   /**
-   * Returns the value of a string literal. Escapes are decoded only as exactly as parsing the value as SQL
-   * requires.
+   * Returns the content of a string literal that itself holds SQL, as in PREPARE. The decoding is
+   * approximate, but suffices to parse that SQL: an escaped tab or carriage return becomes a space, for
+   * example.
    */
   unescaped(literal: string): string {
     const quote = literal.charAt(0);

@@ -67,8 +67,9 @@ export class DumpReader {
   #database: string;
   #count = 0;
   /**
-   * The kind of dump whose header has been read but whose end has not. `settings` is a dump without comments,
-   * which is recognised by the session settings that it saves first and restores last.
+   * The format of the dump that is being read, from its header until its closing line, and otherwise
+   * undefined. If it is still set at the end of the input, the dump is truncated. `settings` is a dump
+   * without comments, which is recognised by the session settings that it saves first and restores last.
    */
   #open: 'mysqldump' | 'phpMyAdmin' | 'settings' | undefined;
 

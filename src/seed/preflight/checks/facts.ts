@@ -65,8 +65,8 @@ export interface OwnServer {
   readonly variables: Variables;
   readonly clocks: Clocks;
   /**
-   * The members' global settings, without those that spec.config sets, whose effective values only a running
-   * member knows.
+   * The global variables that the members will have. Those that spec.config sets are left out, because their
+   * effective values can be read only from a running member, and none exists yet.
    */
   readonly settings: GlobalVariables;
   readonly hasNativePassword: boolean;

@@ -31,8 +31,9 @@ const missingPrivileges = (source: SourceFacts): readonly string[] =>
   notGlobal(source).filter((privilege) => !isGrantedOnEachSchema(source, privilege));
 
 /**
- * Returns the kind of finding for an essential check whose query failed. It is an obstacle, or only a warning
- * if SELECT is missing, because the missing privilege is already an obstacle.
+ * Returns the function that reports the failed query of an essential check: normally `obstacle`, which stops
+ * the copy. If the account lacks SELECT, it returns `warning`, because the missing privilege explains the
+ * failure and is already reported as an obstacle.
  */
 export const failedRead = (source: SourceFacts): ((text: string) => Finding) =>
   missingPrivileges(source).includes('SELECT') ? warning : obstacle;

@@ -1,5 +1,6 @@
 /**
- * The checks for a source on a managed service. They name everything of the provider's that the copy omits.
+ * Warnings for a replication source on a managed service such as Amazon RDS: the provider's own databases and
+ * accounts are not copied, the source may lack a read-only mode, and heartbeat writes may delay the cutover.
  */
 import { shownTable } from '../../../mysql/sql/catalog.ts';
 import { valueIn } from './facts.ts';

@@ -20,8 +20,8 @@ export const checkPartialRevokes: Check = ({ source, own }) =>
     : [];
 
 /**
- * The replay variables that are not compared here. Other checks cover the first two, and the third affects
- * only accounts, which are not replicated.
+ * The exceptions from the check that source and follower agree on the variables that affect replicated DDL.
+ * Other checks cover the first two, and the third affects only accounts, which are not replicated.
  */
 const HARMLESS = ['partial_revokes', 'default_storage_engine', 'automatic_sp_privileges'];
 
