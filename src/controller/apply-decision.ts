@@ -16,7 +16,10 @@ export interface AppliedDecision extends Applied {
 export const isAnnotationRemoval = (action: Action): action is Extract<Action, { do: 'annotate' }> =>
   action.do === 'annotate' && action.target.kind === 'Mysql';
 
-/** Applies the decided actions, except for the removal of annotations, which must follow the status. */
+/**
+ * Executes the decided actions, except those that remove a user's request annotation from the Mysql. Such an
+ * annotation is removed later, once the status records the request as done.
+ */
 export async function applyDecision(
   decided: Decided,
   ports: Ports,

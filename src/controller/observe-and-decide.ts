@@ -48,14 +48,18 @@ export function updateCache(decided: Decided, written: Mysql, update: CacheUpdat
 }
 
 /**
- * True if the decision at most moves role labels and lets members join, and the StatefulSet is up to date.
- * Any other action must be based on objects that were read in this reconcile.
+ * True if the decision may be based on cached objects: it at most moves role labels and lets members join,
+ * and the StatefulSet controller has caught up. Any other action needs objects that were read in this
+ * reconcile.
  */
 const mayUseCache = ({ facts, decision }: Decided): boolean =>
   !facts.awaitsController &&
   decision.actions.every((action) => action.do === 'relabel' || action.do === 'join');
 
-/** Observes and decides. If partial member reports lead to any write, it decides again from full reports. */
+/**
+ * Observes and decides. A healthy Mysql's members are first asked for partial reports, which skip the costly
+ * queries. If those lead to any action or status change, the decision is made again from full reports.
+ */
 async function decideOnce(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<Decided | undefined> {
   const observed = await observe(ref, ports, signal);
   if (!observed) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Assembles the reconciler from its ports and starts its HTTP server. The embedded test cluster passes in
- * other ports, and runs the same code otherwise.
+ * Wires the reconciler to its Kubernetes and MySQL clients and starts its HTTP server. The embedded test
+ * cluster passes in other clients, and runs the same code otherwise.
  */
 
 import { randomInt } from 'node:crypto';

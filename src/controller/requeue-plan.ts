@@ -42,9 +42,11 @@ export function planRequeue(input: RequeueInput): RequeuePlan {
     hasPendingTenants ||
     // Only another reconcile can observe the effect of an action.
     hasActed ||
-    // The last reconcile before the Mysql comes to rest must read every object from the API server.
+    // After a reconcile that used cached objects, run another, so that convergence is confirmed with objects
+    // from the API server.
     input.usedCache;
-  // A requeue is not urgent while the reconcile only waits for a pod, because the pod's event comes sooner.
+  // Requeue urgently while a client waits for the Mysql to wake. That is needless if the reconcile only waits
+  // for a pod, whose own event triggers the next reconcile sooner.
   const isUrgent = isClientWaiting && (pollsMembers || hasProgressed);
   const cache = decision.transitional || hasProgressed ? 'keep' : 'expire';
   return {

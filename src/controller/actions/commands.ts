@@ -23,7 +23,10 @@ interface Commands {
   readonly rebuild: { readonly member: Member; readonly donor: Member };
   readonly leave: { readonly member: Member };
   readonly cancel: { readonly member: Member };
-  /** Only ends the sessions that block a planned change, while the change itself still has to wait. */
+  /**
+   * Kills the client sessions that have blocked a planned change, such as a switchover, for longer than the
+   * grace period. It is used while the change itself still has to wait for other sessions.
+   */
   readonly endSessions: { readonly endsSessions: SessionsToEnd };
   readonly setPrimary: { readonly via: Member; readonly target: Member; readonly uuid: string };
   readonly setReadOnly: { readonly primary: Member; readonly readOnly: ReadOnly };
@@ -33,7 +36,8 @@ interface Commands {
 type CommandOf<D extends keyof Commands> = { [K in D]: { readonly do: K } & Commands[K] }[D];
 export type Command = CommandOf<keyof Commands> & {
   /**
-   * The sessions to end before the command. The command is skipped if any session must still be waited for.
+   * The client sessions to kill before the command runs. The command is skipped if another session still
+   * blocks it and may not be killed yet.
    */
   readonly endsSessions?: SessionsToEnd;
 };
@@ -50,7 +54,10 @@ export interface CommandContext {
    * Checks whether the other members can reach this member's administrative port. The check may take seconds.
    */
   isAdminPortOpen(member: Member): Promise<boolean>;
-  /** Reads the names that admitted MysqlDatabases use, so that they are not dropped (`WantedUsers.inUse`). */
+  /**
+   * Reads the names of the databases and users that this Mysql's MysqlDatabase objects use, so that
+   * `setUsers` does not drop them (`WantedUsers.inUse`).
+   */
   namesOfTenants(): Promise<readonly string[]>;
 }
 

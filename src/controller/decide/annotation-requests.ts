@@ -50,8 +50,9 @@ export const ignoredRequestWarnings = ({
     );
 
 /**
- * Copies the list of used requests from the status to an annotation on each volume claim. A claim that one of
- * the `others` actions writes is left for the next reconcile, because a second write would conflict.
+ * Returns the writes that copy the IDs of the request annotations seen so far from the status to each volume
+ * claim, where they survive a loss of the status. A claim that one of the `others` actions writes is left for
+ * the next reconcile, because a second write would conflict.
  */
 export function copyUsedRequests({ observed }: Facts, others: readonly Action[]): readonly Action[] {
   const used = observed.mysql.status?.requests?.used.join();

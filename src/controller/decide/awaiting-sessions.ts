@@ -31,8 +31,8 @@ export interface SessionDeferral {
   /** The time at which the change first had to wait, for status.awaitingSessionsSince. */
   readonly since?: string;
   /**
-   * What the change waits for: the end of long DDL, or the `timeout` of the grace period, which sends no
-   * event.
+   * What the planned change waits for: the end of a long DDL statement (`ddl`), or the end of the client
+   * sessions' grace period (`timeout`). No event signals the latter, so it needs a requeue.
    */
   readonly awaits?: 'ddl' | 'timeout';
 }
@@ -73,9 +73,9 @@ export function deferForSessions(facts: Facts, state: State, all: readonly Actio
   // Keep the start time of the wait while the change is pending, because its command may have to be repeated.
   if (waiting.length === 0)
     return { actions, messages, ...(recorded && servers.length > 0 && { since: recorded }) };
-  // While long DDL runs, reset the start time, so that other sessions get a full grace period afterwards. Do
-  // not reset it while client sessions block the DDL: the age of a lock is unknown, so only the time waited
-  // can expire it.
+  // While a long DDL statement runs, restart the wait, so that other sessions get a full grace period
+  // afterwards. Do not restart it while client sessions block the DDL. The age of their locks is unknown, so
+  // they are killed only when the wait itself exceeds the grace period.
   const startsAnew =
     waiting.some(({ awaited }) => awaited.some((one) => isLongDdl(one, wait))) &&
     waiting.every(({ blocking }) => blocking.every(({ isOwn, kind }) => isOwn || kind === 'ddl'));
@@ -115,7 +115,8 @@ function nextStep(action: Action, servers: readonly Judged[], wait: GraceWait): 
   const endsSessions = { on: servers.map(({ view, change }) => ({ member: view.member, change })), wait };
   if (servers.some(mustWait))
     return servers.flatMap(overdueBlockers).length > 0 ? [{ do: 'endSessions', endsSessions }] : [];
-  // Only commands end sessions. When a pod is deleted, its agent ends them.
+  // Only a command to a member can kill sessions first. If the action deletes a pod, that pod's agent kills
+  // them.
   return [isCommand(action) && servers.length > 0 ? { ...action, endsSessions } : action];
 }
 
@@ -127,8 +128,8 @@ function waitingSentence({ view, awaited, blocking }: Judged, { gracePeriod }: G
   const behind = blockers.length > 0 ? `, which waits for ${describeActivities(blockers)}` : '';
   const waiting = `Waiting on ${view.name} for ${describeActivities(named)}${behind}.`;
   const causes = (blockers.length > 0 ? blockers : named).filter(({ isOwn }) => !isOwn);
-  // DDL that waits for a prepared XA transaction is not the cause, and idle-lock-warnings.ts gives the
-  // remedy.
+  // Do not advise killing DDL that itself waits for a prepared XA transaction. The warning from
+  // idle-lock-warnings.ts explains how to end that transaction.
   const waitsForXa = ddl.length > 0 && readValue(view.report.agent, 'idle_holder')?.holder === 'xa';
   if (causes.length === 0 || waitsForXa) return waiting;
   return causes.some(({ kind }) => kind === 'ddl')

@@ -31,7 +31,10 @@ export interface Conclusion {
   readonly rebuildCandidate?: string;
   /** The member that is being rebuilt by a clone or is next in line, with its entry for status.rebuilds. */
   readonly rebuilt?: { readonly name: string; readonly record: Rebuild | undefined };
-  /** Which non-disruptive steps may run in this state. By default, all of them do. */
+  /**
+   * Which of the routine steps, such as relabelling pods and updating owned objects, may run in this state.
+   * By default, all of them do.
+   */
   readonly allowedWork?: AllowedWork;
 }
 

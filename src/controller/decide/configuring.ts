@@ -54,8 +54,9 @@ export const configuring: Rule = (facts) => {
 };
 
 /**
- * Annotates each pod with the digest of the spec.config that it was offered or has applied. Changing an
- * annotation also makes the kubelet refresh the pod's ConfigMap at once, rather than within a minute or two.
+ * Annotates each pod with the digest of the wanted spec.config, and records in a second annotation when the
+ * member has applied it. Changing an annotation also makes the kubelet refresh the pod's ConfigMap at once,
+ * rather than within a minute or two.
  */
 export const annotateConfig = ({ staying }: Facts): readonly Action[] =>
   staying.flatMap(({ pod, config, report, deleting }): Action[] => {

@@ -47,8 +47,8 @@ export interface Decision {
    */
   readonly unsure: boolean;
   /**
-   * The progress of agents that are being replaced or are starting, which is independent of the state. The
-   * reconciler requeues while this is set.
+   * A status message about agent containers that are being replaced or are starting, which can happen in any
+   * state. The reconciler requeues while this is set.
    */
   readonly agentProgress?: string | undefined;
   /**
@@ -58,7 +58,7 @@ export interface Decision {
   readonly bootstrap?: BootstrapRecord;
   /** The value for status.shutdown, which records how the members stopped for hibernation or sleep. */
   readonly shutdown?: ShutdownRecord;
-  /** When the planned change first had to wait for sessions. */
+  /** When a planned change, such as a switchover, first had to wait for client sessions to finish. */
   readonly awaitingSessionsSince?: string;
   /** The member that the message advises to rebuild. */
   readonly rebuildCandidate?: string;

@@ -1,6 +1,6 @@
 /**
- * Handles members whose loss the user has accepted. The loss is final: they are marked, stopped and kept out
- * of the group until they are rebuilt (docs/adr/0012).
+ * Handles members whose data the user has declared lost in order to end an outage. The loss is final: their
+ * volume claims are annotated, and they are kept out of the group until they are rebuilt (docs/adr/0012).
  */
 import { ANNOTATION } from '../../api/names.ts';
 import { contains } from '../../mysql/gtid.ts';
@@ -83,9 +83,9 @@ export const stoppingRejoins: Rule = (facts) => {
 };
 
 /**
- * Removes the declared-lost annotation from the bootstrap member's volume claim. All other members were
- * declared lost after this one, so its data count again. With the annotation, it would be stopped right after
- * the bootstrap.
+ * Removes the declared-lost annotation from the volume claim of the member that is about to bootstrap the
+ * group. Such a member is chosen only if no other member is left. With the annotation, `fencingLost` would
+ * stop it right after the bootstrap.
  */
 export const unmarkingBootstrapMember: Rule = (facts) => {
   const name = facts.bootstrapPlan?.bootstrapMember?.name;

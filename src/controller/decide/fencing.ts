@@ -1,6 +1,7 @@
 /**
- * Fences or unfences the primary according to spec.readOnly. This happens regardless of the state, because
- * the promotion of a follower elsewhere may be waiting for the fence.
+ * Makes the primary refuse writes (fences it) or accept them again, according to spec.readOnly. This happens
+ * in any state, because a Mysql that replicates from this one may be waiting for the fence before it is
+ * promoted.
  */
 import type { Action } from '../actions/action.ts';
 import type { Facts } from '../facts/facts.ts';
@@ -31,8 +32,8 @@ export const fencing: Rule = (facts) =>
     ? {
         state: 'Fencing',
         message: `Making ${facts.primary?.name} ${facts.readOnly ? 'read-only' : 'writable'}.`,
-        // Do not requeue for a server that lacks Group Replication's member actions, because it will always
-        // refuse the fence.
+        // A server without Group Replication's member actions reports no `fenced` value and can never be
+        // fenced, so a requeue would not help.
         transitional: facts.primary?.report?.fenced !== undefined,
       }
     : undefined;

@@ -121,8 +121,9 @@ export const divergedMembers: Rule = (facts) => {
 };
 
 /**
- * Marks the volume claims of lost members before the bootstrap. The new group will reuse the GTIDs of the
- * lost transactions, so only the mark identifies the old data if such a member comes back.
+ * Before the bootstrap, annotates the volume claims of the members that the user has declared lost. The new
+ * group will reuse the GTIDs of the lost transactions, so only the annotation identifies the old data if such
+ * a member comes back.
  */
 export const markingLost: Rule = (facts) => {
   const bootstrapMember = facts.bootstrapPlan?.bootstrapMember;
@@ -145,8 +146,8 @@ export const choosingBootstrapMember: Rule = (facts) => {
   const bootstrapMember = facts.bootstrapPlan?.bootstrapMember;
   if (!bootstrapMember) return undefined;
   const record = facts.bootstrapRecord?.member === bootstrapMember.name ? facts.bootstrapRecord : undefined;
-  // Keep a timeline that is already recorded for this member. No group has run since it was chosen, but the
-  // member may have committed the timeline marker.
+  // Reuse the ID of the new timeline if the status already records one for this member. An interrupted
+  // bootstrap may have committed the marker transaction that begins that timeline.
   const timeline = record?.history ?? timelineToBegin(facts, bootstrapMember);
   if (record?.executed === bootstrapMember.report.executed && record.history === timeline && !record.done)
     return undefined;
@@ -257,8 +258,8 @@ function isRefused({ report }: RespondingMember, { bootstrapRecord, at }: Facts)
   if (!refused || !bootstrapRecord || !isRepeatedlyRefused(report)) return false;
   // Failures to start a group must not keep the member from starting standalone.
   if (bootstrapRecord.standalone && refused.failed !== 'standalone') return false;
-  // A standalone member's attempts to start its group have their own backoff, during which it serves. Ignore
-  // the earlier attempts that its error log still shows.
+  // When a standalone member is converted to a group, ignore failures that only its error log shows. They
+  // come from earlier attempts at the conversion, which has its own backoff.
   if (bootstrapRecord.growth && !refused.failed) return false;
   return at.getTime() - refused.secondsAgo * 1_000 >= Date.parse(bootstrapRecord.at);
 }

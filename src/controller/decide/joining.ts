@@ -10,10 +10,10 @@ import type { Rule } from './conclusion.ts';
 import { names, troubles } from './message-parts.ts';
 
 /**
- * Requeues if a member outside the majority's view reports a later view of the same group. Its report is then
- * newer than the others, as happens because MySQL 5.7 does not respond while it starts or stops replication.
- * Compared with the older reports, the member would seem to be in another group, or to have errant
- * transactions.
+ * Requeues if a member that the majority does not list reports a later view ID of the same group. Its report
+ * was then read after the others, as happens because MySQL 5.7 delays its response while it starts or stops
+ * replication. Compared with the older reports, the member would wrongly seem to be in another group, or to
+ * have errant transactions.
  */
 export const awaitingConsistentView: Rule = ({ group, selfReportedInGroup }) => {
   if (!group) return undefined;

@@ -25,8 +25,9 @@ export function adviceOnMissing(facts: Facts, missing: readonly MemberView[]) {
 }
 
 /**
- * The length of an outage after which a member that is still starting counts as late. It must be shorter than
- * the time for which the reconciler keeps requeueing.
+ * The length of an outage after which the status advises the user to check members that are still starting.
+ * It must be shorter than the time for which the reconciler keeps requeueing, so that a reconcile still runs
+ * to write the advice.
  */
 const LATE_START_MINUTES = 10;
 

@@ -118,7 +118,8 @@ const applyOwned: Step = (facts, { membership, settings }) => {
 };
 
 /**
- * Deletes owned objects that the spec no longer needs. The doorbell is kept while the Services route to it.
+ * Deletes owned objects that the spec no longer needs. The doorbell, which holds the connections of a
+ * sleeping Mysql, is kept while the Services route to it.
  */
 const deleteUnwanted: Step = ({ observed: { mysql, children, sleepRecord } }) =>
   owned.flatMap(([child, { kind, isWanted }]): Action[] => {
@@ -208,9 +209,9 @@ const abandonLostJobs: Step = ({ observed }) =>
 
 /**
  * Joins members that are OFFLINE or in ERROR to the existing group, unless they are to be removed, have
- * errant transactions or have an incomplete clone. A member waits while the group still lists its previous
- * incarnation, because the group would refuse it. Repeated failures are retried with backoff. Members that
- * need a clone join one at a time.
+ * errant transactions or have an incomplete clone. A restarted member waits until the group has expelled its
+ * old entry, because the group would refuse it until then. Repeated failures are retried with backoff.
+ * Members that need a clone join one at a time.
  */
 const join: Step = (facts, { isRebuilding }) => {
   const { online, staying } = facts;

@@ -26,8 +26,8 @@ import type { Conclusion, Rule } from './conclusion.ts';
 import { troubles } from './message-parts.ts';
 
 /**
- * True if an open `rebuild` annotation names this member, and the member's data differ or its applier has
- * failed. This never applies to the primary.
+ * True if a pending `rebuild` annotation names this member, and the member's data differ from the primary's
+ * or its replication applier has failed.
  */
 function isRequested(named: RespondingMember, facts: Facts): boolean {
   const { rebuildRequest, differing } = facts;

@@ -27,8 +27,8 @@ export function requeueOf(facts: Facts, decided: Decided, sessions?: SessionDefe
           ? 'afterStatusWrite'
           : 'never',
     hasTimeout,
-    // A requeue that only queries the members would not notice a timeout or the archiver's progress, and does
-    // not read the members' sessions.
+    // Polling only the members' states is not enough while the decision waits for a timeout, the archiver or
+    // client sessions, because such a poll sees none of them.
     awaitsOnlyMembers: decided.transitional && !hasTimeout && !sessions && arePodsInPlace(facts),
     isClientWaiting: isClientWaiting(facts),
   };
@@ -43,10 +43,11 @@ const awaitsChange = (
   tables.isUndecided ||
   pooler.isSettling ||
   awaitsJobs(observed) ||
-  // A restarting member must be rejoined even while an errant one waits for the user. Making the state
-  // `transitional` instead would delay the Warning Event.
+  // In the state Errant, requeue while a member is restarting, so that it is rejoined. Marking the state as
+  // `transitional` would requeue too, but would delay the Warning Event about the errant member.
   (state === 'Errant' && staying.some(({ report, stuck }) => !report && !stuck)) ||
-  // A doorbell sends no event when it stops requesting a wake.
+  // Requeue while the doorbell pod reports a waiting client, which keeps the Mysql from sleeping. No event
+  // signals that the client has gone.
   (TRAITS[state].maySleep && observed.doorbells.some(({ response }) => response?.ringing)) ||
   isPremature(observed.dueBackup, at);
 

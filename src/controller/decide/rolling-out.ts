@@ -55,8 +55,8 @@ export const rollingOut: Rule = (facts) => {
   if (!facts.group || outdated.length === 0) return undefined;
   const secondary = outdated.findLast((view) => view.ordinal !== primary?.ordinal);
   if (secondary) return replace(secondary, `is outdated: replacing it (${outdated.length} to go)`);
-  // Keep the primary while a member with a full or failing volume could succeed it. `storageDegraded` reports
-  // the cause.
+  // Do not replace the primary while another member has a full or failing volume, because that member could
+  // become the next primary. The rule `storageDegraded` reports the cause.
   if (facts.staying.some((view) => view !== primary && isDiskBlocker(view.blocker))) return undefined;
   const successor = successorOf(facts);
   if (successor && primary) {

@@ -117,7 +117,8 @@ export const rules: readonly Rule[] = [
   shrinkingUnstarted,
   // While a new primary applies its backlog, report how much is left.
   applyingBacklog,
-  // During an outage, start the members that have a volume but no replica, to learn their transactions.
+  // During an outage, scale the StatefulSet up to include members that still have a volume, because they may
+  // have the latest transactions.
   startingMembersWithVolumes,
   // Replace an outdated pod first if it is not serving anyway.
   replacingBroken,
@@ -151,11 +152,12 @@ export const rules: readonly Rule[] = [
   markingLost,
   // Keep surviving members from automatically rejoining those that were declared lost.
   stoppingRejoins,
-  // Return a member to standalone mode if its first group has failed or is no longer wanted.
+  // Return a member to standalone mode if its conversion to a group has failed or is no longer
+  // wanted.
   givingUpGrowth,
   // Record the bootstrap member in the status.
   choosingBootstrapMember,
-  // If the only member left was itself declared lost earlier, remove that mark from its volume.
+  // If the only member left was itself declared lost earlier, remove that annotation from its volume claim.
   unmarkingBootstrapMember,
   // If the bootstrap keeps failing, replace the pod if it is outdated, or else retry with backoff.
   refusedStart,
@@ -187,7 +189,7 @@ export const rules: readonly Rule[] = [
 
   // --- All members that are to stay are ONLINE. Make one planned change at a time.
 
-  // While clients still connect through the doorbell, finish the wake before any other change.
+  // After a sleep, start no planned change until the Services route to the members again.
   waking,
   // Do not interrupt spec.initSql while it runs.
   initializing,
@@ -229,7 +231,7 @@ export const rules: readonly Rule[] = [
   unreadySidecars,
   // Report a setting that can lose writes, with the remedy.
   unsafe,
-  // Keep reporting that rows may differ, even after the user has allowed the primary to move.
+  // Keep reporting that writes may have bypassed the binary log, even after the user has accepted that risk.
   uncompared,
   // Report an agent that crashes, hangs or whose image cannot be pulled, with the remedy.
   failingAgents,

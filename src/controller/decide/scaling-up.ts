@@ -35,9 +35,10 @@ export const growingUnstarted: Rule = (facts) =>
     : undefined;
 
 /**
- * Scales up during an outage if members within spec.size have a volume but no replica. This happens when the
- * StatefulSet was scaled down by hand, or spec.size was raised during the outage. These members must be
- * queried before the bootstrap, because only their volumes may have the latest writes.
+ * Scales up during an outage if members within spec.size have a volume but are beyond the StatefulSet's
+ * replica count. This happens when the StatefulSet was scaled down by hand, or spec.size was raised during
+ * the outage. These members must be queried before the bootstrap, because their volumes may have the only
+ * copy of the latest writes.
  */
 export const startingMembersWithVolumes: Rule = (facts) => {
   const { group, size, replicas, claims } = facts;

@@ -34,7 +34,8 @@ export function shutdownStep(facts: Facts, timeoutMs = Number.POSITIVE_INFINITY)
   const since = live?.since ?? timestamp(at);
   const isOverdue = at.getTime() - millisOf(since) >= timeoutMs;
   const last = lastTransactions(facts);
-  // After the timeout, stop recording a GTID set that is still changing, as a follower's may do forever.
+  // After the timeout, record no final GTID set if the set is still changing. On a follower it may change
+  // forever, and each change would postpone the shutdown.
   const executed = isOverdue && last !== live?.executed ? undefined : last;
   const shutdown = { since, generation: metadata.generation, ...(executed !== undefined && { executed }) };
   const waitsFor = archive ? 'the last writes are archived' : 'the last writes are recorded';
@@ -77,8 +78,8 @@ function lastTransactions({ primary, members }: Facts): string | undefined {
 }
 
 /**
- * True if the primary is still read-only from the preparation for a shutdown. The agent's report counts too,
- * and it lasts a few seconds longer than the read-only mode itself.
+ * True if the primary is still read-only from the preparation for a hibernation or sleep. It stays true for
+ * the few seconds after that in which the primary's agent still reports PrimaryReadOnly.
  */
 const isLeftReadOnly = ({ primary, readOnly, replicas, observed }: Facts): boolean =>
   observed.mysql.status?.shutdown !== undefined &&

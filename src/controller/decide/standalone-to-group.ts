@@ -113,7 +113,8 @@ const isOverdue = ({ bootstrapRecord, at }: Facts): boolean =>
 function failed({ bootstrapRecord, at }: Facts, message: string, isTimeout: boolean): Conclusion | undefined {
   if (!bootstrapRecord?.growth) return undefined;
   const { failures } = bootstrapRecord.growth;
-  // Retry at once after a first timeout, which may only mean that the reconciler was not running.
+  // Retry without backoff if the first attempt timed out. The time may have passed only because the
+  // reconciler was not running.
   const backoffMs =
     isTimeout && failures === 0 ? 0 : Math.min(MIN_BACKOFF_MS * 2 ** failures, MAX_BACKOFF_MS);
   const retryAt = timestamp(new Date(at.getTime() + backoffMs));

@@ -9,7 +9,10 @@ export const createdAt = ({ metadata }: Live): number => millisOf(metadata.creat
 export const listOf = (objects: readonly Live[]): string =>
   objects.map(({ metadata }) => metadata.name).join(', ');
 
-/** Appends to the message the command with which the user can end the wait. */
+/**
+ * Returns the state WaitingForVelero, in which the operator changes nothing. The kubectl command with which
+ * the user can end the wait is appended to the message.
+ */
 export const waiting = ({ name, observed }: Facts, message: string, transitional = false): Conclusion => ({
   state: 'WaitingForVelero',
   message: `${message}: kubectl label mysql ${name} -n ${observed.mysql.metadata.namespace} ${RESTORE_LABEL}-`,

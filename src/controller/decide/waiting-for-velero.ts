@@ -58,8 +58,8 @@ const missingObjects: Rule = (facts) => {
   const missing = [
     ...(children.secret ? [] : [`Secret ${secretName(name)}`]),
     ...(children.tls ? [] : [`Secret ${certificateName(name)}`]),
-    // Wait for at least one claim even at size 0. Without any, a hibernated follower would get a new group
-    // name.
+    // Wait for at least one claim even at size 0. A hibernated follower without claims would be taken for a
+    // new one, and would get a new group name.
     ...Array.from({ length: Math.max(size, facts.membership.replicas, 1) }, (_, ordinal) => ordinal)
       .filter((ordinal) => !claims.some((claim) => claim.ordinal === ordinal))
       .map((ordinal) => `volume claim ${claimName(name, ordinal)}`),

@@ -10,9 +10,9 @@ export const configDigest = ({ config = {} }: MysqlSpec): string =>
   Object.keys(config).length > 0 ? digest(config) : NO_CONFIG;
 
 /**
- * Returns the stamp that the member agent reads from my.cnf: a digest of spec.config, and a digest of the
- * image and memory limit for which it is meant. The second keeps a larger buffer pool from being applied
- * before the pod has the memory for it.
+ * Returns two digests that the member agent reads from my.cnf: one of spec.config, and one of the image and
+ * memory limit for which that configuration is meant. The second keeps the agent from applying a larger
+ * buffer pool before the pod has the memory for it.
  */
 export const configStamp = (spec: MysqlSpec): string =>
   `${configDigest(spec)} ${digest({ image: spec.image, memory: spec.resources?.limits?.memory })}`;

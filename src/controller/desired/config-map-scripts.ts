@@ -33,8 +33,9 @@ const forEach = (names: readonly string[], text: (name: string) => string): Scri
 const wrapper = (name: string): string => `exec bash "\${0%/*}/${START}" ${name}`;
 
 /**
- * Unprefixed wrappers that the Jobs of all releases call. They run the current scripts, so a Job's results
- * match the operator that reads them.
+ * One-line scripts under the ConfigMap keys that the Jobs of every operator release call. Each runs the
+ * current script of the same name, so even an old Job reports its result in the form that this operator
+ * reads.
  */
 const JOB_WRAPPERS = forEach(['adopt.sh', 'clone.sh', 'facts.sh', 'serve.sh'], wrapper);
 
@@ -47,7 +48,8 @@ const JOB_WRAPPERS = forEach(['adopt.sh', 'clone.sh', 'facts.sh', 'serve.sh'], w
 const PASSWD_WRAPPER = forEach(['passwd.sh'], wrapper);
 
 /**
- * Fallback scripts that redirect to the pod's own copy.
+ * Stand-ins for run.sh, probe.sh and stop.sh in the ConfigMap, which run the copy of the script that a pod
+ * made when it started.
  *
  * Legacy (pods of 3b61ee4): If their script keys were deleted from the ConfigMap, these pods use their own
  * copy. A pod without a copy that includes its agent fails, and is replaced.

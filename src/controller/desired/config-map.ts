@@ -48,8 +48,9 @@ export function configMap(
       // slightly stale ConfigMap.
       ...(settings.jobProxy ? { 'job-proxy': JSON.stringify(settings.jobProxy) } : {}),
       ...(mysql.spec.sleep && { sleep: idleSettings(mysql.spec) }),
-      // Use the replica count rather than spec.size. During a scale-down, a member that is about to leave
-      // would otherwise be counted in place of one that must still join.
+      // A follower's agent needs the number of members to know whether all have joined. Give it the replica
+      // count rather than spec.size: during a scale-down, a member that is about to leave would otherwise be
+      // counted in place of one that must still join.
       ...(follow && { ...follow, [REPLICAS_KEY]: `${replicas}` }),
       ...(comparison && { 'member-comparison': comparison }),
       ...(gracePeriod !== undefined && { [GRACE_PERIOD_KEY]: `${gracePeriod}` }),

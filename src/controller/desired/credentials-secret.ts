@@ -60,8 +60,9 @@ const keysFor = (mysql: Mysql): readonly SecretKey[] => [
  * applied, because an apply would overwrite the passwords if another reconcile had just created it. An update
  * is conditional on the observed resourceVersion.
  *
- * `wantedGroup` differs from the live group name in only two cases: a new follower finds the Secret of an
- * earlier Mysql, which may be its source's source, or a new Mysql finds the Secret of an earlier follower.
+ * The Secret's Group Replication group name is replaced if it differs from `wantedGroup`. That happens only
+ * if the Secret is left from a deleted Mysql of the same name, and either that Mysql or this one is a
+ * follower. A new follower needs its own name, because its source may have replicated from the deleted Mysql.
  */
 export function secretChange(
   mysql: Mysql,

@@ -1,6 +1,7 @@
 /**
- * Excludes the doorbell pod from label selectors that count members. The doorbell has the members' labels, so
- * it could otherwise keep a member off its node.
+ * Excludes the doorbell pod, which holds the connections of a sleeping Mysql, from label selectors that are
+ * meant for members. The doorbell has the members' labels, so anti-affinity could otherwise keep a member off
+ * the doorbell's node.
  */
 import type { PodSpec } from 'kubernetes-types/core/v1.d.ts';
 import type { LabelSelector } from 'kubernetes-types/meta/v1.d.ts';

@@ -1,8 +1,8 @@
 /**
  * Builds the Jobs that back up, restore and verify. Each runs containers in sequence on one volume: those
- * with the operator's image access the bucket, and those with the members' image run a private MySQL server.
- * The last step may have such a server beside it. The pods have no Kubernetes permissions. They lack the
- * cluster label, because the Services select by it.
+ * with the operator's image access the bucket, and those with the members' image run a temporary mysqld that
+ * only the Job uses. The last step may have such a server beside it. The pods have no Kubernetes permissions.
+ * They lack the cluster label, because the Services select by it.
  */
 import type { JobSpec, JobTemplateSpec } from 'kubernetes-types/batch/v1.d.ts';
 import type { Container, EnvVar, Volume } from 'kubernetes-types/core/v1.d.ts';
@@ -76,8 +76,8 @@ export function jobTemplate(input: JobInput, retries: number): JobTemplateSpec &
     ...NOT_BACKED_UP,
   };
   const last = steps.at(-1);
-  // The server is an ordinary container, because Kubernetes would restart a native sidecar in the middle of
-  // the step's work.
+  // If the last step needs a mysqld beside it, add that as an ordinary container. Kubernetes would restart a
+  // native sidecar in the middle of the step's work.
   const beside = last?.withServer ? [{ ...last, ...SERVER }] : [];
   const own = withCleanup([...steps, ...beside], data).map((step) => container(step, input));
   const containers = needsPasswd(mysql.spec, defaults)
@@ -101,7 +101,7 @@ export function jobTemplate(input: JobInput, retries: number): JobTemplateSpec &
           restartPolicy: 'Never',
           automountServiceAccountToken: false,
           enableServiceLinks: false,
-          // The Job's private MySQL server needs a few seconds to close its files.
+          // The temporary mysqld that runs inside the Job needs a few seconds to close its files.
           terminationGracePeriodSeconds: 30,
           securityContext: podSecurity(mysql.spec, defaults),
           affinity: jobAffinity(mysql, kind),

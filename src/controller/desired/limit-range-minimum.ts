@@ -1,7 +1,7 @@
 /**
- * Tracks a LimitRange's minimum resources per container, where they exceed the agent's share. The minimum is
- * parsed from the error with which a pod was rejected, and stored in an annotation on the StatefulSet. This
- * needs no permission to read LimitRanges, and no request in a steady state.
+ * Tracks a LimitRange's minimum CPU and memory per container, where the agent's container would otherwise get
+ * less. The minimum is parsed from the error with which a pod was rejected, and stored in an annotation on
+ * the StatefulSet. This needs no permission to read LimitRanges, and no request in a steady state.
  */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';

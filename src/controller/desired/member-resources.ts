@@ -15,8 +15,9 @@ const MIB = 2 ** 20;
  */
 const AGENT_BYTES = 64 * MIB;
 /**
- * The maximum share of CPU for the agent, with which its work in a failover fits into a few CFS periods.
- * Below this cap it gets a tenth of the CPU, which starts it about as fast as the rest starts mysqld.
+ * The maximum CPU that the agent's container gets out of spec.resources. It is enough to do the agent's work
+ * in a failover within a few CFS periods. Below this cap the agent gets a tenth of the member's CPU, with
+ * which it starts about as fast as mysqld does.
  */
 const AGENT_MILLICORES = 200;
 /**

@@ -59,8 +59,8 @@ export interface BuildInput {
   readonly membership: Membership;
   readonly settings: DesiredSettings;
   /**
-   * The Group Replication group name. It comes from the live Secret, unless a follower is being seeded or the
-   * Secret is left over from one.
+   * The Group Replication group name, normally from the credentials Secret. A new name is used while a
+   * follower makes its first copy of its source, or if the Secret is left over from a deleted follower.
    */
   readonly groupName: string | undefined;
   readonly passwords?: Readonly<Record<string, GivenPassword>> | undefined;
@@ -92,10 +92,12 @@ interface ForPooler {
 }
 
 /**
- * Which non-disruptive steps may run, for example while an object with a needed name has another owner.
- * `none` applies if the members depend on that object, because the operator must not use another owner's
- * pods, passwords or addresses. With `noObjects`, running members are still managed but no owned object is
- * written, because new pods could run another owner's scripts.
+ * Which of a reconcile's routine steps may run: `all`, `none`, or with `noObjects` only those that write no
+ * owned object, such as joining members and labelling pods.
+ *
+ * For example, `none` applies if the credentials Secret or the StatefulSet has another owner, whose passwords
+ * and pods the operator must not use. `noObjects` applies if the ConfigMap has one, because new pods would
+ * run that owner's scripts.
  */
 export type AllowedWork = 'all' | 'noObjects' | 'none';
 
@@ -137,8 +139,8 @@ const hasBackups = ({ spec }: Mysql): boolean => spec.backup !== undefined;
 type Build = typeof backupJob;
 
 /**
- * Defines the backup or verification CronJob. Without spec.backup, the Protected condition shows whether one
- * may be left from an earlier spec.
+ * Defines the backup or verification CronJob as an owned object. After spec.backup is removed, the CronJob is
+ * still read, so that it can be deleted, until the Protected condition has the reason NotConfigured.
  */
 const scheduled = (
   name: (cluster: string) => string,
@@ -189,7 +191,10 @@ const ofAgent = <K extends Kind>(
   mayExist: hasAgent,
 });
 
-/** True if a doorbell can exist. status.sleep shows that one may be left from an earlier spec. */
+/**
+ * True if the doorbell's Deployment may exist, and so must be read. After spec.sleep is removed, status.sleep
+ * stays set until that Deployment is deleted.
+ */
 const mayHaveDoorbell = ({ spec, status }: Mysql): boolean => (spec.sleep ?? status?.sleep) !== undefined;
 
 const ofPooler = <K extends Kind>(
@@ -312,8 +317,8 @@ const OWNED = {
     'PodDisruptionBudget',
     ({ mysql }, { pooler }) => pooler && poolerBudget(mysql, pooler),
   ),
-  // A backup's pod wakes a sleeping Mysql, so the CronJob is suspended during sleep only once the data are
-  // backed up.
+  // During sleep, the backup CronJob is suspended only once the last backup has every write. Until then it
+  // stays scheduled, and its pod wakes the Mysql.
   backupJob: scheduled(backupName, backupJob, isBackedUp),
   verifyJob: scheduled(verifyName, verifyJob),
 } satisfies Readonly<Record<string, Owned>>;

@@ -66,8 +66,9 @@ export function changes(
   const size = volumeSize(mysql, claims, reports);
   return [
     ...owned
-      // Hold back the StatefulSet until the Secret has lost the group name of an earlier follower. If the
-      // Secret's write failed, the new volumes would keep that name permanently.
+      // If the credentials Secret still has the group name of a deleted follower, do not write the
+      // StatefulSet yet. Should the Secret's update fail, the new members would start with that name and keep
+      // it permanently.
       .filter(([child]) => !(isAbandoned && child === 'statefulSet'))
       .flatMap(([child, { change }]) => change(input, children[child]) ?? []),
     ...claims.flatMap((live): ObjectChange[] => {

@@ -238,8 +238,8 @@ export const hasOwnScripts = (pod: PodSpec | undefined): boolean =>
   pod?.volumes?.some(({ name }) => name === POD_INFO.name) ?? false;
 
 /**
- * Returns the volume with the agent's API token. It is mounted even if the Secret does not exist, so that
- * switching member routing on or off changes no pod.
+ * Returns the volume with the agent's Kubernetes API token. It is mounted even if the Secret does not exist,
+ * so that changing the operator's MEMBER_ROUTING setting changes no pod.
  */
 const agentVolume = (cluster: string): Volume => ({
   name: AGENT_TOKEN_VOLUME,

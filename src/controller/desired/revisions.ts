@@ -38,7 +38,8 @@ const podFieldsDigest = ({
   });
 
 /**
- * Returns the revision record of the live StatefulSet.
+ * Returns the StatefulSet's revision record: the annotation that says from which spec its template was built,
+ * and which older pod revisions need no restart.
  *
  * Legacy (data of 256a944): StatefulSets of that release have no revision record, so a template that was
  * applied from the current generation is assumed to match the spec.
@@ -68,9 +69,9 @@ export function revisionRecord(
 }
 
 /**
- * True if the template changes only because of the operator or of spec.config, which is checked pod by pod
- * (facts/member-config.ts). The existing pods can then stay. The live image is compared too, because pods
- * from a template that was edited by hand do not match the spec.
+ * True if the pod template changes in a way that needs no rolling restart: through a change of the operator,
+ * or of spec.config, for which each pod is checked separately (facts/member-config.ts). The live template
+ * must also have the spec's image, since it may have been edited by hand.
  */
 const canKeepPods = (
   mysql: Mysql,
@@ -90,8 +91,9 @@ function nextEquivalentRevisions({ alike }: RevisionRecord, live: Live<StatefulS
 }
 
 /**
- * True if the StatefulSet's update must wait until its controller has published the current revision. That
- * revision has to be recorded as equivalent, or the update would restart every member.
+ * True if an update of the pod template that should restart no pod must wait for the StatefulSet controller
+ * to publish the current revision's name. The update lists that revision as still up to date, and without the
+ * name every member would be restarted.
  */
 export function mustAwaitRevision(
   mysql: Mysql,

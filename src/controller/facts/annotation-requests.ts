@@ -25,7 +25,8 @@ export function requestsOf({ mysql, claims, at }: Observed): Requests {
   const copied = claims.flatMap(
     ({ metadata }) => metadata.annotations?.[ANNOTATION.usedRequests]?.split(',') ?? [],
   );
-  // Merge the claims' copy every time, because a restore may create the claims after the first status write.
+  // The volume claims carry a copy of the IDs of used requests. Merge it in every reconcile, because a
+  // restore may create the claims after the first status write.
   const used = [...copied.filter((id) => !known.includes(id)), ...known];
   const present = REQUESTS.flatMap((annotation): RequestRecord[] => {
     const value = mysql.metadata.annotations?.[annotation];

@@ -11,7 +11,10 @@ import { preferredBootstrapMember } from './preferred-bootstrap-member.ts';
 import type { Claim } from './volume-claims.ts';
 
 export interface BootstrapPlan {
-  /** The members whose transactions must not be lost. */
+  /**
+   * The members whose transactions the new group must have. Normally these are the responding members that
+   * the user has not declared lost.
+   */
   readonly counted: readonly MemberView[];
   /** The union of the transactions of the counted members. */
   readonly allTransactions: GtidSet;

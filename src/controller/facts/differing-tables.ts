@@ -13,13 +13,16 @@ type Entry = NonNullable<MysqlStatus['differingTables']>[number];
 type Scanned = TableDigest & { readonly memberView: RespondingMember };
 
 export interface Tables {
-  /** The last comparison, if it found a difference. */
+  /**
+   * The value for `status.differingTables`: a digest of each member's table definitions. Undefined unless
+   * they were found to differ.
+   */
   readonly record: MysqlStatus['differingTables'];
   /** The members whose tables differed from the primary's in the recorded comparison. */
   readonly differing: readonly MemberView[];
   /**
-   * True if the members' digests differ, but replica lag may explain it. No event signals when that is
-   * resolved.
+   * True if the digests of the members' table definitions differ, but replica lag may explain it. The
+   * reconciler then requeues, because no event signals that the members have caught up.
    */
   readonly isUndecided: boolean;
 }

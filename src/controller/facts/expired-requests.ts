@@ -27,9 +27,9 @@ interface ExpiryInput {
 type ExpiryCheck = (facts: ExpiryInput, sinceMs: number) => boolean;
 
 /**
- * True if a new outage has begun while the annotation that accepts data loss names both a follower's source
- * and members. Such an annotation stays until the promotion, even while a group runs, and must not cover a
- * later outage.
+ * True if a new outage has begun since the user accepted, in one annotation, the loss of a follower's source
+ * and of some members. That annotation stays until the follower is promoted, so it must expire here, or it
+ * would also give up those members' data in the new outage.
  */
 const isAnotherOutage: ExpiryCheck = ({ group, acceptance = [], observed }) =>
   !group &&
@@ -38,8 +38,9 @@ const isAnotherOutage: ExpiryCheck = ({ group, acceptance = [], observed }) =>
   acceptance.includes(LOST_SOURCE);
 
 /**
- * True if a follower's source has come back after the user accepted its loss. Only a promotion that
- * `spec.readOnly` or `spec.paused` delays lasts long enough for this.
+ * True if replication from a follower's source runs again after the user declared that source lost, which
+ * makes the declaration expire. This is checked only while `spec.readOnly` or `spec.paused` delays the
+ * promotion, which otherwise happens at once.
  */
 const isSourceBack: ExpiryCheck = ({ spec, follow, observed }) =>
   Boolean(spec.readOnly || spec.paused) &&

@@ -76,7 +76,10 @@ export interface Facts {
   readonly staying: readonly MemberView[];
   /** The MySQL image of the live StatefulSet, or undefined if there is no StatefulSet. */
   readonly image: string | undefined;
-  /** The memory limit of the server container in the live StatefulSet, if it has one. */
+  /**
+   * The members' memory limit in the live StatefulSet, if it has one. It includes the part that the agent's
+   * container gets out of `spec.resources`.
+   */
   readonly memoryLimit: string | number | undefined;
   /**
    * The oldest MySQL version among the members. Each member's last known version counts, because otherwise an
@@ -138,13 +141,13 @@ export interface Facts {
   readonly pooler: Pooler;
   readonly mayHavePolicies: boolean;
   /**
-   * The tenants' summary for the status. It starts as the old value, and controller/tenants updates it after
-   * the decision.
+   * The value for `status.sharing`: the number of MysqlDatabases, and digests of what was last reconciled. It
+   * starts as the stored value, and controller/tenants updates it after the decision.
    */
   readonly sharing: MysqlStatus['sharing'];
   /**
-   * The versions of unwatched objects, for the status. They start as the old values, and are updated by a
-   * reconcile that has nothing left to do.
+   * The value for `status.observedVersions`: the resource versions of objects that send no events, such as
+   * Secrets. It starts as the stored value, and is updated only by a reconcile that has nothing left to do.
    */
   readonly observedVersions: MysqlStatus['observedVersions'];
   readonly initSql: InitSqlProgress | undefined;
@@ -307,9 +310,10 @@ const recordFor = (primary: MemberView | undefined, at: Date): BootstrapRecord |
   primary?.report && recordOf(primary.report, at);
 
 /**
- * Returns the bootstrap record as it should be once the group runs. The pending timeline (`history`) is
- * removed, so that the next outage does not begin the same one again. With Group Replication running,
- * `standalone` and `growth` are removed too, since a group never returns to standalone.
+ * Returns `status.bootstrap` without the fields that are obsolete once the members serve. `history`, the ID
+ * of the timeline that the bootstrap was to begin, is removed so that the next bootstrap does not reuse it.
+ * With Group Replication running, `standalone` and `growth` (the conversion to a group) are removed too,
+ * since a group never returns to standalone.
  */
 function afterBootstrap(
   record: BootstrapRecord | undefined,

@@ -15,7 +15,10 @@ export interface JobRun {
   /** When the pod ended, in milliseconds since 1970. */
   readonly endedAt: number;
   readonly outcome: TerminationMessage;
-  /** A digest of the object store and the encryption key that the run used. */
+  /**
+   * A digest of the backup destination that the Job used: the object store and the name of the encryption
+   * Secret.
+   */
   readonly place: string | undefined;
   /** The name of the Job that owns the pod. */
   readonly owner: string | undefined;
@@ -57,8 +60,8 @@ export function runOf(pod: Live<Pod>): JobRun | undefined {
     state?.terminated && !isSidecar(name) ? [{ name, ...state.terminated }] : [],
   );
   if (status.phase === 'Succeeded') {
-    // The outcome is the last step's termination message. The private MySQL server beside that step writes
-    // none.
+    // The outcome is the last step's termination message. The container that runs a temporary mysqld beside
+    // that step writes none.
     //
     // Legacy (pods of ab5f151): The scripts of that release finish a restore before the Job's last step, so
     // the last step that wrote a termination message counts.
@@ -71,8 +74,9 @@ export function runOf(pod: Live<Pod>): JobRun | undefined {
   }
   if (isDisplaced(pod)) return undefined;
   const failures = ends.filter(({ exitCode }) => exitCode !== 0);
-  // If our program and the server container beside it have both failed, the program's message covers both. An
-  // OOM kill takes precedence, because the program cannot see that cause.
+  // If several containers have failed, prefer one with a termination message, because a step's message also
+  // describes a failure of the mysqld beside it. An OOM kill comes first, because the step cannot see that
+  // cause.
   const failed =
     failures.find(({ reason }) => reason === 'OOMKilled') ??
     failures.find(({ message }) => message) ??

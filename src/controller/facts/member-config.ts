@@ -30,9 +30,9 @@ export function memberConfig(
   const wanted = configOn(template);
   const published = readValue(report?.agent, 'config');
   const withState = (is: MemberConfig['is'], detail = ''): MemberConfig => ({ wanted, is, detail });
-  // Ignore a refusal if the pod is about to get another image, since a server cannot validate the variables
-  // of another version. The pod's revision must be outdated too, because admission webhooks rewrite image
-  // names.
+  // If mysqld has rejected the configuration but the pod is about to get another image, restart it anyway: a
+  // server cannot validate the variables of another version. A different image name alone does not prove such
+  // a change, because admission webhooks rewrite names, so the pod's revision must be outdated too.
   const getsImage = pod.spec?.containers[0]?.image !== template.spec?.containers[0]?.image;
   if (published?.digest === wanted)
     return published.outcome === 'refused' && getsImage && isReplaced

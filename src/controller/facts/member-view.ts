@@ -157,8 +157,8 @@ export function memberViewOf(ordinal: number, context: MemberContext): MemberVie
   const anyPublishes = reports.some((one) => one.answered && hasPublished(one));
   const agent = pod && agentOf(pod, report, observed.at, anyPublishes);
   const blocker = queryResult && blockerOf(queryResult, observed, agent);
-  // A crashing container also refuses connections, so a member whose pod has a problem does not count as
-  // merely busy.
+  // `busy` says that the server is only restarting or leaving its group. A crashing container refuses
+  // connections in the same way, so ignore `busy` if the pod has a problem.
   const busy =
     queryResult?.answered === false && (deleting ? !isStuck : !trouble) ? queryResult.busy : undefined;
   return {
@@ -216,8 +216,8 @@ function revisionOf(
 
 function reportedTrouble(queryResult: MemberReport | undefined, blocker: MemberView['blocker']): string {
   if (!queryResult) return '';
-  // If the member did not respond at all, its blocker comes from the last status, so report the connection
-  // failure instead.
+  // Describe what blocks the member's writes only if the member responded, if only with "Too many
+  // connections". Otherwise that cause comes from the last status, so report the connection failure instead.
   if (blocker && (queryResult.answered || queryResult.crowded)) return blockedText(blocker, queryResult);
   return queryResult.answered ? (queryResult.trouble ?? '') : queryResult.why;
 }
@@ -226,8 +226,8 @@ export const transactionsOf = (report: SuccessfulReport): GtidSet =>
   union(parseGtidSet(report.executed), parseGtidSet(report.received));
 
 /**
- * True if the member has any transaction other than timeline markers, which an interrupted bootstrap may have
- * left.
+ * True if the member has any transaction other than the markers that the operator commits to begin a
+ * timeline. An interrupted bootstrap may leave such a marker on an empty member.
  */
 export const holdsData = ({ transactions }: MemberView): boolean => !isEmpty(withoutMarkers(transactions));
 

@@ -21,8 +21,8 @@ export const hasBlockedPrimary = (reason: string | undefined): boolean =>
   reason === 'PrimaryCatchingUp' || parseBlocker(reason) !== undefined;
 
 /**
- * Whether this Available condition runs the timers of an outage. Unknown with the reason NoPrimary does so
- * like False, because a real outage looks that way until Kubernetes notices a lost node.
+ * True if this Available condition counts towards the duration of an outage: it is False, or Unknown with the
+ * reason NoPrimary. A real outage shows as Unknown until Kubernetes notices the lost node.
  */
 export const countsAsUnavailable = (available: Pick<Condition, 'status' | 'reason'> | undefined): boolean =>
   available?.status === 'False' || available?.reason === 'NoPrimary';

@@ -145,7 +145,10 @@ const isBackingOff = ({ state }: ContainerStatus): boolean => state?.waiting?.re
 const endOf = (container: ContainerStatus) =>
   (isBackingOff(container) ? container.lastState : container.state)?.terminated;
 
-/** Returns the message with which run.sh gave up (give_up in env.sh). */
+/**
+ * Returns the container's termination message, which run.sh writes when it cannot run mysqld (`give_up` in
+ * env.sh).
+ */
 const terminationMessage = (container: ContainerStatus): string | undefined => endOf(container)?.message;
 
 /**

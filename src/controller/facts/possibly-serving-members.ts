@@ -37,8 +37,9 @@ export function possiblyServing(facts: Facts): readonly MemberView[] {
 }
 
 /**
- * True if all members respond again after Available was Unknown, and one of them reaches a majority. The
- * group may have served all along, so that time must not count as an outage for which the group is stopped.
+ * True if all members respond again after Available was Unknown, and one of them reaches a majority. Only the
+ * operator may have been cut off, so that time must not count as an outage: after a long outage, the operator
+ * would stop the group to bootstrap it again.
  */
 export const mayHaveServedUnseen = ({ observed, unresponsive, selfReportedInGroup }: Facts): boolean =>
   conditionOf(observed.mysql.status, 'Available')?.status === 'Unknown' &&

@@ -16,8 +16,9 @@ interface RecordInput {
 }
 
 /**
- * Marks the bootstrap record as `done` once that bootstrap can no longer be running, because its member is in
- * the group or no pod is left. The next choice of a bootstrap member clears the mark.
+ * Sets `done` in `status.bootstrap` once that bootstrap can no longer be running, because its member is in
+ * the group or no pod is left. Only then may the member in `spec.primary` replace the recorded one for the
+ * next bootstrap, so the flag is not set without `spec.primary`.
  */
 export function withEndRecorded(
   record: BootstrapRecord | undefined,

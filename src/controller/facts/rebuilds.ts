@@ -95,8 +95,8 @@ export function autoRebuildObstacle(view: RespondingMember, facts: Facts): strin
   if (!error || isResourceError(error)) return 'its data is not the cause';
   if (showsExtraData(error)) return 'the error shows that it has a row or an object which the primary lacked';
   if (mayHoldUnlogged(view, facts)) return 'it may have the only copy of writes that bypassed the binary log';
-  // Both sources of evidence are needed: the server has the latest, and the agent has the evidence from
-  // before the server's last start.
+  // To rule out writes that bypassed the binary log, both the server and its agent must have reported. The
+  // server shows the latest such writes, and the agent remembers those from before the server's last start.
   if (typeof unlogged !== 'object' || !readValue(agent, 'unlogged'))
     return 'it has not reported whether writes have bypassed its binary log';
   // A clone omits the transactions that the primary has received but not yet applied.

@@ -76,8 +76,9 @@ export function settingsOf(observed: Observed): SettingsFacts {
   });
   const findings = members.flatMap((member) => member.findings);
   const entries = unsafeEntries(mysql.spec.config).filter((entry) => isRolledOut(entry, observed));
-  // Some entries appear in no report: a server does not show an empty filter, and a sleeping Mysql has no
-  // reports.
+  // Find the unsafe entries of `spec.config` that no member has reported, so that they still count. A server
+  // does not show a filter option, such as binlog_do_db, whose value is empty, and a sleeping Mysql has no
+  // running server to report anything.
   const unseen = entries.filter((entry) => !findings.some((finding) => isSame(finding, entry)));
   const bypassing = [
     ...members.flatMap(({ said: reported, findings }) =>
@@ -88,7 +89,8 @@ export function settingsOf(observed: Observed): SettingsFacts {
   const isAccepted = requested(mysql, ANNOTATION.acceptUnloggedWrites) === 'true';
   const isOver = isAccepted && ![...findings, ...entries].some((one) => harmOf(one) === 'unlogged');
   const membersMayDiffer = isOver ? undefined : (before.membersMayDiffer ?? bypassing?.name);
-  // A backup is taken from one member, so differences between members also put a restore at risk.
+  // Returns the name of a setting because of which a restore may lack writes. That includes a setting that
+  // may have left the members with different rows, because a backup copies only one member.
   const cause = (all: readonly { name: string }[], mayDiffer: string | undefined): string | undefined =>
     all.find(breaksRestores)?.name ?? (size > 1 ? mayDiffer : undefined);
   const unprotectedBy = cause([...findings, ...entries], membersMayDiffer);

@@ -13,15 +13,18 @@ import { LOCK_TIMEOUT_SECONDS } from '../../mysql/sql/lock-timeouts.ts';
 import type { MemberView } from './member-view.ts';
 
 /**
- * The minimum time between two attempts. An attempt that runs into a new lock stalls that database for a
- * second.
+ * The minimum time between two attempts to apply a change of `spec.databases` that a lock has postponed. An
+ * attempt that runs into a new lock stalls that database for a second.
  */
 const RETRY_PAUSE_MS = 10_000;
 
 export interface UserLocks {
   /** True if the primary should get the command `setUsers` now. */
   readonly isDue: boolean;
-  /** True if a lock holds up some of the work, or did so at the last try. */
+  /**
+   * True if an application's lock delays a change of `spec.databases` or `spec.users`, or did so at the last
+   * attempt.
+   */
   readonly isPostponed: boolean;
   /** The databases that must not be altered or dropped now, because a lock is or may be in the way. */
   readonly locked: readonly string[];
@@ -73,8 +76,8 @@ export function userLocksOf(
       waits: { 'spec.users': describeWait(accountsLock) },
     };
 
-  // A drop waits neither for short transactions nor for a secondary's readers, who lose their database
-  // anyway.
+  // Dropping a database is postponed only by a long-held lock on the primary, since readers on a secondary
+  // lose the database anyway. Altering one is postponed by a lock on any member.
   const primaries = online.filter((view) => view === primary);
   const isUnknown = online.some(({ report }) => !report?.lastingLocks);
   const locked = databases.filter(({ name, absent }) =>

@@ -65,8 +65,8 @@ export function blockerOf(
     return report.crowded && !isDiskBlocker(before) ? 'TooManyConnections' : before;
   }
   const published = readValue(report.agent, 'blocker');
-  // While the agent is temporarily away, keep the last blocker until the agent returns or fails. The
-  // reconciler's own single SQL check misses most volume faults.
+  // While the agent is restarting or being replaced, keep the cause of blocked writes that the status last
+  // reported. The reconciler's own SQL check would miss most volume faults.
   const kept = agent?.isAway && !agent.failure ? before : undefined;
   const blocker = published === 'none' ? undefined : (published ?? report.blocker ?? kept);
   if (report.role !== 'PRIMARY') return isDiskBlocker(blocker) ? blocker : undefined;

@@ -41,7 +41,8 @@ export async function isAdminPortOpen(
   const { mysql, pods, reports, access } = observed;
   if (reports.some(replicatesOnAdminPort)) return true;
   const responding = reports.filter((report) => report.answered);
-  // A member that is already starting Group Replication ignores the command to start, so skip the probe.
+  // Skip the probe if the member is already starting Group Replication. It ignores a second command to start,
+  // so the result would not be used.
   if (!access || responding.some(({ name, starting }) => name === member.name && starting)) return false;
   const peers = pods
     .flatMap((pod) => memberOf(mysql, pod) ?? [])
@@ -67,8 +68,8 @@ function policiesAdmit({ mysql, pods }: Observed, cluster: Cluster, signal: Abor
       {},
       AbortSignal.any([signal, AbortSignal.timeout(LIST_TIMEOUT_MS)]),
     );
-  // Retry once. The chosen port stays in use until the member restarts, so one failed request must not decide
-  // it.
+  // Retry once. A failure makes the member replicate on another port until it restarts, which one lost
+  // request should not cause.
   return list()
     .catch(list)
     .then(

@@ -18,8 +18,8 @@ interface CacheEntry extends Packed {
 /** The lifetime of a cache entry, which is about as long as a failover. */
 const TTL_MS = 10_000;
 /**
- * How long an entry stays once its Mysql is at rest. This covers the events that our own last writes cause,
- * and is less than the delay of a requeue.
+ * How long a cache entry stays once its Mysql has converged. That is long enough for the reconciles that the
+ * operator's own last writes trigger, and short enough that the next requeue reads from the API server.
  */
 const AT_REST_TTL_MS = 400;
 /** The capacity of the cache in characters of JSON, which is enough for 1,000 typical Mysqls. */
@@ -74,8 +74,8 @@ export class ObjectCache {
   }
 
   /**
-   * Shortens the entry's lifetime once the Mysql seems to be at rest. That conclusion must not rely on cached
-   * objects, so the requeued reconcile reads everything again.
+   * Makes the cache entry expire soon, once the Mysql seems to have converged. The requeued reconcile then
+   * confirms that with objects from the API server.
    */
   expireSoon({ mysql, at }: Observed): void {
     const { uid } = mysql.metadata;

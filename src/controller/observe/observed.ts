@@ -32,11 +32,13 @@ export interface Observed {
   readonly pods: readonly Live<Pod>[];
   /** The names of the pods that an earlier StatefulSet of the same name has left to garbage collection. */
   readonly leftoverPods: readonly string[];
-  /** The cluster's volume claims, by ordinal. */
+  /**
+   * The members' volume claims, sorted by ordinal. Ordinals can be missing, so an index is not an ordinal.
+   */
   readonly claims: readonly Live<PersistentVolumeClaim>[];
   /**
-   * The connection Secrets `<name>-<user>` of the spec's users, by name, including any that the Mysql does
-   * not own.
+   * The connection Secrets `<name>-<user>` of the spec's users, keyed by Secret name, including any that the
+   * Mysql does not own.
    */
   readonly bindings: Readonly<Record<string, Live<Secret>>>;
   /** The passwords of the users that have a `passwordSecret`, by user name. */

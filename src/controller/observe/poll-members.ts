@@ -6,9 +6,9 @@ import { memberOf } from '../../mysql/pods.ts';
 import type { Observed } from './observed.ts';
 
 /**
- * Returns a function that queries the members again. It resolves with false only if their identities, groups
- * and problems are the same as in `observed`. Transactions and times are ignored, because they change
- * constantly.
+ * Returns a function that queries the members again, and resolves with true if their identities, group
+ * membership or problems may have changed since they were observed. Ordinary transactions and times are
+ * ignored, because they change constantly.
  *
  * The function lives until the Mysql's next reconcile, so it must not retain the observed objects.
  */

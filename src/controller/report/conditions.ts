@@ -37,8 +37,8 @@ export function conditions(
   const refused = refusal(facts, failures);
   const rejection = rejectionOf(facts);
   const { health, isOfSleep } = TRAITS[decision.state];
-  // Missing members do not degrade a cluster that may be about to bootstrap. A paused Mysql never bootstraps,
-  // so they count there.
+  // Members that are not ONLINE make the Mysql Degraded only if it has a group or is paused. Otherwise they
+  // may just be waiting for the bootstrap, which a paused Mysql never gets.
   const isToServe = !isOfSleep && (facts.group !== undefined || decision.state === 'Paused');
   const broken =
     refused !== '' ||
@@ -101,10 +101,10 @@ type Draft = {
 }[ConditionType];
 
 /**
- * Returns the Available condition. A reported outage continues while the operator cannot log in to any
- * member. A server may run out of connections because its clients wait for a lost majority, and admit the
- * operator only now and then. If each such change began a new outage, none would last long enough for the
- * operator to act (facts/outage.ts).
+ * Returns the Available condition. If the operator cannot log in to any member during an outage, the
+ * condition keeps reporting that outage. Clients that wait for a lost majority can use up a server's
+ * connections, so that the operator's login works only now and then. If each failed login restarted the
+ * outage's timer, the operator would never begin the recovery (facts/outage.ts).
  */
 function availability(facts: Facts, { state }: Decision): Draft {
   const { primary, members, observed } = facts;
@@ -118,13 +118,15 @@ function availability(facts: Facts, { state }: Decision): Draft {
     return ['Available', false, 'PrimaryCatchingUp', `${primary.name} is applying its backlog.`];
   if (primary) return ['Available', true, 'PrimaryWritable', `${primary.name} accepts writes.`];
   if (state !== 'LockedOut') return withoutPrimary(facts);
-  // This cannot interrupt an outage, because the status names no primary once an outage has begun.
+  // If the last known primary cannot commit, report why. This never replaces the reason of an ongoing outage,
+  // because the status names no primary during one.
   const last = members.find(({ name }) => name === observed.mysql.status?.primary);
   if (last?.blocker) return ['Available', false, last.blocker, blockers([last])];
   const holds = previousStatus(facts, 'Available') === 'False' ? false : undefined;
   const before = conditionOf(observed.mysql.status, 'Available');
   const hadGroup = hasBlockedPrimary(before?.reason);
-  // Keep the reason of a suspected outage, so that its timers continue.
+  // If Available was Unknown with the reason NoPrimary, keep that reason, so that the duration of the
+  // suspected outage keeps counting.
   const isSuspected = before?.status === 'Unknown' && countsAsUnavailable(before);
   return [
     'Available',

@@ -1,7 +1,7 @@
 /**
- * Builds `status.resync` from the needs of all features. It records the workload that is expected, not the
- * one that was observed. A change to a pod therefore costs no status write, and a repair that has failed or
- * was interrupted remains visible as a difference.
+ * Builds `status.resync`, from which the periodic resync learns when the Mysql needs a reconcile. It records
+ * the expected state of the StatefulSet and pods, not the observed one. A change to a pod therefore costs no
+ * status write, and a repair that has failed or was interrupted remains visible as a difference.
  */
 import { conditionOf, type Mysql } from '../../api/mysql.ts';
 import type { ResyncStatus } from '../../api/resync.ts';
@@ -38,7 +38,8 @@ export function resyncStatus(mysql: Required<Mysql>, now: Date): ResyncStatus {
   const [next] = needs
     .flatMap(({ deadlines = [] }) => deadlines.flatMap((deadline) => deadline || []))
     .sort((a, b) => millisOf(a.time) - millisOf(b.time));
-  // A deadline without a time is due at once, so the resync needs no values to compare.
+  // A deadline without a time makes the next resync trigger a reconcile in any case, so the other fields are
+  // not needed.
   if (next && next.time === undefined) return { next };
   const expected = needs
     .flatMap((need) => Object.entries(need.expected ?? {}))

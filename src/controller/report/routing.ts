@@ -43,7 +43,8 @@ export function routingOf({ observed: { mysql, children }, staying, size, name }
     ({ report, declaredLost }) => !declaredLost && (readValue(report?.agent, 'routing') ?? 'ok') !== 'ok',
   );
   if (unable) return byReconciler(`${unable.name} ${readValue(unable.report?.agent, 'routing')}.`);
-  // A restarting member has not tested its access yet, which is no reason to leave the mode Member.
+  // Report the mode Member, in which agents move the role labels, once every agent has tested its access to
+  // the API server. Keep that mode while a restarted member has yet to repeat the test.
   const haveAllTried =
     staying.length > 1 && staying.every(({ report }) => readValue(report?.agent, 'routing'));
   if (haveAllTried || mysql.status?.routing?.mode === 'Member') return { mode: 'Member' };

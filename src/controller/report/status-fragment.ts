@@ -12,11 +12,20 @@ export type StatusFragment = (facts: Facts, decision: Decision) => Fields<MysqlS
 
 /** The circumstances in which a feature needs a reconcile although no event has arrived. */
 export interface ResyncNeeds {
-  /** Entries that are false or undefined are ignored. */
+  /**
+   * The times from which the resync must trigger a reconcile, each with its reason. An entry without a time
+   * is due at once, and entries that are false or undefined are ignored.
+   */
   readonly deadlines?: readonly (Deadline | false | undefined)[];
-  /** The values that the workload has at rest. An undefined value is not compared. */
+  /**
+   * The values that the StatefulSet and pods should have, such as the number of ready replicas. The resync
+   * triggers a reconcile if a live value differs. An undefined value is not compared.
+   */
   readonly expected?: Fields<Record<WorkloadProperty, string | number | boolean>>;
-  /** The time up to which the status covers each kind of change, in milliseconds since 1970. */
+  /**
+   * For each kind of change, such as the end of a Job, the time up to which the status reflects it, in
+   * milliseconds since 1970. The resync triggers a reconcile if it finds a later change.
+   */
   readonly seenUntil?: Partial<Record<WorkloadChange, number>>;
 }
 

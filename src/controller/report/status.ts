@@ -35,13 +35,19 @@ const scaleStatus: StatusFragment = ({ name, observed }) => ({
     .join(','),
 });
 
-/** The versions of the spec and of the unwatched objects that have been reconciled. */
+/**
+ * Returns the status fields that record what was reconciled: the spec's generation, and the resource versions
+ * of objects that send no events, such as Secrets.
+ */
 const versionsStatus: StatusFragment = ({ observed, observedVersions }) => ({
   observedGeneration: observed.mysql.metadata.generation,
   observedVersions,
 });
 
-/** The records of operations that take several reconciles. */
+/**
+ * Returns the status fields that track operations across several reconciles, such as a bootstrap, a shutdown
+ * or a rebuild.
+ */
 const operationsStatus: StatusFragment = (facts, decision) => ({
   bootstrap: decision.bootstrap ?? facts.bootstrapRecord,
   starting: (isPlannedStart(facts) && decision.state !== 'FullOutage') || undefined,

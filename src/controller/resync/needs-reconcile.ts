@@ -1,7 +1,7 @@
 /**
  * Decides whether the resync triggers a reconcile of a Mysql, by comparing `status.resync` with the clock and
- * the live objects. A needless reconcile writes nothing. A missed one waits for the hourly turn
- * (schedule.ts).
+ * the live objects. A wrong result does little harm: a needless reconcile writes nothing, and every Mysql is
+ * reconciled once an hour anyway (schedule.ts).
  */
 import type { Mysql } from '../../api/mysql.ts';
 import type { ResyncStatus } from '../../api/resync.ts';
@@ -29,7 +29,10 @@ export function reasonToReconcile(
   return key && `${key} has changed`;
 }
 
-/** Returns the first key that differs. An unknown key, as from a later release, counts as changed. */
+/**
+ * Returns the first key of `status.resync` for which the live StatefulSet and pods have an unexpected value
+ * or a newer change. An unknown key, as from a later release, counts as changed.
+ */
 function changedKey({ expected = {}, seenUntil = {} }: ResyncStatus, live: Workload): string | undefined {
   for (const [key, value] of Object.entries(expected)) {
     if (!live.properties.get(key)?.every((actual) => String(actual) === value)) return key;

@@ -23,15 +23,15 @@ export class TenantSurvey {
   }
 
   /**
-   * Lists all MysqlDatabases and returns a survey of them, or undefined if their CRD or RBAC rules are
-   * missing.
+   * Lists all MysqlDatabases, and returns an object with which each Mysql can be checked for changed tenants.
+   * Returns undefined if their CRD or RBAC rules are missing.
    */
   static async begin(cluster: Cluster, signal: AbortSignal): Promise<TenantSurvey | undefined> {
     const all = await readDatabases(cluster, {}, signal);
     return all && new TenantSurvey(cluster, all);
   }
 
-  /** Why the namespaces could not be listed. */
+  /** The error with which listing the namespaces for a `spec.sharing.namespaceSelector` failed, if it did. */
   get failure(): Failure | undefined {
     return this.#failure;
   }

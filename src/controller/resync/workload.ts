@@ -3,9 +3,15 @@ import type { WorkloadChange, WorkloadProperty } from '../../api/resync.ts';
 import type { Summary } from './workload-summary.ts';
 
 export interface Workload {
-  /** The values of each property. A property of individual pods can have several values, or none. */
+  /**
+   * The live values of each key of `status.resync.expected`, such as `readyReplicas`. A key that describes
+   * individual pods, such as `agentImage`, can have several values or none.
+   */
   readonly properties: ReadonlyMap<string, readonly unknown[]>;
-  /** The time of the last change of each kind, in milliseconds since 1970. */
+  /**
+   * When a member's readiness last changed and when a Job last ended, in milliseconds since 1970, under the
+   * keys of `status.resync.seenUntil`.
+   */
   readonly changedAt: ReadonlyMap<string, number>;
 }
 

@@ -85,8 +85,8 @@ const takesChanges = ({ spec, readOnly, initSql }: Facts, { state }: Decision): 
   (!initSql || initSql.step === 'completed' || initSql.step === 'skipped');
 
 /**
- * The write blockers despite which tenants are still changed. It must remain possible to lock, limit or drop
- * the tenant that has used up the connections or the disk.
+ * The causes of blocked writes on the primary despite which changes to tenants are still attempted. It must
+ * remain possible to lock, limit or drop the tenant that has used up the connections or the disk.
  */
 const TOLERATED_BLOCKERS: Partial<Record<Blocker, MayWrite>> = {
   TooManyConnections: true,
@@ -111,8 +111,8 @@ export async function applyOnServer(
   } = facts;
   const blocker = primary?.blocker;
   const mayWrite = takesChanges(facts, decision) && (!blocker || (TOLERATED_BLOCKERS[blocker] ?? false));
-  // Skip the server also while the Mysql falls asleep. A step that has failed would look like pending work
-  // then, and wake the Mysql again.
+  // If no tenant has changed, reuse the last outcomes while the Mysql sleeps or is falling asleep. A failed
+  // step on the server would look like pending work, and would wake the Mysql again.
   if (!isNew && (decision.state === 'Asleep' || decision.state === 'FallingAsleep'))
     return { outcomeOf: lastOutcome, progress: 'applied' };
   if (decision.state === 'Asleep') {
@@ -135,8 +135,8 @@ export async function applyOnServer(
     signal,
   );
   const hasChanged = isNew || hasWritten;
-  // Sessions above a limit are ended only on the primary, because those on a secondary take no connections
-  // from writers.
+  // If the primary is out of connections, also kill the sessions above a user's connection limit. Do so only
+  // on the primary, because sessions on a secondary take no connections from writers.
   const reliefOn = (name: string): ExtraSessionsToEnd =>
     blocker && !facts.spec.paused
       ? { unwanted, surplus: blocker === 'TooManyConnections' && name === primary.name }

@@ -26,8 +26,8 @@ export interface Tenant {
   /** The database and users to apply, or undefined if nothing is to be applied for this tenant. */
   readonly request?: TenantRequest;
   /**
-   * The request that replaces `request` after a refused drop, so that the accounts keep working. Its outcome
-   * is not reported.
+   * What is sent to the server in place of `request` after the operator has refused to drop the tenant's
+   * database. It keeps the tenant's accounts working, and its outcome is not reported.
    */
   readonly remainder?: TenantRequest;
   /** Why the tenant, or one of its users, was left out of the request. */

@@ -30,7 +30,10 @@ import { publish } from './write-secrets-and-status.ts';
 
 export interface TenantPorts extends Sources {
   readonly settings: DesiredSettings;
-  /** The port that applies tenants on a server. Without it, MysqlDatabases are not reconciled. */
+  /**
+   * The client that creates the tenants' databases and accounts on a MySQL server. Without it, MysqlDatabases
+   * are not reconciled.
+   */
   readonly tenants?: Tenants | undefined;
   /**
    * If true, the tenants' Secrets are checked for changes. That takes a request for each Secret, so only a
@@ -43,7 +46,10 @@ export interface TenantsResult {
   readonly status: MysqlStatus['sharing'];
   readonly writes: number;
   readonly again: boolean;
-  /** True if no changed Secret that this reconcile has found is left for the next one. */
+  /**
+   * True if the check for changed tenant Secrets need not be repeated, because this reconcile found none or
+   * has handled them all.
+   */
   readonly hasCompared?: boolean;
   readonly failures: readonly Failure[];
 }
@@ -75,8 +81,9 @@ export async function reconcileTenants(
   const unchanged = { status: mysql.status?.sharing, writes: 0, again: false, failures: [] };
   const isForeign = foreign.some(({ allowedWork }) => allowedWork === 'none');
   if (!ports.tenants || observed.usedCache || isForeign || isBetweenPrimaries(decided)) return unchanged;
-  // If the tenants cannot be read, the digests are dropped from the status so that they are checked again.
-  // During sleep the digests stay, because their absence would wake the Mysql.
+  // This is the result if the MysqlDatabases cannot be read. It removes the digests of what was last
+  // reconciled from `status.sharing`, so that the tenants are checked again. During sleep the digests stay,
+  // because their absence would wake the Mysql.
   const unknown =
     unchanged.status && !observed.sleepRecord
       ? { ...unchanged, status: { databases: unchanged.status.databases ?? 0 } }
@@ -115,7 +122,8 @@ async function tenantKey(
   const live = children.secret;
   const known = valueIn(live, SHARING_KEY);
   if (known || !live) return known;
-  // A paused Mysql creates no accounts, so any secret value will do as the key of the digests.
+  // Do not add a key to the Secret of a paused Mysql. It creates no accounts, so the key is needed only for
+  // digests, for which the operator's password will do.
   if (mysql.spec.paused) return valueIn(live, SECRET_KEY.operator);
   const updated = updatedSecret(live, mysql, settings.newPassword, { [SHARING_KEY]: settings.newPassword() });
   return (

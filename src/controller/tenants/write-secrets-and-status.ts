@@ -83,8 +83,8 @@ export async function publish(
       const written = secrets.map(({ metadata }) => versionEntry('Secret', metadata.name, metadata));
       return { ...report, secretsDigest, observedVersions: mergeVersions([...written, given]) };
     } catch (error) {
-      // A 500 may be lasting, since an unreachable admission webhook causes it. It is reported if the Secrets
-      // need new content.
+      // An HTTP 500 from the API server may persist, as when an admission webhook is unreachable. If the
+      // Secrets need new content, report it in the status instead of only retrying.
       const mayLast =
         error instanceof Retryable && error.code === 500 && secretsDigest !== object.status?.secretsDigest;
       if (!(error instanceof Permanent || mayLast)) throw error;

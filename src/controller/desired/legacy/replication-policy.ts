@@ -10,7 +10,10 @@ import type { Mysql } from '../../../api/mysql.ts';
 import { ADMIN_PORT, replicationPolicyName, selectorLabels } from '../../../api/names.ts';
 import { ownedMetadata } from '../owner.ts';
 
-/** The members' policy owns this one, which would shut out all clients if it remained alone. */
+/**
+ * Builds a NetworkPolicy that allows only the administrative port between members. Its owner is the members'
+ * main NetworkPolicy, so both are deleted together. On its own, this policy would block all clients.
+ */
 export function replicationPolicy(mysql: Mysql, membersPolicy: Live<NetworkPolicy>): Named<NetworkPolicy> {
   const type = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy' } as const;
   const { name, uid } = membersPolicy.metadata;

@@ -35,7 +35,8 @@ export function agentRollout(facts: Facts, conclusion: Conclusion): AgentRollout
   // then.
   const awaited = members.filter(({ agent, steady }) => wasPublishing && steady && agent?.isUp === false);
   const starting = awaited.filter(({ agent }) => !agent?.failure);
-  // Another version of the operator may be in charge of the rollout, and about to replace the next agent.
+  // While two operator versions overlap, the other one may be about to replace the next agent. The read
+  // Service must then keep publishing unready addresses.
   const isOtherOperatorsRollout =
     wasPublishing &&
     !agentRelease.image &&
@@ -96,7 +97,8 @@ const canRestartAgent = (
   primary !== undefined &&
   staying.every(({ steady, blocker }) => steady && !blocker) &&
   !transitional &&
-  // A promotion whose comparison cannot start with the old agent needs the replacement to proceed.
+  // Restart no agent during a follower's promotion, unless the promotion waits for a comparison with the
+  // source that the old agent cannot run.
   (state !== 'Promoting' || (cannotCompare(primary) && follow?.comparison?.state === 'Pending')) &&
   initSql?.step !== 'running' &&
   observed.sleepRecord === undefined;

@@ -81,8 +81,9 @@ export function agentOf(
   const running = isOfImage(status, container.image, replacement) ? status?.state?.running : undefined;
   const uptime = running ? age(running.startedAt) : 0;
   const publishes = hasPublished(report);
-  // Without published values, wait longer, until the readiness probe (every 30 s) has tested this agent
-  // rather than its predecessor.
+  // An agent is known to work once it has run for a while and publishes values on its server. If no member
+  // shows such values, wait longer, until the readiness probe (every 30 s) has tested this agent rather than
+  // its predecessor.
   const isProven = publishes ? uptime >= MIN_UPTIME_MS : !anyPublishes && uptime >= STABLE_UPTIME_MS;
   const publishesNothing = report?.state === 'ONLINE' && !publishes && !server?.ready;
 

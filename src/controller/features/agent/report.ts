@@ -1,4 +1,4 @@
-/** Reports the agents' release in the status. */
+/** Reports in the status which image the agents should run. */
 import type { ResyncFragment, StatusFragment } from '../../report/status-fragment.ts';
 
 export const agentStatus: StatusFragment = ({ agentRelease }) => ({ agent: agentRelease.record });

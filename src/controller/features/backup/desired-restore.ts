@@ -93,8 +93,8 @@ export function restoreJob(
         [ANNOTATION.generation]: `${mysql.metadata.generation}`,
       },
     }),
-    // The Job's deletion after an hour retries a failed restore. The cause may lie outside the spec, for
-    // example in a Secret.
+    // Kubernetes deletes the finished Job after an hour, and the reconciler then creates a new one if the
+    // restore had failed. The cause may have been fixed outside the spec, for example in a Secret.
     spec: { ...spec, ttlSecondsAfterFinished: 3_600 },
   };
 }
@@ -144,8 +144,8 @@ function seed(mysql: Mysql, follow: NonNullable<MysqlSpec['follow']>): Work {
   ];
   return {
     steps: [{ name: 'seed', of: 'operator', run: 'seed.cjs', withServer: true, growsWithTables: true, env }],
-    // Given a store, the seed first checks that the bucket has no newer data from an earlier promotion
-    // (src/seed/earlier-promotion-check.ts).
+    // If the follower is created with `promote` already set, pass the backup store. The Job then first checks
+    // that the bucket has no newer data from an earlier promotion (src/seed/earlier-promotion-check.ts).
     store: follow.promote ? mysql.spec.backup?.store : undefined,
     encryptionSecret: undefined,
     mounted: followParts(mysql.spec),

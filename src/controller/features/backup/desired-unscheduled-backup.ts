@@ -42,9 +42,9 @@ export const archiveBeganBy = ({ status }: Mysql, cronJob: Live<CronJob> | undef
   Math.max(millisOf(status?.bootstrap?.at), millisOf(cronJob?.metadata.creationTimestamp));
 
 /**
- * How much earlier than the archive's recorded start a backup may start and still connect to the archive. The
- * archive really begins up to two seconds before that time, and a backup's name gives its start only to the
- * second.
+ * How much earlier than the binlog archive's recorded start a backup may start without leaving a gap between
+ * the two. The archive really begins up to two seconds before that time, and a backup's name gives its start
+ * only to the second.
  */
 const ARCHIVE_START_TOLERANCE_MS = 1_000;
 
@@ -65,14 +65,15 @@ export interface DueBackup {
 }
 
 /**
- * The longest time that a backup waits for the archive's recorded start. A start further in the future means
- * a wrong clock, and is not waited for.
+ * The longest time that a backup is delayed when the binlog archive's recorded start is still in the future.
+ * A start further ahead means a wrong clock, and is not waited for.
  */
 const MAX_WAIT_MS = 5_000;
 
 /**
- * True if a due backup must wait a few seconds for the archive's recorded start. If it started now, it would
- * not connect to the archive, and its finished Job would block the next attempt for an hour.
+ * True if a due backup must wait a few seconds, because the binlog archive's recorded start is still in the
+ * future. A backup that started earlier would count as leaving a gap before the archive, and its finished Job
+ * would block the next attempt for an hour.
  */
 export function isPremature(due: DueBackup | undefined, now: Date): boolean {
   const wait = (due?.since ?? 0) - ARCHIVE_START_TOLERANCE_MS - now.getTime();
@@ -143,8 +144,8 @@ function missed(
 ): Cause | undefined {
   const due = dueBy(spec.backup?.schedule, good, millisOf(cronJob.metadata.creationTimestamp));
   if (due === undefined || now <= due) return undefined;
-  // Count from the time when the Mysql became available, so that after a wake its members have time to join
-  // before the backup.
+  // A due backup waits a limited time for members to join, counted from `since`. Start that time no earlier
+  // than when the Mysql became available, so that members can also join first after a wake.
   const upSince = millisOf(conditionOf(status, 'Available')?.lastTransitionTime);
   return { what: `missed ${due.toISOString()}`, since: Math.max(due.getTime(), upSince) };
 }

@@ -34,8 +34,8 @@ export interface Archive {
   /** The archiver's last error, if it is permanent or has persisted. */
   readonly failure: ArchiverStatus['failed'];
   /**
-   * When the members began a timeline that the archiver has not recorded yet. After the archiver's next
-   * upload, a restore needs a new backup.
+   * When the members began a new timeline (after a restore or a loss of data) that the archiver has not seen
+   * yet. Restoring any later write needs a new backup. Undefined if there is no such timeline.
    */
   readonly newTimelineSince: Date | undefined;
 }

@@ -43,8 +43,8 @@ export function missingWritesOf(
     reason: 'NotCompared',
     message: `The bucket has the writes up to ${upTo}, and later ones may be only on the volumes: ${why}. ${remedy}`,
   });
-  // Skip this check while running members are archived, because facts-archive.ts applies its own deadline
-  // then.
+  // Compare the written transactions with the bucket only if binlog archiving is off or the members have
+  // stopped. A running archive always trails a little, and facts-archive.ts reports when it is late.
   if (!archive || written.isStopped) {
     if (!transactions) return unknown('the last backup has not reported its transactions');
     if (!contains(transactions, written.transactions))

@@ -76,8 +76,8 @@ export function restoreOf(
   const end = holds('Failed');
   const running = pods.find(({ status }) => status?.phase === 'Pending' || status?.phase === 'Running');
   const pending = pendingJobs.find(({ name }) => name === job.metadata.name);
-  // Any spec change, such as one of spec.resources, may fix a failing Job. A change outside `restoreId`
-  // replaces the Job only if no progress would be lost.
+  // Any spec change, such as one of spec.resources, may fix a failing Job. So replace a Job from an older
+  // generation, but only if it has failed or is not running, so that no progress is lost.
   const isSeedBetweenTries = mysql.spec.follow && failures.length > 0 && !running;
   const hasNoWork = end || isSeedBetweenTries || (pending && !(running && hasNode(running)));
   const madeFrom = Number(job.metadata.annotations?.[ANNOTATION.generation] ?? 0);

@@ -16,11 +16,13 @@ export const backupStatus: StatusFragment = ({ protection, pendingJobs }) => ({
 
 export const backupResync: ResyncFragment = ({ status }) => {
   const { due, behindSince, seenUntil } = status.backup ?? {};
-  // A late backup or archive causes no event, so it needs reconciles until Protected reports a problem.
+  // No event signals that a backup or the binlog archive is late. The periodic resync must therefore trigger
+  // reconciles for both, until the Protected condition reports a problem.
   const looksProtected = mayBeProtected(status);
   return {
     deadlines: [
-      // The event of a deleted Job identifies its Mysql only by name, so pending Jobs are polled.
+      // Request a reconcile from every resync while a Job is pending. Its deletion could otherwise go
+      // unnoticed, because that event carries only the Job's name, which need not reveal its Mysql.
       status.pendingJobs && { reason: 'a Job was pending' },
       looksProtected && due !== undefined && { reason: 'a backup is due', time: due },
       looksProtected && behindSince !== undefined && { reason: 'its archive is behind' },

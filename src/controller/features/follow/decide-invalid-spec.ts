@@ -23,9 +23,9 @@ export function refusedFollow({ spec, follow, bootstrapRecord, observed }: Facts
   if (spec.restore) return ['spec.follow and spec.restore both bring the first data: remove one'];
   if (!follow && bootstrapRecord && observed.access)
     return ['spec.follow is for a new Mysql, and this one has data: remove it'];
-  // A Mysql that is created from the manifest of a finished cutover may start with its promoted volumes. If
-  // the promotion is requested by a later edit, the user expects the source's current data, so those volumes
-  // are refused.
+  // A new follower may find the retained volumes of an earlier one that was promoted. Accept them only if the
+  // Mysql was created with `promote: true` or by Velero, which re-creates that promoted Mysql. Otherwise the
+  // user expects the source's current data, which those volumes lack.
   const isFinished = spec.follow.promote === true || isFromVelero(observed.mysql);
   const wasCreatedPromoted = isFinished && observed.mysql.metadata.generation === 1;
   if (follow?.isPromoted && !bootstrapRecord && !wasCreatedPromoted)

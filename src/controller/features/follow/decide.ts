@@ -47,13 +47,14 @@ export const following: Rule = (facts) => {
       transitional: false,
     };
   }
-  // A comparison reports the relevant account differences itself, so the channel's list is used only without
-  // one.
+  // List the accounts that differ from the source's only if there is no comparison for a promotion, which
+  // reports such differences itself.
   const accounts = comparison && comparison.state !== 'Skipped' ? [] : channel.differingAccounts;
   const remarks =
     remarkOnBlockers(facts) + remarksOn(channel, accounts, incompatibleTables(primary.report)?.text);
-  // If the source is already read-only, the channel reports no wait. An active comparison is then the only
-  // indication that the agent may still promote.
+  // After the user cancels a promotion, the state stays Promoting until the agent has noticed. If the source
+  // is already read-only, `channel.awaited` is unset, and only an active comparison shows that the agent may
+  // still promote.
   const isComparing = (readValue(primary.report?.agent, 'comparison')?.state ?? 'idle') !== 'idle';
   if (!isRequested && !channel.awaited && !isComparing)
     return {

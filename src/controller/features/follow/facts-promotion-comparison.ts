@@ -67,7 +67,8 @@ export function comparisonAtPromotion(
   mysql: Mysql,
 ): ReportedComparison | undefined {
   if (now?.state === 'Skipped') return now;
-  // The agent promotes before it publishes its next result, so fall back on the comparison in the status.
+  // The agent promotes the follower before it publishes another comparison result. If it shows none, use the
+  // last one that the status recorded.
   const last = now?.state === 'Pending' ? mysql.status?.follow?.comparison : now;
   if (!last?.id || (last.state !== 'Accepted' && last.id !== acceptedDifferences(mysql))) return undefined;
   const { percent, validUntil, ...kept } = last;

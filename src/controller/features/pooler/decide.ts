@@ -14,8 +14,8 @@ export function setUpPooler({ pooler: { request }, primary }: Facts): readonly A
 }
 
 /**
- * Prepares the target of a command that changes the primary. With spec.pooler, the command first announces
- * the change to the poolers through the current primary.
+ * Returns the member to which a command that changes the primary is sent. With spec.pooler, it adds
+ * `announceOn`, so that the command first warns the poolers of the change through the current primary.
  */
 export const announcing = ({ spec, primary }: Facts, member: Member): Member =>
   spec.pooler && primary?.member ? { ...member, announceOn: primary.member } : member;

@@ -23,11 +23,14 @@ export interface PoolerServer {
 
 export interface SetupNeed {
   readonly request?: PoolerRequest;
-  /** True if the request is held back, because its statements would wait for a lock. */
+  /**
+   * True if the setup of the pooler's account and grants is postponed, because its statements would wait for
+   * a lock.
+   */
   readonly awaitsLock?: boolean;
   /**
-   * Warnings about an incomplete setup, for the PoolerReady message. They omit what the request is about to
-   * fix.
+   * Warnings for the PoolerReady message about what the pooler lacks on the primary, and why. Empty if
+   * `request` is about to create it.
    */
   readonly warnings: readonly string[];
 }

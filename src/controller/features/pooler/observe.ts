@@ -42,8 +42,8 @@ export interface SeenPooler {
   /** The result of a test login through the pod, or undefined if none was tried. */
   readonly login: PoolerLogin | undefined;
   /**
-   * The users whose password the pod lacks. The names come from unauthenticated clients. Undefined if the pod
-   * was not queried or returned no report.
+   * The users whose password the pooler pod needs in order to log in to MySQL for them. The names come from
+   * unauthenticated clients, so they are untrusted. Undefined if the pod was not queried or did not respond.
    */
   readonly lacksPassword?: readonly string[] | undefined;
 }

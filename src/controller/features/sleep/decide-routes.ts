@@ -1,6 +1,7 @@
 /**
- * Points the client Services at the doorbell while the StatefulSet has a sleep record, and at the members
- * otherwise. Only the stored record counts, never one that this reconcile is about to write.
+ * Points the client Services at the doorbell pod while the Mysql falls asleep, sleeps or wakes, and at the
+ * members otherwise. It goes by the sleep annotation that is stored on the StatefulSet, never by one that
+ * this reconcile is about to write.
  */
 
 import type { Service } from 'kubernetes-types/core/v1.d.ts';

@@ -1,6 +1,6 @@
 /**
- * Writes the sleep record on the StatefulSet, and decides which objects must not be updated while that record
- * exists.
+ * Writes the sleep record, a StatefulSet annotation that exists while the Mysql falls asleep, sleeps or
+ * wakes. It also decides which objects must not be updated during that time.
  */
 import { ANNOTATION } from '../../../api/names.ts';
 import type { SleepRecord } from '../../../api/sleep.ts';
@@ -31,8 +31,9 @@ export function writeSleepRecord(
 }
 
 /**
- * Removes the sleep record when the Mysql hibernates. It waits until the StatefulSet holds the member count
- * in its replicas or in the hibernation annotation. This step is non-disruptive.
+ * Removes the StatefulSet's sleep annotation when the user hibernates a sleeping Mysql (`size: 0`). That
+ * annotation holds the number of members, so it stays until the replica count or the hibernation annotation
+ * has that number. This step is non-disruptive.
  */
 export function removeSleepRecord(facts: Facts): readonly Action[] {
   const {

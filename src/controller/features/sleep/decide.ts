@@ -66,8 +66,8 @@ export const fallingAsleep: Rule = (facts) => {
     ? [causeToWake(facts) ?? [], keptAwakeBy(facts)].flat()
     : ['a member is not ONLINE'];
   if (obstacle) {
-    // Keep the sleep record until the primary is writable again, because without the record the doorbell
-    // relays its clients to the primary.
+    // Cancel the sleep only once the primary is writable again. Removing the sleep annotation makes the
+    // doorbell pod relay its waiting clients to the primary, where their writes would fail.
     const isReadOnly = facts.primary?.report?.superReadOnly && resumeWrites(facts).length > 0;
     return step(
       `Staying awake after all: ${obstacle}.`,
@@ -95,8 +95,9 @@ export const fallingAsleep: Rule = (facts) => {
 };
 
 /**
- * True if archiving is off, or if the archive has been complete since the Mysql began to fall asleep. The
- * archiver then works, so the primary will be read-only only briefly before it stops.
+ * True if binlog archiving is off, or has caught up at some time since the Mysql began to fall asleep. That
+ * shows that the archiver works, so the primary will be read-only only briefly while its last writes are
+ * archived.
  */
 const isArchived = ({ archive, primary }: Facts, { since }: SleepRecord): boolean =>
   !archive ||

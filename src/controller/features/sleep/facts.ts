@@ -34,8 +34,8 @@ export const isWaking = (observed: Observed): boolean =>
   observed.sleepRecord?.phase === 'Waking' && timeInPhase(observed) < WAKE_TIMEOUT_MS;
 
 /**
- * True during the first 30 seconds of a wake while there is no primary. Nearly every wake has a primary by
- * then.
+ * True if a client is presumably waiting for the Mysql to wake, which makes requeues urgent: the wake began
+ * less than 30 seconds ago and there is no primary yet. Nearly every wake has a primary by then.
  */
 export const isClientWaiting = ({ observed, primary }: Facts): boolean =>
   observed.sleepRecord?.phase === 'Waking' && !primary && timeInPhase(observed) < 30_000;
@@ -142,8 +142,9 @@ const sinceWakeRequest = ({ mysql, at }: Observed): number =>
   at.getTime() - millisOf(mysql.status?.sleep?.wakeRequestedAt);
 
 /**
- * True if the wake annotation is set but the status does not have its time yet. The annotation must stay
- * until then, because the members do not see the request and still report that they are idle.
+ * True if the user's wake annotation is set, but the status does not record its time yet. The annotation must
+ * stay until then. The members still report that they are idle, so only that time keeps the Mysql from
+ * falling asleep again at once.
  */
 export const isWakeUnrecorded = ({ spec, group, observed }: Facts): boolean =>
   ANNOTATION.wake in (observed.mysql.metadata.annotations ?? {}) &&

@@ -119,8 +119,8 @@ function nextStep({ name, unlogged, members, agentRelease }: Facts): Conclusion 
     );
   const soFar = progress ? `: ${progress.done} of ${progress.tables} tables are done` : '';
   if (comparer) return comparing(`The agent of ${comparer.name} compares the members${soFar}.`, true);
-  // The state is transitional only if a current agent is starting. Outdated agents are replaced only outside
-  // transitional states.
+  // Count the wait as transitional only if an agent already has the current image. Otherwise the agents must
+  // be replaced first, which never happens in a transitional state.
   const isStarting = members.some(({ agent }) => agent && agent.image === agentRelease.image);
   return comparing(
     `Waiting for an agent that can compare the members; to go on without that, ${OVERRIDE}.`,

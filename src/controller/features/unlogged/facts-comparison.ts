@@ -134,8 +134,9 @@ function comparedMembers({ members, staying, primary }: UnloggedInput): Respondi
 }
 
 /**
- * Builds the comparison request. Its ID covers the evidence version and each member's copy of the data, so
- * that new evidence or a clone invalidates the verdict.
+ * Builds the request for an agent to compare the members' rows. Its ID changes with new evidence of unlogged
+ * writes, and when a clone or a new volume replaces a member's data, so that an earlier result no longer
+ * counts.
  */
 function requestFor(
   { mysql }: Observed,

@@ -36,8 +36,8 @@ type EvidenceState = 'quiet' | 'open' | 'deferred';
 export interface EvidenceVersion {
   readonly state: EvidenceState;
   /**
-   * The version of the evidence, which increases when the evidence changes. It is 0 before the first
-   * indicator.
+   * A counter that increases whenever the evidence of unlogged writes changes, and so invalidates earlier
+   * comparisons of the members. It is 0 before the first evidence.
    */
   readonly number: number;
   readonly isNew: boolean;
@@ -46,7 +46,10 @@ export interface EvidenceVersion {
   readonly marks: NewEvidence['marks'];
   readonly openOn: readonly string[];
   readonly series: Series | undefined;
-  /** Members that the last comparison left out, and that have not returned. */
+  /**
+   * The scaled-down members that still have a volume, and whose rows the last comparison therefore did not
+   * cover. The members are compared again when one of them returns.
+   */
   readonly away: string[];
 }
 
@@ -92,8 +95,9 @@ function leftOutBefore(
 }
 
 /**
- * Returns indicators for problems that have just ended, such as differing table definitions or an unsafe
- * setting, because the rows may still differ. Other rules report such problems while they last.
+ * Returns an indicator of unlogged writes for each problem that has just ended, such as differing table
+ * definitions or an unsafe setting. The members' rows may still differ, and the indicator gets them compared.
+ * Other rules report such problems while they last.
  */
 function endedTroubles({ observed: { mysql }, tables, settings }: UnloggedInput): Indicator[] {
   const skips = (all: readonly { name: string }[] = []) => all.some((one) => harmOf(one) === 'skipped');

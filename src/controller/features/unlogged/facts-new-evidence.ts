@@ -1,6 +1,7 @@
 /**
- * Finds the indicators of unlogged writes that are new. A server keeps showing an indicator until it
- * restarts, so the status records a mark for the last occurrence that was handled.
+ * Finds new indicators that writes have bypassed the binary log, such as a use of sql_log_bin. A server keeps
+ * showing an indicator until it restarts. Each indicator therefore has a token (`mark`) that changes when it
+ * recurs, and the status stores the last token that was handled.
  */
 import type { MysqlStatus } from '../../../api/mysql.ts';
 import { readValue } from '../../../mysql/protocol/published-values.ts';

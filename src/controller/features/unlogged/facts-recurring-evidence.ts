@@ -15,8 +15,9 @@ const MINUTE_MS = 60_000;
  */
 const MIN_GAP_MS = MINUTE_MS;
 /**
- * The longest gap between two indicators of one series. A later indicator begins a new series, unless it
- * invalidates a pending comparison.
+ * The longest time between two indicators of unlogged writes, such as uses of sql_log_bin, for them to count
+ * as recurring. After a longer gap the count restarts, unless a comparison of the members is still pending or
+ * deferred.
  */
 const MAX_GAP_MS = 120 * MINUTE_MS;
 const DEFER_AT_COUNT = 5;
@@ -30,8 +31,8 @@ const MAX_QUIET_MS = 24 * 60 * MINUTE_MS;
 const gapAt = (series: Series | undefined, at: Date): number => at.getTime() - millisOf(series?.lastAt);
 
 /**
- * True if comparisons are deferred and the last indicator was counted less than a minute ago. A new indicator
- * is then recorded later, or every reconcile would write the status.
+ * True if indicators of unlogged writes keep recurring, and the last one was counted less than a minute ago.
+ * A new one is then left for a later reconcile, because otherwise every reconcile would write the status.
  */
 export const isTooSoon = (series: Series | undefined, at: Date): boolean =>
   series?.deferredUntil !== undefined && gapAt(series, at) < MIN_GAP_MS;

@@ -27,8 +27,8 @@ export interface Unlogged {
   readonly signs: readonly Indicator[];
   readonly openOn: readonly string[];
   /**
-   * Set while indicators keep recurring. Until this time, new indicators cause no further comparison or
-   * backup, and no comparison clears them.
+   * The time until which comparisons and backups are deferred, because evidence of unlogged writes keeps
+   * recurring. Until then, new evidence causes neither of them, and no comparison clears it.
    */
   readonly deferredUntil: string | undefined;
   /** The recorded row differences of the members that currently exist. */
