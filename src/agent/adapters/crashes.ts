@@ -12,7 +12,8 @@ const PID = 'mysqld.pid';
 const LINK = 'agent/watched.pid';
 
 /**
- * Removes the hard link to the pid file, so that the exit of the running server will not count as a crash.
+ * Keeps the running server's exit from counting as a crash. Crashes are detected through a hard link to the
+ * pid file, which this removes.
  */
 export const unwatchServer = ({ folders }: PodContext): void =>
   rmSync(join(folders.run, LINK), { force: true });

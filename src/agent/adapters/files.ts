@@ -1,6 +1,7 @@
 /**
- * Reads and writes small files in the mounts and the run folder. These are local to the node, so synchronous
- * calls do not block. The data volume may hang: use node:fs/promises there, in the background.
+ * Reads and writes small files in the ConfigMap and Secret mounts and in /var/run/mysqld. These are local to
+ * the node, so synchronous calls return at once. The data volume may hang: use node:fs/promises there, in the
+ * background.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +11,8 @@ import type { Context } from '../tasks/task.ts';
 export function readText(folder: string, name: string): string | undefined {
   const path = `${folder}/${name}`;
   try {
-    // Many files never exist, and an exception in each tick would cost more than this check.
+    // Check for the file first. Many optional files are polled every second and never exist, and an exception
+    // would cost more than this check.
     return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
@@ -32,8 +34,8 @@ export function replaceFile(path: string, content: string | Buffer): void {
 }
 
 /**
- * Parses a state file as JSON, and returns undefined if it is missing or corrupt. A node crash may leave
- * zeros in a file of the run folder, and that must not crash every later agent.
+ * Parses one of the agent's state files as JSON, and returns undefined if it is missing or corrupt. A node
+ * crash may leave the file filled with zeros, which must not put the agent into a crash loop.
  */
 function parsed<Value>(text: string | undefined): Value | undefined {
   try {

@@ -1,4 +1,4 @@
-/** Checks the run folder for an earlier agent's state file and for the server's socket. */
+/** Checks whether an agent has already run in this pod, and whether mysqld has created its socket. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { FirstStartPort } from '../tasks/first-start.ts';

@@ -29,8 +29,8 @@ const SCHEDULER_TIMEOUT_MS = 2_000;
 /** The timeout of a query about the clients' sessions. */
 const SESSIONS_TIMEOUT_MS = 2_000;
 /**
- * How long a shutdown stays announced to the poolers. The server normally shuts down within this time after
- * the preStop hook.
+ * How long the agent keeps open the session that signals the connection poolers to hold their clients for a
+ * shutdown. The server normally shuts down within this time after the preStop hook.
  */
 const SHUTDOWN_SECONDS = 20;
 
@@ -81,7 +81,8 @@ export function handoverPort({ server, folders, pod }: PodContext): HandoverPort
     },
     async announceStop() {
       const announcement = await announceChange(() => server.open());
-      // The SLEEP keeps the announcing session open until the server's shutdown interrupts it.
+      // The poolers hold their clients for as long as this session exists. The SLEEP keeps it open until the
+      // server's shutdown interrupts it.
       const asleep = announcement?.results(`DO SLEEP(${SHUTDOWN_SECONDS})`, SHUTDOWN_SECONDS * 1_000);
       return { ended: asleep?.catch(() => undefined).finally(() => announcement?.[Symbol.dispose]()) };
     },

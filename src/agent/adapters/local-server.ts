@@ -18,13 +18,14 @@ import type { PublishPort } from '../tasks/publisher.ts';
 import { Disconnected, type Status } from '../tasks/task.ts';
 import { localLogin } from './local-login.ts';
 
-/** The timeout of a statement within a tick of the agent's loop. */
+/** The timeout of a statement in the agent's main loop, which runs about once a second. */
 const TICK_TIMEOUT_MS = 2_000;
 /** The default timeout of a statement that runs in the background. */
 const BACKGROUND_TIMEOUT_MS = 10_000;
 /**
- * The wait_timeout of the agent's persistent session. If the agent hangs, the server closes the session after
- * this time, which removes the stale published values.
+ * The wait_timeout of the agent's persistent session. The reconciler reads the agent's findings from that
+ * session's user variables. If the agent hangs, the server closes the session after this time, so that stale
+ * findings disappear.
  */
 const IDLE_TIMEOUT_SECONDS = 60;
 
@@ -35,8 +36,8 @@ const statusQuery = ({ ownRole }: Dialect): string =>
 
 /**
  * The member's own MySQL server. The `Sql` methods use the agent's one persistent session, and are for quick
- * statements within a tick. After a timeout they fail at once until the next `status` call reconnects, so a
- * hung server delays a tick by only one timeout.
+ * statements in its main loop. After a timeout they fail at once until the next `status` call reconnects, so
+ * a hung server delays an iteration of the loop by only one timeout.
  */
 export class LocalServer implements Sql, StatusPort, PublishPort {
   /** The server's @@version, read when the agent last connected. */
@@ -92,8 +93,8 @@ export class LocalServer implements Sql, StatusPort, PublishPort {
   }
 
   /**
-   * Stores the published values in user variables of the persistent session, which works even on a read-only
-   * server or a full volume. src/mysql/report/agent-values.ts reads them.
+   * Stores the agent's findings for the reconciler in user variables of the persistent session, which works
+   * even on a read-only server or a full volume. src/mysql/report/agent-values.ts reads them.
    */
   async setPublished(texts: Texts): Promise<void> {
     const assignments = Object.entries(texts).map(([name, text]) => `, @agent_${name} = ${quoteText(text)}`);

@@ -38,8 +38,8 @@ const ONLINE_MEMBERS =
 export function routingPort(pod: PodContext): RoutingPort {
   const { server, folders } = pod;
   /**
-   * Returns the first part of the view id, which is the time of the bootstrap and so identifies this
-   * incarnation of the group.
+   * Returns the first part of the Group Replication view id. It is the time of the group's bootstrap, so it
+   * changes whenever the group is bootstrapped again.
    */
   const groupOf = async (sql: Sql): Promise<string | undefined> =>
     (await sql.value(server.dialect.view))?.split(':')[0] || undefined;

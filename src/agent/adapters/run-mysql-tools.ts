@@ -1,7 +1,7 @@
 /**
  * Runs programs of the MySQL image in the server's container. The agent writes each request as a folder under
- * the run folder, and tools.sh executes it. A pod keeps its scripts when its agent is replaced, so every
- * later agent must work with the tools that the pod already has.
+ * /var/run/mysqld, which both containers mount, and tools.sh executes it. A pod keeps its scripts when its
+ * agent is replaced, so every later agent must work with the tools that the pod already has.
  */
 import {
   closeSync,

@@ -27,7 +27,8 @@ const DIRECT_SESSIONS = `SELECT PROCESSLIST_ID, PROCESSLIST_USER ${FROM_APPLICAT
 
 /**
  * Selects the accounts, as 'user'@'host', that may do more than read. An account with a role or with a grant
- * on a routine counts as a writer, unless that routine is the pooler's probe.
+ * on a stored routine counts as a writer, unless that routine is in the operator's schema, like the one that
+ * the pooler calls.
  */
 const WRITERS = [
   ...['USER', 'SCHEMA', 'TABLE', 'COLUMN'].map(

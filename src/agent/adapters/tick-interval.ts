@@ -1,6 +1,6 @@
 /**
- * Provides the tick interval and the two cheap queries that detect new transactions and a change of role
- * between ticks.
+ * Provides the interval of the agent's main loop, and two cheap queries that detect new transactions and a
+ * change of role while the loop pauses.
  */
 import type { PacingPort } from '../tasks/tick-interval.ts';
 import type { PodContext } from './pod-context.ts';

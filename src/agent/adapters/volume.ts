@@ -17,7 +17,7 @@ export const logName = (number: number): string => `binlog.${String(number).padS
 const absent = (): undefined => undefined;
 
 /**
- * Returns whether a path exists. This runs in each tick, so it uses the callback API to avoid the cost of a
+ * Returns whether a path exists. This runs every second, so it uses the callback API to avoid the cost of a
  * rejected promise.
  */
 export const exists = (path: string): Promise<boolean> =>

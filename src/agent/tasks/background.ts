@@ -1,6 +1,6 @@
 /**
- * Runs work in the background, one piece at a time. A task starts the work in one tick and collects the
- * result in a later one.
+ * Runs slow work outside the agent's main loop, one piece at a time. A task starts the work in one iteration
+ * of the loop and collects the result in a later one.
  */
 
 export type Result<Value> =

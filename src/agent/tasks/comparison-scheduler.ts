@@ -33,7 +33,10 @@ export class ComparisonScheduler<Value, Progress> {
     return this.#progress;
   }
 
-  /** True while it is too early to report an inconclusive result. Comparisons repeat in either case. */
+  /**
+   * True while fewer than MAX_ATTEMPTS comparisons have been counted, so that an inconclusive result is not
+   * reported yet. This limits only the reporting: comparisons are retried afterwards too.
+   */
   get hasAttemptsLeft(): boolean {
     return this.#attempts < MAX_ATTEMPTS;
   }

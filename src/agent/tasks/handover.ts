@@ -39,7 +39,10 @@ export interface HandoverPort {
 
 export interface Handover {
   readonly task: Task;
-  /** Called after SIGTERM. Resolves when the agent may exit, and the ticks must continue until then. */
+  /**
+   * Called after SIGTERM. Resolves when any handover has finished and the agent may exit. The agent's main
+   * loop must keep running until then.
+   */
   finish(): Promise<void>;
 }
 
@@ -50,7 +53,10 @@ const OTHERS_LEAVE_MS = 2_000;
  * primary right after the switchover.
  */
 const JUST_DEMOTED_MS = 10_000;
-/** The extra time after the maximum wait in which killed sessions may roll back. */
+/**
+ * The extra time that a switchover waits for killed sessions to roll back, beyond
+ * MAX_WAIT_BEFORE_STOP_SECONDS.
+ */
 const ROLLBACK_SECONDS = 4;
 /** The interval between checks for sessions that block the switchover. */
 const SESSIONS_POLL_MS = 500;
@@ -142,7 +148,8 @@ export function handingOver(
         ended.push(description);
         publish('ended_sessions', ended.join(' '), true);
       }
-      // If a busy successor has stopped responding, do not switch over yet. The next iteration chooses again.
+      // If the check for blocking sessions has failed, switch over only to a successor that was ready. One
+      // that was lagging or blocked may have stopped responding, so the next iteration chooses again.
       const isClear = ending?.isClear ?? !successor.busy;
       if (!isClear && waited < MAX_WAIT_BEFORE_STOP_SECONDS + ROLLBACK_SECONDS) continue;
       log(`handing over to ${successor.uuid}: ${await port.handOver(successor.uuid).catch(messageOf)}`);
@@ -151,9 +158,9 @@ export function handingOver(
   }
 
   /**
-   * Leaves a group that has lost its majority. A shutdown would wait for that group where the agent cannot
-   * see it. A hung STOP GROUP_REPLICATION is detected and gets the server restarted, which can then shut down
-   * cleanly.
+   * Runs STOP GROUP_REPLICATION before the shutdown of a member whose group has lost its majority. Leaving
+   * such a group may hang. The agent cannot detect that during a shutdown, but it does detect the hung
+   * statement and restarts the server, which can then shut down cleanly.
    */
   async function leaveLostGroup(): Promise<void> {
     const until = clock.now() + LEAVE_TIMEOUT_MS;

@@ -95,8 +95,8 @@ export function watchingIdle({ publish, published }: Context, port: IdlePort): T
       publish('idle', undefined);
     }
     if (state !== 'ONLINE' || !settings) return;
-    // Once the member is published as idle, check in every tick, because the reconciler may stop the server
-    // based on that value.
+    // Once the member is reported as idle, check every second instead of every five, because the reconciler
+    // may stop the server based on that report.
     if (!isFull && history && !published('idle')) return;
 
     const connections = await port.connections().catch((error: unknown) => {

@@ -1,4 +1,7 @@
-/** Runs one tick of the agent, which reads the server's status and then runs each task in turn. */
+/**
+ * Runs one tick, which is one iteration of the agent's main loop: it reads the server's status and then runs
+ * each task in turn.
+ */
 
 import { messageOf } from '../../util/message-of.ts';
 import { type Context, Disconnected, type Status, type Task, type Tick } from './task.ts';
@@ -9,10 +12,16 @@ export interface StatusPort {
 }
 
 const TICKS_PER_FULL = 5;
-/** A task that loses the session after running for at least this long is assumed to have timed out. */
+/**
+ * A task that loses the agent's MySQL session after running for at least this long is assumed to have caused
+ * that with a statement that timed out.
+ */
 const SLOW_TASK_MS = 1_000;
 
-/** Returns a function that runs one tick. The tasks run in the order in which `tasks` lists them. */
+/**
+ * Returns a function that runs one iteration of the agent's main loop. It reads the server's status, and
+ * passes that to the tasks in the order in which `tasks` lists them.
+ */
 export function ticking(
   { clock, log }: Context,
   port: StatusPort,
@@ -21,8 +30,8 @@ export function ticking(
   const entries = Object.entries(tasks);
   const lastErrors = new Map<string, string>();
   /**
-   * The tasks that have timed out. A timeout closes the session for the rest of the tick, so these are
-   * skipped until all other tasks have had their turn.
+   * The tasks whose statements have timed out. A timeout closes the shared MySQL session, so all later tasks
+   * in that iteration fail too. These tasks are therefore skipped until an iteration has no new timeout.
    */
   const timedOut = new Set<string>();
   let count = 0;

@@ -42,8 +42,8 @@ export function notifying(
     // that a network partition has ended.
     if (isInTrouble && result?.ok === false && result.error instanceof Unreachable) backoff = context.repeat;
     if (currentState !== notified) {
-      // Wait one tick, so that a new primary can move the role labels without a concurrent reconcile getting
-      // in its way.
+      // Delay the notification by one iteration of the agent's loop, so that a new primary can update the
+      // pods' role labels without conflicting with a reconcile.
       if (!isInTrouble && context.published('routing') === 'ok' && deferred === '') {
         deferred = currentState;
         return;

@@ -14,8 +14,8 @@ export interface ProbesPort {
 }
 
 /**
- * How long a tick waits for new connection tests. A bootstrap depends on them, so a quick result is published
- * in the same tick.
+ * How long the agent's main loop waits for new tests of the connection to other members. The group's
+ * bootstrap waits for the results, so quick ones are reported without the delay of another iteration.
  */
 const WAIT_MS = 250;
 

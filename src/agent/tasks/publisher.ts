@@ -22,7 +22,10 @@ export class Publisher implements Pick<Context, 'publish' | 'published' | 'notif
   writtenChangeCount = 0;
   readonly #values = new Map<ValueName, unknown>();
   readonly #texts: Record<string, string> = {};
-  /** The `Status.connection` of the session that holds all current values. Undefined if a write is needed. */
+  /**
+   * The number of the agent's MySQL session (`Status.connection`) whose user variables hold all current
+   * values. Undefined if a value has changed since the last write.
+   */
   #writtenTo: number | undefined;
 
   readonly publish: Context['publish'] = (name, value, shouldNotify = false) => {

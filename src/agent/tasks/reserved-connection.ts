@@ -31,11 +31,15 @@ export interface ReservedConnectionPort {
 }
 
 /**
- * The maximum amount by which max_connections is raised, which takes 24 MiB of the memory budget. A limit is
- * needed because a client may take each slot that one of the operator's sessions frees.
+ * The maximum amount by which the agent raises max_connections to keep a connection free for the operator.
+ * These connections take 24 MiB of the memory budget. Without a maximum the value could keep rising, because
+ * a client may take each slot that one of the operator's sessions frees.
  */
 export const MAX_EXTRA_CONNECTIONS = 16;
-/** With fewer free connections than this, the task checks in every tick instead of every fifth. */
+/**
+ * With fewer free connections than this, the agent counts the sessions about every second instead of every
+ * five.
+ */
 const FEW_FREE_CONNECTIONS = 5;
 
 interface Raised {
@@ -80,8 +84,8 @@ export function reservingConnection(
     const wanted = Math.max(limit, Math.min(sessions, stays ? limit + MAX_EXTRA_CONNECTIONS : current));
     newestBefore = newest?.id;
     isWatching = current > limit || sessions + FEW_FREE_CONNECTIONS > limit;
-    // Publish the user's limit one tick before the first change, because the reconciler sizes the pooler by
-    // it and must not use the raised value.
+    // Report the user's max_connections to the reconciler first, and raise the variable only in the next
+    // iteration. The reconciler sizes the pooler by that limit, and must not use the raised value.
     const isKnown = published('max_connections') === limit;
     publish('max_connections', isWatching ? limit : undefined);
     if (isKnown && wanted !== current) await change(limit, current, wanted);

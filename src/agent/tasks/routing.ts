@@ -41,14 +41,15 @@ export function routing(context: Context, port: RoutingPort): Task {
   const { clock, log, publish } = context;
   const { cluster, pod } = port;
   /**
-   * The group in which this member was a secondary, kept until it has moved the labels or left. If a primary
-   * has this value, it was elected and did not bootstrap the group.
+   * The id of the group in which this member was a secondary. It is kept until the member has left the group,
+   * or has become the primary and updated the pods' role labels. If a primary has this value, it was elected
+   * and did not bootstrap the group.
    */
   const secondaryIn = context.remembered<string>('secondary-in');
   const request = new Background<ClaimResult | 'checked'>();
   /**
-   * The `Status.connection` during which `secondaryIn` was read. It is cleared when the member stops being a
-   * secondary.
+   * The agent's reconnect counter when it read the group's id into `secondaryIn`, so that the id is read once
+   * per connection. Undefined while the member is not a secondary.
    */
   let secondaryOn: number | undefined;
   let isClaiming = false;

@@ -5,7 +5,10 @@
 import type { MemberRole, MemberState } from '../../mysql/members.ts';
 import type { ValueName, Values } from '../../mysql/protocol/published-values.ts';
 
-/** The server's own view of its state and its group, read once in each tick. */
+/**
+ * The server's own view of its state and its group. It is read at the start of each tick, which is one
+ * iteration of the agent's main loop.
+ */
 export interface Status {
   /**
    * The member's state, or DOWN if the server did not respond, which may only mean that it is slow. A
@@ -31,16 +34,19 @@ export interface Status {
 }
 
 export interface Tick extends Status {
-  /** `Clock.now` when the status was read. */
+  /** The monotonic time in milliseconds (`Clock.now`) at which the server's status was read. */
   readonly now: number;
-  /** True in the first tick and every fifth after it, when tasks also run their less frequent checks. */
+  /**
+   * True in the first iteration of the agent's loop and every fifth after it, when tasks also run their less
+   * frequent checks.
+   */
   readonly isFull: boolean;
 }
 
 /**
- * A function that the agent calls in each tick. The pod's readiness depends on the ticks, so anything that
- * may block must run in a `Background`. If a task throws, the error is logged and the task runs again in the
- * next tick.
+ * A function that the agent calls in each iteration of its main loop, about once a second. The pod becomes
+ * unready if the loop stalls, so anything that may block must run in a `Background`. If a task throws, the
+ * error is logged and the task runs again in the next iteration.
  */
 export type Task = (tick: Tick) => void | Promise<void>;
 
@@ -88,7 +94,10 @@ export interface Context {
    */
   publish<Name extends ValueName>(name: Name, value: Values[Name] | undefined, shouldNotify?: boolean): void;
   published<Name extends ValueName>(name: Name): Values[Name] | undefined;
-  /** Notifies the reconciler at the end of this tick. */
+  /**
+   * Sends an event to the reconciler at the end of this iteration of the agent's loop, which triggers a
+   * reconcile.
+   */
   notify(): void;
   /**
    * Returns the stored value with this name, which survives agent restarts. The value must be serializable as

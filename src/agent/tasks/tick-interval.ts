@@ -1,15 +1,18 @@
 /**
- * Decides how long to wait between ticks. While clients write to a group or an election is likely, it polls
- * super_read_only to notice a change of role at once. An idle member does not poll, because that would double
- * its CPU time.
+ * Decides how long the agent's main loop pauses between iterations (ticks). While clients write to a group or
+ * an election is likely, it polls super_read_only during the pause to notice a change of role at once. An
+ * idle member does not poll, because that would double its CPU time.
  */
 import type { Sessions } from './close-sessions.ts';
 import type { Context, Tick } from './task.ts';
 
 export interface PacingPort {
-  /** The milliseconds between two ticks on an idle member. */
+  /** The milliseconds between two iterations of the agent's loop on an idle member. */
   readonly interval: number;
-  /** For how many milliseconds after the last write the agent keeps polling between ticks. */
+  /**
+   * For how many milliseconds after the last write the agent keeps polling super_read_only, to notice a
+   * change of role at once.
+   */
   readonly alertFor: number;
   /** Returns a checksum of gtid_executed, which changes with each transaction. */
   executedDigest(): Promise<string>;
@@ -19,19 +22,22 @@ export interface PacingPort {
 const POLLS = 13;
 const POLL_INTERVAL_MS = 50;
 /**
- * The number of shortened ticks after this member is elected. It is limited because other tasks measure their
- * timeouts in ticks.
+ * The maximum number of iterations of the agent's loop that get a shorter pause after this member is elected
+ * primary. It is limited because some tasks count iterations to measure their timeouts.
  */
 const QUICK_TICKS = 20;
 /**
- * The maximum time spent polling between two ticks, so that a slow server does not make the readiness probe's
- * state file stale.
+ * The maximum time spent polling between two iterations of the agent's loop. Each iteration refreshes the
+ * file that the readiness probe reads, and a slow server must not make that file stale.
  */
 const MAX_POLLING_MS = 1_500;
-/** For this long after a demotion, sessions whose writes were refused are also closed between ticks. */
+/**
+ * For this long after a primary is demoted, sessions whose writes were refused as read-only are closed
+ * several times a second, and not just once per iteration of the agent's loop.
+ */
 const JUST_DEMOTED_MS = 5_000;
 
-/** Returns a function that waits until the next tick is due, and never rejects. */
+/** Returns a function that waits until the next iteration of the agent's loop is due, and never rejects. */
 export function pacing(
   { clock }: Context,
   port: PacingPort,
@@ -43,8 +49,8 @@ export function pacing(
   let takeoverTicks = 0;
 
   return async ({ state, total, unreachable, isFull, isTakingOver }) => {
-    // Tick faster on a newly elected primary, because no client can write until its applier is unblocked and
-    // the role labels have moved.
+    // Run the loop faster on a newly elected primary, because no client can write until the agent has
+    // unblocked the applier and updated the pods' role labels.
     takeoverTicks = isTakingOver ? takeoverTicks + 1 : 0;
     if (isTakingOver && takeoverTicks <= QUICK_TICKS) return clock.sleep(2 * POLL_INTERVAL_MS);
     if (state !== 'ONLINE' || total <= 1) return clock.sleep(port.interval);

@@ -1,6 +1,7 @@
 /**
- * Publishes why a write would not commit on this member, or `none`. It checks every five ticks. It commits no
- * test transaction, because that would advance the GTID set and wake the archiver.
+ * Reports to the reconciler why a write would not commit on this member, or `none`. It checks about every
+ * five seconds. It commits no test transaction, because that would advance the GTID set and wake the
+ * archiver.
  */
 
 import type { IdleHolder } from '../../mysql/activity/lock-holders.ts';
@@ -12,8 +13,8 @@ export type Obstacle = Exclude<Blocker, 'DiskFull' | 'DiskError' | 'CommitsStall
 
 export interface PrimaryCheck {
   /**
-   * The condition that keeps clients from writing. `Unfenced` is the opposite problem: the server is writable
-   * because the fence of spec.readOnly was lifted manually.
+   * The condition that keeps clients from writing. `Unfenced` is the opposite problem: the server should be
+   * read-only, as with spec.readOnly, but super_read_only was turned off manually.
    */
   readonly obstacle: Obstacle | 'Unfenced' | undefined;
   /**
@@ -168,8 +169,8 @@ export function checkingWritable(context: Context, port: WritablePort): Task {
     blocker = next;
     context.publish('blocker', blocker, hasChanged);
     const lasting = blocker === 'none' ? undefined : blocker;
-    // Notify again after a reconnect, because a reconcile between the agent's two sessions saw no published
-    // values.
+    // Notify again after a reconnect. The reconciler reads the cause of blocked writes from the agent's
+    // session, so a reconcile that ran while the agent had no session has missed it.
     if (state !== 'DOWN' && notifiedConnection !== connection) {
       notifiedConnection = connection;
       if (lasting) context.notify();

@@ -46,7 +46,8 @@ export const rootPort = ({ server, sqlPort, folders: { credentials } }: PodConte
         ssl: { ca: [], rejectUnauthorized: false },
         user: 'root',
         password: readLine(credentials, USER_ROOT_KEY) || readLine(credentials, SECRET_KEY.root),
-        // A database name cannot end in a space, so the login always fails and no session begins.
+        // A database name cannot end in a space. So the server checks the password and then refuses the
+        // database, and no root session ever begins.
         database: 'none ',
         timeout: TIMEOUT_MS,
         signal,

@@ -18,8 +18,8 @@ import { resultOfError, setGlobal } from './set-global.ts';
 /** The timeout of each statement that applies spec.config. */
 const STATEMENT_TIMEOUT_MS = 20_000;
 /**
- * The name of the pod's own copy of the shared option file, which each start of mysqld reads.
- * scripts/member/options.sh creates it in the run folder.
+ * The name of the pod's own copy of the option file that all members share. Each start of mysqld reads this
+ * copy, which scripts/member/options.sh creates in /var/run/mysqld.
  */
 export const SHARED_OPTION_FILE = 'shared.cnf';
 
@@ -54,8 +54,8 @@ export function configPort(pod: PodContext): ConfigPort {
     },
 
     dryRun(entries) {
-      // Drop the last line of the member's my.cnf, which includes shared.cnf, so that `entries` can replace
-      // the current ones.
+      // Drop the last line of the member's my.cnf, which is the `!include` of shared.cnf. The dry run gets
+      // that file's lines inline instead, with `entries` in place of the current spec.config.
       const own = readLine(folders.run, 'my.cnf').split('\n');
       if (!own.pop()?.startsWith('!include ')) throw new Error("the member's my.cnf is incomplete");
       return dryRuns.read([...own, ...keptBase(), ...entries]);

@@ -27,8 +27,9 @@ const TIMEOUT_MS = 30_000;
 const EVENTS = 'information_schema.EVENTS';
 
 /**
- * An SQL condition for an event that is enabled and was last altered before the current second. LAST_ALTERED
- * has whole seconds, so within that second the event could be disabled without a change of its fingerprint.
+ * An SQL condition for a scheduled event that is enabled and was last altered before the current second. An
+ * event's version (its fingerprint) is derived from LAST_ALTERED, which has whole seconds. So an ALTER within
+ * the same second could disable the event unnoticed.
  */
 export const IS_ENABLED = "STATUS = 'ENABLED' AND UNIX_TIMESTAMP(LAST_ALTERED) < UNIX_TIMESTAMP()";
 
@@ -103,9 +104,10 @@ async function alter(
   const event = fromEvent(fingerprint);
   const hex = await sql.value(alterEventPrefixQuery(event, charset));
   if (hex === undefined) return 'unspellable';
-  // Record the event's next fingerprint before the ALTER, in case a failover follows at once, and backdate
-  // the change to a second that has ended. Do neither for an event that is already enabled here, because it
-  // might run twice.
+  // The ALTER changes LAST_ALTERED, and with it the fingerprint by which the table of enabled events lists
+  // this event. Insert the new fingerprint first, in case a failover follows at once. Also backdate the ALTER
+  // by a second, so that any later change gets another fingerprint. Do neither for an event that is already
+  // enabled here, because it might run twice.
   const runsHere = status === 'enabled';
   const recordAhead = `INSERT IGNORE INTO ${EVENT_RECORD} SELECT ${eventFingerprintAt('UNIX_TIMESTAMP()')} ${event}`;
   await sql.results(

@@ -127,8 +127,9 @@ export function channelPort({ server, folders }: PodContext): ChannelPort {
     applier: () => inSession(readApplier),
     showsDeadlock: () => showsJoinDeadlock(server.version),
     stuckAt: () => inSession(readStuckAt),
-    // Read the pod's own option file, not the ConfigMap. A new worker count takes effect only after a
-    // rollout, and members join during that rollout.
+    // Look for the user's worker count in the pod's own option file, not in the ConfigMap. A count in the
+    // ConfigMap takes effect only after a rolling restart, and the members that rejoin during that restart
+    // still need the single worker.
     needsOneWorker: () =>
       !server.dialect.followsInParallel && !readLine(folders.run, 'shared.cnf').includes('_parallel_workers'),
     workers: async () =>

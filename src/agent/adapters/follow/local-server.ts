@@ -35,8 +35,8 @@ const STATUS =
 const FULL_TEXT_INDEX = "SELECT 1 FROM information_schema.STATISTICS WHERE INDEX_TYPE = 'FULLTEXT' LIMIT 1";
 
 /**
- * Turns super_read_only off and leaves read_only on. The statement checks the role itself, because the member
- * may have been demoted since the caller checked.
+ * Turns super_read_only off if this member is the primary, and leaves read_only on. The statement checks the
+ * role itself, because the member may have been demoted since the caller checked.
  */
 const LIFT_SUPER_READ_ONLY = `SET GLOBAL super_read_only = NOT ${IS_PRIMARY}`;
 
@@ -54,8 +54,8 @@ async function readStatus(sql: Sql): Promise<FollowerStatus> {
 async function promote(sql: Sql, group: string, events: readonly EventId[]): Promise<boolean> {
   if (!(await takeLock(sql))) return false;
   const hasRecord = (await sql.rows(`${EVENT_SESSION}; ${FIND_EVENT_RECORD}`)).length > 0;
-  // The scheduled events are only recorded here. The events task enables the recorded ones, even after a
-  // failover.
+  // The promotion does not enable the scheduled events itself, but lists them in the replicated table of
+  // enabled events. The primary's agent then enables the listed ones, even after a failover.
   const record = [
     `DELETE FROM ${EVENT_RECORD}`,
     `INSERT INTO ${EVENT_RECORD} SELECT ${EVENT_FINGERPRINT} FROM information_schema.EVENTS WHERE FIND_IN_SET(${EVENT_ID}, ${quoteText(events.join())})`,

@@ -1,6 +1,6 @@
 /**
- * Assembles the port through which the follower's task reaches its mounted settings, its own server and the
- * source.
+ * Assembles the I/O for replicating from spec.follow: access to the mounted settings, this member's server
+ * and the source.
  */
 import { parseFollowKeys, REPLICAS_KEY } from '../../../mysql/config/follow-settings.ts';
 import { followerGroupIn } from '../../../mysql/group/follower-identity.ts';

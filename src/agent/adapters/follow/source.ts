@@ -42,9 +42,9 @@ const HAS_CHANNEL =
   "EXISTS (SELECT 1 FROM performance_schema.replication_connection_configuration WHERE CHANNEL_NAME NOT LIKE 'group\\_replication\\_%')";
 
 /**
- * An SQL condition for a source that is a fenced primary with no backlog. It requires super_read_only because
- * a source that is itself a follower in mid-promotion still has read_only and the fence, but not
- * super_read_only.
+ * An SQL condition that is true if the source is a primary without a backlog, whose group is configured to
+ * stay read-only after an election (fenced). It tests super_read_only and not read_only: a source that is
+ * itself being promoted, and so is about to take writes, lifts super_read_only first.
  */
 const IS_GROUP_FENCED =
   `(/*!80026 @@global.super_read_only AND ${IS_FENCED} AND NOT ${HAS_BACKLOG}` +
@@ -72,8 +72,8 @@ async function readStatus(sql: Sql, isGroupFenced: string): Promise<SourceStatus
 }
 
 async function readEvents(sql: Sql, hasRecord: boolean): Promise<SourceEvents> {
-  // After a failover, a fenced Mysql cannot enable its events, so only the operator's table shows which ones
-  // should run.
+  // Also count the events in the operator's table of enabled events. If the source is a read-only Mysql that
+  // has failed over, its new primary cannot enable them, so their status does not show that they should run.
   const isRecorded = hasRecord
     ? `${EVENT_FINGERPRINT} IN (SELECT fingerprint FROM ${EVENT_RECORD})`
     : 'FALSE';
@@ -120,8 +120,8 @@ export function sourcePort(login: SourceLogin): SourcePort {
     status: (connection) =>
       querySource(connection, async (sql) => {
         const source = await readStatus(sql, 'FALSE');
-        // The fence check needs a second query, because the table of member actions exists only with the
-        // Group Replication plugin.
+        // Whether the source's group stays read-only after an election needs a second query, because that
+        // reads replication_group_member_actions, which exists only with the Group Replication plugin.
         return source.isReadOnly && source.groupName ? readStatus(sql, IS_GROUP_FENCED) : source;
       }),
     setup: (connection) => querySource(connection, readSourceSetup),

@@ -32,8 +32,9 @@ const USER_TABLE =
   'SELECT 1 FROM information_schema.TABLES' +
   ` WHERE TABLE_SCHEMA NOT IN (${SYSTEM_SCHEMAS.map(quoteText)}) LIMIT 1`;
 /**
- * Counts the declared users that the server refused. The reconciler writes this attribute last
- * (src/mysql/accounts/users.ts), so a count of 0 means that all users exist.
+ * Selects how many entries of spec.users the server refused to create. The reconciler stores that list in an
+ * attribute of the operator's account after it has created the users (src/mysql/accounts/users.ts), so a
+ * result of 0 means that all users exist.
  */
 const REFUSED_USERS =
   "SELECT JSON_LENGTH(ATTRIBUTE, '$.users.refused') FROM information_schema.USER_ATTRIBUTES" +
@@ -66,7 +67,8 @@ export function initSqlPort({ server, tools, folders, env }: PodContext): InitSq
   const rows = (query: string) => server.inSession(undefined, (sql) => sql.rows(query), STATEMENT_TIMEOUT_MS);
   const value = async (query: string) => Object.values((await rows(query))[0] ?? {})[0];
   const sizeOf = async (path: string) => (await stat(path).catch(unlessAbsent))?.size;
-  // scripts/member/init.sh creates this marker as an empty file when it initializes a volume.
+  // This marker file shows that the volume is new, so that spec.initSql may run on it. scripts/member/init.sh
+  // creates it empty when it initializes the volume.
   const marker = join(folders.data, 'init-sql-due');
 
   return {

@@ -21,8 +21,9 @@ const UNLOGGED = /(sql_log_bin|gtid_purged)`?[ \t\r\v\f]*:?=/i;
  */
 const NO_SETTING = /^[ \t]*(--|#|insert|\()/i;
 /**
- * The number of characters kept at each end of a line that continues in the next chunk, which is enough to
- * match both patterns above.
+ * The number of characters kept at each end of a long line that continues in the next chunk. It is enough to
+ * recognise a comment at the start, and an assignment to sql_log_bin or gtid_purged that the chunk boundary
+ * splits.
  */
 const KEPT_CHARS = 32;
 

@@ -50,8 +50,8 @@ export function transactionLimitPort(pod: PodContext): TransactionLimitPort {
 }
 
 export const awaitingRestartPort = ({ server, folders: { run } }: PodContext): AwaitingRestartPort => ({
-  // Every release sets the message cache size if the pod has a memory limit, so that option shows that there
-  // is a limit.
+  // The memory settings are outdated if the pod has a memory limit but no transaction size limit. The message
+  // cache option stands in for the memory limit, because every release writes it for a pod that has one.
   MemorySettings: async () => sets(run, 'my.cnf', CACHE) && !sets(run, 'my.cnf', LIMIT),
   AdminInterface: async () =>
     !sets(run, 'my.cnf', 'admin_address') && (await server.value('SELECT 0 /*!80027 + 1 */')) === '1',

@@ -54,8 +54,8 @@ export function fullTextPort({ server, folders }: PodContext): FullTextPort {
     },
     loadRecovery: () => readFile(file, 'utf8').then(recovery.read, () => undefined),
     async saveRecovery(record) {
-      // The restore's reasons for skipping a rebuild are obsolete once all indexes are rebuilt, or after
-      // another recovery.
+      // Delete the file in which a restore recorded why it did not rebuild some full-text indexes. Those
+      // reasons are obsolete once all indexes are rebuilt, or after another crash recovery or clone.
       await rm(skippedFile, { force: true });
       await writeFile(file, recovery.write(record));
     },

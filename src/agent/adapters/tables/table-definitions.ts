@@ -44,7 +44,9 @@ const BY_TABLE = `SELECT HEX(db) AS db, HEX(name) AS name, MAX(hash) AS hash, IF
       FROM information_schema.TABLES WHERE ${USER_TABLES} AND TABLE_TYPE = 'BASE TABLE'
   ) AS parts GROUP BY parts.db, parts.name HAVING MAX(innodb) IS NOT NULL`;
 /**
- * Aggregates all tables into one row. The first two columns have the formats of src/mysql/protocol/tables.ts.
+ * A query that returns one row for all user tables: the hashes of their definitions, the count and first five
+ * of those that Group Replication cannot write to, and the full list of those. src/mysql/protocol/tables.ts
+ * parses the first two columns.
  */
 const SUMMARY = `SELECT
     CONCAT_WS(' ', IFNULL(SUM(total), 0), IF(COUNT(*) BETWEEN 1 AND 50, GROUP_CONCAT(db, ':', total, ':', HEX(hash) ORDER BY db), '-'), HEX(BIT_XOR(hash))) AS definitions,

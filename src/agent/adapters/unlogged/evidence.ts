@@ -34,7 +34,8 @@ export function evidencePort({ server, folders, duration }: PodContext, count: S
     memoryTables: (signal) => server.inSession(signal, readMemoryTables),
     async loadMarks() {
       try {
-        // A file that a node crash has corrupted once held evidence, so it counts as evidence itself.
+        // The file is written only when there is evidence of unlogged writes. So if it cannot be parsed, as
+        // after a node crash, report that as evidence.
         return agentEvidence.read(await readFile(file, 'utf8'))?.marks ?? { uncounted: 'unreadable' };
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code === 'ENOENT') return {};

@@ -23,8 +23,8 @@ export function checkingRoot(
   const last = context.remembered<RootLogin>('root');
   let seen = '';
   let tried = '';
-  // Publish a remembered failure at once. Otherwise the warning would disappear until this new agent has
-  // tried the login.
+  // If the login failed before the agent restarted, report that to the reconciler at once. Otherwise its
+  // warning would disappear until the login has been tried again.
   if (last.get() !== 'ok') context.publish('root', last.get());
 
   async function tryRoot(signal: AbortSignal): Promise<void> {
@@ -37,8 +37,8 @@ export function checkingRoot(
     if (state !== 'ONLINE' || !isFull || login.isRunning || rotation.isRunning) return;
     if (login.take()?.ok === false) tried = '';
     const current = `${connection} ${rotation.attempted} ${await port.accountStatements()}`;
-    // Try the login only after the counter is stable for one check, because a counted statement may not have
-    // taken effect yet.
+    // Try the login only when the count of account statements is the same in two consecutive checks. The
+    // server counts a statement when it begins, so a new ALTER USER may not have taken effect yet.
     if (current !== seen) seen = current;
     else if (current !== tried) {
       tried = current;

@@ -5,7 +5,10 @@
  */
 import type { Backlog } from './port.ts';
 
-/** At the time `at`, in milliseconds, the member had received `count` transactions. */
+/**
+ * A sample for measuring replica lag: by the time `at`, in milliseconds, the member had received `count`
+ * transactions in total.
+ */
 export interface Arrival {
   readonly at: number;
   readonly count: number;
@@ -14,8 +17,8 @@ export interface Arrival {
 const MAX_ARRIVALS = 256;
 
 /**
- * Updates the list of arrivals from the current backlog, and returns those that are not fully applied, oldest
- * first.
+ * Adds a sample for any newly received transactions, and drops the samples whose transactions are all
+ * applied. Returns the rest, oldest first, so that the age of the first is the replica lag.
  */
 export function stillWaiting(before: readonly Arrival[], backlog: Backlog, now: number): readonly Arrival[] {
   const received = backlog.applied + backlog.pending;

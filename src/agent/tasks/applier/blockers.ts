@@ -57,10 +57,10 @@ export class Blockers {
   }
 
   /**
-   * Kills the blocking sessions whose grace period is over, or all of them on a newly elected primary. The
-   * period counts from the arrival of the waiting transaction, as on a PostgreSQL standby. If it restarted
-   * for each session, a reconnecting pool would delay every statement of a migration by a full period.
-   * `lagMs` is infinite during a follower's cutover.
+   * Kills the sessions that block the applier and whose grace period is over, or all of them on a newly
+   * elected primary. The period counts from the arrival of the waiting transaction, as on a PostgreSQL
+   * standby. If it restarted for each session, a reconnecting pool would delay every statement of a migration
+   * by a full period. An infinite `lagMs` waives the grace period, as a follower's promotion requires.
    */
   async endOverdue(now: number, lagMs: number, isElected: boolean): Promise<void> {
     const found = (await this.#port.blockers()).toSorted((one, other) => one.holder - other.holder);

@@ -10,8 +10,8 @@ const HALF_WEIGHT_SECONDS = 5;
 interface Lowered {
   readonly original: number;
   /**
-   * The weights before and after the agent's last SET. Both are stored because the agent may exit on either
-   * side of that statement.
+   * The election weights that count as set by the agent and not by the user: the values before and after its
+   * last SET. Both are stored because the agent may exit just before or just after that statement.
    */
   readonly ours: readonly number[];
 }

@@ -6,7 +6,7 @@ import type { Lag } from '../../../mysql/protocol/replica-lag.ts';
 
 const HOUR_SECONDS = 3_600;
 const STEPS_SECONDS = [5, 10, 30, 60, 120, 300, 600, 1_800];
-/** How long the lag must stay below the published step before a lower step is published. */
+/** How long the replica lag must stay below its reported, rounded value before a lower value is reported. */
 const LOWER_AFTER_MS = 5_000;
 /**
  * How long a lagging member must stay within half of maxLagSeconds before it serves reads again. If
@@ -22,8 +22,8 @@ const stepOf = (seconds: number): number =>
 export interface LagVerdict {
   readonly lag: Lag;
   /**
-   * When the lag last reached `lag.seconds`, in milliseconds. `highAt` is when it last exceeded half of
-   * maxLagSeconds.
+   * The last time at which the measured lag was at least the reported `lag.seconds`. `highAt` is the last
+   * time at which it exceeded half of maxLagSeconds. Both are in milliseconds.
    */
   readonly stepAt: number;
   readonly highAt: number;

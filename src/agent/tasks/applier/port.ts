@@ -15,8 +15,8 @@ export interface ApplierPort {
   /** Returns true if the Mysql replicates from the source in spec.follow. */
   isFollower(): boolean;
   /**
-   * Counts the applied and pending transactions. With `isFull`, it also runs the queries that are too
-   * expensive for every tick.
+   * Counts the applied and pending transactions. The certification queue is expensive to query, so it is read
+   * only if `isFull` is true or the queue was not empty last time.
    */
   backlog(isFull: boolean): Promise<Backlog>;
   /** Returns the sessions whose locks block any applier of this server. */

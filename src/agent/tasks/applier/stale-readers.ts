@@ -35,20 +35,21 @@ export interface StaleReadersPort {
 
 const LABEL_POLL_MS = 5_000;
 /**
- * A primary that cannot read its label assumes that it has left the read Service this long after a secondary
- * came ONLINE.
+ * A primary serves reads only while no secondary is ONLINE. If it cannot read its pod's label, it assumes
+ * that it has left the read Service this long after a secondary came ONLINE.
  */
 const LABEL_TIMEOUT_MS = 20_000;
 /**
- * The maximum number of sessions to close in one tick. The limit keeps the tick short and spreads out the
- * reconnects.
+ * The maximum number of sessions to close in one iteration of the agent's loop. The limit keeps the iteration
+ * short and spreads out the reconnects.
  */
 const MAX_PER_TICK = 100;
 
 export function closingStaleReaders(context: Context, port: StaleReadersPort): Task {
   const parts = [onLaggingSecondary(context, port), onPrimary(context, port)];
   return async (tick) => {
-    // Keep the current state, because a server that has not responded may only be slow.
+    // Do nothing while the server does not respond. It may only be slow, so the lists of sessions to close
+    // remain valid.
     if (tick.state === 'DOWN') return;
     for (const part of parts) await part(tick);
   };

@@ -46,8 +46,9 @@ export function watchingApplier(context: Context, port: ApplierPort): Task {
   }
 
   /**
-   * Returns how far a follower's primary lags behind the source. During the cutover neither side accepts
-   * writes, so the result is infinite and blocking sessions get no grace period.
+   * Returns the milliseconds by which this member lags behind the source of spec.follow, or 0 if it does not
+   * replicate from one. Returns infinity while a promotion waits for the last transactions: neither side
+   * accepts writes then, so sessions that block the applier get no grace period.
    */
   function channelLagMs(): number {
     const channel = published('follow');

@@ -43,8 +43,8 @@ export function applyingConfig({ log, publish, remembered }: Context, port: Conf
   function resume({ stamp, entries }: SpecConfig): Attempt {
     const last = lastReport.get();
     publish('config', last ?? (stamp && { digest: stamp.digest, outcome: 'applied', detail: '' }));
-    // Skip the first attempt only if spec.config is empty and was never changed. Otherwise mysqld may have
-    // warnings to report, or the previous agent may have been interrupted.
+    // A starting agent applies spec.config once more, because mysqld may have warnings about it, or the
+    // previous agent may have been interrupted. Skip that only if spec.config is empty and was never changed.
     return { ...attemptAt(stamp), isDone: entries.length === 0 && !last && !touched.get() };
   }
 

@@ -16,8 +16,8 @@ export interface Reconfiguring {
 }
 
 /**
- * The placeholder for the digest in the saved option file while only a part of a spec.config has been
- * applied.
+ * Replaces the digest of spec.config in the pod's option file while only the dynamic variables have been
+ * applied, and the others wait for a restart.
  */
 const PARTIAL = '-';
 

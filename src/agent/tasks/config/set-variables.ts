@@ -94,8 +94,8 @@ export async function setVariables(port: ConfigPort, change: Change, target: Dry
     if (result.is === 'busy') throw new Disconnected(`the server cannot set ${name} just now`);
     if (result.is === 'refused' && change.after.has(name)) refusals.push(`${name}: ${result.why}`);
     else if (result.is === 'refused' || result.is === 'static') statics.push(name);
-    // An option without a system variable needs a restart. A name that is neither has the `loose_` prefix and
-    // is ignored.
+    // SET GLOBAL does not know this name. If mysqld has a startup option of that name, the change needs a
+    // restart. Otherwise it is an unknown option with the `loose_` prefix, and is ignored.
     else if (result.is === 'unknown' && target.options.has(name)) statics.push(name);
   }
   return { statics, refusals };

@@ -18,8 +18,9 @@ export interface EventsPort {
   summary(): Promise<EventSummary>;
   hasEnabled(): Promise<boolean>;
   /**
-   * Returns the events that are enabled on this member. It omits those altered in the current second, which
-   * could still be disabled without a change of fingerprint.
+   * Returns the fingerprints (version ids) of the scheduled events that are enabled on this member. It omits
+   * events altered in the current second, because another ALTER in that second could disable one without
+   * changing its fingerprint.
    */
   enabled(signal: AbortSignal): Promise<readonly Fingerprint[]>;
   /** Returns access to this member's own events, for use while it is the primary. */
@@ -34,8 +35,8 @@ export interface EventsPort {
 export interface EventSummary {
   readonly count: number;
   /**
-   * A checksum that changes with any event's fingerprint or status, and with the result of
-   * `EventsPort.enabled`.
+   * A checksum of this member's scheduled events. It changes when an event is created, altered or dropped,
+   * and again a second after an enabled one was altered, when `EventsPort.enabled` begins to list it.
    */
   readonly checksum: string;
   readonly isReadOnly: boolean;

@@ -16,13 +16,13 @@ import type { EventsPort } from './port.ts';
  */
 const TAKEOVER_DELAY_MS = 2_000;
 /**
- * How long a secondary waits before it transfers its enabled events to the primary. The primary acts first,
- * and usually leaves nothing to transfer.
+ * How long a secondary on which scheduled events are enabled waits before it enables them on the primary
+ * instead. In this time the primary's own agent usually does so, which disables them on the secondary.
  */
 const HANDOVER_DELAY_MS = 5_000;
 /**
- * The maximum number of events that are checked in every tick. More events are checked only in every fifth
- * tick.
+ * With at most this many scheduled events, the primary checks them for changes about every second. With more,
+ * it checks a fifth as often, because the query reads them all.
  */
 const FEW_EVENTS = 20;
 

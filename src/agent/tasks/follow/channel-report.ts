@@ -41,8 +41,8 @@ export class Reporter {
   #troubleSince: number | undefined;
 
   /**
-   * `before` is the channel state that this primary last published. A problem is carried over, but `running`
-   * must be confirmed by a new check.
+   * Continues from `before`, the channel state that this primary last reported to the reconciler. A problem
+   * is carried over, but `running` must be confirmed by a new check.
    */
   constructor(context: Context, before: Channel | undefined) {
     this.#context = context;

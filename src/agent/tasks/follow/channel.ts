@@ -24,7 +24,10 @@ import type { Workers } from './worker-count.ts';
 const FIRST_BACKOFF_MS = 1_000;
 const MAX_BACKOFF_MS = 60_000;
 
-/** The observations of one check in which the source responded and was found safe to replicate from. */
+/**
+ * The state of this member and its replication source, from which ChannelKeeper decides whether to start or
+ * stop the channel. It exists only if the source responded and is safe to replicate from.
+ */
 export interface Check {
   readonly group: string;
   readonly member: FollowerStatus;

@@ -93,8 +93,9 @@ export class SourceDetails {
     });
     const hasJustStopped = this.#wasScheduling && !isSchedulerOn(theirs.settings);
     this.#wasScheduling = isSchedulerOn(theirs.settings);
-    // A source that is a Mysql stops its event scheduler seconds before its pod terminates. Wait for a second
-    // read, so that this temporary state is not the last one saved if the source is then lost.
+    // If the source's event scheduler has just stopped, read again before saving the list of events to enable
+    // at the promotion. A source that is a Mysql stops its scheduler seconds before its pod terminates. If
+    // that source were then lost, the promotion would use a list from this temporary state.
     if (hasJustStopped && this.#mode === 'follow')
       this.#dueAt = this.#context.clock.now() + this.#context.repeat;
     else await member.saveSourceEvents(events.toEnable);
@@ -103,8 +104,9 @@ export class SourceDetails {
 }
 
 /**
- * True if the source counts as a replica. A cutover makes any source read-only, and stops or removes a
- * replica's channel, so a read-only source keeps its earlier classification.
+ * True if the source itself replicates from a third server, or did so until it was prepared for the cutover.
+ * That preparation makes it read-only and may stop or remove its channel, so a read-only source keeps its
+ * earlier classification, `wasReplica`.
  */
 const isReplica = ({ channel, isReadOnly }: SourceSetup, wasReplica: boolean | undefined): boolean =>
   channel === 'running' || (isReadOnly && (wasReplica ?? channel === 'stopped'));

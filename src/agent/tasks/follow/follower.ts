@@ -24,7 +24,10 @@ import { isRelayLogFull } from './relay-log.ts';
 import { hasNewTimeline, isAhead, sharesIdentity } from './source-checks.ts';
 import { Workers } from './worker-count.ts';
 
-/** The interval between checks in each phase. */
+/**
+ * The interval between checks of replication from the source: just before a promotion, while the channel
+ * starts or rows are compared, and at all other times.
+ */
 const CHECK_INTERVAL_MS = { promoting: 250, starting: 1_000, resting: 5_000 };
 /**
  * The replica lag at or above which no row comparison starts, because it would mostly wait for replication.
@@ -62,14 +65,15 @@ export class Follower {
   readonly #lag: LagTracker;
   readonly #reporter: Reporter;
   /**
-   * True if the member was fenced at the previous check. It starts as false so that the first check fences at
-   * once, because the previous agent may have been killed in mid-promotion.
+   * True if the member was read-only (fenced) at the previous check. It is fenced again only after two checks
+   * in a row find it writable. The initial false makes the first check suffice, because the previous agent
+   * may have been killed in mid-promotion.
    */
   #wasFenced = false;
 
   /**
-   * `before` is the channel state that this primary last published, either by an earlier agent or before a
-   * failed check.
+   * Continues from `before`, the channel state that this primary last reported to the reconciler before an
+   * agent restart or a failed check.
    */
   constructor(
     context: Context,

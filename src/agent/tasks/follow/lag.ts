@@ -27,7 +27,10 @@ export class LagTracker {
   #samples: Sample[] = [];
   #behindSince: number;
 
-  /** `before` is the channel state that this primary last published, from which the measurement continues. */
+  /**
+   * Continues the measurement from the lag in `before`, the channel state that this primary last reported to
+   * the reconciler.
+   */
   constructor(clock: Clock, before: Channel | undefined) {
     this.#clock = clock;
     this.seconds = before?.lagSeconds ?? 0;

@@ -7,8 +7,9 @@ import type { ApplierStatus, FollowerStatus, FollowPort } from './port.ts';
 import type { Workers } from './worker-count.ts';
 
 /**
- * How long joins are held back before the switch to several workers. A join that the reconciler started
- * earlier is visible in the group by then.
+ * How long the agent waits between asking the reconciler to let no member join and switching to parallel
+ * applier workers, which could deadlock with a join. A join that had already started is visible in the group
+ * by then.
  */
 const JOIN_HOLD_MS = 10_000;
 

@@ -186,12 +186,12 @@ export interface MemberPort {
   killServer(): Promise<void>;
   fence(): Promise<void>;
   /**
-   * Commits the promotion transaction, which also records `events` as enabled, and then lifts the fence.
-   * Returns false if a switchover is running or this member is not the primary. If the call is interrupted,
-   * super_read_only may be left off.
+   * Commits the transaction that marks the follower as promoted, and then makes the server writable. The
+   * transaction also lists the scheduled `events` to enable. Returns false if a switchover is running or this
+   * member is not the primary. If the call is interrupted, super_read_only may be left off.
    */
   promote(group: string, events: readonly EventId[]): Promise<boolean>;
-  /** Sets super_read_only where read_only is set. */
+  /** Turns super_read_only back on after a failed promotion, unless read_only is already off. */
   restoreReadOnly(): Promise<void>;
   /**
    * Returns the source's scheduled events that the promotion must enable. The list is stored on the volume,

@@ -26,8 +26,9 @@ const UNREAD_DETAILS: Finding = {
 };
 
 /**
- * Returns a stable identity for a finding. It omits the reason why an object could not be compared, which may
- * vary between attempts. A table's `detail` is included, because it does not change with the table's rows.
+ * Returns a key for a difference from the source, by which the user's acceptance is matched in later
+ * comparisons. It omits the reason why an object could not be compared, which may vary between attempts. A
+ * table's `detail` is a fixed phrase, so writes to the table do not change its key.
  */
 const keyOf = ({ kind, name, detail, version = '', isUnknown }: Finding): string =>
   JSON.stringify([kind, name, isUnknown, isUnknown ? '' : detail + version]);

@@ -26,8 +26,8 @@ export class QuiescenceCheck {
   }
 
   /**
-   * Restarts the observation. Call it when the source was unreachable, or in a state in which it could
-   * receive writes.
+   * Restarts the measurement of how long the source has had no writes. Call it when the source was
+   * unreachable, or in a state in which it could receive writes.
    */
   reset(): void {
     this.#position = undefined;
@@ -45,8 +45,8 @@ export class QuiescenceCheck {
       this.#since = now;
       this.#checkedAt = now;
     }
-    // Count the quiet time only up to the previous check, because the source was read at some unknown moment
-    // after that.
+    // Count the time without writes only up to the previous check. The caller read the source's GTID set at
+    // some moment between that check and now, and a write after that moment would not be visible yet.
     const provenMs = this.#checkedAt - this.#since;
     this.#position = position;
     this.#checkedAt = now;

@@ -10,8 +10,8 @@ import type { Context } from '../task.ts';
 import type { Connection, Finding, RowsPort } from './port.ts';
 
 /**
- * How long the result of a full comparison stays valid. Only an unlogged write can invalidate it, and this
- * code would not detect one.
+ * How long the result of comparing all rows with the source stays valid. Replication keeps equal tables
+ * equal, but a write that bypasses the binary log would go unnoticed, so the result expires.
  */
 const VALID_FOR_MS = 24 * 3_600_000;
 /** The minimum pause after rechecking some tables, as a multiple of the time that the recheck took. */
@@ -88,7 +88,8 @@ export class RowComparison {
     if (this.#original === undefined) {
       this.#last = this.#remembered.get();
       this.#original = this.#last?.original;
-      // A remembered outcome has already been reported, even if it is inconclusive.
+      // A result from before an agent restart has already been reported. Use up the attempts, so that an
+      // inconclusive one is not withheld again while it is retried.
       this.#scheduler.exhaustAttempts();
     }
     const isExpired = this.#last !== undefined && this.#context.clock.date() >= this.#last.validUntil;

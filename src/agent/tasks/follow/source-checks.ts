@@ -15,10 +15,13 @@ export const sharesIdentity = (source: SourceStatus, member: FollowerStatus, gro
   source.serverId === member.serverId || source.groupName === group;
 
 /**
- * Returns true if the source has begun a new timeline since it was copied. A Mysql that loses transactions
- * reuses their GTIDs, which the follower would skip, and it commits a marker transaction to show this. The
- * seed's own marker is newer than all that it copied, so the follower's newest marker exists on the source
- * only if it was replicated later.
+ * Returns true if the source has been restored or has lost transactions since it was copied. It then reuses
+ * GTIDs, which the follower would skip. A Mysql commits a marker GTID at the start of each such timeline,
+ * which shows in one of two ways:
+ *
+ * - The source has a marker that the follower lacks.
+ * - The follower has already replicated the marker, so its newest one exists on the source too. Normally its
+ *   newest marker is its own, from the end of the initial copy.
  */
 export function hasNewTimeline({ executed }: SourceStatus, ours: GtidSet): boolean {
   const markers = subtract(executed, withoutMarkers(executed));

@@ -1,4 +1,7 @@
-/** The states of the follower's task (task.ts), the transitions between them, and when a check is due. */
+/**
+ * The state machine that schedules a follower's checks of replication from its source: the states, their
+ * transitions, and when a check is due.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { FollowSettings } from '../../../mysql/config/follow-settings.ts';
 import type { Tick } from '../task.ts';
@@ -28,7 +31,10 @@ interface Checking<Follower> {
 interface Ended {
   readonly kind: 'ended';
   readonly reason: EndReason;
-  /** The role for which that result holds. */
+  /**
+   * The member's role when the checks stopped. They resume when the role changes, unless they stopped for
+   * lack of settings.
+   */
   readonly role: Tick['role'];
 }
 
@@ -36,7 +42,9 @@ export type TaskState<Follower> = Idle | Checking<Follower> | Ended;
 
 export type TaskEvent<Follower> =
   | ({ readonly kind: 'checkStarted' } & Omit<Checking<Follower>, 'kind' | 'dueAt'>)
-  /** A check repeats without waiting for a tick, and has read the settings again. */
+  /**
+   * The settings of spec.follow were read again, between two checks that run back to back in the background.
+   */
   | { readonly kind: 'settingsRead'; readonly settings: FollowSettings | undefined }
   /** A check has finished, and the next one is due `intervalMs` after its start. */
   | { readonly kind: 'checkFinished'; readonly intervalMs: number }
@@ -77,7 +85,8 @@ function transitionFromChecking<Follower>(
         role: event.reason === 'secondary' ? 'SECONDARY' : state.role,
       };
     case 'memberNotOnline':
-      // The checks continue, because the next one must drop the channel.
+      // Keep checking although the member has left the group, because the next check must drop its
+      // replication channel.
       return state;
   }
 }

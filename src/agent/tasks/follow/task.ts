@@ -1,6 +1,7 @@
 /**
- * Schedules the checks on a member of a follower, and publishes `follow` and `comparison`. A check runs after
- * each change of role, and repeatedly while the member is the primary.
+ * Schedules a member's checks of replication from spec.follow, and reports the channel's state and the
+ * comparison with the source to the reconciler. A check runs after each change of role, and repeatedly while
+ * the member is the primary.
  */
 import type { FollowSettings } from '../../../mysql/config/follow-settings.ts';
 import { follow } from '../../../mysql/protocol/follower-channel.ts';
@@ -12,7 +13,10 @@ import type { FollowPort } from './port.ts';
 import { PromotionGate } from './promotion-gate.ts';
 import { IDLE, isCheckDue, type TaskState, transition } from './task-state.ts';
 
-/** The interval between ticks. A check that is due sooner repeats without waiting for the next tick. */
+/**
+ * The interval of the agent's main loop. A check that is due sooner repeats in the background, without
+ * waiting for the loop.
+ */
 const TICK_MS = 1_000;
 
 export function following(context: Context, port: FollowPort): Task {
@@ -20,7 +24,10 @@ export function following(context: Context, port: FollowPort): Task {
   /** The channel state that this member last published as the primary, in its published text format. */
   const remembered = context.remembered<string>('follow');
   const lastReport = () => follow.read(remembered.get() ?? '');
-  /** The comparison with the source. It is kept across failed checks, because it may have taken hours. */
+  /**
+   * Holds back a promotion until the data has been compared with the source. It is kept across failed checks,
+   * because the comparison may have taken hours.
+   */
   const gate = new PromotionGate(context, port.rows);
   const watchForDeadlock = killingIfDeadlocked(context, port);
   let group: string | undefined;
@@ -78,7 +85,7 @@ export function following(context: Context, port: FollowPort): Task {
     forget(end === 'noSettings');
   }
 
-  /** Handles the result of a check that has finished since the last tick, and rethrows its error. */
+  /** Handles the result of the background check, if one has finished, and rethrows its error. */
   function collectResult(tick: Tick): void {
     const result = checks.take();
     if (!result) return;
@@ -93,7 +100,8 @@ export function following(context: Context, port: FollowPort): Task {
   }
 
   function isDue(tick: Tick): boolean {
-    // An expelled member rejoins by itself, even while the reconciler holds back joins.
+    // While parallel workers may be running, check at once when the membership changes. They can deadlock
+    // with a join, and an expelled member rejoins by itself even though the reconciler holds back joins.
     if (context.published('holds_joins') && membershipAt(tick) !== membership) return true;
     return isCheckDue(state, tick, () => port.settings());
   }
@@ -116,7 +124,8 @@ export function following(context: Context, port: FollowPort): Task {
   function handleNewConnection(tick: Tick): void {
     group = port.followerGroup();
     connection = tick.connection;
-    // Published values live in the agent's session, so a reconcile between two sessions has missed them.
+    // Notify the reconciler after a reconnect. It reads the channel's state from the agent's session, so a
+    // reconcile that ran while the agent had no session has missed that state.
     if (context.published('follow')) context.notify();
   }
 

@@ -52,7 +52,10 @@ export interface InitSqlPort {
 
   /** Returns how this member's volume was created. */
   origin(): Promise<VolumeOrigin>;
-  /** Changes the volume's origin from `new` to `joined`. */
+  /**
+   * Records on a newly initialized volume that its member has been a secondary, so that its data may come
+   * from an existing group.
+   */
   markJoined(): Promise<void>;
   markOld(): Promise<void>;
   isRestored(): Promise<boolean>;

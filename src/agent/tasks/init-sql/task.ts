@@ -9,7 +9,7 @@ import { type Context, isPrimary, type Task } from '../task.ts';
 import type { InitSqlPort } from './port.ts';
 import { advance, awaitClient, type InitSqlRun } from './run.ts';
 
-/** The amount by which the pause grows after each attempt. */
+/** The amount by which the pause between attempts to run spec.initSql grows after each attempt. */
 const PAUSE_STEP_MS = 1_000;
 
 export function runningInitSql(context: Context, port: InitSqlPort): Task {
@@ -18,9 +18,15 @@ export function runningInitSql(context: Context, port: InitSqlPort): Task {
   const work = new Background();
   let nextAt = -Infinity;
   let pause = 0;
-  /** True if the volume has yet to be marked as having joined a group. */
+  /**
+   * True if this member has been a secondary, and that has yet to be recorded on its volume. Such a volume
+   * may hold an existing group's data, on which spec.initSql must not run.
+   */
   let mustMark = false;
-  /** The `Status.connection` during which the volume was last marked as joined. */
+  /**
+   * The agent's reconnect counter when it last recorded on the volume that this member is a secondary. It
+   * records that once per connection.
+   */
   let markedIn: number | undefined;
 
   function report(progress: InitSqlProgress): void {

@@ -31,7 +31,10 @@ export const ARCHIVE_TIMING: ArchiveTiming = { every: 45_000, late: ARCHIVE_LATE
 
 /** The timeout of a call to the archiver. It is long because the archiver uploads before it responds. */
 const TIMEOUT_MS = 60_000;
-/** The initial backoff between calls to the archiver that are made ahead of the schedule. */
+/**
+ * The initial backoff after a failed extra call to the archiver. Such calls are made between the periodic
+ * ones when binary logs must soon be purged.
+ */
 const FIRST_EARLY_BACKOFF_MS = 1_000;
 
 export function callingArchiver(
@@ -58,7 +61,8 @@ export function callingArchiver(
 
   function take(result: Result<ArchiverResponse>, now: number): void {
     if (!result.ok) {
-      // A failed early call must not postpone the scheduled one, which detects that the archive is late.
+      // A failed extra call, made because logs must soon be purged, does not postpone the periodic call. Only
+      // periodic calls start the timer that reports archiving as late.
       for (const next of wasEarly ? [early] : [early, scheduled]) {
         next.at = now + next.backoff;
         next.backoff = doubled(next.backoff);

@@ -14,8 +14,8 @@ export function sizesToSet(
   settings: StorageSettings,
   current: FileSizes,
 ): Partial<FileSizes> {
-  // Keep each file to a fraction of the logs' share, because only whole files can be purged. The upper limit
-  // exists because the archiver rereads a file from its start each time.
+  // Limit a binary log to an eighth of the space allowed for all of them, because only whole files can be
+  // purged. The cap of 128 MiB exists because the archiver rereads a file from its start each time.
   const binlog = wholeMib(percentOf(volume, settings.binlogPercent) / 8, 1, 128);
   // By default, each of the two undo tablespaces can grow to 1 GiB without ever being truncated.
   const undo = wholeMib(volume.size / 10, 64, 1_024);

@@ -52,9 +52,9 @@ function countToFree(logs: readonly BinaryLog[], bytes: number): number {
 }
 
 /**
- * Estimates the bytes of binary log that will be written before the next measurement. Each new log triggers a
- * measurement, so the logs created since the previous one were written within about a tick, and the same rate
- * is assumed to continue.
+ * Estimates the bytes of binary log that will be written before the volume is next measured, as the size of
+ * the logs created since the previous measurement. A new log triggers a measurement within about a second, so
+ * those logs show the current write rate.
  */
 const burstOf = ({ volume, newestBefore }: PurgeInput): number =>
   newestBefore === 0 ? 0 : sizeOf(volume.logs.slice(1).filter(({ number }) => number > newestBefore));

@@ -17,12 +17,15 @@ type Percentage = 'usedPercent' | 'binlogPercent';
 export class SmoothedUsage {
   #usage: Usage | undefined;
   readonly #settleMs: number;
-  /** When a measurement last confirmed each field of the published usage. */
+  /**
+   * For each field of the reported usage, the time of the last measurement that supported its value. A field
+   * is lowered or cleared only `settleMs` after that time.
+   */
   readonly #confirmedAt: Record<Percentage | 'held', number>;
 
   /**
-   * `settleMs` is how long a value must stay lower before it is published. `earlier` is the usage that a
-   * previous agent published, and counts as confirmed at `now`.
+   * `settleMs` is how long usage must stay lower before the decrease is reported. `earlier` is the usage that
+   * was reported before an agent restart, and is treated as if it were measured at `now`.
    */
   constructor(earlier: Usage | undefined, settleMs: number, now: number) {
     this.#usage = earlier;

@@ -24,7 +24,10 @@ export interface RejectedPort {
   sizeLimit(): Promise<number>;
 }
 
-/** The number of ticks for which a rejected write is reported, unless its cause is seen to be gone sooner. */
+/**
+ * How long a rejected write is reported, unless its cause is seen to be gone sooner. The unit is iterations
+ * of the agent's loop, of about a second each.
+ */
 export const REJECTED_TICKS = 600;
 const MAX_TABLES = 10;
 
@@ -34,17 +37,22 @@ const MAX_TABLES = 10;
  */
 interface Reported {
   cursor: number;
-  /** The largest oversized transaction. `until` is the tick at which its report expires. */
+  /**
+   * The largest transaction that exceeded the size limit. `until` is the iteration of the agent's loop at
+   * which it stops being reported.
+   */
   size: { bytes: number; limit: number; until: number } | undefined;
   /**
-   * The tables with rejected writes. `until` is the tick at which the report expires, or `exists` if a scan
-   * has found the table, which is then reported for as long as it stays incompatible.
+   * The tables with rejected writes. `until` is the iteration of the agent's loop at which a table stops
+   * being reported. It is `exists` once a scan has confirmed that the table is incompatible with Group
+   * Replication, and the table is then reported until it is repaired or dropped.
    */
   tables: { readonly table: FaultyTable; until: number | 'exists' }[];
 }
 
 /**
- * Resets the expiry of stored rejections to their full lifetime, because a new agent counts its ticks from 0.
+ * Returns the rejected writes from before an agent restart with the new expiry `until`. Expiries are counted
+ * in iterations of the agent's loop, and that count restarts at 0.
  */
 const renewed = ({ cursor, size, tables }: Reported, until: number): Reported => ({
   cursor,

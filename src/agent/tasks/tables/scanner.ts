@@ -50,21 +50,31 @@ export interface TablesPort {
 }
 
 /**
- * After this many ticks of continuous DDL, the tables are scanned anyway. The DDL may never pause, because
- * the counters include temporary tables.
+ * A scan of the table definitions normally waits for DDL to pause, but starts anyway after this many
+ * iterations of the agent's loop, of about a second each. DDL may never pause, because the counters include
+ * temporary tables.
  */
 const BUSY_TICKS = 15;
-/** The maximum pause after a scan. The pause is normally ten times the scan's duration. */
+/**
+ * The maximum pause after a scan of the table definitions, in iterations of the agent's loop, of about a
+ * second each. The pause is normally ten times the scan's duration.
+ */
 const MAX_PAUSE_TICKS = 60;
 const ticksIn = (duration: number): number => Math.floor(duration / 1_000);
 
-/** The scanner's results and counters since the last call of `forget`. */
+/**
+ * The scanner's results and counters. They are discarded when the member is not ONLINE or the server may have
+ * restarted.
+ */
 interface Known {
   digest?: DatedDefinitions | undefined;
   incompatible?: Incompatible | undefined;
   ddlCount?: number;
   optimizations?: string | undefined;
-  /** The number of ticks for which a scan has been due, or undefined if none is due. */
+  /**
+   * For how many iterations of the agent's loop a scan of the table definitions has been due, or undefined if
+   * none is due.
+   */
   dueTicks: number | undefined;
   /** The DDL count when the scan started, or undefined if the count was still changing then. */
   scannedCount?: number | undefined;

@@ -36,8 +36,9 @@ export function reportingWriteSet(
   let checkedAt = clock.now();
 
   async function hasNewError(now: number): Promise<boolean> {
-    // Search only after a new rollback. As for the other rejected writes, this needs MySQL 8.0.22 or later,
-    // where `logWrittenAt` is defined.
+    // Search for the error only if the server's rollback counter has changed. Skip servers before MySQL
+    // 8.0.22, recognised by an undefined `logWrittenAt`, on which no other rejected writes are reported
+    // either.
     if (findings.rollbacks === rollbacks || findings.logWrittenAt === undefined) return false;
     const failed = await port.failedWrites();
     const seconds = Math.ceil((now - checkedAt) / 1_000) + 1;

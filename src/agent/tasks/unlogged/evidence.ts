@@ -24,8 +24,8 @@ export interface EvidenceScan extends ServerEvidence {
   /** False if performance_schema's statement digests are disabled. */
   readonly isCounting: boolean;
   /**
-   * When rows were reserved in the statement digest table for the common forms of SET sql_log_bin. Undefined
-   * if the table was full.
+   * When the common forms of SET sql_log_bin were given rows in performance_schema's statement digest table,
+   * so that they are counted even after the table fills up. Undefined if it was already full.
    */
   readonly reservedAt: string | undefined;
 }
@@ -59,7 +59,9 @@ export interface EvidenceWatcher {
 /** The pause after a scan, as a multiple of the scan's duration. */
 const PAUSE_FACTOR = 50;
 const MAX_PAUSE_MS = 30_000;
-/** The default for `finalScanTimeout` of the port. */
+/**
+ * The default timeout of the last scan for evidence of unlogged writes, which runs before the server stops.
+ */
 export const FINAL_SCAN_TIMEOUT_MS = 2_000;
 /**
  * The number of notifications allowed in quick succession. After that, one is sent per MAX_BACKOFF_MS, so
@@ -97,9 +99,10 @@ export function watchingEvidence(
   }
 
   /**
-   * Returns an indicator if statements may have gone uncounted because the digest table is disabled, full or
-   * truncated. Its value changes at most once per server start, because a monitoring tool may truncate the
-   * table every minute.
+   * Returns a value if a SET sql_log_bin could have gone unnoticed, because performance_schema's digest table
+   * is disabled, full or truncated, and otherwise undefined. Each new value counts as new evidence of
+   * unlogged writes. So the value is `off` or the id of the server's start, which stays the same even if a
+   * monitoring tool truncates the table every minute.
    */
   function uncountedMark({
     start,
