@@ -12,8 +12,9 @@ import type { Cluster, Kind, Live } from './cluster.ts';
 export type Versions = Readonly<Record<string, string>>;
 
 /**
- * The unwatched kinds whose versions the resync compares. Deployments are left out because a change shows in
- * their pods, and ServiceAccounts because deleting one also deletes its token Secret.
+ * The kinds that are not watched, and that the periodic resync therefore checks for changes. Deployments are
+ * left out because a change shows in their pods, and ServiceAccounts because deleting one also deletes its
+ * token Secret.
  */
 export const COMPARED_KINDS: readonly Kind[] = ['Secret', 'ConfigMap', 'CronJob', 'Role', 'RoleBinding'];
 

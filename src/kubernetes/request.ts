@@ -37,7 +37,10 @@ interface ApiResponse {
  * with 7 parallel requests each. If that is too much, the API server's priority and fairness throttles it.
  */
 const MAX_SOCKETS = { atFirst: 2, later: 32 };
-/** The number of requests after which the cold start counts as over. It is what one reconcile needs. */
+/**
+ * The number of API requests after which a new process may open more connections (`MAX_SOCKETS.later`). One
+ * reconcile needs about this many requests.
+ */
 const FIRST_REQUESTS = 8;
 
 export function sender(credentials: Credentials): Send {

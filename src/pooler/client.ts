@@ -29,8 +29,9 @@ export interface ClientOptions extends LoginOptions {
 /** How long a closing connection stays open, so that the client can read its last error. */
 const LINGER_MS = 5_000;
 /**
- * The assumed pause between a client's login and its first command. It is short, because most drivers send
- * one at once.
+ * The assumed pause between a client's login and its first command. The pool uses a client's last pause to
+ * decide how soon to reclaim its idle server connection. The value is short, because most drivers send a
+ * command at once.
  */
 const PAUSE_AFTER_LOGIN_MS = 10;
 
@@ -92,7 +93,8 @@ export class Client {
     const { role, lastingPin } = this.session;
     lease.session = this.#newSession();
     await this.#begin(lease.server);
-    // COM_RESET_CONNECTION keeps the active role and the resource group.
+    // Carry over the active role, and the `role` pin that keeps a session with a resource group on its server
+    // connection. COM_RESET_CONNECTION resets neither the role nor the resource group.
     this.session.role = role;
     if (lastingPin === 'role') this.session.lastingPin = lastingPin;
   }

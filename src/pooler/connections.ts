@@ -78,8 +78,8 @@ export class Connections {
   }
 
   /**
-   * Logs in on an unused server connection, or on a new one. The caller must hold a slot of the pool. Throws
-   * the server's error if the login is refused.
+   * Logs in on an unused server connection, or on a new one. The pool must already have granted the caller a
+   * slot, which is the right to one connection. Throws the server's error if the login is refused.
    */
   async logIn(credentials: Credentials, gate: Pick<Gate, 'uuid'>): Promise<LoggedIn> {
     const reused = this.#takeFree(credentials);
@@ -127,8 +127,9 @@ export class Connections {
   }
 
   /**
-   * Opens a new connection, first closing an unused one if the pod is at its limit. The caller holds a slot,
-   * and there are no more slots than the limit allows, so some connection must be unused or already closing.
+   * Opens a new connection, first closing an unused one if the pod is at its limit. This cannot wait forever:
+   * the pool admits no more clients than the limit, and the caller is one of them, so some connection must be
+   * unused or already closing.
    */
   async #dialWithinCap(): Promise<ServerConnection> {
     while (this.#open.size + this.#dialling >= this.#cap) {

@@ -57,8 +57,9 @@ export async function attach(client: Client, traits: Traits | undefined): Promis
 }
 
 /**
- * Streams an SQL statement to the server, and returns the traits of its whole text. `start` is the SQL that
- * has been read so far, and `first` has the traits of that part.
+ * Streams an SQL statement to the server, and returns its traits: the properties that matter for pooling,
+ * such as whether it reads ROW_COUNT(). `start` is the SQL that has been read so far, and `first` has the
+ * traits of that part.
  */
 export async function sendText(
   { session, wire }: Client,

@@ -58,8 +58,8 @@ function contextOf(
 }
 
 /**
- * Replaces the first column, the current role, with 'NONE' on MySQL 5.x, which has neither roles nor the
- * probe procedure.
+ * On MySQL 5.x, which has no CURRENT_ROLE(), replaces the first expression of a select list with 'NONE'. The
+ * first expression must be the one for the active roles.
  */
 const forVersion = (server: ServerConnection, columns: readonly string[]): readonly string[] =>
   server.greeting?.version.startsWith('5.') ? columns.with(0, "'NONE'") : columns;
@@ -79,10 +79,11 @@ export async function begin(server: ServerConnection, session: Session, hasTls: 
   const [role, limit, requiresTls, hasInitConnect, variables, hasSchema, hasTransactions] = row;
   if (!hasTls && requiresTls !== '0') throw requiresTls ? needsTls() : firstError(replies);
   const context = contextOf(replies[0], AT_LOGIN.length, session.carried);
-  // Pin a session whose state cannot be read. This happens with an expired password, which allows only a
-  // password change.
+  // Keep the client on this server connection if its session state cannot be read, because it could not be
+  // restored on another. This happens with an expired password, which allows only a password change.
   if (!context || firstError(replies)) session.lastingPin = 'no-probe';
-  // Pin the session, because the server runs init_connect only for a new connection.
+  // Keep the client on this server connection. The server runs init_connect only for a new connection, so its
+  // effects would be missing on a reused one.
   if (hasInitConnect === '1') session.lastingPin = 'init-connect';
   session.context = context ?? session.context;
   session.role = role ?? '';
@@ -135,7 +136,8 @@ export async function probe(server: ServerConnection, session: Session): Promise
     },
   );
   if (saves.length > 0) diagnostics.savedWarnings = saved(replies.shift());
-  // If the session trackers reported another changed variable during the probe, read the variables again.
+  // If the responses have revealed that the client changed another variable, the SELECT above did not include
+  // it, so read the variables again.
   if (session.carried !== carried)
     replies.splice(1, 1, ...(await server.run([select(server, AT_PROBE, session)])));
   await clearWarnings(server, replies);

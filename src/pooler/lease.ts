@@ -13,14 +13,18 @@ import type { ServerConnection } from './server-connection.ts';
 import type { Session } from './session/session.ts';
 
 export interface LeaseEvents {
-  /** Called when the server connection has closed during the lease, which loses the session's state. */
+  /**
+   * Called when the server connection closes while a client is using it, which loses that client's session
+   * state.
+   */
   lost(server: ServerConnection): void;
   lacksProbe(): void;
 }
 
 /**
  * How long to wait for the server to close a connection whose client left in the middle of a statement. It
- * applies only without the gate's monitoring session, when nothing else would detect a dead server.
+ * applies only while the pooler has no session that monitors the primary, because nothing else would then
+ * detect a dead server.
  */
 const ABANDONED_TIMEOUT_MS = 60_000;
 /**
@@ -66,8 +70,8 @@ export class Lease implements Holder {
   }
 
   /**
-   * Marks the connection as busy before a command, and waits for a release that is in progress. That release
-   * may end the lease, so check `isOver` afterwards.
+   * Marks the server connection as busy before a command. If the pool is just trying to take the connection
+   * back, this waits for that attempt, so check `isOver` afterwards to see whether the client still has it.
    */
   claim(): Promise<void> | undefined {
     this.#isBusy = true;
@@ -93,8 +97,8 @@ export class Lease implements Holder {
   }
 
   /**
-   * Ends the lease because the client has disconnected or changes its user. The server connection is reset or
-   * closed, so open transactions and locks end at once, as on a direct connection.
+   * Gives up the server connection because the client has disconnected or changes its user. The connection is
+   * reset or closed, so open transactions and locks end at once, as on a direct connection.
    */
   async end(): Promise<void> {
     const wasBusy = this.#isBusy;
@@ -115,7 +119,8 @@ export class Lease implements Holder {
     this.idleSince = undefined;
     try {
       const reason = await server.within(INTERNAL_TIMEOUT_MS, probe(server, session));
-      // Do not cache a pin by a transaction or table lock, because its end is visible without another probe.
+      // Cache the reason why the session must keep its connection, unless that is a transaction or a table
+      // lock. The server's responses show when those end, and a cached reason would outlast them.
       session.probed(reason === session.transaction.hold ? undefined : reason, performance.now());
       if (reason === 'no-probe') this.#events.lacksProbe();
       if (reason && !this.#isBusy) this.idleSince = idleSince;

@@ -1,6 +1,7 @@
 /**
- * Lets the pooler request a reconcile. The reconciler then grants a new account access to the probe
- * procedure, or logs in through the pod so that it caches a missing password.
+ * Lets the pooler request a reconcile. The reconciler then grants a new account access to the stored
+ * procedure with which the pooler inspects sessions, or logs in through this pod so that the pod caches a
+ * missing password.
  */
 import { notify } from '../doorbell/notify-reconciler.ts';
 import type { PoolerSettings } from './settings.ts';
@@ -8,15 +9,16 @@ import type { PoolerSettings } from './settings.ts';
 const INITIAL_BACKOFF_MS = 2_000;
 const MAX_BACKOFF_MS = 3_600_000;
 /**
- * The backoff of a cause for notifications is reset if the cause does not recur within twice its current
- * delay plus this time.
+ * Notifications to the reconciler back off separately for each cause. A cause's backoff is reset if it does
+ * not recur within twice its current delay plus this time.
  */
 const FORGET_AFTER_MS = 60_000;
 const MAX_CAUSES = 1_000;
 
 /**
- * Returns a function that notifies the reconciler, with exponential backoff for each cause. A lasting cause,
- * such as a follower without the probe procedure, must not keep the reconciler from scaling to zero.
+ * Returns a function that notifies the reconciler, with exponential backoff for each cause. A cause that a
+ * reconcile cannot remove, such as a stored procedure that is missing on a read-only follower, must not keep
+ * the reconciler from scaling to zero.
  */
 export function notifying({ notifyUrl, mysql }: PoolerSettings): (cause: string) => void {
   const causes = new Map<string, { readonly at: number; readonly pauseMs: number }>();

@@ -15,8 +15,8 @@ import { Gate, type GateOptions } from './switchover-gate.ts';
 
 export interface Holder extends Holding {
   /**
-   * Probes the session, and returns its connection to the pool unless the session is pinned to it. Never
-   * rejects.
+   * Returns the client's server connection to the pool, unless the session has state that cannot move to
+   * another connection, such as an open transaction. Never rejects.
    */
   release(): Promise<void>;
 }
@@ -31,8 +31,8 @@ interface Waiting extends Waiter {
 }
 
 /**
- * How long a client may wait for a server connection. It equals the time for which the doorbell holds a
- * connection while a Mysql wakes.
+ * How long a client may wait for a server connection. A client without the pooler may wait equally long for a
+ * sleeping Mysql to wake.
  */
 const WAIT_TIMEOUT_MS = 120_000;
 /**
@@ -46,8 +46,8 @@ const RELEASE_AFTER_MS = 10_000;
  */
 const RELEASE_LIMITED_AFTER_MS = 500;
 /**
- * How long a slot stays taken after a login failed temporarily. The retrying client then gets one of the open
- * connections, instead of repeating the failed attempt at once.
+ * How long a login that failed temporarily still counts against the pool's size. The retrying client then
+ * gets one of the open connections, instead of repeating the failed attempt at once.
  */
 const COOL_DOWN_MS = 100;
 const BUSY_TICK_MS = 2;
@@ -61,7 +61,7 @@ export class Pool {
   readonly #connections: Connections;
   readonly #holders = new Set<Holder>();
   readonly #need: PoolDemand;
-  /** The number of clients that have been granted a slot and are still logging in to the server. */
+  /** The number of clients that have left the wait queue and are still logging in to the server. */
   #loggingIn = 0;
   #counts = { handovers: 0, waitTimeouts: 0 };
   #timer: { readonly id: NodeJS.Timeout; readonly ms: number } | undefined;
@@ -111,8 +111,8 @@ export class Pool {
   }
 
   /**
-   * Waits for a slot, and returns a server connection that is logged in with these credentials. Temporary
-   * failures are retried. Throws if the server refuses the login or the wait times out.
+   * Waits until the pool has room, and returns a server connection that is logged in with these credentials.
+   * Temporary failures are retried. Throws if the server refuses the login or the wait times out.
    */
   async acquire(credentials: Credentials, work: Work, signal: AbortSignal): Promise<Granted> {
     const since = performance.now();
@@ -180,7 +180,10 @@ export class Pool {
     void server.closed.then(() => this.#vacate(holder.slot));
   }
 
-  /** Reclaims the connections of all idle clients that are not pinned, even if no other client is waiting. */
+  /**
+   * Reclaims the server connections of all idle clients whose sessions can move to another connection, even
+   * if no other client is waiting.
+   */
   async releaseIdle(): Promise<void> {
     const now = performance.now();
     await Promise.all(

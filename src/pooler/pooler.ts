@@ -30,8 +30,8 @@ export interface Pooler extends AsyncDisposable {
   readonly statusPort: number;
   report(): PoolerReport;
   /**
-   * Reclaims the server connection of each idle client that is not pinned to it. Tests use this to force
-   * handovers.
+   * Reclaims the server connection of each idle client whose session can move. Tests use this to force
+   * clients onto other connections.
    */
   releaseIdle(): Promise<void>;
   /** Stops accepting clients, and resolves when the last one has disconnected. */
@@ -64,7 +64,7 @@ export async function startPooler(settings: PoolerSettings, log: (message: strin
   const pool = new Pool(settings, { dial: dialling(settings), certificates, log });
   const clients = new Clients(pool.gate);
   const { loginTimeoutMs = LOGIN_TIMEOUT_MS, graceSeconds = 0 } = settings;
-  // The heap limit is half of the pod's memory limit.
+  // The memory budgets below are fractions of the V8 heap limit, which is half of the pod's memory limit.
   const { heapBytes = getHeapStatistics().heap_size_limit } = settings;
   const passwords = new Passwords();
   const texts = new StatementTexts(heapBytes / 4);

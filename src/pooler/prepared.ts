@@ -43,8 +43,9 @@ export async function useStatement(client: Client, head: CommandHead): Promise<v
   if (!statement) return useUnknown(client, head);
   const traits = code === COM.EXECUTE ? statement.text.traits : undefined;
   const binding = traits && statements.recordTypes(statement, head.payload, client.credentials.capabilities);
-  // A refusal ends the session if the server holds long data or a cursor for the statement, because the
-  // client would wrongly assume that they were discarded.
+  // An error from the pooler normally fails only this command. It ends the session if the server holds long
+  // data or a cursor for the statement: the server never sees the command and keeps them, while the client
+  // would assume that they were discarded.
   const refuse = (error: SqlError): Error => (statements.isTied(statement) ? error : new Refused(error));
   const lease = await attach(client, traits).catch((error: unknown) => {
     throw error instanceof Refused ? refuse(error.error) : error;

@@ -47,18 +47,19 @@ export interface GateOptions {
 const POLL_MS = 100;
 const RESPONSE_TIMEOUT_MS = 5_000;
 /**
- * How long to wait for open transactions after the gate has closed. A transaction that never ends must not
- * keep the pooler from finding the next primary.
+ * How long to wait for open transactions after the pool has paused for a change of primary. A transaction
+ * that never ends must not keep the pooler from finding the next primary.
  */
 const MAX_DRAIN_MS = 5_000;
 /**
- * How long to wait before checking again on a server that lacks the pooler's account or the gate procedure,
- * as a follower does. It is also the minimum interval between log lines about failed connections.
+ * How long to wait before checking again on a server that lacks the pooler's account or the stored procedure
+ * that announces switchovers, as a follower does. It is also the minimum interval between log lines about
+ * failed connections.
  */
 const RETRY_MS = 5_000;
 /**
- * The MySQL errors which mean that the gate procedure is unavailable: access to it or its schema is denied,
- * one of the two is missing, or its definer does not exist.
+ * The MySQL errors which mean that the stored procedure that announces switchovers is unavailable: access to
+ * it or its schema is denied, one of the two is missing, or its definer does not exist.
  */
 const NO_GATE = [1044, 1049, 1305, 1370, 1449];
 const UTF8MB4 = 45;
@@ -69,7 +70,9 @@ const UPTIME_SLACK_MS = 2_000;
 
 export class Gate {
   isOpen = false;
-  /** The primary's server_uuid, or undefined if the gate procedure, which reports it, is unavailable. */
+  /**
+   * The primary's server_uuid, or undefined if the pooler cannot call the stored procedure that reports it.
+   */
   uuid: string | undefined;
   /**
    * The number of clients that are waiting because this pod has not yet received any greeting from the
@@ -158,8 +161,9 @@ export class Gate {
   }
 
   /**
-   * Runs one monitoring session, from connect to close. Returns false if the pooler's account or the gate
-   * procedure is unavailable, in which case the pool uses the server unmonitored.
+   * Runs one session that monitors the primary for switchovers, from connect to close. Returns false if the
+   * pooler's account or the stored procedure that it polls is unavailable, in which case the pool uses the
+   * server unmonitored.
    */
   async #runSession(): Promise<boolean> {
     const server = await this.#options.dial();
@@ -225,8 +229,9 @@ export class Gate {
   }
 
   /**
-   * Calls the gate procedure and returns its row, or undefined if the procedure is unavailable. Any other SQL
-   * error, as during an election, gives an empty row, which counts as a closed gate.
+   * Calls the stored procedure that reports whether clients may use this server, and returns its row, or
+   * undefined if the procedure is unavailable. Any other SQL error, as during an election, gives an empty
+   * row, which pauses the pool.
    */
   #call(): Promise<Row | undefined> {
     return this.query(`CALL ${GATE}()`).catch((error: unknown) => {

@@ -62,7 +62,7 @@ export interface ArchiveConfig extends ServingConfig {
 
 /**
  * The object stores that the operator's administrator allows the archiver to access. Each endpoint is a URL
- * origin, or the value of AMAZON.
+ * origin, or `aws` for all of Amazon S3.
  */
 export interface StorePolicy {
   /** The only endpoints that any Mysql may use. An empty list allows all endpoints. */

@@ -1,7 +1,7 @@
 /**
  * Runs row comparisons in the background, one at a time, and tracks their attempts, backoff and progress. The
  * callers interpret the results: follow/row-comparison.ts for a follower and its source, and
- * unlogged/member-comparison.ts for the members of a group. All times are milliseconds of `Clock.now`.
+ * unlogged/compare-member-data.ts for the members of a group. All times are milliseconds of `Clock.now`.
  */
 import { Background, type Result } from './background.ts';
 import { doubled } from './task.ts';

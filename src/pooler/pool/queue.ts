@@ -51,8 +51,8 @@ const LIMIT_TTL_MS = 3_000;
  */
 const MIN_SIZE_WITH_RESERVE = 5;
 /**
- * How long a client waits for an ordinary slot before it takes the reserved one. An ordinary slot saves it
- * from changing connections again for its next statement.
+ * How long a login or control statement waits for an ordinary server connection before it takes the one
+ * reserved for such work. The client would have to give the reserved one up again before its next query.
  */
 const RESERVE_AFTER_MS = 100;
 /**
@@ -65,7 +65,10 @@ export class Queue<W extends Waiter> {
   readonly #accounts = new Map<string, Account<W>>();
   readonly #limits = new Map<string, Limit>();
   readonly #reserveEligible = new Set<W>();
-  /** The number of free slots, not counting the reserved one. */
+  /**
+   * How many more clients can be given a server connection, not counting the one reserved for logins and
+   * control statements.
+   */
   #ordinary: number;
   #reserved: number;
   #waiting = 0;
@@ -79,7 +82,10 @@ export class Queue<W extends Waiter> {
     return this.#waiting;
   }
 
-  /** Sets the maximum number of slots that an account may hold. Undefined removes the limit. */
+  /**
+   * Sets the maximum number of server connections that an account may use at once. Undefined removes the
+   * limit.
+   */
   setLimit(account: string, slots: number | undefined, now: number): void {
     if (slots) this.#limits.set(account, { slots, seenAt: now });
     else this.#limits.delete(account);
@@ -137,7 +143,10 @@ export class Queue<W extends Waiter> {
     this.#count(account, -1);
   }
 
-  /** Exchanges the reserved slot for an ordinary one. Returns false if no ordinary slot is free. */
+  /**
+   * Lets a client keep the connection that it got for a login or control statement, by counting it against
+   * the pool's ordinary slots and freeing the reserved slot. Returns false if no ordinary slot is free.
+   */
   promote(slot: Slot): boolean {
     if (this.#ordinary === 0) return false;
     this.#ordinary -= 1;
@@ -147,8 +156,8 @@ export class Queue<W extends Waiter> {
   }
 
   /**
-   * Returns how many waiters could use this slot if it were free. For the reserved slot, the result is at
-   * most 1.
+   * Returns how many waiting clients could use this slot (the right to one server connection) if it were
+   * free. For the slot that is reserved for logins and control statements, the result is at most 1.
    */
   demandFor({ account: own, isReserved }: Slot): number {
     const mayUse = (name: string): boolean => name === own || this.#hasRoom(name);

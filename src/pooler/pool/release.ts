@@ -67,8 +67,9 @@ export function toRelease<H extends Holding>(holders: Iterable<H>, need: PoolDem
 }
 
 /**
- * True if a client must give up its connection and queue again before its next statement. `isControl` says
- * that this statement may run on the reserved slot.
+ * True if a client must give up its server connection and queue again before its next statement: the pool is
+ * paused, its time slice is over while others wait, or it holds the connection reserved for control
+ * statements such as KILL and `isControl` is false. A session that cannot move never has to yield.
  */
 export function mustYield(holder: Holding, isControl: boolean, need: PoolDemand, now: number): boolean {
   const outgrowsSlot = holder.slot.isReserved && !isControl;
@@ -78,7 +79,8 @@ export function mustYield(holder: Holding, isControl: boolean, need: PoolDemand,
 
 /**
  * True if a switchover should wait for this client, which is either in a transaction or free to release its
- * connection. Waiting for a client that is pinned for any other reason would be futile.
+ * connection. Other state that ties a client to its connection, such as a user variable, may never end, so
+ * waiting would be futile.
  */
 export const delaysSwitch = (holder: Holding, now: number): boolean =>
   (holder.pin(now) ?? 'transaction') === 'transaction';

@@ -32,12 +32,13 @@ export interface Tracking {
 }
 
 /**
- * The minimum interval between probes of a pinned session, so that a busy client is not probed after each
- * statement.
+ * The minimum interval between checks on the server of whether a session still has state that ties it to its
+ * connection. Without it, a busy client would be checked after each statement.
  */
 const PROBE_AGAIN_MS = 500;
 /**
- * The delay before a failed call of the probe procedure is retried, since a missing grant may have arrived.
+ * The delay before the pooler retries a failed call of the stored procedure that inspects a session's state.
+ * The account may have been granted access to it by then.
  */
 const RETRY_PROBE_MS = 3_000;
 
@@ -65,8 +66,9 @@ export class Session implements Listener {
   lastingPin: PinReason | undefined;
   readonly #seesTrackers: boolean;
   /**
-   * The session tracker reports to add to the client's next OK packet. Error and EOF packets carry no
-   * reports, so they can arrive in the response to one of the pooler's own statements instead.
+   * The session state changes (session_track_*) to add to the client's next OK packet. Error and EOF packets
+   * cannot carry them, so the server may report a client's change only in its response to one of the pooler's
+   * own statements.
    */
   readonly #pendingChanges = new Map<string, Change>();
   #writeTimeout: string | undefined;
@@ -100,8 +102,9 @@ export class Session implements Listener {
   }
 
   /**
-   * Returns the known reason why the session must stay on its server connection, or undefined if only a new
-   * probe can tell. With `isUrgent`, the last probe's finding expires as soon as another statement has run.
+   * Returns the known reason why the session must stay on its server connection, or undefined if the server
+   * must be queried to find out. The reason from the last such query expires once the client has run another
+   * statement and PROBE_AGAIN_MS has passed. `isUrgent` waives that delay.
    */
   pin(now: number, isUrgent = false): PinReason | undefined {
     const held = this.lastingPin ?? this.transaction.hold;
@@ -114,8 +117,8 @@ export class Session implements Listener {
   }
 
   /**
-   * Records the reason, if any, that a probe found for pinning the session. A user variable pins it until a
-   * reset, because no statement can remove one.
+   * Records the reason, if any, that a check on the server found for keeping the session on its connection. A
+   * user variable keeps it there until a reset, because no statement can remove one.
    */
   probed(reason: PinReason | undefined, at: number): void {
     if (reason === 'user-variable') this.lastingPin ??= reason;
@@ -136,11 +139,12 @@ export class Session implements Listener {
   }
 
   /**
-   * Applies the effects that a statement's text implies, such as pinning the session. Called before the
-   * statement is sent.
+   * Updates the session from a statement's text, before the response is read. For example, a call of
+   * CONNECTION_ID() ties the session to its server connection.
    */
   begins({ pin, namesTrackers }: Traits): void {
-    // The `role` pin replaces any other, because it must survive a reset of the session.
+    // Keep the first reason that ties the session to its connection, except that `role` (from SET RESOURCE
+    // GROUP) replaces any other. It is the only one that still applies after COM_RESET_CONNECTION.
     this.lastingPin = pin === 'role' ? pin : (this.lastingPin ?? pin);
     if (namesTrackers) this.tracking = undefined;
   }
@@ -155,8 +159,9 @@ export class Session implements Listener {
   }
 
   /**
-   * Records a failure to prepare a statement again as a failure of that statement. The server still lists the
-   * error in SHOW WARNINGS, unless the pooler had to switch the database or variables back afterwards.
+   * Records that a client's prepared statement could not be prepared on its new server connection, as if its
+   * execution had failed. The server still lists the error in SHOW WARNINGS, unless the pooler had to switch
+   * the database or variables back afterwards.
    */
   failedToPrepare({ text, context }: Statement, error: SqlError): void {
     this.ran(text.traits, { error, warnings: 0, hasRows: false });

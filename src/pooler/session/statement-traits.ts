@@ -1,6 +1,7 @@
 /**
- * Derives from a statement's text the traits that matter for pooling. They can only make the pooler more
- * cautious: a probe on the server decides whether a connection may be shared.
+ * Derives from a statement's text the properties (traits) that matter for pooling, such as whether it reads
+ * ROW_COUNT(). They can only make the pooler more cautious: a check on the server decides whether a
+ * connection may be shared.
  */
 import type { PinReason } from '../../api/pooler-report.ts';
 import { tokensOf, unquoted } from '../../mysql/sql/lexer.ts';
@@ -51,8 +52,9 @@ const RESOURCE_GROUP = /set\s+resource\s+group/i;
 const SAVEPOINT = /(?<![a-z_])(?:savepoint|call|execute)\b/i;
 const TRACKERS = /session_track_/i;
 /**
- * A fast pre-check for the rare keywords that concern diagnostics or pin a session. A statement without a
- * match need not be tokenised.
+ * A fast pre-check for the rare keywords that read an earlier statement's results, such as ROW_COUNT(), or
+ * that tie a session to its connection, such as CONNECTION_ID(). A statement without a match need not be
+ * tokenised.
  */
 const RARE =
   /row_count|found_rows|diagnostics|show\b|(?:warning|error)_count|connection_id[\s`"]*[(/#-]|(?:current|pseudo)_thread_id|resource\s+group|session_track_/i;
@@ -67,8 +69,9 @@ const KILL = /^kill\s+(query\s+|connection\s+)?'?(\d{1,10})'?\s*(?:;\s*)?$/i;
 const NONE: readonly Diagnostic[] = [];
 
 /**
- * Returns the traits of an SQL text. Leave `backslashEscapes` undefined if a backslash may also be the second
- * byte of a character; both readings are then checked.
+ * Returns the properties of an SQL text that matter for pooling. Leave `backslashEscapes` undefined if a
+ * backslash may also be the second byte of a character; the text is then parsed both with and without
+ * backslash escapes.
  */
 export function traitsOf(sql: string, backslashEscapes?: boolean): Traits {
   const start = sql.replace(LEADING, '');
@@ -95,8 +98,8 @@ export function traitsOf(sql: string, backslashEscapes?: boolean): Traits {
 }
 
 /**
- * Returns the traits of a long statement, updated with a further chunk of its SQL. `code` has no strings or
- * comments.
+ * Updates the properties that matter for pooling with a further chunk of a long, streamed statement. `code`
+ * is that chunk without strings or comments.
  */
 export function withPiece(traits: Traits, code: string): Traits {
   const longer = {

@@ -22,7 +22,8 @@ export class TransactionState {
   #hasCharacteristics = false;
   /**
    * True if the session may have a savepoint that the server does not report. With autocommit off, a
-   * savepoint before the first table access sets no status flag, and the probe cannot see it.
+   * savepoint before the first table access sets no status flag, and the pooler's check of the session on the
+   * server cannot see it either.
    */
   #mayHaveSavepoint = false;
 

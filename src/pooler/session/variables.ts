@@ -76,9 +76,9 @@ export const inOrder = (wanted: Iterable<string>): string[] => {
 };
 
 /**
- * Builds a SELECT of the expressions whose values depend on neither character_set_results nor
- * sql_select_limit. It appends one text column, because character_set_results really holds a collation, which
- * only the definition of such a column reveals.
+ * Builds a SELECT of the expressions. The casts and the LIMIT make its result independent of the client's
+ * character_set_results and sql_select_limit. An extra, empty text column reveals the collation of results in
+ * its column definition, since reading character_set_results gives only the character set.
  */
 export const selectOf = (expressions: readonly string[]): string =>
   `SELECT ${expressions.map((one) => `CAST(${one} AS BINARY) v`).join(',')},_latin1'' v LIMIT 1`;

@@ -16,8 +16,8 @@ export interface PostOptions {
   /** The maximum number of attempts. The default is 3. */
   readonly tries?: number;
   /**
-   * The timeout of one attempt in milliseconds. The default allows for a cold start plus the reply budget. A
-   * running reconciler responds within 2 s.
+   * The timeout of one attempt in milliseconds. The default allows for a cold start of the reconciler, plus
+   * the 2 s for which it may hold the response while it reconciles.
    */
   readonly timeout?: number;
 }

@@ -16,8 +16,8 @@ export type QueueJob = { readonly kind: 'reconcile'; readonly ref: MysqlRef } | 
 export const reconcileJob = (ref: MysqlRef): QueueJob => ({ kind: 'reconcile', ref });
 
 /**
- * The subject of the CloudEvent with which the resync requests a scan of the tenants. It cannot name a Mysql,
- * because no Mysql has a dot in its name.
+ * The placeholder subject of the CloudEvent with which the resync CronJob requests a check of all
+ * MysqlDatabases for changes. It cannot name a Mysql, because no Mysql has a dot in its name.
  */
 export const TENANT_SCAN_SUBJECT: MysqlRef = { namespace: 'all', name: `${DATABASE_PLURAL}.${GROUP}` };
 

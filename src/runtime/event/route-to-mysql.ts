@@ -46,7 +46,10 @@ export type Concern =
       readonly trigger: string;
       readonly job?: MysqlRef;
       readonly also?: MysqlRef;
-      /** True if the Mysql was deleted, which leaves its tenants without a server. */
+      /**
+       * True if the Mysql was deleted. The MysqlDatabases are then checked too, because those that refer to
+       * it have lost their server.
+       */
       readonly isDeleted?: true;
     }
   /** An event about a MysqlDatabase, or the resync's request to scan all of them. */
@@ -158,8 +161,8 @@ function fromAdapter(event: ReceivedEvent, ownNamespace: string | undefined): Co
     };
   }
   const isPod = kind === 'Pod' && apiVersion === 'v1';
-  // The adapter's pods belong to a Deployment, so their names end in five random characters. A member's
-  // ordinal is never that long.
+  // Recognise a pod of Knative's ApiServerSource adapter by the five random characters that end the names of
+  // a Deployment's pods. A member of a Mysql named `apiserversource-…` ends in a shorter ordinal instead.
   if (isPod && namespace === ownNamespace && /^apiserversource-.*[a-z0-9]{5}$/.test(name))
     return { is: 'adapter', namespace, trigger };
   const isJob = kind === 'Job' && apiVersion === 'batch/v1';

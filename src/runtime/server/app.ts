@@ -23,9 +23,9 @@ export interface AppOptions {
   readonly replyBudget: number;
   /**
    * What a 204 response means.
-   * - `taken`: the event need not be resent, because the server requeues by itself. A reconcile that exceeds
-   *   the reply budget also gets 204, because the adapter sends events one at a time, and a slow response
-   *   delays all others.
+   * - `taken`: the event need not be resent, because the server requeues by itself. A reconcile that outlasts
+   *   `replyBudget` also gets 204, because Knative's ApiServerSource sends events one at a time, and a slow
+   *   response delays all others.
    * - `finished`: no work is left. Until then, the response is 202.
    */
   readonly promise?: 'taken' | 'finished';
@@ -39,14 +39,17 @@ export interface AppOptions {
    * missed events.
    */
   readonly adapterNamespace?: string;
-  /** Called before an event of the resync is queued, where it may merge with others. */
+  /**
+   * Called for each event that the resync CronJob sends about a Mysql. It runs before the event is queued,
+   * because the queue may merge the event with others and lose its type.
+   */
   readonly onResync?: (ref: MysqlRef) => void;
   readonly later?: Later;
 }
 
 /**
- * The maximum size of a request body. In Resource mode the adapter sends the whole object as JSON, and the
- * API server accepts objects of up to 1.5 MiB (etcd's request limit).
+ * The maximum size of a request body. In Resource mode, Knative's ApiServerSource sends the whole object as
+ * JSON, and the API server accepts objects of up to 1.5 MiB (etcd's request limit).
  */
 const BODY_LIMIT = '3mb';
 /**
@@ -98,8 +101,9 @@ export function createApp(options: AppOptions): Express {
     const outcome = queue
       .enqueue(main, concern.trigger, traceOf(request))
       .then(outcomeAfter, (): Outcome => 'retry');
-    // Respond to a tenant's event at once. The adapter sends one event at a time, so the events of many
-    // tenants can be merged in the queue only if the adapter does not wait.
+    // Respond to an event about a MysqlDatabase at once. Knative's ApiServerSource sends the next event only
+    // after the response, so a burst of such events can be merged in the queue only if the response does not
+    // wait for the work.
     const isTenantEvent = concern.is === 'tenants' && ![RESYNC, NOTIFICATION].includes(event.type);
     if (promise === 'taken' && (waiting >= MAX_WAITING || isTenantEvent)) return pendingOutcome;
     waiting += 1;
@@ -124,8 +128,8 @@ function respond(response: Response, outcome: Outcome): void {
 }
 
 /**
- * Returns the outcome, or `late` if the reply budget runs out first. The reconcile then continues, and a
- * shutdown waits for it.
+ * Returns the reconcile's outcome, or `late` if the timer that `whenSpent` starts fires first. The reconcile
+ * then continues in the background, and a shutdown waits for it.
  */
 async function withinBudget(
   outcome: Promise<Outcome>,
@@ -143,8 +147,8 @@ async function withinBudget(
 
 /**
  * Returns the Express error handler. All client errors get 400, even where Express would send 413, after
- * which the adapter would resend the event. Internal errors get 503, because the adapter would drop the event
- * after a 500.
+ * which Knative's ApiServerSource would resend the event. Internal errors get 503, because it would drop the
+ * event after a 500.
  */
 const errorHandler =
   ({ log }: AppOptions): ErrorRequestHandler =>

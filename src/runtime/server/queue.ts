@@ -29,7 +29,10 @@ export interface QueueOptions extends RequeuePolicy, WorkerLimits {
 const MAX_POLLS = 10;
 /** The timeout for one poll of a Mysql's members, in milliseconds. */
 const POLL_TIMEOUT_MS = 2_000;
-/** The number of polls of members that may run even when reconciles occupy all workers. */
+/**
+ * The number of polls that may run at once even when reconciles occupy all workers. A poll is a cheap requeue
+ * that only checks a Mysql's members for changes.
+ */
 const RESERVED_POLLS = 2;
 
 interface Waiting {
@@ -191,7 +194,8 @@ export class Queue {
     const { entry, last } = poll;
     const hasChanges = await last.pollForChanges?.(AbortSignal.timeout(POLL_TIMEOUT_MS)).catch(() => true);
     this.#polls.release(namespaceOfJob(entry.job));
-    // An event that arrived during the poll has cancelled it, and has queued a reconcile already.
+    // Do nothing if the poll was cancelled, because an event that arrived meanwhile has already queued a
+    // reconcile, or the queue is shutting down.
     if (!poll.isCancelled) {
       if (hasChanges) this.#reconcileAgain(entry);
       else this.#requeue(entry, last);

@@ -1,4 +1,4 @@
-/** Runs each reconcile under a deadline, and logs one line about it. */
+/** Gives each reconcile an AbortSignal as its deadline, and logs one line about its result. */
 import type { Logger } from 'pino';
 import { Permanent, Retryable } from '../../errors.ts';
 import { keyOfJob, type QueueJob } from '../event/queue-job.ts';
@@ -7,8 +7,9 @@ import type { ReconcileResult } from './reconcile-result.ts';
 type RunJob = (job: QueueJob, signal: AbortSignal) => Promise<ReconcileResult>;
 
 /**
- * Wraps `run` with a timeout of `deadline` milliseconds and a log line for each job. Without the timeout, a
- * Mysql that hangs would occupy a worker forever.
+ * Wraps `run` so that each job logs one line, and a thrown Retryable or Permanent error becomes a failed
+ * result. Each job gets a signal that aborts after `deadline` milliseconds, so that a hung Mysql does not
+ * occupy a worker forever. The job must honour that signal, because nothing else interrupts it.
  */
 export function logged(run: RunJob, log: Logger, deadline: number) {
   return async (job: QueueJob, trigger: string, trace?: string): Promise<ReconcileResult> => {

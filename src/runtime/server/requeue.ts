@@ -60,8 +60,8 @@ export const NO_REQUEUES: RequeueCounts = { requeues: 0, failures: 0, refusals: 
 const MAX_FAILURES = 3;
 /**
  * Requeues stop after this many consecutive reconciles that wrote nothing and failed with a Permanent error,
- * because the change probably depends on the rejected request. If it does not, the limit leaves enough time
- * for a failover, and events still wake the reconciler.
+ * because further ones would probably be rejected too. The limit is high enough for a failover that is
+ * unrelated to the error to finish, and events still trigger reconciles afterwards.
  */
 const MAX_REFUSALS = 60;
 /**
