@@ -14,8 +14,8 @@ export const METRICS_USER = 'mysql_metrics';
 export const POOLER_USER = 'mysql_pooler';
 
 /**
- * The source address from which the agent tests root's password. The address lets the agent distinguish this
- * connection from those of clients.
+ * The loopback address from which the agent connects when it tests root's password. Idle detection ignores
+ * logins from this address, so that the test does not count as client activity.
  */
 export const ROOT_CHECK_ADDRESS = '127.0.0.250';
 

@@ -10,8 +10,9 @@ import type { Mysql } from './mysql.ts';
 import { ANNOTATION } from './names.ts';
 
 /**
- * Returns the object annotated with the Mysql's generation. Every apply sets the annotation, but an old value
- * alone causes no apply, so an object that a new spec does not affect keeps its old value.
+ * Returns the object annotated with the Mysql's generation. The annotation is written whenever the object is
+ * applied for another reason. An outdated value does not trigger an update, so an object that a spec change
+ * does not affect keeps its old value.
  */
 export function withGeneration<T extends KubernetesObject>(
   object: T,

@@ -1,6 +1,9 @@
 /** The values of status.members[].awaitsRestart. */
 
-/** The features that a running member gets only after a restart. */
+/**
+ * The values of status.members[].awaitsRestart. Each names a feature that a running member lacks, and gets
+ * only after a restart.
+ */
 export const RESTART_ITEMS = ['MemorySettings', 'AdminInterface', 'PreemptiveGarbageCollection'] as const;
 
 export type RestartItem = (typeof RESTART_ITEMS)[number];

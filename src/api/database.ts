@@ -50,8 +50,9 @@ export const dropOf = (object: MysqlDatabase): MysqlDatabaseStatus['drop'] =>
   readyOf(object) && object.status?.drop;
 
 /**
- * True if the operator has already carried out or refused an `ensure: absent` of an earlier generation. A
- * later drop needs confirmation, because a rollback of the manifest can bring the old request back.
+ * True if an earlier generation of this MysqlDatabase had `ensure: absent`, and the operator carried out or
+ * refused that drop. Any further drop needs spec.confirmDrop, because it may only be the old manifest,
+ * applied again by a rollback.
  */
 export const wasAbsent = (object: MysqlDatabase): boolean =>
   object.status?.wasAbsent ?? (object.status?.drop !== undefined && !dropOf(object));

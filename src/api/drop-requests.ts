@@ -21,8 +21,8 @@ export function dropsOf(mysql: Mysql): Readonly<Record<string, string>> | undefi
   );
   if (fields.length === 0) return undefined;
   const hasOwnData = status.bootstrap !== undefined && (!status.follow || isPromoted(mysql));
-  // A read-only restored copy may still share its manifest with the original Mysql. A new entry is then meant
-  // for the original's data.
+  // A Mysql that was restored from a backup and is still read-only may be deployed from the same manifest as
+  // the original. A new `ensure: absent` is then meant for the original, and must drop nothing here.
   const isReadOnlyCopy =
     spec.restore !== undefined && (spec.readOnly || conditionOf(status, 'Available')?.reason === 'ReadOnly');
   // Legacy (data of ab5f151): Statuses of that release have neither `observedVersions` nor `drops`, so

@@ -55,9 +55,9 @@ export const conditionOf = (status: MysqlStatus | undefined, type: string): Cond
   status?.conditions?.find((condition) => condition.type === type);
 
 /**
- * True if the Protected condition exists and reports no failure of the backups or the archive. The status
- * Unknown and the reason TablesLeftOut do not count as failures, because they can persist and would hide the
- * next problem.
+ * True if the Protected condition exists and reports no failure of the backups or the binlog archive. The
+ * status Unknown and the reason TablesLeftOut do not count as failures: they can last indefinitely, and a
+ * real failure that followed would not be noticed as a change.
  */
 export function mayBeProtected(status: MysqlStatus | undefined): boolean {
   const found = conditionOf(status, 'Protected');

@@ -74,7 +74,10 @@ export const LABEL = {
   jobOf: 'mysql.example.com/job-of',
   /** On the pods of Jobs: the kind of Job, which is `backup`, `verify` or `restore`. */
   job: 'mysql.example.com/job',
-  /** `true` on the pod of the doorbell, which also has the members' labels. */
+  /**
+   * `true` on the doorbell pod, the proxy that holds connections while a sleeping Mysql wakes. This label
+   * distinguishes it from the members, whose selector labels it shares.
+   */
   doorbell: 'mysql.example.com/doorbell',
   /** On pooler pods, instead of the `cluster` label: the name of the Mysql that they serve. */
   poolerOf: 'mysql.example.com/pooler-of',
@@ -139,8 +142,8 @@ export const ANNOTATION = {
    */
   revisions: 'mysql.example.com/revisions',
   /**
-   * On the StatefulSet: the minimum container resources that a LimitRange requires. Set after the LimitRange
-   * has rejected a pod.
+   * On the StatefulSet: the minimum container resources that the namespace's LimitRange requires. The
+   * operator records them after the LimitRange has rejected a pod.
    */
   containerMinimum: 'mysql.example.com/container-minimum',
   /** On the StatefulSet: how many members the group has while replicas are 0 (hibernated). */
@@ -156,7 +159,10 @@ export const ANNOTATION = {
    * cloned.
    */
   givenUp: 'mysql.example.com/given-up',
-  /** On volume claims: a copy of status.requests.used, which outlives the Mysql. */
+  /**
+   * On volume claims: the IDs of the one-time consent annotations, such as accept-data-loss, that were
+   * already used. This copy of status.requests.used survives the deletion of the Mysql.
+   */
   usedRequests: 'mysql.example.com/used-requests',
   /**
    * On the volume claim of member 0 and on the restore Job: a digest that identifies the restore in progress.

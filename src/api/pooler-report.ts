@@ -32,8 +32,9 @@ export interface PoolerReport {
   readonly serverConnections: number;
   readonly maxServerConnections: number;
   /**
-   * The number of waiting clients by cause, and below, of pinned clients by reason. Zero counts are omitted.
-   * A pin is detected only when another client needs the connection.
+   * `waiting` counts the clients that wait for a server connection, by cause. `pinned` counts those whose
+   * session state ties them to one, by reason; such state is detected only when another client needs the
+   * connection. Zero counts are omitted.
    */
   readonly waiting: Readonly<Partial<Record<WaitCause, number>>>;
   readonly pinned: Readonly<Partial<Record<PinReason, number>>>;
@@ -41,9 +42,9 @@ export interface PoolerReport {
   readonly handovers: number;
   readonly waitTimeouts: number;
   /**
-   * The users whose password the pod needs, because their clients use neither TLS nor the server's public
-   * key. Such clients can log in once any client has sent the pod the password, so the operator logs in as
-   * each user. The names come from unauthenticated clients and are untrusted.
+   * The users that the pooler pod cannot authenticate yet, because their clients use neither TLS nor the
+   * server's public key, and so never send the password itself. The operator logs in over TLS as each of
+   * them, so that the pod learns the password. The names come from unauthenticated clients and are untrusted.
    */
   readonly lacksPassword: readonly string[];
 }

@@ -6,7 +6,10 @@ export type ResyncStatus = NonNullable<MysqlStatus['resync']>;
 /** A reconcile that is needed even if no object changes. Without a time, it is due now. */
 export type Deadline = NonNullable<ResyncStatus['next']>;
 
-/** The keys of `expected`: properties of the StatefulSet and the pods that the resync can observe. */
+/**
+ * The keys of status.resync.expected: properties of the StatefulSet and the pods, which the periodic resync
+ * compares with their live values to detect a missed change.
+ */
 export type WorkloadProperty =
   | 'readyReplicas'
   | 'memberPods'
@@ -18,5 +21,8 @@ export type WorkloadProperty =
   | 'readyPoolers'
   | 'stuckJobPod';
 
-/** The keys of `seenUntil`: the kinds of change for which pods carry a time. */
+/**
+ * The keys of status.resync.seenUntil: the kinds of pod change that have a timestamp in the pod's status. A
+ * change after the recorded time triggers a reconcile.
+ */
 export type WorkloadChange = 'memberReadiness' | 'jobEnd';

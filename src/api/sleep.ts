@@ -16,7 +16,10 @@ export interface SleepRecord {
   readonly generation: number;
   /** The number of replicas to start when the Mysql wakes. */
   readonly members: number;
-  /** When the Services were first seen to route to the doorbell. Set in the phase FallingAsleep. */
+  /**
+   * When the Services were first seen to route to the doorbell, the proxy that holds connections while the
+   * members are stopped. Set in the phase FallingAsleep.
+   */
   readonly routedAt?: string;
   /**
    * True if the Mysql was woken only to apply changes of MysqlDatabases, and no client has connected since.
@@ -48,7 +51,9 @@ export const isStopped = (record: SleepRecord | undefined): boolean =>
 export const isAsleep = ({ status }: Mysql): boolean => conditionOf(status, 'Ready')?.reason === 'Asleep';
 
 /**
- * The doorbell's response to a status request of the reconciler. Only `/check` returns the `reaches…` fields.
+ * The status that the reconciler reads from the doorbell, the proxy that holds connections to a sleeping
+ * Mysql. The `reaches…` fields say whether it can reach the primary and the reconciler, and only the route
+ * `/check` returns them.
  */
 export interface DoorbellStatus {
   /** True if a client is waiting for the Mysql to wake, or disconnected before a primary was available. */

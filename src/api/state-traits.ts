@@ -39,8 +39,9 @@ export interface StateTraits {
    */
   readonly stopsMembers?: true;
   /**
-   * True if the status message also lists unsafe settings, because one of them may have caused the state, or
-   * because the state can persist and would hide them.
+   * True if the state's status message also lists any MySQL settings that can lose writes. Either such a
+   * setting may have caused the state, or the state can last long and keep the state Unsafe from being
+   * reported.
    */
   readonly namesUnsafe?: true;
   /** True if the spec is not applied in this state, although `observedGeneration` is still updated. */

@@ -24,7 +24,10 @@ const FOR_MEMBERS = {
   progress: "of a crash recovery, in the pod's log",
 };
 
-/** The wait of each state. Undefined marks a stable state that waits for nothing. */
+/**
+ * Describes what a Mysql waits for in each state, and for how long. Undefined marks a stable state that waits
+ * for nothing.
+ */
 export const WAITS: Readonly<Record<State, Wait | undefined>> = {
   Paused: undefined,
   Invalid: { names: 'the field or variable' },

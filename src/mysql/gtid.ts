@@ -18,10 +18,7 @@ const INTERVAL = /^(\d+)(?:-(\d+))?$/;
 
 export const EMPTY: GtidSet = new Map();
 
-/**
- * Throws SyntaxError for text that MySQL would not print. White space and line breaks are allowed between all
- * parts.
- */
+/** Parses a GTID set, ignoring white space and line breaks. Throws SyntaxError if the text is malformed. */
 export function parseGtidSet(text: string): GtidSet {
   const found = new Map<string, Interval[]>();
   for (const part of text.toLowerCase().replace(/\s+/g, '').split(',')) {

@@ -26,8 +26,8 @@ export interface Member {
   /** The member's stable DNS name, which the other members use (`report_host`). */
   readonly host: string;
   /**
-   * True if the server cannot present the certificate of the TLS Secret (pods.ts), so any certificate is
-   * accepted.
+   * True if the server cannot present the certificate of the TLS Secret (see `canPresentCertificate`), so any
+   * certificate is accepted.
    */
   readonly skipCertificateCheck?: true;
   /**
@@ -36,7 +36,8 @@ export interface Member {
    */
   readonly isAdminPortClosed?: true;
   /**
-   * The primary on which `setPrimary` and `leave` first announce the change to the poolers
+   * The current primary, if poolers must be warned before `setPrimary` or `leave` runs on this member. The
+   * warning is a named lock on that primary, which makes the poolers pause their clients
    * (pooler/announce-switchover.ts).
    */
   readonly announceOn?: Member;
@@ -75,7 +76,10 @@ export interface StartFailures {
   readonly times: number;
   /** The seconds since the last attempt to start, whether it has failed or is still in progress. */
   readonly secondsAgo: number;
-  /** The kind of the last start, if that start is known to have failed (group/failed-start.ts). */
+  /**
+   * Whether the last attempt was to start the member in a group or standalone. Set only if that attempt is
+   * known to have failed.
+   */
   readonly failed?: StartKind;
 }
 
@@ -127,8 +131,8 @@ export interface SuccessfulReport {
    */
   readonly fenced?: boolean | undefined;
   /**
-   * True if the election of this fenced primary is not complete. Only a fenced primary needs this flag,
-   * because any other becomes writable when its election ends.
+   * True if the member was elected primary and is still applying its backlog. Set only for a primary that is
+   * to stay read-only (`fenced`); on any other, `superReadOnly` turning false shows the end of the election.
    */
   readonly electing?: true;
   /** True while START GROUP_REPLICATION runs. The member is OFFLINE until a group has admitted it. */
@@ -191,7 +195,10 @@ export interface SuccessfulReport {
    * query.
    */
   readonly unlogged?: ServerEvidence | 'late' | undefined;
-  /** True if `unlogged` and `activities` were left out because of the option `allowPartial`. */
+  /**
+   * True if the slow queries for `unlogged` and `activities` were skipped, as `ReportOptions.allowPartial`
+   * permits.
+   */
   readonly isPartial?: true;
   /**
    * The sessions that a switchover or a fence would wait for. Undefined if the member is not ONLINE, or they
@@ -251,8 +258,8 @@ export interface BootstrapOptions {
    */
   readonly expected: string;
   /**
-   * The new timeline, whose marker the member commits before it starts the group (group/timeline.ts). If
-   * undefined, the current timeline continues.
+   * The UUID of a new timeline (history of transactions). The member commits an empty transaction with that
+   * UUID before it starts the group (group/timeline.ts). If undefined, the current timeline continues.
    */
   readonly history?: string | undefined;
   /** True to let the member serve without Group Replication. */
@@ -311,8 +318,9 @@ export interface WantedUsers {
    */
   readonly drops?: Readonly<Record<string, string>>;
   /**
-   * The spec fields whose drop requests predate the data or the Mysql object, according to the status. This
-   * includes entries that were just removed from the spec.
+   * The field paths of `ensure: absent` entries that must not count as new drop requests, because the status
+   * shows that they predate the data or the Mysql object. This includes entries that were just removed from
+   * the spec.
    */
   readonly oldDrops?: readonly string[];
   /** The uid of the Mysql, on which the ids for `confirmDrop` depend. */
@@ -327,8 +335,9 @@ export interface WantedUsers {
    */
   readonly keyId?: string;
   /**
-   * The users that have a passwordSecret, if this Mysql is a restore or a standby. Their passwords in the
-   * copied data are not retained, because they may have been rotated since.
+   * The users that have a passwordSecret, if this Mysql is a restore or a standby. The password that such a
+   * user has in the copied data is not kept as a secondary password, because it may have been rotated out
+   * since.
    */
   readonly givenOnCopy?: readonly string[];
   /** The database and user names that admitted MysqlDatabases request, each as an `ownerKey`. */
@@ -361,19 +370,24 @@ export interface AccountName {
 /** The state of the routines, account and grants that a pooler needs on the primary. */
 export interface PoolerSetup {
   /**
-   * The state of the pooler's probe routine. `unproven` means installed, but not yet verified on this MySQL
-   * version.
+   * The state of the stored procedure with which the pooler detects session state, such as temporary tables.
+   * `unproven` means installed, but not yet tested on this MySQL version.
    */
   readonly probe: 'missing' | 'unproven' | 'proven';
   readonly hasGate: boolean;
   /**
-   * The account digest of the PoolerRequest that created the pooler's account. Undefined if the account is
-   * missing or has changed since.
+   * The digest of the password with which the pooler's account was created (`PoolerRequest.account.digest`).
+   * Undefined if the account is missing or has changed since.
    */
   readonly accountDigest?: string | undefined;
-  /** The first batch of accounts that can log in but lack the privilege to call the probe routine. */
+  /**
+   * The first batch of accounts that can log in, but lack EXECUTE on the procedure with which the pooler
+   * detects session state.
+   */
   readonly ungranted: readonly AccountName[];
-  /** True if at least one account has been granted the right to call the probe routine. */
+  /**
+   * True if at least one account has EXECUTE on the procedure with which the pooler detects session state.
+   */
   readonly hasGrants: boolean;
   /** The id of the last PoolerRequest and the error, if the server refused a part of that request. */
   readonly refusal?: { readonly requestId: string; readonly why: string } | undefined;
@@ -401,13 +415,14 @@ export type ReadOnly = boolean | 'untilRestart';
 
 export interface ReportOptions {
   /**
-   * Leaves out `activities` and `unlogged`, which can take tenths of a second on a server with many digests
-   * or connections. No planned change may be based on such reports.
+   * Leaves the long-running sessions (`activities`) and the evidence of unlogged writes (`unlogged`) out of
+   * the reports. Reading them can take tenths of a second on a server with many statement digests or
+   * connections. No planned change, such as a switchover, may be based on such reports.
    */
   readonly withoutEvidence?: boolean;
   /**
-   * Leaves out `activities` and `unlogged` for the members whose agent publishes the evidence of unlogged
-   * writes.
+   * Skips the slow queries for long-running sessions (`activities`) and for evidence of unlogged writes
+   * (`unlogged`), but only on members whose agent already reports that evidence.
    */
   readonly allowPartial?: boolean;
   /**
@@ -473,7 +488,10 @@ export interface Members {
    */
   cancel(member: Member, access: Access, signal: AbortSignal): Promise<void>;
 
-  /** Ends the sessions whose grace period is over, unless others are still to be waited for. */
+  /**
+   * Kills the sessions that still hold up a switchover or a fence after their grace period. While other
+   * sessions may still finish their work, only the overdue sessions that block them are killed.
+   */
   endSessions(which: SessionsToEnd, access: Access, signal: AbortSignal): Promise<EndSessionsResult>;
 
   /** Makes `target` (a server_uuid) the group's primary. The statement runs on `via`, an ONLINE member. */

@@ -13,8 +13,9 @@ export const eventFingerprintAt = (altered: string): string =>
   `CAST(SHA2(CONCAT_WS(' ', HEX(EVENT_SCHEMA), HEX(EVENT_NAME), HEX(DEFINER), ${altered}), 256) AS BINARY)`;
 
 /**
- * An SQL expression for a scheduled event's fingerprint. It is the same on all members and changes with every
- * ALTER EVENT, so a stale record never enables an event.
+ * An SQL expression for the hash under which a scheduled event is recorded as enabled. It is the same on all
+ * members and changes with every ALTER EVENT, so a new primary never enables an event that was disabled after
+ * it was recorded.
  */
 export const EVENT_FINGERPRINT = eventFingerprintAt('UNIX_TIMESTAMP(LAST_ALTERED)');
 

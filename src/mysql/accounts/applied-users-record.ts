@@ -1,5 +1,6 @@
 /**
- * The format in which `setUsers` records its result, in the JSON attribute of the operator's account.
+ * Encodes and parses the record of the spec.users and spec.databases that were last applied. It is stored in
+ * the JSON attribute of the operator's MySQL account.
  *
  * Legacy (data of ab5f151): After a rollback, that release would repeat every `ensure: absent` if the stored
  * digest of the users differed from its own, so the digest of the drop requests is stored separately.

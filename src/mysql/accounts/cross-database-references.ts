@@ -10,7 +10,7 @@ import { endangered, STORED_OBJECT_KINDS, type StoredObjects } from './definers.
 
 /** A change of one account's grants. */
 export interface GrantChange {
-  /** The account's stored objects. */
+  /** The triggers, views, routines and events that have this account as their definer. */
   readonly defined: readonly StoredObjects[];
   readonly before: readonly Grant[];
   readonly after: readonly Grant[];
@@ -61,7 +61,10 @@ const losesAny = ({ before, after }: GrantChange): boolean =>
     return privileges.some((one) => !kept.includes(one));
   });
 
-/** Objects whose text could not be searched count as using each of the databases. */
+/**
+ * The fallback if the definitions of stored objects could not be searched: returns the objects as if they
+ * referred to each of `databases`, so that no privilege is revoked that they may need.
+ */
 const presumed = (defined: readonly StoredObjects[], databases: readonly string[]): StoredObjects[] =>
   databases.flatMap((uses) =>
     defined.filter(({ database }) => database !== uses).map((one) => ({ ...one, uses, isPresumed: true })),

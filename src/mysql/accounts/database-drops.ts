@@ -18,7 +18,11 @@ export class DatabaseDrops {
   readonly #kept = new Set<string>();
   #incarnations: Map<string, number> | undefined;
 
-  /** `guard` must catch permanent server errors and return their message as the reason for a refusal. */
+  /**
+   * `guard` runs a change unless the database belongs to a tenant. If MySQL rejects the change permanently,
+   * `guard` must return the error message instead of throwing, so that it is reported as the reason for the
+   * refusal.
+   */
   constructor(session: MemberSession, wanted: WantedUsers, guard: TenantNameGuard) {
     this.#session = session;
     this.#wanted = wanted;
@@ -26,8 +30,8 @@ export class DatabaseDrops {
   }
 
   /**
-   * Marks the databases of previous drop requests in the incarnations table, so that dropping one of these
-   * names again needs `confirmDrop`.
+   * Records that the databases named in earlier drop requests count as dropped once, by raising their drop
+   * counter (incarnation) to at least 1. Dropping a database of the same name again then needs `confirmDrop`.
    *
    * Legacy (data of 7254da1): That release remembers a database drop only while its entry is in the spec, so
    * its drops are copied to the incarnations table.
@@ -36,7 +40,8 @@ export class DatabaseDrops {
     for (const field of [...Object.keys(before?.drops ?? {}), ...(this.#wanted.oldDrops ?? [])]) {
       const name = databaseIn(field);
       if (!name) continue;
-      // A refused entry may have named a tenant's database, whose incarnation must not change.
+      // The drop may have been refused because the database belongs to a tenant. The guard then skips the
+      // update, so that the tenant's database does not count as dropped before.
       if (before?.refused?.[field]) await this.#guard('database', name, false, () => this.#raise(name, 1));
       else await this.#raise(name, 1);
     }
@@ -56,13 +61,13 @@ export class DatabaseDrops {
     if (!exists && !isFresh && !isConfirmed) return this.#raise(name, 1);
     const why = await this.#guard('database', name, true, async () => {
       if (exists && (isFirst || isConfirmed)) return this.#drop(name, incarnation);
-      // The data may have been restored from before this entry's drop. Record the request, so that it does
-      // not count as a first drop next time.
+      // Record the name as dropped once, so that any later drop needs `confirmDrop`. The record may be
+      // missing because the data was restored from a backup taken before the first drop.
       await this.#raise(name, 1);
       return exists ? POSSIBLY_OLD_REQUEST : undefined;
     });
-    // A confirmation is used up even if the drop was refused. Otherwise an unrelated edit would carry out the
-    // drop later.
+    // Raise the drop counter, which invalidates this `confirmDrop` value, even if the drop was refused.
+    // Otherwise an unrelated edit of the spec would carry out the drop later.
     if (isConfirmed) await this.#raise(name, incarnation + 1);
     const field = `${fieldOf('databases', database)}.confirmDrop`;
     if (why === POSSIBLY_OLD_REQUEST) this.#kept.add(name);
@@ -72,20 +77,24 @@ export class DatabaseDrops {
     );
   }
 
-  /** Returns a database of these grants whose drop was refused because the request may be an old one. */
+  /**
+   * Returns a database to which one of the grants applies, and whose drop was refused because the request may
+   * come from an old manifest. Returns undefined if there is none.
+   */
   keptAmong(grants: readonly Grant[] = []): string | undefined {
     return [...this.#kept].find((name) => grants.some(({ on }) => on.startsWith(`${name}.`)));
   }
 
   /**
-   * Drops the database. Its incarnation is raised first, so that the drop is recorded even if this process
-   * dies while the statement runs.
+   * Drops the database. The drop counter of its name (incarnation) is raised first, so that the drop is
+   * recorded even if this process dies while the statement runs.
    */
   async #drop(name: string, incarnation: number): Promise<undefined> {
     try {
       await dropDatabase(this.#session, name, () => this.#raise(name, incarnation + 1));
     } catch (error) {
-      // Nothing was dropped, so restore the incarnation to keep the request valid for the retry.
+      // Nothing was dropped, so reset the drop counter. Otherwise the retry would be refused as a second
+      // drop.
       if (error instanceof DatabaseLocked) await this.#set(name, incarnation);
       throw error;
     }

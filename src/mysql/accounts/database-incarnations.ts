@@ -1,7 +1,8 @@
 /**
- * Numbers the successive databases of the same name (incarnations), so that a manifest that has dropped one
- * cannot drop the next. The numbers are kept in a table, which reaches restores and standbys with the data. A
- * name without a row is in its first incarnation, 0, which `ensure: absent` drops without a confirmation.
+ * Keeps a drop counter for each database name, called its incarnation, so that an old manifest with `ensure:
+ * absent` cannot drop a newer database of the same name. The counters are in a MySQL table, so restores and
+ * standbys get them with the data. A name without a row has the counter 0, and can be dropped without
+ * `confirmDrop`.
  */
 import { hash } from 'node:crypto';
 import { OWNERS_SCHEMA } from '../../api/accounts.ts';
@@ -12,13 +13,18 @@ import { isMissing, noneIfMissing } from './tenant-owners-table.ts';
 
 const TABLE = `${OWNERS_SCHEMA}.incarnations`;
 
-/** Returns the recorded incarnation numbers, by database name in lower case. */
+/**
+ * Returns the drop counter (incarnation) of each database name, keyed by the name in lower case. The counter
+ * distinguishes a recreated database from an earlier one of the same name. A missing name counts as 0.
+ */
 export async function readIncarnations({ server }: MemberSession): Promise<Map<string, number>> {
   const rows = await server.rows(`SELECT name, incarnation FROM ${TABLE}`).catch(noneIfMissing);
   return new Map(rows.map(({ name, incarnation }) => [String(name), Number(incarnation)]));
 }
 
-/** Stores a database's incarnation number, and creates the table if it is missing. */
+/**
+ * Stores the drop counter (incarnation) of a database name, and creates the counters' table if it is missing.
+ */
 export async function writeIncarnation(
   session: MemberSession,
   database: string,
@@ -37,10 +43,12 @@ export async function writeIncarnation(
 }
 
 /**
- * Returns the value of `confirmDrop` that allows dropping this incarnation of a database. It depends on the
- * uids of the Mysql and of any MysqlDatabase, because a restore brings an earlier number back. The prefix
- * keeps it a string in YAML. It has no hyphen, or the Degraded condition would take it for a request id and
- * ignore its changes.
+ * Returns the value that the user must put in `confirmDrop` to drop this database. It hashes the name's drop
+ * counter (`incarnation`), so it is not valid for a later database of that name. It also hashes the uids of
+ * the Mysql and of any MysqlDatabase, because a restore brings back an earlier counter.
+ *
+ * The prefix keeps YAML from reading the value as a number. The value has no hyphen, or it would be taken for
+ * a request id, whose changes do not update the message of the Degraded condition.
  */
 export const dropIdOf = (uids: readonly string[], database: string, incarnation: number): string =>
   `db_${hash('sha256', JSON.stringify([uids, database, incarnation])).slice(0, 10)}`;

@@ -20,14 +20,20 @@ export type PasswordCheck = (user: string, password: string) => Promise<boolean>
  * attribute.
  */
 interface AppliedRecord {
-  /** The digest of the WantedUser. It is set only once the user has been applied completely. */
+  /**
+   * A digest of the user's desired password, grants and connection limit. It is set only once all of them
+   * have been applied.
+   */
   readonly digest?: string | undefined;
   readonly grants: readonly Grant[];
   /** True if the operator set the account's connection limit, and so may remove it. */
   readonly limited?: true;
   /** True if the operator locked the account, and so may unlock it. */
   readonly locked?: true;
-  /** The `WantedUsers.keyId` of the Mysql that set the account's password. */
+  /**
+   * Identifies the Mysql that set the account's password (`WantedUsers.keyId`). It names another Mysql if the
+   * account came with restored or replicated data.
+   */
   readonly keyId?: string;
 }
 
@@ -71,8 +77,9 @@ async function lock({ session: { server }, name }: Grantee): Promise<void> {
 }
 
 /**
- * Locks an absent user's account if the operator has set it up. This needs no new drop request, because a
- * restore or a standby may still have an account that its source has dropped.
+ * Locks the account of a user with `ensure: absent`, if the operator has set that account up. Unlike a drop,
+ * this is done even for an old request, because restored or standby data may still have an account that was
+ * dropped on the original Mysql.
  */
 export async function lockIfDeclared(account: DeclaredAccount): Promise<undefined> {
   if (account.given?.digest !== undefined) await lock(account);
@@ -93,9 +100,10 @@ export async function dropUser(
 }
 
 /**
- * Finds the grants that must not be revoked because the user's stored objects may need them. If there are
- * any, returns the user with these as `kept`, and the reason. The digest is then cleared, so that the next
- * `setUsers` checks the user again.
+ * Finds the grants that the spec has removed, but that the triggers, views, routines or events defined by
+ * this user may still need. If there are any, returns the user with these grants as `kept`, and a message for
+ * the status. The user's digest is then cleared, so that the next `setUsers` does not skip the user as up to
+ * date.
  */
 export async function keepDefinerGrants(
   user: WantedUser,

@@ -16,7 +16,10 @@ export interface StoredObjects {
   /** The alphabetically first name among these objects. */
   readonly name: string;
   readonly count: number;
-  /** False for objects with SQL SECURITY INVOKER. The definer can still read their definitions. */
+  /**
+   * True if the objects run with their definer's privileges, and false for SQL SECURITY INVOKER. Either way
+   * the definer's account can read their definitions.
+   */
   readonly runsAsDefiner: boolean;
   /**
    * Set if the definer's `account` does not exist, or lacks the `privilege` to run these objects. Only global
@@ -68,8 +71,8 @@ export const STORED_OBJECT_KINDS = {
 } as const;
 
 /**
- * An SQL condition that matches the rows of a grant table with the definer of `o`. The host is converted to
- * the column's character set, or the server would scan all accounts for each definer.
+ * An SQL condition that a grant table row belongs to the account `o.definer`, whose host part is `o.at`. The
+ * host is converted to the column's character set, or the server would scan all accounts for each definer.
  */
 const IS_DEFINER =
   'User = LEFT(o.definer, CHAR_LENGTH(o.definer) - CHAR_LENGTH(o.at) - 1) AND Host = CONVERT(o.at USING ascii)';

@@ -5,7 +5,7 @@ import { serverError } from '../sql/failure.ts';
 import { onMember } from '../sql/member-session.ts';
 import { quoteName } from '../sql/quote.ts';
 
-/** ER_ACCESS_DENIED_ERROR */
+/** MySQL's error number for a wrong user name or password (ER_ACCESS_DENIED_ERROR). */
 const DENIED = 1045;
 /** ER_ACCOUNT_HAS_BEEN_LOCKED. The server checks the lock after the password, so the password was right. */
 const LOCKED = 3118;

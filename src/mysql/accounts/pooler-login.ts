@@ -17,7 +17,8 @@ export type PoolerAddress = Pick<Target, 'host' | 'port' | 'certificates'>;
 
 const CHECK_TIMEOUT_MS = 2_000;
 /**
- * The timeout of a login that delivers a password. The pooler holds a login until a sleeping Mysql is awake.
+ * The timeout of a login whose purpose is to let the pooler learn a user's password. It is long because the
+ * pooler delays logins until a sleeping Mysql is awake.
  */
 const WAKE_TIMEOUT_MS = 60_000;
 

@@ -17,9 +17,9 @@ import {
 } from './tenant-owners-table.ts';
 
 /**
- * Runs `work` on a database or user, unless the name belongs to a tenant. Both the guard and `work` return
- * the reason if they refuse. Work that `drops` is also allowed on a name that its tenant has abandoned, and
- * frees that name.
+ * Runs `work`, a change of a database or user, unless that name belongs to a tenant (a MysqlDatabase).
+ * Returns undefined on success, or the reason why the guard or `work` refused. If `drops` is true, `work`
+ * also runs for a tenant's name that no MysqlDatabase uses any more, and the name is then freed.
  */
 export type TenantNameGuard = (
   kind: Owner['kind'],
@@ -29,8 +29,9 @@ export type TenantNameGuard = (
 ) => Promise<string | undefined>;
 
 /**
- * Creates the guard for the current tenants. It first drops the accounts of former tenants that are left over
- * from a follower's seed, if spec.users now lists their names.
+ * Returns a guard that refuses changes to the databases and users of tenants (MysqlDatabases). It first drops
+ * any leftover tenant account whose name spec.users now lists: one that came with a follower's initial copy,
+ * and that the source has dropped since.
  */
 export async function guardOfTenants(
   session: MemberSession,

@@ -31,11 +31,14 @@ export interface NameClaim {
 interface DatabaseAccess {
   readonly database: string;
   readonly grants: readonly Grant[];
-  /** The digest of the WantedUser that was last applied. */
+  /**
+   * A digest of the password, grants and connection limit that were last applied to the account for this
+   * database.
+   */
   readonly digest?: string | undefined;
   /**
-   * The digest of the WantedUser with which a test login succeeded. Undefined if the account has changed
-   * since.
+   * Equals `digest` once a test login with those settings has succeeded. Undefined before that, or if the
+   * account has changed since.
    */
   readonly provenDigest?: string | undefined;
 }
@@ -81,7 +84,7 @@ export async function readOwners({ server }: MemberSession, user?: string): Prom
   }));
 }
 
-/** ER_BAD_FIELD_ERROR */
+/** MySQL's error number for an unknown column (ER_BAD_FIELD_ERROR). */
 const NO_SUCH_COLUMN = 1054;
 
 /**
@@ -140,7 +143,10 @@ export interface RecordedAccess {
    */
   readonly pattern: string;
   readonly grants: readonly Grant[];
-  /** The digest of the WantedUser. It is set only once the user has been applied completely. */
+  /**
+   * A digest of the user's desired password, grants and connection limit. It is set only once all of them
+   * have been applied.
+   */
   readonly digest?: string;
   readonly hasLoggedIn?: true;
 }
@@ -194,8 +200,8 @@ export interface LiveAccount extends ServerAccount {
 }
 
 /**
- * The placeholder for the namespace of a tenant account that came with a follower's seed, and that the source
- * has dropped since.
+ * Stands in for the owning namespace of a tenant account that no longer has one. Such an account came with a
+ * follower's initial copy, and was then dropped on the source; followers do not replicate account changes.
  */
 export const FORMER_OWNER = '(none)';
 

@@ -25,8 +25,8 @@ import { schemaPattern } from './grants.ts';
 import { guardOfTenants, type TenantNameGuard } from './tenant-name-guard.ts';
 
 /**
- * The reply limit of a session that sets up users. It is high because the server lists all accounts and
- * grants.
+ * The maximum number of bytes that the server may send to a session that sets up users. It is high because
+ * that session reads all accounts and grants.
  */
 export const ACCOUNTS_REPLY_LIMIT_BYTES: number = 8 * 1024 * 1024;
 
@@ -60,7 +60,8 @@ export async function setUsers(
     if (why) refused[fieldOf(`${kind}s`, { name })] = why;
   };
   /**
-   * Handles an entry with `ensure: absent`, and records the request's id so that it counts as new only once.
+   * Runs `handle` for a spec entry with `ensure: absent`, and records any refusal. `isFresh` is true only the
+   * first time that a drop request is handled, because its id is stored afterwards.
    */
   const drop = async (field: string, handle: (isFresh: boolean) => ReturnType<Work>) => {
     const id = wanted.drops?.[field];
@@ -80,7 +81,8 @@ export async function setUsers(
     await set('database', name, async () => {
       const options = charsetClausesOf(database);
       await createIfMissing(session, name, options);
-      // An application may alter its own database, so only an edit of this entry alters it back.
+      // Alter the database only if the spec's character set or collation has changed since it was last
+      // applied. An application may alter its own database, and that must not be reverted.
       if (options === (applied.get(name) ?? '')) return;
       await alterIfDifferent(session, database, wanted.locked?.includes(name) ?? false);
       applied.set(name, options);
@@ -122,8 +124,8 @@ export async function setUsers(
       });
     } else if (given?.digest !== digest) {
       const { allowed, why } = await keepDefinerGrants(user, account, defined);
-      // The refusal goes under `.grants`, because one for the user as a whole would keep a new password out
-      // of the user's Secret.
+      // Report the refusal under the field `.grants`. If it were reported for the whole user, the reconciler
+      // would not write a changed password to the user's connection Secret.
       if (why) refused[`${fieldOf('users', user)}.grants`] = why;
       await set('user', name, () => setUser(allowed, account, wanted)).catch(
         postponing(fieldOf('users', user), TABLE_LOCKED),

@@ -72,7 +72,8 @@ export async function endOverdue(
     const { name, change, sessions } = server;
     const overdue = mustWait ? overdueBlockers(server) : server.overdue;
     if (overdue.length === 0) continue;
-    // The primary has changed since the decision, so the sessions must not be killed.
+    // Stop if this server no longer has the expected role. The primary has then changed since the reconciler
+    // decided to kill the sessions.
     if ((await sessions.isPrimary()) === (change === 'promotion')) return { ended, isClear: false };
     const activities = await sessions.kill(overdue);
     if (activities.length > 0) ended.push({ name, activities });

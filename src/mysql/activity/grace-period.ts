@@ -35,8 +35,8 @@ export interface GraceWait {
   /** The number of seconds that sessions get to finish their work. */
   readonly gracePeriod: number;
   /**
-   * The seconds since the change first had to wait. If only the sessions' ages counted, overlapping
-   * transactions could delay the change for ever.
+   * The seconds for which the switchover or fence has already waited for sessions. This limits the total
+   * wait, which overlapping transactions could otherwise extend for ever.
    */
   readonly waited: number;
   /** True if the change cannot wait any longer, not even for DDL. */
@@ -45,11 +45,14 @@ export interface GraceWait {
 
 export interface GraceVerdict {
   readonly awaited: readonly Activity[];
-  /** The sessions whose grace period is over. They are killed once no other session is awaited. */
+  /**
+   * The sessions whose grace period is over. They are killed once `awaited`, the list of sessions that may
+   * still finish their work, is empty.
+   */
   readonly overdue: readonly Activity[];
   /**
-   * The sessions whose locks block an awaited session. The overdue ones among them are killed at once, or the
-   * wait would never end.
+   * The sessions whose locks block work that the planned change is waiting for. Those past their grace period
+   * are killed at once, or the wait would never end.
    */
   readonly blocking: readonly Activity[];
 }
@@ -85,7 +88,8 @@ export function inTheWayOf(change: PlannedChange, all: readonly Activity[]): rea
     case 'readOnly':
       return all.filter(({ kind, blocksReadOnly }) => kind !== 'backlog' && blocksReadOnly);
     case 'promotion': {
-      // The applier may be blocked by these locks, so wait for it only once they are gone.
+      // On the next primary, report clients' explicit locks first. They may block its applier, so DDL and the
+      // applier's backlog are waited for only once those locks are gone.
       const locks = all.filter(({ kind }) => kind === 'lock');
       return locks.length > 0 ? locks : all.filter(({ kind }) => kind === 'ddl' || kind === 'backlog');
     }

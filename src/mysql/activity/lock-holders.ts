@@ -29,7 +29,10 @@ export const howToRelease = (holder: LockHolder): string =>
     ? 'If XA RECOVER keeps listing it, end it as root with XA COMMIT or XA ROLLBACK'
     : `Let its client finish, or run KILL ${holder.session} on that member`;
 
-/** The holder of a lock in this database. With lower_case_table_names, the server lists it in lower case. */
+/**
+ * Returns the holder of a lock in this database that is at least `minSeconds` old, if there is one. The name
+ * also matches in lower case, as the server lists it with lower_case_table_names.
+ */
 export const holderIn = (
   database: string,
   locks: readonly HeldLock[] = [],

@@ -21,7 +21,10 @@ export interface DumpResult {
   readonly last: number | undefined;
   /** The last transaction in the file. Undefined when there is none. */
   readonly end: { readonly gtid: string; readonly committedAt: number } | undefined;
-  /** The last transaction in the file that is unsafe to replay. */
+  /**
+   * The last transaction in the file whose replay on a restored backup may give different rows, such as one
+   * logged in statement format.
+   */
   readonly unsafe?: UnsafeTransaction;
   /** The size of the binlog file in bytes. */
   readonly bytes: number;
@@ -64,7 +67,10 @@ export class Dump {
     (event) => this.#onStatement(event),
   );
   readonly #added = new GtidSetBuilder();
-  /** The scanner's byte count at which the current transaction will be complete. */
+  /**
+   * The value that `#scanner.bytes` will have once the current transaction has been read completely. It
+   * reveals a dump that ends within a transaction.
+   */
   #transactionEnd = 0;
   #first: number | undefined;
   #last: number | undefined;

@@ -4,14 +4,14 @@ import { BOUNDARY_EVENTS, HEADER, LENGTH_AT, STATEMENT_EVENTS, TYPE_AT } from '.
 const BOUNDARY_TYPES: ReadonlySet<number | undefined> = new Set(Object.values(BOUNDARY_EVENTS));
 const STATEMENT_TYPES: ReadonlySet<number | undefined> = new Set(Object.values(STATEMENT_EVENTS));
 /**
- * The maximum number of bytes of one event to buffer. Boundary events must fit, and the largest of them lists
- * the previous GTIDs, with 40 bytes for each server.
+ * The maximum number of bytes of one event to buffer. The control events in BOUNDARY_EVENTS must fit whole.
+ * The largest of them lists the previous GTIDs, with 40 bytes for each server.
  */
 const MAX_EVENT_BYTES = 1024 * 1024;
 
 /**
- * A streaming filter for binlog events. An event can be a gigabyte long, so the scanner buffers only boundary
- * events, which are small, and the beginning of each statement.
+ * A streaming filter for binlog events. An event can be a gigabyte long, so the scanner buffers only the
+ * small control events, such as GTID and rotate events, and the beginning of each statement.
  */
 export class Scanner {
   readonly #shouldKeep: (event: Buffer) => boolean;
@@ -24,9 +24,9 @@ export class Scanner {
   #bytes = 0;
 
   /**
-   * `shouldKeep` is called for each boundary event, and its result also applies to all events up to the next
-   * boundary. `onStatement` is called with the first megabyte of each kept event whose type is in
-   * STATEMENT_EVENTS.
+   * `shouldKeep` is called for each event that starts a transaction or lies outside one (BOUNDARY_EVENTS).
+   * Its result keeps or drops everything up to the next such event. `onStatement` is called with the first
+   * megabyte of each kept event whose type is in STATEMENT_EVENTS.
    */
   constructor(shouldKeep: (event: Buffer) => boolean, onStatement: (event: Buffer) => void) {
     this.#shouldKeep = shouldKeep;

@@ -31,7 +31,10 @@ export interface UnsafeTransaction {
   readonly gtid: string;
   /** The commit time in RFC 3339 format. */
   readonly committedAt: string;
-  /** The affected table. Its name is not stored in the bucket, because segment indexes are not encrypted. */
+  /**
+   * The affected table. Its name is not stored in the bucket, because the index files of the binlog archive
+   * are not encrypted.
+   */
   readonly table?: string;
 }
 

@@ -14,7 +14,7 @@ import { all, CATCH_UP_SECONDS, catchUp, type Servers } from './compare-range.ts
 export interface AccountOutcome {
   /** The account name, as `user@host`. */
   readonly account: string;
-  /** The name of the server on which the account differs from the original server. */
+  /** The name of the replica on which the account differs from the server that it replicates from. */
   readonly server: string;
   /** `unknown` means that the account kept changing during the comparison. */
   readonly result: 'different' | 'unknown';

@@ -67,12 +67,13 @@ export async function catchUp({ original, copies }: Servers, seconds: number): P
 }
 
 /**
- * Compares a range, and returns its checksum on each server, the original first. A copy whose rows differ
- * although it has the same transactions is added to `differing`. The other copies get the original's
- * checksum.
+ * Compares one key range of a table between the original server and its replicas (the copies), and adds each
+ * replica that is proven to differ to `differing`. Returns the range's checksum on each server, the original
+ * first.
  *
- * A copy that is already in `differing` is not checked under a lock again, so that a table that differs
- * everywhere is not locked everywhere. The checksums of such a copy are therefore not proof.
+ * A mismatch may only be replica lag, so it is confirmed by a second read while the range takes no writes.
+ * That step locks rows, and is skipped for replicas that are already in `differing`. Their checksums may
+ * therefore differ through lag alone.
  */
 export async function compareRange(
   servers: Servers,
@@ -114,9 +115,10 @@ export const sumsOf = ({ original, copies }: Servers, table: Table, range: Range
   all([original, ...copies].map(({ db }) => sumOf(db, table, range)));
 
 /**
- * Throws Undecided if a copy has transactions that the original lacks, because a mismatch then proves
- * nothing. That happens after a failover, or when a secondary commits slightly before its primary. GTIDs with
- * a UUID that the original does not know, such as a follower's timeline marks, are ignored.
+ * Throws Undecided if a replica has transactions that the original server lacks, because a checksum mismatch
+ * then proves nothing. That happens after a failover, or when a secondary commits slightly before its
+ * primary. GTIDs with a UUID that the original does not know are ignored, such as the empty transactions that
+ * mark a follower's timelines.
  */
 async function assertNoCopyAhead({ original, copies }: Servers): Promise<void> {
   const theirs = union(...(await all(copies.map(({ db }) => executedOf(db)))).map(parseGtidSet));
@@ -132,7 +134,8 @@ async function assertNoCopyAhead({ original, copies }: Servers): Promise<void> {
 async function awaitCommits({ db }: Server): Promise<void> {
   const [[owned] = []] = await db.query('SELECT @@GLOBAL.gtid_owned', QUERY_TIMEOUT_MS);
   const gtids = owned?.replace(/#\d+/g, '');
-  // Ignore a timeout, because an applier that waits for the comparison's lock also owns a GTID.
+  // Ignore a timeout. gtid_owned also lists the transaction of an applier that is blocked by this
+  // comparison's row locks, and that one cannot commit yet.
   if (gtids) await db.query(`SELECT WAIT_FOR_EXECUTED_GTID_SET(${quoteText(gtids)}, 1)`, QUERY_TIMEOUT_MS);
 }
 
@@ -165,7 +168,8 @@ async function compareLocked(servers: Servers, table: Table, range: Range): Prom
     if (!agree(again)) await assertNoCopyAhead(servers);
     return again;
   } finally {
-    // ROLLBACK fails if the session has ended and so lost its locks early, which discards the result.
+    // If the connection was lost, the locks were released too early and the checksums are unreliable.
+    // ROLLBACK then throws, so that they are not returned.
     await run('ROLLBACK');
     await run('SET wait_timeout = 86400');
   }

@@ -39,8 +39,8 @@ export type Outcome =
       readonly in: 'existence' | 'columns' | 'rows';
       /**
        * The table's checksum on each server, the original first. An entry is undefined if the server lacks
-       * the table, or if not all rows were read. Unequal checksums alone prove nothing: use `servers` for
-       * that.
+       * the table, or if not all rows were read. Checksums can also differ through replica lag, so only
+       * `servers` says which replicas really differ.
        */
       readonly sums: readonly (Sum | undefined)[];
       /**
@@ -152,7 +152,9 @@ async function compareTable(
   known: Definitions | undefined,
 ): Promise<Outcome[]> {
   try {
-    // Concurrent DDL can make a query fail. The comparison of the table then starts again.
+    // Start the whole table again after a query error, which concurrent DDL can cause. Transient errors, such
+    // as lock timeouts and replica lag, are not retried here, because `compareOnce` retries the single reads
+    // that run into them.
     return await retried(
       request,
       (error) => !isTransient(error),
@@ -241,7 +243,10 @@ interface RowsRead {
    * first.
    */
   readonly total: readonly Sum[];
-  /** The reason why the copies that are not known to differ could not be compared. */
+  /**
+   * Set if an error ended the comparison after one replica was found to differ. It says why there is no
+   * result for the remaining replicas.
+   */
   readonly doubt?: string | undefined;
 }
 

@@ -17,9 +17,9 @@ export async function prepareSession(db: Queryable): Promise<void> {
 }
 
 /**
- * Turns off performance_schema instrumentation for this session on a member. Otherwise the queries for each
- * table would fill the statement digest table, which could then miss a `SET sql_log_bin`. The statement also
- * works on a read-only secondary, and its failure is harmless.
+ * Turns off performance_schema instrumentation for this session on a member. Otherwise the checksum queries
+ * would fill the statement digest table, which the operator needs to detect a client's `SET sql_log_bin`. The
+ * statement also works on a read-only secondary, and its failure is harmless.
  */
 export const OUT_OF_DIGESTS =
   "UPDATE performance_schema.threads SET INSTRUMENTED = 'NO' WHERE PROCESSLIST_ID = CONNECTION_ID()";

@@ -103,7 +103,8 @@ async function snapshotUnder(lock: string, request: SnapshotRequest): Promise<Sn
       ),
     );
   } finally {
-    // UNLOCK TABLES fails if the session has ended and so lost its locks early, which discards the snapshot.
+    // If the connection was lost, the locks were released too early and the snapshot may be inconsistent.
+    // UNLOCK TABLES then throws, so that the snapshot is not used.
     await run('UNLOCK TABLES');
     await run(`SET ${lockTimeoutFor('readTables')}, wait_timeout = 86400`);
   }

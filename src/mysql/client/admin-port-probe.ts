@@ -23,7 +23,8 @@ export async function agentReaches(session: MemberSession, address: HostAndPort)
   const id = String(await server.value('SELECT CONNECTION_ID()'));
   await server.query(requestProbe(address));
   for (;;) {
-    // Try the lock on each poll, because another probe request may have held it until now.
+    // Take the named lock that tells the agent that a request is waiting. Retry on each poll, because another
+    // session's request may have held the lock until now.
     await server.query(ANNOUNCE_PROBE);
     await sleep(POLL_MS);
     const results = readValue(await readPublished(session), 'probes') ?? [];

@@ -133,7 +133,8 @@ export class MysqlMembers implements Members {
         if (!result.answered) return result;
         report = result;
         if (withoutEvidence || (report.state !== 'ONLINE' && !report.applierError)) return report;
-        // The session may still be blocked in the query for the binary log's status.
+        // Missing binlog settings mean that the query for the binary log's status is blocked. It may still
+        // occupy this session, so no further query is sent.
         const isBusy = report.settings !== undefined && report.settings.binlog === undefined;
         if (isBusy || report.peers.some(({ state }) => state === 'UNREACHABLE'))
           return { ...report, unlogged: 'late' };
@@ -229,8 +230,9 @@ export class MysqlMembers implements Members {
       const group = dialect.clone ? await this.#readGroup(seeds, access) : undefined;
       const stack = group && newestStack(dialect) !== 'XCOM' ? group.stack : 'XCOM';
       await clearError(session);
-      // Prefer the seeds' administrative ports. Through an SQL port, the group would admit a joiner that
-      // cannot reach the administrative ports, and could lose its majority.
+      // Join through the existing members' administrative ports if they replicate on them, so that the join
+      // fails if those ports are unreachable. Through an SQL port, the group would admit a member that cannot
+      // communicate with the others, and could lose its majority.
       const adminSeeds = group?.adminEndpoints.join(',');
       await prepare(session, access, adminSeeds || this.#addresses(seeds, stack));
       await this.#useStack(stack, member, access, session);
@@ -260,8 +262,9 @@ export class MysqlMembers implements Members {
       await server.query(STOP);
       await server.query(`SET GLOBAL clone_valid_donor_list = ${quoteText(`${donor.host}:${port}`)}`);
       await server.query('SET GLOBAL super_read_only = OFF');
-      // Reset the GTIDs if an earlier clone has dropped the data. The server remembers only the last clone,
-      // so if this one failed early, the member would seem to have the data of those GTIDs.
+      // If an earlier, failed clone has dropped the data, reset the GTIDs too. This clone overwrites the
+      // status of that one, so after an early failure nothing would show that the data behind those GTIDs is
+      // gone.
       if ((await lastClone(session)).hasDroppedData) await server.query(dialect.forgetTransactions);
       try {
         await server.query(
@@ -315,7 +318,8 @@ export class MysqlMembers implements Members {
       }
       if (isFollowerGroup(access.groupName)) await holdChannel((statement) => server.query(statement));
       using _ = await this.#announce(via, access);
-      // Kill sessions only if `via` is the old primary. The readers on its successor must stay.
+      // Kill the sessions that block the switchover only if this statement runs on the old primary. If it
+      // runs on the next primary, the clients that read there must stay connected.
       const isOnPrimary = await serverSessions((work) => work((query) => server.rows(query))).isPrimary();
       const election = server.query(dialect.setPrimary(quoteText(target)));
       await (isOnPrimary
@@ -449,15 +453,17 @@ export class MysqlMembers implements Members {
   }
 
   /**
-   * Reserves the statement digest rows that detect unlogged writes. This is done before a member starts,
-   * because its backlog or its clients could fill the digest table before the agent's first scan.
+   * Creates rows for `SET sql_log_bin` in performance_schema's statement digest table, so that the statement
+   * is still counted once the table is full. This is done before replication starts, because the backlog or
+   * clients could fill the table before the agent creates the rows.
    */
   async #reserveDigests(member: Member, access: Access): Promise<void> {
     const reserve = async ({ server }: MemberSession) => {
       const queryRows = (query: string) => server.rows(query);
       await reserveRows(queryRows, await readEvidence(queryRows));
     };
-    // A failure must not delay the start. Missing digest rows only cause a comparison of the members.
+    // Ignore errors, so that they do not delay the start. Without the digest rows, the operator may be unable
+    // to rule out unlogged writes, and then compares the members' data by checksum.
     await this.#inShortSession(member, access, undefined, reserve).catch(() => undefined);
   }
 
@@ -498,7 +504,8 @@ export class MysqlMembers implements Members {
       ...this.#target(member, access),
       ...(command === 'setUsers' && { replyLimit: ACCOUNTS_REPLY_LIMIT_BYTES }),
     };
-    // The pooler's setup gets its own key, because it conflicts with no other command and must not block one.
+    // A member runs one command at a time for each key. `setUpPooler` gets a separate key, because it
+    // conflicts with no other command and must not block one.
     const key = `${target.host} ${target.port} ${command === 'setUpPooler'}`;
     const earlier = this.#running.get(key);
     if (earlier === command) return;
@@ -544,9 +551,9 @@ const executedOn = async ({ server }: MemberSession): Promise<string> =>
   compactGtids((await server.rows('SELECT @@global.gtid_executed AS executed'))[0]?.executed);
 
 /**
- * Begins a timeline by committing its marker, an empty transaction. This is idempotent. The server stays
- * read_only meanwhile, so clients cannot write, and the marker is the only transaction before those of the
- * group.
+ * Commits an empty transaction with the GTID `timeline:1`, which marks the start of a new history of
+ * transactions. This is idempotent. The server stays read_only meanwhile, so no client can write before the
+ * group starts.
  */
 async function commitTimelineMarker({ server }: MemberSession, timeline: string): Promise<void> {
   await server.query('SET GLOBAL super_read_only = OFF');

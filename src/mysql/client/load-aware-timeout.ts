@@ -5,7 +5,10 @@
 
 /** The maximum factor by which a timeout is extended while this process is busy. */
 export const MAX_TIMEOUT_FACTOR = 4;
-/** How many times the idle time is checked during each further period of an extended timeout. */
+/**
+ * Once a timeout is being extended, the event loop's idle time is checked at intervals of the original
+ * timeout divided by this number.
+ */
 const CHECKS = 10;
 
 export interface LoadAwareTimeout extends Disposable {
@@ -15,7 +18,11 @@ export interface LoadAwareTimeout extends Disposable {
 /** Returns the total idle time of the event loop, in milliseconds. */
 const idleTime = (): number => performance.eventLoopUtilization().idle;
 
-/** Aborts after `limit` milliseconds, or later if this process has not yet been idle for half as long. */
+/**
+ * Returns a signal that aborts after `limit` milliseconds. If the event loop was too busy to read a response,
+ * the abort is delayed until the loop has been idle for `limit / 2` in total, up to MAX_TIMEOUT_FACTOR times
+ * the limit.
+ */
 export function loadAwareTimeout(limit: number, idle: () => number = idleTime): LoadAwareTimeout {
   const controller = new AbortController();
   const idleBefore = idle();

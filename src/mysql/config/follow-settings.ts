@@ -12,7 +12,8 @@ export const REPLICAS_KEY = 'follow-replicas';
 
 export interface FollowSettings {
   /**
-   * What the follower should do. `force` promotes without the source, because the user has accepted the loss.
+   * What the follower should do: take its initial copy (`seed`), replicate (`follow`), or become writable
+   * (`promote`). `force` promotes without catching up, because the user has declared the source lost.
    */
   readonly mode: (typeof MODES)[number];
   readonly host: string;
@@ -26,7 +27,10 @@ export interface FollowSettings {
    * has turned the comparison off.
    */
   readonly proof?: ProofRequest;
-  /** The value of spec.follow.writersStoppedSeconds. */
+  /**
+   * The value of spec.follow.writersStoppedSeconds: how long a source that cannot be made read-only must be
+   * without writes before the promotion.
+   */
   readonly writersStoppedSeconds?: number;
 }
 

@@ -67,8 +67,9 @@ function heapLimit(config: Config): string {
 }
 
 /**
- * Returns init.cnf, the option file for initialising a data directory and for the private servers of Jobs.
- * The full my.cnf would turn on the binary log, so each member would start with transactions of its own.
+ * Returns init.cnf, the option file for initialising a data directory and for the temporary mysqld that
+ * backup and restore Jobs run. The full my.cnf would turn on the binary log, so each member would start with
+ * transactions of its own.
  */
 export const initCnf = (config: Config): string =>
   ['[mysqld]', ...optionLines(config, [...FIXED, ...UNLOGGED]), ''].join('\n');

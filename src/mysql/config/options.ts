@@ -32,8 +32,8 @@ function asSwitch(value: unknown): boolean | undefined {
 const onOff = (isOn: boolean): string => (isOn ? 'ON' : 'OFF');
 
 /**
- * Returns the reserved variable that an option refers to, if any. In some variables, such as skip_networking,
- * `skip_` is part of the name and not a modifier.
+ * Returns the entry of RESERVED if the option sets a variable that the operator manages itself. In some
+ * variables, such as skip_networking, `skip_` is part of the name and not a modifier.
  */
 const reservedAs = (name: string): Reserved | undefined =>
   RESERVED.get(variable(name)) ??
@@ -86,8 +86,8 @@ export interface Entry {
 }
 
 /**
- * Returns the entries of spec.config that can lose writes. Reserved variables are left out, because
- * `refusedConfig` checks them.
+ * Returns the entries of spec.config that can lose writes. Variables that the operator manages itself are
+ * left out, because `refusedConfig` already rejects changes to them.
  */
 export const unsafeEntries = (config: Config): readonly Entry[] =>
   Object.entries(config ?? {})

@@ -12,8 +12,8 @@ interface Variable {
   /** True if the variable must be set at server startup. */
   readonly isStatic?: true;
   /**
-   * True if the value is a table name. SET GLOBAL requires that the table exists, but the replayed log may
-   * create it only later.
+   * True if the value is a table name. Such a variable needs special handling in a replay: SET GLOBAL fails
+   * unless the table exists, and the binary log may create it only later.
    */
   readonly isTable?: true;
 }
@@ -52,7 +52,8 @@ const digestOf = (variables: ReplaySettings['variables'], sample: Zone): string 
   hash('sha256', JSON.stringify([variables, sample]), 'hex').slice(0, 16);
 
 /**
- * Returns a digest of the server's replay settings, or undefined if its MySQL version is too old for backups.
+ * Returns a digest of the settings that a server needs in order to replay this server's binary log with the
+ * same results. Returns undefined if the MySQL version is too old for backups.
  */
 export async function settingsDigest(session: MemberSession): Promise<string | undefined> {
   if (!canClone(session.version)) return undefined;

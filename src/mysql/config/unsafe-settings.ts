@@ -117,7 +117,10 @@ export const currentName = (name: string): string => name.replace('slave', 'repl
 
 export const UNSAFE_NAMES: readonly string[] = Object.keys(UNSAFE);
 
-/** Returns the entry for a variable that has unsafe values, whatever its current value is. */
+/**
+ * Looks a variable up among those that can lose writes, by its current or its old (`slave`) name. Returns
+ * undefined if it is not listed. Use `isUnsafe` to check a value.
+ */
 export const unsafeByName = (name: string): UnsafeVariable | undefined =>
   Object.hasOwn(UNSAFE, currentName(name)) ? UNSAFE[currentName(name)] : undefined;
 

@@ -52,8 +52,8 @@ export const v84: Dialect = {
   startError: (since) =>
     `SELECT DATA AS message FROM ${LOG} WHERE ${ERROR} AND UNIX_TIMESTAMP(LOGGED) >= ${since} ORDER BY LOGGED LIMIT 1`,
   persisted: 'SELECT VARIABLE_NAME AS name FROM performance_schema.persisted_variables ORDER BY 1',
-  // Compare the values with the defaults too. VARIABLE_SOURCE stays DYNAMIC after SET GLOBAL … = DEFAULT,
-  // which runs when an entry is removed from spec.config.
+  // A variable that was set at runtime counts only if it differs from its default. Removing an entry from
+  // spec.config runs SET GLOBAL … = DEFAULT, after which VARIABLE_SOURCE still says DYNAMIC.
   hasOwnRetention:
     'EXISTS (SELECT 1 FROM performance_schema.variables_info JOIN performance_schema.global_variables USING (VARIABLE_NAME)' +
     " WHERE VARIABLE_SOURCE <> 'COMPILED' AND VARIABLE_NAME IN ('binlog_expire_logs_seconds', 'binlog_expire_logs_auto_purge', 'expire_logs_days')" +

@@ -21,8 +21,8 @@ export interface Recovery {
   /** The time of the crash recovery, in seconds since the epoch. */
   readonly at: number;
   /**
-   * The id of the newest tablespace at the time of the recovery. It is set to 0 once no full-text index from
-   * before the recovery remains.
+   * The id of the newest tablespace at the time of the crash recovery. Full-text indexes in tablespaces up to
+   * this id may lack rows. It is set to 0 once no such index remains.
    */
   readonly lastSpace: number;
 }

@@ -1,6 +1,6 @@
 /**
- * Lists the tables with full-text indexes on a private server that only a shell script can reach. This file
- * builds the SQL that the script runs, and parses its output.
+ * Lists the tables with full-text indexes on the temporary mysqld of a restore Job. Only a shell script can
+ * reach that server, so this file builds the SQL that the script runs, and parses its output.
  */
 import { fromHex } from '../protocol/hex.ts';
 import type { TableName } from '../sql/catalog.ts';

@@ -1,8 +1,8 @@
 /**
  * The SQL by which the reconciler has a member's agent test another member's administrative port
- * (docs/adr/0043). The request is a user variable of the reconciler's session, and ends with that session. A
- * named lock signals the request, because reading the variables of all sessions on each tick is too
- * expensive. A client that takes the lock only makes the agent check for requests.
+ * (docs/adr/0043). The reconciler puts the address in a user variable of its session, and takes a named lock.
+ * The agent polls that lock, and only while it is held runs the expensive query for the sessions' variables.
+ * A client that takes the lock causes nothing but that query.
  */
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { quoteText } from '../sql/quote.ts';
@@ -29,6 +29,7 @@ export const PROBE_REQUESTS =
   ` WHERE t.PROCESSLIST_USER = '${OPERATOR_USER}' AND v.VARIABLE_NAME = 'probe' LIMIT 20`;
 
 /**
- * Formats an entry of the agent's published value `probes`: the result for the request of the session `id`.
+ * Formats the result of one port test, as the agent reports it to the reconciler. `id` is the connection id
+ * of the session that requested the test.
  */
 export const probeResult = (id: string, isOpen: boolean): string => `${id}_${isOpen ? 'open' : 'closed'}`;

@@ -18,8 +18,8 @@ export interface LastClone {
   /** When the clone completed, in milliseconds since the epoch by the member's clock. */
   readonly completedAt: number | undefined;
   /**
-   * The seconds since the clone failed. It is also undefined if the server was killed during the clone,
-   * because a retry then need not wait.
+   * The seconds since the clone failed, which determine the backoff. Undefined if it has not failed, or if
+   * the server was killed during the clone, because a retry then need not wait.
    */
   readonly failedSecondsAgo: number | undefined;
   /** The server's error message for a failed or interrupted clone, or '' if there is none. */
@@ -48,8 +48,8 @@ export async function lastClone({ server, dialect }: MemberSession): Promise<Las
     const [copy] = await server.rows(COPIED);
     return { ...NONE, running: true, ...(copy && { progress: { clonedPercent: Number(copy.percent) } }) };
   }
-  // mysqld resets the GTIDs only after it has dropped the last table, so they can describe tables that are
-  // gone.
+  // The data is gone if the GTID set is empty (`bare`), or if the stage DROP DATA failed. In the latter case
+  // the GTIDs are still there, because mysqld resets them only after it has dropped the last table.
   const hasDroppedData = clone.dropping === 'Failed' || Number(clone.bare) === 1;
   const failedSecondsAgo = clone.state === 'Failed' ? Number(clone.now) - Number(clone.ended) : undefined;
   return { ...NONE, hasDroppedData, failedSecondsAgo, failure: String(clone.message ?? '') };
@@ -65,13 +65,15 @@ export const harmlessFailure = ({
     : { failedClone: { secondsAgo: failedSecondsAgo, why: failure } };
 
 /**
- * Returns the number of missing transactions from which a joiner clones instead of replaying the binary log.
- * It is 1 if a standalone member wrote any of them: they may write to tables that had no key at the time,
- * which the joiner would refuse.
+ * Returns group_replication_clone_threshold for a joining member: the number of missing transactions from
+ * which it clones instead of replaying the binary log. It is 1 if any missing transaction was committed
+ * without Group Replication. Such a transaction may write to a table without a primary key, which the joiner
+ * would refuse to apply.
  */
 export function cloneThreshold(joiner: string, group: string, groupName: string): number {
   const missing = withoutMarkers(subtract(parseGtidSet(group), parseGtidSet(joiner)));
-  // A follower's transactions have the GTIDs of its source, but a follower has never been standalone.
+  // In a follower, foreign GTIDs are those of its source. They need no clone, because a follower always runs
+  // Group Replication, which has accepted them.
   const isOfGroup = (source: string) => isFollowerGroup(groupName) || source.startsWith(groupName);
   return [...missing.keys()].every(isOfGroup) ? 100_000 : 1;
 }

@@ -1,8 +1,8 @@
 /**
  * Records why the last bootstrap or join failed. The failure may come after its reconcile has ended, and the
- * reconciler may exit before the next one. So the record is kept on the member, in the variable
- * group_replication_group_seeds, like the standalone marker. A restart resets that variable, and each start
- * overwrites it.
+ * reconciler may exit before the next one. So the record is kept on the member, as text in the variable
+ * group_replication_group_seeds. It cannot go stale, because a restart resets that variable and each start of
+ * replication overwrites it.
  */
 
 import { shorten } from '../../util/shorten.ts';
@@ -57,9 +57,9 @@ export const lastFailedStart = async (session: MemberSession): Promise<FailedSta
   (await read(session)).last;
 
 /**
- * Runs `start`. If the server returns an error, records it on the member and rethrows it. Nothing is recorded
- * if `isOvertaken` finds that another start is running or has succeeded, because the record would overwrite
- * its seeds.
+ * Runs `start`, a bootstrap or join. If the server returns an error, stores it in the member's
+ * group_replication_group_seeds for later reports, and rethrows it. Nothing is stored if `isOvertaken` finds
+ * that another start is running or has succeeded, because that start needs the variable's real value.
  */
 export async function recordingFailure(
   session: MemberSession,

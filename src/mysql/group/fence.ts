@@ -24,7 +24,7 @@ export const IS_FENCED = `EXISTS (SELECT 1 FROM performance_schema.replication_g
 export const setFence = (isToFence: boolean): string =>
   `group_replication_${isToFence ? 'disable' : 'enable'}_member_action(${ACTION}, 'AFTER_PRIMARY_ELECTION')`;
 
-/** ER_NO_SUCH_TABLE */
+/** MySQL's error number for a missing table (ER_NO_SUCH_TABLE). */
 const NO_SUCH_TABLE = 1146;
 
 /**
@@ -49,8 +49,9 @@ async function setAction({ server }: MemberSession, isToFence: boolean): Promise
 }
 
 /**
- * Sets or lifts the fence on a member that is about to bootstrap. The stored setting may be wrong, because
- * the data may come from a backup of a fenced Mysql, or be older than the spec.
+ * Before a member bootstraps the group, sets whether an elected primary stays read-only. That setting is
+ * stored with the data, so it may be wrong: the data may come from a backup of a read-only Mysql, or predate
+ * a change of the spec.
  */
 export async function fenceBeforeStart(session: MemberSession, isToFence: boolean): Promise<void> {
   if (((await isFenced(session)) ?? isToFence) === isToFence) return;
@@ -66,7 +67,7 @@ export const IS_GROUP_PRIMARY =
   "EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_ID = @@server_uuid AND MEMBER_ROLE = 'PRIMARY')";
 /**
  * An SQL condition that is true on a group's primary and on a standalone member. Commands check it because
- * the member may have been demoted since the decision.
+ * the member may have been demoted since the reconciler read its role.
  */
 export const IS_PRIMARY = `(${IS_STANDALONE} OR ${IS_GROUP_PRIMARY})`;
 

@@ -13,7 +13,7 @@ export const FOR_CHANNEL = `FOR CHANNEL ${CHANNEL_NAME}`;
  */
 export const CHANNEL_LOCK = "'mysql_operator.follow'";
 
-/** ER_REPLICA_CHANNEL_DOES_NOT_EXIST */
+/** MySQL's error number for an unknown replication channel (ER_REPLICA_CHANNEL_DOES_NOT_EXIST). */
 const NO_CHANNEL = 3074;
 
 /** An error handler that rethrows every error except that the replication channel does not exist. */

@@ -28,8 +28,9 @@ export const hasPromotion = (data: GtidSet, groupName: string): boolean =>
 const PROMOTION_SOURCE = /^[0-9a-f]{8}-[0-9a-f]{4}-9[0-9a-f]{3}-8[0-9a-f]{3}-[0-9a-f]{12}$/;
 
 /**
- * Returns the transactions in the set that mark the promotion of any follower. A UUID that has a second
- * transaction belongs to a group instead.
+ * Returns the GTIDs in the set that mark the promotion of a follower. Each is the only transaction of a UUID
+ * of version 9. Such a UUID with a second transaction is a group name that happens to look alike, and is
+ * skipped.
  */
 export const promotionsIn = (data: GtidSet): GtidSet =>
   new Map([...data].filter(([source]) => PROMOTION_SOURCE.test(source) && !has(data, source, 2)));

@@ -29,7 +29,10 @@ export function isLaterView(one: string, other: string): boolean {
 export const inSomeGroup = (report: SuccessfulReport): boolean =>
   report.viewId !== undefined && report.state !== 'OFFLINE' && report.state !== 'ERROR';
 
-/** The newest timeline that one of these members is on. */
+/**
+ * Returns the id of the newest timeline in the members' GTID sets. A timeline is one history of transactions;
+ * a restore or an accepted loss of data begins a new one.
+ */
 export const newestTimeline = (reports: readonly SuccessfulReport[]): string =>
   reports
     .map(({ executed }) => timelineOf(parseGtidSet(executed)))

@@ -1,7 +1,7 @@
 /**
- * The statements that start and stop Group Replication, and queries that detect them. Both wait up to a
- * minute for a group that is gone, and KILL only marks them as killed. The agent takes that mark as a request
- * to restart the server (docs/adr/0038).
+ * The statements that start and stop Group Replication, and queries that detect them. Both statements wait up
+ * to a minute for a group that is gone, and KILL does not interrupt them. When the agent sees one with the
+ * command `Killed` in the process list, it restarts the server (docs/adr/0038).
  */
 import { OPERATOR_USER } from '../../api/accounts.ts';
 
@@ -9,8 +9,9 @@ export const START = 'START GROUP_REPLICATION';
 export const STOP = 'STOP GROUP_REPLICATION';
 
 /**
- * The accounts whose START or STOP GROUP_REPLICATION counts. Any client can send these statements, and the
- * process list shows them until the server refuses them.
+ * The operator's accounts, as an SQL list. Only their START or STOP GROUP_REPLICATION shows that a member is
+ * joining or leaving: an unprivileged client can send these statements too, and they appear in the process
+ * list until the server refuses them.
  */
 const OWN_USERS = `('${OPERATOR_USER}', 'mysql')`;
 

@@ -21,7 +21,10 @@ const VERSION_7 = /^[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a
 const isMarker = ([source, [first, ...more]]: [string, readonly Interval[]]): boolean =>
   VERSION_7.test(source) && first?.[1] === 1 && more.length === 0;
 
-/** Returns the current timeline of a GTID set, which is the UUID of its newest marker. */
+/**
+ * Returns the id of the timeline (history of transactions) that a GTID set is on. Each timeline begins with
+ * an empty marker transaction, and the id is the UUID of the newest marker.
+ */
 export const timelineOf = (data: GtidSet): string =>
   [...data]
     .filter(isMarker)
@@ -29,14 +32,23 @@ export const timelineOf = (data: GtidSet): string =>
     .sort()
     .at(-1) ?? UNMARKED;
 
-/** True if the data is on this timeline, or once was. All data counts as descending from UNMARKED. */
+/**
+ * True if the GTID set has the marker transaction that began this timeline, so the data is on that timeline
+ * or once was. Always true for UNMARKED, which stands for the time before any marker.
+ */
 export const descendsFrom = (data: GtidSet, timeline: string): boolean =>
   timeline === UNMARKED || data.has(timeline);
 
-/** Returns the GTID set without timeline markers. A server that has only markers holds no data. */
+/**
+ * Returns the GTID set without the empty transactions that mark the start of each timeline. If nothing
+ * remains, the server holds no data.
+ */
 export const withoutMarkers = (data: GtidSet): GtidSet => new Map([...data].filter((one) => !isMarker(one)));
 
-/** When a timeline began, in milliseconds since 1970; 0 for UNMARKED. */
+/**
+ * Returns when a timeline began, in milliseconds since the epoch, from the timestamp in its version 7 UUID.
+ * Returns 0 for UNMARKED.
+ */
 export const timeOf = (timeline: string): number =>
   Number.parseInt(timeline.slice(0, 13).replace('-', ''), 16);
 

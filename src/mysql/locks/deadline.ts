@@ -1,6 +1,7 @@
 /**
- * A deadline for a statement that locks many tables. lock_wait_timeout begins anew for each table, while the
- * statement keeps the tables that it has, so their writers would wait for the sum.
+ * Limits the total lock wait of a statement that locks many tables. lock_wait_timeout applies to each table
+ * separately, and the tables that are already locked stay locked meanwhile, so their writers could be blocked
+ * for many timeouts in a row.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
@@ -28,7 +29,7 @@ export async function lockWithDeadline(
       await sleep(POLL_MS, undefined, { signal });
     if (!signal.aborted) await watcher.query(`KILL QUERY ${Number(id)}`, QUERY_TIMEOUT_MS);
   }
-  // If the watcher fails, the timeout for each table still holds.
+  // Ignore errors of the watching session. lock_wait_timeout then still limits the wait for each table.
   const watching = watch().catch(() => undefined);
   try {
     await locker.query(statement, QUERY_TIMEOUT_MS);

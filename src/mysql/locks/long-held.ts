@@ -10,10 +10,10 @@ import { LOCK_TIMEOUT_SECONDS } from '../sql/lock-timeouts.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
 
 /**
- * True if the metadata lock `held`, left-joined with its thread `h`, is that of a prepared XA transaction.
- * After a restart the main thread has such locks. Otherwise the server has copied them, in MySQL's
- * sql/mdl.cc, and they still name the thread that prepared the transaction, which may have ended or gone on
- * to other work.
+ * An SQL condition that the metadata lock `held`, left-joined with its owner thread `h`, belongs to a
+ * prepared XA transaction. It matches three cases: the thread that prepared the transaction has ended; the
+ * main thread has recovered the lock after a restart; or the lock is a copy that MySQL made for the prepared
+ * transaction, which has sql/mdl.cc as its SOURCE.
  */
 export const IS_XA_LOCK = `(h.THREAD_ID IS NULL OR h.NAME = 'thread/sql/main'
   OR held.SOURCE LIKE 'mdl.cc:%' AND held.LOCK_DURATION = 'TRANSACTION' AND held.LOCK_TYPE = 'SHARED_WRITE')`;

@@ -1,6 +1,7 @@
 /**
- * Announces a planned change of the primary to the poolers, by taking a lock that the gate procedure checks.
- * Each pooler then holds back new statements, lets open transactions end, and closes its own session.
+ * Announces a planned change of the primary to the poolers, by taking a named lock that they check through a
+ * stored procedure. Each pooler then holds back new statements, lets open transactions end, and closes its
+ * own session.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { POOLER_USER } from '../../api/accounts.ts';
@@ -23,7 +24,10 @@ const STATEMENT_TIMEOUT_MS = 2_000;
 const TAKE_LOCK = `SELECT GET_LOCK(${CHANGE_LOCK}, 0) FROM mysql.user WHERE Host = '%' AND User = '${POOLER_USER}'`;
 const POOLERS = `SELECT PROCESSLIST_ID AS id FROM performance_schema.threads WHERE PROCESSLIST_USER = '${POOLER_USER}'`;
 
-/** The session that holds the announcement lock. Closing the session ends the announcement. */
+/**
+ * The session that holds the named lock that warns the poolers of a planned change of the primary. Closing
+ * the session releases the lock.
+ */
 export type Announcement = Sql & Disposable;
 
 /**

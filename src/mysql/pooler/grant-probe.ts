@@ -1,5 +1,6 @@
 /**
- * Grants EXECUTE on the pooler's probe procedure to individual accounts, because MySQL has no public grants.
+ * Grants EXECUTE on the probe, the stored procedure with which the pooler detects a client's session state.
+ * Each account needs its own grant, because MySQL has no public grants.
  */
 
 import type { AccountName } from '../members.ts';
@@ -15,9 +16,9 @@ export async function grantProbe(server: Sql, accounts: readonly AccountName[]):
 }
 
 /**
- * Grants the probe to declared users if it has passed its self-test on this MySQL version, so that even their
- * first sessions can share connections. Server errors are ignored, because `setUpPooler` retries and reports
- * them.
+ * Grants the users EXECUTE on the procedure with which the pooler detects session state, so that even their
+ * first sessions can share connections. Does nothing unless the procedure has passed its self-test on this
+ * MySQL version. Server errors are ignored, because `setUpPooler` retries and reports them.
  */
 export async function grantProbeIfProven(server: Sql, users: readonly string[]): Promise<void> {
   if (users.length === 0) return;

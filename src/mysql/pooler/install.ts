@@ -72,8 +72,9 @@ async function createAccount(
 }
 
 /**
- * Creates the probe procedure if it is missing, and tests it. A probe that fails the test is dropped, because
- * accounts with a global EXECUTE, such as root, could call it without a grant.
+ * Creates the procedure with which the pooler detects session state, if it is missing, and tests it. If the
+ * test fails, the procedure is dropped. Withholding the grants would not do, because accounts with a global
+ * EXECUTE, such as root, could still call it.
  */
 async function installProbe(session: MemberSession, probe: 'missing' | 'unproven'): Step {
   if (probe === 'missing') {
@@ -87,8 +88,9 @@ async function installProbe(session: MemberSession, probe: 'missing' | 'unproven
 }
 
 /**
- * Tests the probe with and without a temporary table, and returns the problem, if any. The probe detects
- * temporary tables through an error that MySQL does not guarantee for every version.
+ * Tests the procedure that detects session state, with and without a temporary table, and returns the
+ * problem, if any. The procedure detects temporary tables through an error that MySQL does not guarantee for
+ * every version.
  */
 async function faultOfProbe({ server }: MemberSession): Step {
   const table = `${OWNERS_SCHEMA}.probed`;
@@ -102,8 +104,9 @@ async function faultOfProbe({ server }: MemberSession): Step {
 }
 
 /**
- * Grants the probe to the accounts, and returns the first failure. If the combined GRANT fails, for example
- * because one account was just dropped, each account gets a GRANT of its own.
+ * Grants the accounts EXECUTE on the procedure that detects session state, and returns the first failure. If
+ * the combined GRANT fails, for example because one account was just dropped, each account gets a GRANT of
+ * its own.
  */
 async function grantToEach({ server }: MemberSession, accounts: readonly AccountName[]): Step {
   const grant = (to: readonly AccountName[]): Step => grantProbe(server, to).then(() => undefined, asRefusal);

@@ -21,14 +21,14 @@ const HAS_MAJORITY =
   "(SELECT IFNULL(2 * SUM(MEMBER_STATE = 'UNREACHABLE') < COUNT(*), TRUE) FROM performance_schema.replication_group_members)";
 
 /**
- * Creates the gate procedure, which reports whether this server is a primary that can serve statements.
- * - The caller must send NEVER_WAIT_FOR_GROUP first, or the server could block the CALL itself.
- * - read_only is off only on a primary that has finished taking over.
- * - The group view cannot be read while the member leaves the group, and a leaving member is read-only.
+ * Creates the procedure that tells a pooler whether this server is a primary that can serve statements. The
+ * caller must send NEVER_WAIT_FOR_GROUP first, or the server could block the CALL itself.
+ * - A writable server is a primary whose election is complete, so it only needs to reach a majority.
+ * - A read-only server may be leaving its group. That is checked first, because its role cannot be read then.
  * - The COMMIT ends the transaction that reading the lock's name starts under autocommit = OFF.
  *
- * The procedure names no Group Replication variable, because a seed, a restore and an external replica create
- * it without that plugin.
+ * The procedure names no Group Replication variable, because seed and restore Jobs and external replicas
+ * create it on servers without that plugin.
  */
 export const CREATE_GATE = `CREATE DEFINER = '${OPERATOR_USER}'@'%' PROCEDURE ${GATE}() SQL SECURITY DEFINER
 BEGIN

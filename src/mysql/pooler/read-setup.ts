@@ -13,15 +13,15 @@ import { GATE, PROBE } from './routines.ts';
  * where null removes a key.
  */
 export interface PoolerRecord {
-  /** The MySQL version on which the probe has passed its self-test. */
+  /** The MySQL version on which the procedure that detects session state has passed its self-test. */
   readonly proven?: string | null;
   readonly account?: { readonly digest: string; readonly fingerprint: string | undefined };
   readonly refusal?: PoolerSetup['refusal'] | null;
 }
 
 /**
- * The maximum number of accounts to list that lack the grant on the probe. More would not fit into a member
- * report. The rest are listed once these have the grant.
+ * The maximum number of accounts to list that lack EXECUTE on the pooler's procedure for detecting session
+ * state. More would not fit into a member report. The rest are listed once these have the grant.
  */
 const MAX_UNGRANTED = 200;
 
@@ -41,15 +41,15 @@ export const mayCall = (routine: string): string =>
 export const RECORD = `(SELECT User_attributes->'$.metadata.pooler' FROM mysql.user WHERE Host = '%' AND User = '${OPERATOR_USER}')`;
 /**
  * An SQL expression for a hash of the pooler's account. It changes with anything that could keep the pooler
- * from logging in or calling the gate procedure.
+ * from logging in, or from calling the procedure that checks for a serving primary.
  */
 export const ACCOUNT_FINGERPRINT = `(SELECT LEFT(SHA2(CONCAT_WS(' ', HEX(authentication_string), ssl_type, account_locked, password_expired), 256), 16)
   FROM mysql.user u WHERE Host = '%' AND User = '${POOLER_USER}' AND ${mayCall(GATE)})`;
 
 /**
- * Lists the unlocked user accounts that lack the grant on the probe. That excludes roles, which are locked.
- * The operator's accounts are excluded too: each member creates them locally, so a replicated GRANT could
- * fail on a secondary.
+ * Lists the unlocked user accounts that lack EXECUTE on the pooler's procedure for detecting session state.
+ * That excludes roles, which are locked. The operator's accounts are excluded too: each member creates them
+ * locally, so a replicated GRANT could fail on a secondary.
  */
 const UNGRANTED = `SELECT User, Host FROM mysql.user u WHERE account_locked = 'N' AND NOT ${mayCall(PROBE)} AND ${USER_ACCOUNTS}
   ORDER BY Host, User LIMIT ${MAX_UNGRANTED}`;

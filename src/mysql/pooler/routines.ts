@@ -5,14 +5,16 @@
 import { OWNERS_SCHEMA } from '../../api/accounts.ts';
 
 /**
- * The name of the probe procedure, which every client account may call. It returns one row with the column
- * `pin`: a PinReason, or '' if the caller's session has no state.
+ * The name of the procedure that checks whether the calling session has state that keeps its connection from
+ * being shared. Every client account may call it. It returns one row with the column `pin`: a PinReason, or
+ * '' if there is no such state.
  */
 export const PROBE = `${OWNERS_SCHEMA}.pooler_probe_1`;
 
 /**
- * The name of the gate procedure, which returns one row (is_open, server_uuid). is_open is 1 on a serving
- * primary, unless a planned change of the primary is announced.
+ * The name of the procedure that tells a pooler whether it may send statements to this server. It returns one
+ * row (is_open, server_uuid). is_open is 1 on a serving primary, unless a planned change of the primary is
+ * announced.
  */
 export const GATE = `${OWNERS_SCHEMA}.pooler_gate_1`;
 

@@ -12,14 +12,16 @@ import { PROBE } from './routines.ts';
 const HAS_TEMPORARY_TABLE = 3745;
 
 /**
- * Creates the probe procedure, which returns why the calling session must stay pinned, or an empty string.
+ * Creates the procedure that returns why the calling session's connection cannot be given to another client,
+ * or an empty string if it can.
  *
  * It detects temporary tables by setting binlog_format to its current value, which the server refuses while
  * one exists. No table lists a session's temporary tables, and any FLUSH STATUS resets the CREATE TABLE
  * counter.
  *
- * The probe's own lock on metadata_locks proves that locks are instrumented for this thread. Without
- * autocommit, the first call in a session also leaves a lock on the procedure itself, which is ignored.
+ * The query itself holds a lock on metadata_locks, so finding no lock means that locks are not instrumented.
+ * Without autocommit, the first call in a session also leaves a lock on the procedure itself, which is
+ * ignored.
  */
 export const CREATE_PROBE = `CREATE DEFINER = '${OPERATOR_USER}'@'%' PROCEDURE ${PROBE}() SQL SECURITY DEFINER
 BEGIN

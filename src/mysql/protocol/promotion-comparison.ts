@@ -38,8 +38,9 @@ export interface Comparison {
    */
   readonly validUntil: Date | undefined;
   /**
-   * An id for the set of all differences and unknown results, with which the user can accept them. It is
-   * empty if the set is empty or still incomplete.
+   * Identifies the current list of objects that differ from the source or could not be compared. The user
+   * puts it in the annotation accept-differences to promote the follower anyway. It is empty if the list is
+   * empty or still incomplete.
    */
   readonly id: string;
   readonly differences: Listed;

@@ -37,7 +37,10 @@ const CODECS = {
   /** The replica lag. Only an ONLINE secondary publishes it. */
   lag,
   ended_blockers: endedBlockers,
-  /** The value of the ConfigMap key `sleep` that the agent has used to compute `idle`. */
+  /**
+   * Echoes the idle timeout and ignored users (the ConfigMap key `sleep`) from which the agent has computed
+   * `idle`, so that the reconciler can tell whether that result is for the current settings.
+   */
   sleep: plainText,
   idle: oneOf('yes'),
   used_by: uses,
@@ -46,7 +49,10 @@ const CODECS = {
   binlog_held: held,
   blocker: oneOf('none', ...BLOCKERS),
   idle_holder: idleHolder,
-  /** The user's own value of max_connections, published while the agent may raise the variable above it. */
+  /**
+   * The value of max_connections that the user has configured. It is published while the agent may
+   * temporarily raise the server's variable, which then no longer shows that value.
+   */
   max_connections: wholeNumber,
   /** Set if the server was made writable by hand despite spec.readOnly. */
   unfenced: oneOf('yes'),
@@ -69,7 +75,10 @@ const CODECS = {
    */
   probes: wordList,
   root: rootLogin,
-  /** The evidence of unlogged writes. An agent that publishes this value can also compare the members. */
+  /**
+   * The agent's observations that suggest writes that bypassed the binary log. The presence of this value
+   * also shows that the agent supports comparing the members' data by checksum.
+   */
   unlogged: agentEvidence,
   member_comparison: comparisonReport,
   /**

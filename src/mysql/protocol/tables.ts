@@ -38,13 +38,20 @@ export const definitions: Codec<Definitions> = {
 };
 
 /**
- * Digests of table definitions, with two GTID sets that bound the DDL that the digests reflect. The sets are
+ * Digests of a member's table definitions, with the point in its history at which they were taken. The
+ * digests include all DDL in the GTID set `covers`, and no logged DDL outside the set `within`. Both sets are
  * text without white space.
  */
 export interface DatedDefinitions extends Definitions {
-  /** A GTID set whose DDL is all reflected in the digest. The set grows for as long as no DDL runs. */
+  /**
+   * The lower bound: the digest of the table definitions includes every DDL statement in this GTID set. The
+   * agent extends the set for as long as no DDL runs.
+   */
   readonly covers: string;
-  /** A GTID set that contains all logged DDL that the digest reflects. */
+  /**
+   * The upper bound: the digest of the table definitions includes no logged DDL statement outside this GTID
+   * set.
+   */
   readonly within: string;
 }
 

@@ -26,7 +26,10 @@ export const SERVER_INDICATORS = [
 ] as const;
 export type ServerIndicator = (typeof SERVER_INDICATORS)[number];
 
-/** An opaque token for each observed indicator. The token changes whenever the indicator occurs again. */
+/**
+ * Maps each observed indicator of unlogged writes, such as a `SET sql_log_bin`, to an opaque token. The token
+ * changes whenever the indicator occurs again, which distinguishes a new occurrence from a known one.
+ */
 export type Marks = { readonly [Indicator in ServerIndicator]?: string };
 
 export interface ServerEvidence {
@@ -42,8 +45,8 @@ export interface ServerEvidence {
 
 export interface AgentEvidence extends ServerEvidence {
   /**
-   * True if the pod's scripts never send the statement behind the indicator `setSession`, so that it must
-   * come from a user.
+   * True if the pod's scripts turn off binary logging with a distinctive letter case. A plain `SET SESSION
+   * sql_log_bin` in the statement digests (the indicator `setSession`) must then come from a user.
    */
   readonly hasOwnSpelling?: true;
   /** The name of the first MEMORY table that has rows. It is reported only for a member of a group. */
@@ -83,7 +86,10 @@ export interface ComparisonReport {
   readonly id: string;
   /** The result. Undefined while the first comparison for this request is still running. */
   readonly verdict?: ComparisonVerdict;
-  /** The progress of the first comparison for this request. */
+  /**
+   * How many tables have been compared so far. Reported only for the request's first comparison, not for
+   * repeats.
+   */
   readonly progress?: TablesProgress;
 }
 

@@ -24,8 +24,9 @@ export async function readPublished({ server }: MemberSession): Promise<Readonly
   );
   const scanned = readValue(published, 'ddl_count');
   if (scanned === undefined) return published;
-  // Discard the list of incompatible tables if DDL has run since the agent's scan. The agent takes seconds to
-  // notice DDL, and a standalone member must not become a group based on a stale list.
+  // Discard the list of tables that Group Replication does not support if DDL has run since the agent's scan.
+  // The agent takes seconds to notice DDL, and a stale list could let a standalone member start a group that
+  // rejects writes to a new table.
   const count = ddlCountIn(await server.rows(showDdlCounters()));
   return count === scanned ? published : { ...published, incompatible_tables: '' };
 }

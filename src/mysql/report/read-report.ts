@@ -33,7 +33,8 @@ export async function readReport(
     server.rows(JOIN_OR_LEAVE),
     peersOf(session),
   ]);
-  // A leaving member's view cannot be read until the STOP ends, and the member may still count in that view.
+  // Report a member that runs STOP GROUP_REPLICATION as not responding, instead of as OFFLINE. Its group view
+  // cannot be read until the statement ends, and the group may still count it as a member.
   if (running?.doing === 'leave')
     return { answered: false, name, why: 'is leaving its group', busy: 'leaving' };
   const listed = peers.find((peer) => peer.uuid === uuid);
@@ -147,8 +148,9 @@ const toPeer = (row: Row): Peer => ({
 });
 
 /**
- * Counts a failed clone as five failed starts. The server remembers only the last clone, and a clone makes
- * many attempts before it fails.
+ * Reports a failed clone as five failed starts, so that the next attempt is delayed by the backoff. The real
+ * number is unknown: the server remembers only the last clone, and a clone makes many attempts before it
+ * fails.
  */
 const failedClone = ({ failedSecondsAgo }: LastClone): StartFailures | undefined =>
   failedSecondsAgo === undefined ? undefined : { times: 5, secondsAgo: failedSecondsAgo };

@@ -8,19 +8,21 @@ import { serverError } from '../sql/failure.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
 import type { EvidenceReading, readEvidence, StatementDigest } from './unlogged-writes.ts';
 
-/** The spelling of sql_log_bin in the statement digests of myloader. */
+/** How sql_log_bin appears in the performance_schema digest of the SET statement that myloader sends. */
 const MYLOADER = '`SQL_LOG_BIN`';
-/** The spelling of sql_log_bin in the statement digests of mysqldump. */
+/** How sql_log_bin appears in the performance_schema digest of the SET statement in mysqldump's output. */
 const MYSQLDUMP = '@@SESSION . `SQL_LOG_BIN`';
 /**
- * The common spellings of sql_log_bin, each of which gets a reserved digest row. They are reserved in order,
- * so the row of the last one shows that all have a row.
+ * The common spellings of the variable in `SET sql_log_bin`. Each has its own row in the statement digest
+ * table, which is created in advance in case the table fills up. The rows are created in this order, so if
+ * the last one exists, all do.
  */
 const SPELLINGS = [MYSQLDUMP, 'SESSION `SQL_LOG_BIN`', '`sql_log_bin`', 'SESSION `sql_log_bin`', MYLOADER];
 
 /**
- * The maximum number of databases for which a digest row is reserved. A statement gets a separate row for
- * each default database, and a dump is often loaded with a default database.
+ * The maximum number of databases for which a statement digest row for `SET sql_log_bin` is created in
+ * advance. performance_schema keeps a separate row for each default database, and a dump is often loaded with
+ * one selected.
  */
 const MAX_DATABASES = 20;
 const DATABASES = `SELECT SCHEMA_NAME AS name FROM information_schema.SCHEMATA
@@ -36,13 +38,15 @@ const rowFor = (
   digests.find((digest) => digest.text === `SET ${spelling} = ?` && digest.database === database);
 
 /**
- * Returns when the reserved digest rows were created, or undefined if the digest table had no room for them.
+ * Returns when the rows for `SET sql_log_bin` were created in the statement digest table, in seconds since
+ * the epoch. Returns undefined if they are missing, as when the table had no room.
  */
 export const reservedAt = (reading: EvidenceReading): string | undefined => rowFor(reading, MYLOADER)?.since;
 
 /**
- * Creates the reserved digest rows that `reading` lacks, and returns true if a spelling was missing. This
- * changes the session's default database.
+ * Creates the missing rows for `SET sql_log_bin` in the statement digest table, so that the statement is
+ * still counted once the table is full. Returns true if one of SPELLINGS had no row. This changes the
+ * session's default database.
  */
 export async function reserveRows(queryRows: QueryRows, reading: EvidenceReading): Promise<boolean> {
   if (reading.evidence.isIncomplete) return false;

@@ -125,8 +125,9 @@ function indicatorOf({ database, text, done }: StatementDigest): ServerIndicator
 }
 
 /**
- * Returns a mark for each indicator: a string that changes whenever such a statement succeeds again. It has
- * the time of the first statement as well as the count, because a restart resets the count.
+ * Returns a token for each kind of statement that suggests unlogged writes, such as `SET sql_log_bin`. The
+ * token changes whenever such a statement succeeds again. It holds the time of the first statement as well as
+ * the count, because a restart resets the count.
  */
 function marksOf(digests: readonly StatementDigest[]): Marks {
   const markOf = (all: readonly StatementDigest[]): string =>

@@ -4,7 +4,8 @@ import type { MemberSession } from '../sql/member-session.ts';
 
 const CLIENT = "NAME = 'thread/sql/one_connection'";
 
-// The following SQL aggregates over performance_schema.threads are shared with the agent's check.
+// An SQL aggregate over performance_schema.threads that counts client connections. The agent also uses it,
+// and the next two, to detect blocked writes.
 export const CLIENTS = `SUM(${CLIENT})`;
 /**
  * An SQL aggregate that is nonzero during an election or another group action, when a read-only primary is
@@ -21,8 +22,9 @@ export const committing = (seconds: number): string =>
 
 /**
  * Returns what blocks writes on a primary, judged from a single query. This is the fallback when the agent
- * does not publish it. Times are those of whole statements, so a single old statement in its commit may just
- * be a big transaction. The count of connections includes this session.
+ * does not report it. CommitsStalled needs two old statements that are committing: the server reports only a
+ * statement's total age, so a single one may just be a big transaction. The count of connections includes
+ * this session.
  */
 export async function readBlocker({ server, dialect }: MemberSession): Promise<Blocker | undefined> {
   const [row] =

@@ -14,12 +14,13 @@ export type UntypedRow = Readonly<Record<string, unknown>>;
 /** Runs a query on the server and returns its rows. */
 export type QueryRows = (query: string) => Promise<readonly UntypedRow[]>;
 
-/** ER_NO_SUCH_THREAD */
+/** MySQL's error number for a KILL of a session that does not exist (ER_NO_SUCH_THREAD). */
 const NO_SUCH_THREAD = 1094;
 
 /**
- * Matches a session that may be writing to the binary log. XA PREPARE and FLUSH LOGS do so in the state
- * `starting`. A reader of the log never writes to it, and a purge must be able to end it on a full volume.
+ * An SQL condition for a session that may be writing to the binary log, and so is unsafe to kill on a full
+ * volume. XA PREPARE and FLUSH LOGS write in the state `starting`. Binlog dump threads are excluded: they
+ * never write, and must be killable so that logs can be purged.
  */
 const MAY_WRITE_LOG = `PROCESSLIST_COMMAND <> 'Sleep' AND IFNULL(PROCESSLIST_INFO, '') NOT IN ('${START}', '${STOP}')
   AND PROCESSLIST_STATE IN ('waiting for handler commit', 'query end', 'starting') AND NOT ${IS_BINLOG_READER}`;
@@ -54,8 +55,9 @@ export async function killSession(rows: QueryRows, id: number): Promise<boolean>
 }
 
 /**
- * Kills each session whose `id` the query selects, with the guard of `killSession`. Returns the number of
- * selected sessions, including those that were skipped or had already ended.
+ * Kills each session whose `id` the query selects, except those whose commit waits on a full volume (see
+ * `killSession`). Returns the number of selected sessions, including those that were skipped or had already
+ * ended.
  */
 export async function endMatching(sql: { readonly rows: QueryRows }, query: string): Promise<number> {
   const sessions = await sql.rows(query);

@@ -91,18 +91,23 @@ const QUERIES = {
   metadata: `${select(LOCKED_OBJECT)} FROM ${WANTED_AND_HELD}
     JOIN performance_schema.threads h ON h.THREAD_ID = held.OWNER_THREAD_ID
     WHERE (held.LOCK_STATUS = 'GRANTED' OR ${IS_AHEAD}) AND ${IS_CONFLICTING}`,
-  /** FLUSH TABLES waits for the tables that were open when it began. */
+  /**
+   * Finds the sessions that block a FLUSH TABLES, which waits for the tables that were open when it began.
+   */
   flush: `${select(LOCKED_OBJECT)} FROM performance_schema.threads w
     JOIN performance_schema.metadata_locks held ON held.OBJECT_TYPE = 'TABLE' AND held.LOCK_STATUS = 'GRANTED'
     JOIN performance_schema.threads h ON h.THREAD_ID = held.OWNER_THREAD_ID
     WHERE w.PROCESSLIST_STATE = 'Waiting for table flush' AND NOT h.PROCESSLIST_STATE <=> w.PROCESSLIST_STATE
       AND held.OBJECT_SCHEMA <> 'performance_schema' AND NOT ${NAMES_OTHER_TABLES}
       AND (h.PROCESSLIST_COMMAND <> 'Sleep' AND h.PROCESSLIST_TIME > 1 AND NOT ${BEGAN_LATER} OR ${hasLockedTables('h')})`,
-  /** On a donor, DDL waits for some stages of the clone. Only information_schema shows that state. */
+  /**
+   * Finds the sessions on a donor that wait for a running clone, as DDL does during some of its stages. Only
+   * information_schema shows that thread state.
+   */
   clone: `${select("'the data files, for a clone'")} FROM performance_schema.threads w
     JOIN performance_schema.threads h ON h.PROCESSLIST_COMMAND = 'clone'
     WHERE w.PROCESSLIST_ID IN (SELECT ID FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for clone%')`,
-  /** Waits for InnoDB row locks. This query needs MySQL 8.0. */
+  /** Finds the sessions that wait for InnoDB row locks, and their blockers. This query needs MySQL 8.0. */
   row: `${select("'rows'")} FROM performance_schema.data_lock_waits waits
     JOIN performance_schema.threads w ON w.THREAD_ID = waits.REQUESTING_THREAD_ID
     JOIN performance_schema.threads h ON h.THREAD_ID = waits.BLOCKING_THREAD_ID WHERE TRUE`,

@@ -58,8 +58,9 @@ const rowsOf = (rights: Rights, values: readonly string[], from: string, account
   `SELECT ${account}, '${rights}' AS rights, CRC32(SHA2(${joined(values)}, 256)) AS checksum FROM ${from}`;
 
 /**
- * Returns an SQL condition that is true if the role is among the copied accounts. Other roles cannot be
- * granted on the follower.
+ * Returns an SQL condition that is true if the role is one of the user accounts that a follower copies from
+ * its source. Grants of other roles, such as a cloud provider's, are not compared, because they cannot exist
+ * on the follower.
  */
 const isCopied = (role: string): string => `(${role}) IN (SELECT user, host FROM accounts)`;
 

@@ -85,8 +85,9 @@ class AccountComparison {
     if (!there) return here && !isHostName(here.host) ? DROPPED : undefined;
     if (!here) return MISSING;
     if (this.#isShutOut(there)) return AT_HOST_NAME;
-    // Ignore the login properties of any remaining account with a host name. No client can log in to it on
-    // the follower, and none needs to.
+    // Members do not resolve host names, so no client can use an account with a host name on the follower.
+    // Accounts that clients need were reported above; for the others, differences in passwords and other
+    // login properties are ignored.
     const isReachable = !isHostName(there.host);
     const isLockedByCopy = !there.isPortable && here.isLocked;
     if (isReachable && canLogIn(there) && (!here.hasPlugin || isLockedByCopy)) return WITHOUT_PLUGIN;

@@ -49,8 +49,8 @@ const NORMALIZERS: Readonly<Record<string, (value: string) => string>> = {
 };
 
 /**
- * Variables that are read but not compared directly. The special cases below and the comparison of accounts
- * need them.
+ * Further variables to read from both servers. They are not simply compared for equality, but used to compare
+ * time zones, mandatory roles and accounts, and to word the advice about collation_server.
  */
 const OTHERS = ['time_zone', 'character_set_server', 'activate_mandatory_roles', 'skip_name_resolve'];
 
@@ -92,7 +92,9 @@ export function parseSettings(json: string): GlobalVariables {
 }
 
 /**
- * The maximum length of a value that a message quotes. A longer value would crowd out the other differences.
+ * The maximum length of a variable's value in the advice that tells the user what to put in spec.config. For
+ * a longer value, the advice only says to copy it from the source, which leaves room in the status message
+ * for other differences.
  */
 const MAX_SHOWN_CHARS = 250;
 

@@ -30,9 +30,9 @@ export async function readTenants(db: Queryable, condition = 'TRUE'): Promise<st
 }
 
 /**
- * Returns the statement that locks the tenants' accounts. It also restores the attribute that marks each as a
- * tenant's, because a user can remove that attribute, and the account's record is deleted when the source
- * drops the account.
+ * Returns the statement that locks the tenants' accounts, and sets the attribute that identifies each as a
+ * tenant's. A user may have removed that attribute. It is the only identification left once the source drops
+ * the account, because only the change of the owners table replicates.
  */
 export const lockTenants = (users: readonly string[]): string =>
   `ALTER USER IF EXISTS ${users.map((user) => `${quoteText(user)}@'%'`)} ACCOUNT LOCK ${TENANT_ATTRIBUTE}`;

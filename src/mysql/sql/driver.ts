@@ -57,8 +57,8 @@ interface PrivateFields {
 }
 
 /**
- * The size that each packet or value is assumed to have for the reply limit, since even an empty one takes
- * memory.
+ * The assumed memory cost of each received packet or value, even an empty one. `replyLimit` divided by this
+ * is the maximum number of them that a server may send.
  */
 const ITEM_BYTES = 32;
 const BINARY_CHARSET = 63;

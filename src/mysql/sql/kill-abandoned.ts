@@ -7,7 +7,10 @@ import { NEVER_WAIT_FOR_GROUP } from './preamble.ts';
 import type { Sql } from './queryable.ts';
 import { quoteText } from './quote.ts';
 
-/** The connection attribute that holds a session's random tag. */
+/**
+ * The name of the connection attribute that holds a random id for each of the operator's sessions. After a
+ * timeout, a second session finds the first by this id and kills it.
+ */
 export const TAG_ATTRIBUTE = 'mysql_operator_session';
 
 /**
@@ -33,10 +36,12 @@ export function mustFinish(statements: string): boolean {
 }
 
 /**
- * Kills the session with this tag from another session of the same account, which needs no privilege. A saved
- * connection id could belong to another client after a restart, or if the address now leads to another
- * server. With `isLocal`, all sessions are searched, because the pod's own account has a different host at
- * the administrative interface.
+ * Kills the session whose connection attribute holds the random id `tag`. `sql` is another session of the
+ * same account, which needs no privilege for that. A saved connection id would be unsafe: it could belong to
+ * another client after a restart, or if the address now leads to another server.
+ *
+ * With `isLocal`, the sessions of all accounts are searched, because the pod's local user has different hosts
+ * on the Unix socket and on the administrative interface.
  */
 export async function killTagged(sql: Sql, tag: string, isLocal = false): Promise<void> {
   await sql.results(NEVER_WAIT_FOR_GROUP).catch(() => undefined);

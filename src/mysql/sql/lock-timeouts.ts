@@ -1,6 +1,7 @@
 /**
- * How long our statements wait for a lock. MySQL's default is a year, and applications queue behind a
- * statement that waits for an exclusive lock. So the preamble sets a short timeout, and callers try again.
+ * Defines how long the operator's statements wait for a lock. MySQL's default is a year, and applications
+ * queue behind a statement that waits for an exclusive lock. So each session starts with a short timeout, and
+ * callers retry.
  */
 
 /** The timeout of all our sessions, for metadata locks and row locks. MySQL allows no shorter one. */
@@ -19,13 +20,13 @@ const LONGER_TIMEOUTS = {
    */
   fencePrimary: 2,
   /**
-   * The timeout for each table when all are locked for a snapshot, which must succeed on a busy server too.
-   * locks/deadline.ts limits the total wait to less.
+   * The timeout for each table when all are locked for a snapshot. It is above the default so that locking
+   * succeeds on a busy server too. `lockWithDeadline` normally ends the whole statement slightly earlier.
    */
   lockTables: 2,
   /**
-   * The timeout for a bootstrap or join. No Service routes to the member yet, and a failure delays its
-   * return.
+   * The lock timeout for a bootstrap or join. A longer wait blocks no clients, because no Service routes to
+   * the member yet, whereas a failure would keep the member out of the group for longer.
    */
   startMember: 5,
   /**

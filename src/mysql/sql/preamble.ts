@@ -41,23 +41,23 @@ const FOR_ANY_ACCOUNT = [
 const RESTRICTED = `${NEVER_UNINDEXED}, max_error_count = 1024`;
 
 /**
- * The preamble for an account without administrative privileges, as on a follower's source. It includes SET
- * NAMES, because a server may ignore the character set of the login.
+ * The SET statement that initializes a session of an account without administrative privileges, as on a
+ * follower's source. It includes SET NAMES, because a server may ignore the character set of the login.
  */
 export const UNPRIVILEGED_PREAMBLE = `SET NAMES utf8mb4 COLLATE utf8mb4_general_ci, ${FOR_ANY_ACCOUNT}`;
 
 const PREAMBLE = `${UNPRIVILEGED_PREAMBLE}, ${RESTRICTED}`;
 
 /**
- * Returns the preamble for a user. Only the operator's account and the local one are known to have the
- * privileges for the full one.
+ * Returns the SET statement that initializes a session of this user. Variables that need
+ * SESSION_VARIABLES_ADMIN are included only for the operator's account and the pod's local account.
  */
 export const preambleFor = (user: string | undefined): string =>
   user === OPERATOR_USER || user === 'mysql' ? PREAMBLE : UNPRIVILEGED_PREAMBLE;
 
 /**
- * The preamble for the mysql command-line client. It keeps the default collation, which mysqldump also uses
- * for a user's `--where`.
+ * The SET statement that initializes a session of the mysql command-line client. It keeps the default
+ * collation, so that a user's `--where` condition matches the same rows as in mysqldump.
  */
 export const CLIENT_PREAMBLE = `SET NAMES utf8mb4, ${FOR_ANY_ACCOUNT}, ${RESTRICTED}`;
 

@@ -2,7 +2,10 @@
 
 export const quoteName = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
 
-/** Returns a string literal. It needs a session without NO_BACKSLASH_ESCAPES, which the preamble ensures. */
+/**
+ * Returns an SQL string literal. It is valid only without NO_BACKSLASH_ESCAPES; the operator's sessions clear
+ * sql_mode when they start.
+ */
 export const quoteText = (text: string): string => `'${text.replace(/[\\']/g, '\\$&')}'`;
 
 /** A binary literal, which means the same under every sql_mode and character set. */

@@ -1,4 +1,4 @@
-/** A session on a MySQL server: it begins with the preamble, and every statement has a deadline. */
+/** A session on a MySQL server. It starts with fixed session variables, and every statement has a timeout. */
 
 import { randomUUID } from 'node:crypto';
 import { Disconnected } from '../../errors.ts';
@@ -69,7 +69,10 @@ export class Session implements Sql, Queryable, Disposable {
     signal?.addEventListener('abort', this.#abort);
   }
 
-  /** Logs in without sending the preamble, and without a fallback to the administrative interface. */
+  /**
+   * Only logs in. Unlike `open`, it sets no session variables, and does not fall back to the administrative
+   * interface.
+   */
   static async login(options: SessionOptions): Promise<Session> {
     const session = new Session(await loadDriver(), options);
     try {
@@ -93,7 +96,8 @@ export class Session implements Sql, Queryable, Disposable {
     try {
       await session.results(preambleFor(options.user)).catch((error: unknown) => {
         if (serverError(error) !== ER_SPECIFIC_ACCESS_DENIED) throw error;
-        // On a follower's source, an unprivileged account may have the same name as one of the operator's.
+        // Set only the variables that need no privilege. The user name suggested one of the operator's
+        // accounts, but on a follower's source an unprivileged account may have the same name.
         return session.results(UNPRIVILEGED_PREAMBLE);
       });
     } catch (error) {

@@ -18,8 +18,8 @@ import { readState } from './state.ts';
 import { withTableStats } from './table-stats.ts';
 
 /**
- * The time after which no further tenant's request is begun. It is short, like the timeout below, because a
- * failover may be waiting for the reconcile.
+ * The time that one reconcile may spend on tenants before it leaves the remaining MysqlDatabases to the next
+ * one. It is short, like the timeout below, because a failover may be waiting for the reconcile to end.
  */
 const BUDGET_MS = 3_000;
 /** The timeout of the whole session that applies the tenants' changes. */
@@ -70,7 +70,8 @@ export function mysqlTenants(
           Number(await value(session, MAY_WRITE)) === 1;
         const state = await readState(session, access.groupName, wanted);
         const plan = planTenants(wanted, state);
-        // The check for free space writes to the owners table, which exists only after the first tenant.
+        // On an almost full volume, each step first tests for space with a write to the owners table. That
+        // table does not exist before the first tenant, so no step can run then.
         const lacksTable = isLowOnSpace && state.owners.length === 0;
         const end = performance.now() + BUDGET_MS;
         const result = await runPlan(

@@ -66,9 +66,10 @@ async function dropUser(session: MemberSession, name: string): Promise<void> {
 }
 
 /**
- * Replaces an account with a locked one that has the recorded grants and a random password. A follower's
- * accounts date from its seed, when the name may have belonged to another tenant. Stored objects need their
- * definer's account even if it never logs in.
+ * Replaces a tenant's account with a locked one that has the grants recorded in the owners table and a random
+ * password. This is needed after a promotion: a follower's accounts date from its initial copy, when the name
+ * may have belonged to another tenant. The account is not just dropped, because stored objects may need it as
+ * their definer.
  */
 async function recreate(name: string, { session, group }: StepContext): Promise<void> {
   const [owner] = await readOwners(session, name);
@@ -142,8 +143,8 @@ async function setAccount(
   const access = { database, pattern: account.grantSchema(database), grants: user.grants };
   const before = accessTo(database, live?.record);
   if (before && before.pattern !== access.pattern) await revokeAll(session, user.name, before);
-  // If the account has changed, forget the digests and test logins of its other databases. The new
-  // fingerprint would otherwise make them look current.
+  // If the account was altered by hand or got a new password, its access to its other databases must be
+  // applied and tested again. So remove the digests and login results that record that access as up to date.
   const others = (live?.record?.databases ?? [])
     .filter((one) => one !== before)
     .map((one) =>

@@ -55,8 +55,8 @@ export class NameOwnership {
   }
 
   /**
-   * True if a MysqlDatabase listed this account on the Mysql from which the data was copied, and has not
-   * moved to this Mysql yet.
+   * True if the account came with data that was restored or replicated from another Mysql, and the
+   * MysqlDatabase that used it there does not refer to this Mysql yet.
    */
   awaitsObject({ name, databases = [] }: PlannedAccount): boolean {
     const listedBy = Object.entries(this.ownerOf('user', name)?.claim?.objects ?? {});
@@ -68,8 +68,8 @@ export class NameOwnership {
   }
 
   /**
-   * True if the request may drop the name, because an earlier generation of the same object claimed it on
-   * this Mysql.
+   * True if this MysqlDatabase may drop the database or user, because the owners table shows that an earlier
+   * generation of the same object used it on this Mysql.
    */
   mayDrop(kind: Owner['kind'], name: string, { id, generation }: TenantRequest): boolean {
     const claim = this.ownerOf(kind, name)?.claim;

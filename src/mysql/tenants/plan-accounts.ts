@@ -49,12 +49,16 @@ export class AccountPlanner {
   readonly #kept: { name: string; database: string; objects: readonly StoredObjects[] }[] = [];
   readonly #revoked: TenantStep[] = [];
   /**
-   * The steps that record each user's owner. All requests that list the user share them, because any request
-   * may fail, and an account without a row in the owners table would belong to no tenant.
+   * The steps that write each user's row in the owners table, by user name. They are part of the plan of
+   * every MysqlDatabase that lists the user, and run only once. Otherwise, if the first object failed,
+   * another could create an account that belongs to no tenant.
    */
   readonly #owning = new Map<string, readonly TenantStep[]>();
 
-  /** `served` lists the requests that were given their database, oldest first. */
+  /**
+   * `served` lists the requests of the MysqlDatabases that get or keep their database in this plan, oldest
+   * first. Only their users may log in.
+   */
   constructor(
     served: readonly TenantRequest[],
     { accounts, stored = [], mentions = [] }: ServerState,
@@ -194,8 +198,9 @@ export class AccountPlanner {
   }
 
   /**
-   * Reports the privileges that were kept for stored objects. The MysqlDatabase of the affected database may
-   * be gone, so the others that list the user get a warning too.
+   * Returns the problems and warnings about privileges that could not be revoked, because a user's stored
+   * objects need them. The MysqlDatabase of the affected database gets the problem. It may have been deleted,
+   * so the others that list the user get a warning.
    */
   #keptAccess(request: TenantRequest): Part[] {
     return this.#kept.map(({ name, database, objects }): Part => {

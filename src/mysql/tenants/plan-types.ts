@@ -6,8 +6,9 @@ import type { TenantOutcome } from './port.ts';
 
 export interface PlannedAccount extends ServerAccount {
   /**
-   * Set if the account's record was copied from another group. The account is `outdated` if it differs from
-   * the record or is missing, as after a follower's promotion.
+   * Set if the account's row in the owners table was written by another Mysql, and came with restored or
+   * replicated data. `exact` means that the account matches that row. `outdated` means that it differs or is
+   * missing, as after a follower's promotion.
    */
   readonly copy?: 'exact' | 'outdated' | undefined;
   /** The account's connection limit, or 0 if it has none. */
@@ -19,7 +20,10 @@ export interface PlannedAccount extends ServerAccount {
 export interface ServerState {
   readonly owners: readonly Owner[];
   readonly databases: readonly string[];
-  /** The incarnation number of each database whose name has been used before, by name in lower case. */
+  /**
+   * The drop counter (incarnation) of each database name that has been used before, keyed by the name in
+   * lower case. It distinguishes a recreated database from an earlier one of the same name.
+   */
   readonly incarnations?: ReadonlyMap<string, number>;
   readonly accounts: readonly PlannedAccount[];
   readonly stored?: readonly StoredObjects[];

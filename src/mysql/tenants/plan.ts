@@ -89,10 +89,10 @@ class Planner {
   }
 
   /**
-   * Returns the steps that clear the claims of MysqlDatabases that no longer use this Mysql. An object that
-   * has moved to another Mysql must not be able to return with `ensure: absent` and drop the database here.
-   * Claims that came with copied data stay: they allow no drop here, and show which objects are still to
-   * come.
+   * Returns the steps that clear stale claims. A claim records which MysqlDatabase uses a database and so may
+   * drop it. An object that has moved to another Mysql must not be able to return with `ensure: absent` and
+   * drop the database here. Claims that came with data copied from another Mysql stay: they allow no drop
+   * here, and show which objects have yet to move here.
    */
   #lapsedClaims(): TenantStep[] {
     const ids = new Set(this.#wanted.requests.filter(({ isRefused }) => !isRefused).map(({ id }) => id));
@@ -126,8 +126,9 @@ class Planner {
   }
 
   /**
-   * Whether the request may drop the present database. Without confirmDrop, a rollback looks like a new
-   * request, so such a request drops only the first database of its name.
+   * True if the request may drop the existing database. That takes a matching confirmDrop, unless the
+   * database is this object's own and this is the first drop for both the name and the object. A repeated
+   * `ensure: absent` may only be an old manifest that a rollback has applied again.
    */
   #hasConsent(request: TenantRequest): boolean {
     const { database, confirmDrop, wasAbsent } = request;
@@ -145,8 +146,9 @@ class Planner {
   }
 
   /**
-   * Returns the step that raises a database's incarnation number if its name was released or the database is
-   * gone. This happens when the name is taken again, so it also counts interrupted drops.
+   * Returns the step that raises the drop counter (incarnation) of a database name if an earlier database had
+   * that name, so that an old drop request cannot drop the new one. Counting when the name is reused, and not
+   * at the drop, also covers interrupted drops.
    *
    * Legacy (data of 7254da1): That release recorded no incarnation when it dropped a tenant's database, so
    * the drop is counted when the name is taken again.
@@ -175,15 +177,15 @@ class Planner {
 
   /**
    * Returns the steps that create a database. The owner is recorded first, or a crash could leave a database
-   * that no tenant can ever claim.
+   * without an owner, whose name would be refused to every tenant.
    */
   #createDatabase(request: TenantRequest): TenantStep[] {
     const { namespace, database: name } = request;
     const key = ownerKey('database', name);
     const owner: Owner = { kind: 'database', name, namespace, claim: this.#names.claimOf([request]) };
     this.#used.add(key);
-    // For a name that is already owned, the incarnation is raised only after the database is created.
-    // Otherwise a creation that keeps failing would write on every retry.
+    // If the name still has an owner but its database is gone, raise the name's drop counter only after the
+    // database is created. Otherwise a CREATE DATABASE that keeps failing would raise it on every retry.
     const row = this.#rows.get(key);
     const isNewlyHandedOver = !row?.claim && this.#wanted.handOver.some(({ database }) => database === name);
     return [

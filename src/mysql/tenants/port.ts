@@ -1,6 +1,6 @@
 /**
  * The `Tenants` interface, which manages the databases and accounts of MysqlDatabases on the servers.
- * client.ts implements it for real servers.
+ * `mysqlTenants` implements it for real servers.
  */
 import type { DatabaseReason } from '../../api/reasons.ts';
 import type { Access, Member, WantedUser } from '../members.ts';

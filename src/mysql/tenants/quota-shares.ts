@@ -27,13 +27,17 @@ export interface Demand {
 const fullShare = ({ asked, limit, sessions }: Demand): number =>
   asked ?? Math.max(DEFAULT_CONNECTIONS, limit || sessions);
 
-/** Returns the user's full share, capped at the limit that the account has now. */
+/**
+ * Returns the connections that a user both wants and already has: its desired limit, capped at the account's
+ * current limit.
+ */
 const heldShare = (demand: Demand): number => Math.min(fullShare(demand), demand.limit || Infinity);
 
 /**
- * Returns each user's limit by its name, with 0 for a user that is refused. Once the server has these limits,
- * the result no longer depends on the sessions. `demands` has the users of the oldest object first, and
- * `reserved` connections are not given to new users or raised limits.
+ * Divides a namespace's connection quota, and returns each user's limit by name, with 0 if nothing is left
+ * for the user. The result is stable: once these limits are applied, it no longer varies with the number of
+ * open sessions. `demands` must list the users of the oldest MysqlDatabase first. `reserved` connections are
+ * withheld from new users and from increases.
  */
 export function divideQuota(quota: number, demands: readonly Demand[], reserved = 0): Map<string, number> {
   const working = demands.filter(({ account }) => account === 'live' || account === 'copied');
@@ -58,8 +62,9 @@ export function divideQuota(quota: number, demands: readonly Demand[], reserved 
   for (const user of demands) if (user.account === 'locked') raise([user], heldShare);
   for (const user of [...working, ...demands]) raise([user], fullShare);
 
-  // An account that had no limit may need more than the primary shows: at a peak, on a secondary or after a
-  // wake. Such accounts get half of the rest, and the other half stays free for new users.
+  // An account that had no limit may need more connections than it has open on the primary now: at a peak, on
+  // a secondary, or because the Mysql has just woken. Such accounts share half of the remaining quota, and
+  // the other half stays free for new users.
   const unlimited = working.filter(({ account, asked, limit }) => account === 'live' && !asked && !limit);
   left = Math.floor(left / 2);
   raise(unlimited, () => MAX_CONNECTIONS);

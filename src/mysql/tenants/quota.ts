@@ -46,8 +46,9 @@ export class ConnectionQuota {
     const usersIn = Map.groupBy(listing.keys(), (name) => listing.get(name)?.[0]?.namespace ?? '');
     for (const [namespace, users] of usersIn) {
       const own = new Map(accountsIn.get(namespace)?.map((one) => [one.name, one]));
-      // MysqlDatabases move to a restored Mysql one by one, and the first must not take the others' share of
-      // the quota.
+      // After a restore, MysqlDatabases are switched to the new Mysql one by one. Reserve the connections of
+      // the accounts whose objects have not switched yet, so that the first objects cannot take the whole
+      // quota.
       const awaited = [...own.values()]
         .filter((one) => !listing.has(one.name) && names.awaitsObject(one))
         .map(({ name, limit }) => [name, limit || DEFAULT_CONNECTIONS] as const);
@@ -62,7 +63,8 @@ export class ConnectionQuota {
     const share = this.#shares.get(request.namespace)?.get(name);
     if (share === undefined) return { user: requested };
     if (share === 0) return { trouble: this.#exceeded(requested, request, 'it cannot log in') };
-    // The request's digest covers only the limit that was asked for, or the default one.
+    // An account is updated only if its digest changes, and the request's digest covers only the requested or
+    // default limit. So append the assigned limit if it differs.
     const isAsRequested = share === (maxConnections ?? DEFAULT_CONNECTIONS);
     const digest = isAsRequested ? requested.digest : `${requested.digest} ${share}`;
     const user = { ...requested, maxConnections: share, digest };
@@ -78,7 +80,8 @@ export class ConnectionQuota {
 
   #demandOf(name: string, found: PlannedAccount | undefined): Demand | undefined {
     const account = this.#stateOf(found);
-    // Ignore the limit of an outdated account, because it dates from the standby's seed.
+    // Ignore the limit of an account that dates from a standby's initial copy, because later changes on the
+    // source have not replicated.
     const limit = found?.copy === 'outdated' ? 0 : (found?.limit ?? 0);
     const users = this.#listing.get(name)?.flatMap((request) => request.users);
     const user = users?.find((one) => one.name === name);
@@ -89,7 +92,8 @@ export class ConnectionQuota {
   }
 
   #stateOf(account: PlannedAccount | undefined): Demand['account'] {
-    // Without a record, the account's creation was cut short, and it has never worked.
+    // An account without a record in the owners table counts as missing: its creation was interrupted, so it
+    // has never worked.
     if (!account?.databases) return 'none';
     if (!account.isLocked) return 'live';
     return this.#names.awaitsObject(account) ? 'copied' : 'locked';

@@ -7,8 +7,9 @@ import type { RequestPlan, TenantPlan, TenantStep } from './plan-types.ts';
 import type { TenantOutcome, TenantProblem, TenantsResult } from './port.ts';
 
 /**
- * Returns the plan without the steps that record claims. Claims matter only to a later drop, so a
- * MysqlDatabase can be Ready without them while the server takes no writes.
+ * Returns the plan without its `claim` steps, which record which MysqlDatabase may drop each database and
+ * user. Only a later drop needs that record, so a MysqlDatabase can be Ready without it while the server
+ * takes no writes.
  */
 export function withoutClaims({ first, requests }: TenantPlan): TenantPlan {
   const without = (steps: readonly TenantStep[]) => steps.filter((step) => step.do !== 'claim');
@@ -16,8 +17,9 @@ export function withoutClaims({ first, requests }: TenantPlan): TenantPlan {
 }
 
 /**
- * True if a request only records claims or retries logins, and so runs last. Otherwise logins that fail for
- * lack of connections would leave no time to apply the limit that frees some.
+ * True if a MysqlDatabase's steps only record who may drop a name, or repeat a failed test login. Such steps
+ * run last. Otherwise, on a server without free connections, failing logins could use up the time before
+ * another tenant's connection limit is lowered.
  */
 const canWait = ({ steps }: RequestPlan): boolean =>
   steps.every((step) => step.do === 'claim' || (step.do === 'setUser' && step.isRetry));
@@ -55,8 +57,9 @@ export async function runPlan(
 }
 
 /**
- * A request's outcome, with flags for the retry. `mayLast` marks a wait that may be long, and so must not
- * keep the reconciler or the Mysql awake. `lacksClaim` means that a claim is still to be written.
+ * The outcome for one MysqlDatabase, with flags that control the retry. `mayLast` marks a wait that may be
+ * long, such as a blocked drop, and so must not keep the reconciler or the Mysql awake. `lacksClaim` means
+ * that the record of which object may drop a name could not be written yet.
  */
 type Outcome = TenantOutcome & { readonly mayLast?: boolean; readonly lacksClaim?: boolean };
 
@@ -64,8 +67,9 @@ async function runRequest(plan: RequestPlan, run: (step: TenantStep) => Promise<
   let { users, trouble } = plan;
   let lacksClaim = false;
   for (const step of plan.steps) {
-    // Do not claim a user whose setup failed. With the claim, the retry would take a password from copied
-    // data for this Mysql's own, and retain it.
+    // If a user's setup failed, do not record the user as belonging to this Mysql. The retry would then
+    // assume that this Mysql had set the current password, and keep it valid as the secondary one, although
+    // it may be an old password from a backup.
     if (step.do === 'claim' && step.owner.kind === 'user' && !users.includes(step.owner.name)) continue;
     try {
       await run(step);

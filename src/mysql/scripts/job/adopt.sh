@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Turns the copy on this volume into a member's data directory. A private server replays the fetched binary
+# Turns the copy on this volume into a member's data directory. A temporary mysqld replays the fetched binary
 # log, verifies the data, and sets this Mysql's accounts. Only then is the copy renamed into place.
 #
 # With ADOPT=verify, the copy is deleted after the verification. A restore runs this script twice, with
@@ -45,7 +45,7 @@ fi
 # new_mark GTID_SET: Sets `mark` to the GTID that begins a new timeline (src/mysql/group/timeline.ts).
 new_mark() {
   local source number newest=0 random
-  # A new mark must sort after all earlier ones. Its UUID is of version 7, which begins with the milliseconds
+  # This GTID must sort after all earlier ones. Its UUID is of version 7, which begins with the milliseconds
   # since the epoch.
   for source in ${1//,/ }; do
     [[ $source =~ ^([0-9a-f]{8})-([0-9a-f]{4})-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}:1$ ]] || continue

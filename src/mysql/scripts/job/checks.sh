@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Checks that a copy can be restored, using the private server (job.sh) that runs on it. Every backup runs
+# Checks that a copy can be restored, using the Job's mysqld (job.sh) that runs on it. Every backup runs
 # these checks too, so they must not add a GTID.
 
 # The number of tables that read_tables reads before it restarts the server.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Clones a running server into copy/, and checks that the copy can be restored. A private server runs MySQL's
+# Clones a running server into copy/, and checks that the copy can be restored. A temporary mysqld runs
 # CLONE, which neither stops nor reconfigures the donor. The donors are the members in job/donors, or an
 # external server given by DONORS, CLONE_USER and CLONE_PASSWORD.
 set -euo pipefail
@@ -17,7 +17,7 @@ ROTATION=$((5 * SILENT))
 MOST_CUT=3
 # The exit status of `fits` if the donor responds, but its data is incompatible.
 UNFIT=2
-# The data directory of the private server that runs CLONE.
+# The data directory of the Job's mysqld that runs CLONE.
 RECIPIENT=$JOB/recipient
 started=$(time_of -1)
 # True if the donor is an external server, and not a member.
@@ -98,11 +98,11 @@ copy() {
   ! wait "$client" || done=yes
   kill "$follower" 2>/dev/null || :
   if wait "$follower" 2>/dev/null; then trouble='it has vanished'; else trouble=$(<"$RUN/said"); fi
-  # Error 2013 (lost connection) means that the private server itself has exited.
+  # Error 2013 (lost connection) means that the Job's mysqld itself has exited.
   [[ $trouble != 'ERROR 2013 '* ]] || broken
   [ -n "$done" ]
 }
-# Logs the progress of the clone. If the donor stops responding, kills the private server and returns.
+# Logs the progress of the clone. If the donor stops responding, kills the Job's mysqld and returns.
 follow() {
   local copied last='' total='' moved=$SECONDS
   while pause "$LOOK"; do

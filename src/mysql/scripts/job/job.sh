@@ -94,7 +94,7 @@ private_config() {
   private_memory_options
   lines "${EXTRA_CONFIG:-}"
 }
-# start_private FOLDER: Starts the private server on a data directory, and waits until it accepts queries.
+# start_private FOLDER: Starts the Job's mysqld on a data directory, and waits until it accepts queries.
 start_private() {
   DATA=$1
   private_config >"$RUN/my.cnf"
@@ -114,7 +114,7 @@ finish_clone() {
   start_private "$DATA"
   empty_tables "<> 'InnoDB'"
 }
-# own STATEMENTS [OPTION…]: Runs statements on the private server, and sets `answer` to the output. Gives up
+# own STATEMENTS [OPTION…]: Runs statements on the Job's mysqld, and sets `answer` to the output. Gives up
 # if the client fails.
 own() {
   answer=$(sql --raw "${@:2}" 2>&1 < <(lines "$1")) && return

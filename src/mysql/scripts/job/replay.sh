@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Replays the binary log that `backup fetch` has written to the volume. The private server (job.sh) applies
+# Replays the binary log that `backup fetch` has written to the volume. The Job's mysqld (job.sh) applies
 # the files as relay logs, as if a replication source had sent them.
 
 # The interval between progress messages, in seconds.

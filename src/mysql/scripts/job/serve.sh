@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Starts private servers and scripts at the request of the program in the neighbouring container
+# Starts temporary MySQL servers and scripts at the request of the program in the neighbouring container
 # (src/private-server), which makes all decisions. Each container holds one end of a pipe, and so notices when
 # the other exits. A Job may run an older program with this script, so a request must never change its
 # meaning.

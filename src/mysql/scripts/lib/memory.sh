@@ -111,7 +111,7 @@ tune_allocator() {
   local limit; limit=$(memory_limit)
   [ -z "$limit" ] || export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-$((limit >> 29))} MALLOC_{MMAP,TRIM}_THRESHOLD_=2097152 TCMALLOC_AGGRESSIVE_DECOMMIT=1
 }
-# Prints the memory settings for a Job's private server (job.sh), which has no clients.
+# Prints the memory settings for a Job's temporary mysqld (job.sh), which has no clients.
 private_memory_options() {
   local limit; limit=$(memory_limit)
   # Give the buffer pool up to half of the memory, because a replay is six times slower with 32 MiB than with

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Initialises data directories and starts mysqld, both for a member (run.sh) and for a Job's private server
+# Initialises data directories and starts mysqld, both for a member (run.sh) and for a Job's temporary mysqld
 # (job.sh).
 . "$SCRIPTS/versions.sh"
 . "$SCRIPTS/time-zones.sh"
@@ -12,7 +12,7 @@ make_data() {
   # shellcheck disable=SC2086
   "$MYSQLD" --defaults-file="$CONFIG/init.cnf" --initialize-insecure --datadir="$1" --tmpdir="${TMPDIR:-/tmp}" ${MYSQLD_INIT_OPTIONS:-} "${@:2}"
 }
-# Prints the first lines of my.cnf, which members and private servers share.
+# Prints the first lines of my.cnf, which members and the temporary servers of Jobs share.
 server_options() {
   lines '[mysqld]' "datadir = $DATA" "socket = $SOCKET" "pid_file = $RUN/mysqld.pid" "tmpdir = ${TMPDIR:-/tmp}" \
     'secure_file_priv = NULL' "init_file = $RUN/accounts.sql" 'plugin_load_add = auth_socket.so'
