@@ -1,6 +1,8 @@
 /** Writes thousands of converged Mysqls with their objects directly into the store of the API server. */
 
+import type { Mysql, MysqlStatus } from '../../src/api/mysql.ts';
 import { LABEL, ownedLabels, podName } from '../../src/api/names.ts';
+import { resyncStatus } from '../../src/controller/report/resync.ts';
 import { type Api, type JsonObject, resourceKey } from '../../src/dev/fakes/kubernetes/index.ts';
 
 const AT = '2026-01-01T00:00:00Z';
@@ -25,24 +27,27 @@ function addOne(api: Api, name: string): void {
       managers: [],
     });
   };
+  const spec = { size: 3, image: 'mysql:8.4' };
+  const status = {
+    observedGeneration: 1,
+    nodes: names,
+    primary: podName(name, 0),
+    conditions: [
+      {
+        type: 'Ready',
+        status: 'True',
+        reason: 'Healthy',
+        message: '',
+        observedGeneration: 1,
+        lastTransitionTime: AT,
+      },
+    ],
+  } satisfies MysqlStatus;
+  const resync = resyncStatus({ metadata: { name, uid }, spec, status } as Required<Mysql>, new Date(AT));
   put('example.com/v1alpha1', 'Mysql', {
     metadata: { name, uid },
-    spec: { size: 3, image: 'mysql:8.4' },
-    status: {
-      observedGeneration: 1,
-      nodes: names,
-      primary: podName(name, 0),
-      conditions: [
-        {
-          type: 'Ready',
-          status: 'True',
-          reason: 'Healthy',
-          message: '',
-          observedGeneration: 1,
-          lastTransitionTime: AT,
-        },
-      ],
-    },
+    spec,
+    status: { ...status, resync: resync as JsonObject },
   });
   const owner = { apiVersion: 'example.com/v1alpha1', kind: 'Mysql', name, uid, controller: true };
   put('apps/v1', 'StatefulSet', {

@@ -247,7 +247,7 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
     await onSource(
       // the source may be a Mysql, which writes here
       'CREATE DATABASE mysql_operator CHARACTER SET utf8mb4',
-      'CREATE TABLE mysql_operator.warnings (id INT PRIMARY KEY)',
+      'CREATE TABLE mysql_operator.notes (id INT PRIMARY KEY)',
       'CREATE TABLE places (lat FLOAT PRIMARY KEY, n INT)',
       'INSERT INTO places VALUES (51.507351, 0)',
       'CREATE TABLE log (id INT AUTO_INCREMENT PRIMARY KEY, words TEXT, FULLTEXT (words))',

@@ -246,8 +246,10 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     await eventually('it is refused twice', 60, async () =>
       /accounts not set.*accounts not set/s.test(pod.log),
     );
-    // The first backoff is 10 s from the start of a tick. The agent's unit test covers the later ones.
+    // The first backoff is 10 s from the start of a tick.
     assert.ok(performance.now() - began > 8_000, 'the second attempt had no backoff');
+    // The second backoff is 20 s, so no third attempt comes in this time.
+    await pause(13_000);
     assert.equal(pod.log.match(/accounts not set/g)?.length, 2);
     await pod.setSecret('Long-enough-1', 'Long-enough-2', 'Long-enough-3');
     await eventually('the accounts are set', 12, async () => pod.log.includes('accounts set again'));
