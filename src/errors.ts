@@ -1,7 +1,7 @@
 /**
- * The errors with which a call to the Kubernetes API or to a member can fail. src/runtime/server/app.ts turns
- * `Retryable` and `Permanent` into an HTTP response, and src/controller/report/conditions.ts turns them into
- * a condition.
+ * The errors with which a call to the Kubernetes API or to a member can fail.
+ * src/runtime/server/cloudevent-http-handler.ts turns `Retryable` and `Permanent` into an HTTP response, and
+ * src/controller/report/conditions.ts turns them into a condition.
  */
 
 interface Details {

@@ -1,6 +1,6 @@
 /** `npm run test:all`: one suite after the other, on each server and image that there is. */
 import { spawnSync } from 'node:child_process';
-import { command, Misused, type Values } from '../src/tools/command.ts';
+import { command, Misused, type Values } from '../src/tools/script-cli-runner.ts';
 import { gate } from './gate.ts';
 import type { Results } from './results.ts';
 import { installedServers, resultsIn, runSteps, serversIn } from './run-steps.ts';

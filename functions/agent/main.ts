@@ -1,9 +1,9 @@
 /** Entry point of the agent in each member's pod. */
 import { clock } from '../../src/agent/adapters/clock.ts';
-import { firstStartPort } from '../../src/agent/adapters/first-start.ts';
-import { settingsFrom } from '../../src/agent/adapters/settings.ts';
-import { afterFirstStart } from '../../src/agent/tasks/first-start.ts';
-import { log } from '../../src/runtime/plain-log.ts';
+import { firstStartPort } from '../../src/agent/adapters/detect-first-start-in-pod.ts';
+import { settingsFrom } from '../../src/agent/adapters/settings-from-env.ts';
+import { afterFirstStart } from '../../src/agent/tasks/wait-for-first-mysqld-start.ts';
+import { log } from '../../src/runtime/minimal-json-logger.ts';
 
 const HELP = `The member agent of mysql-operator: runs beside mysqld, reports its state, and does the work
 that cannot wait for the reconciler.

@@ -6,11 +6,11 @@ import { startArchive } from '../../src/backup/archiver/start-server.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { credentialsFor } from '../../src/kubernetes/credentials.ts';
 import { sender } from '../../src/kubernetes/request.ts';
-import { MysqlMembers } from '../../src/mysql/client/client.ts';
+import { MysqlMembers } from '../../src/mysql/client/members-client.ts';
 import { archiveVariables, help, readArchiveConfig, readFlags } from '../../src/runtime/config.ts';
 import { createLog } from '../../src/runtime/log.ts';
 import { run } from '../../src/runtime/run-main.ts';
-import { ownNamespace, serve } from '../../src/runtime/serve.ts';
+import { ownNamespace, serve } from '../../src/runtime/run-server-until-signal.ts';
 
 const HELP = `The archiver of mysql-operator: accepts CloudEvents on POST /, and uploads the new binary log
 transactions of the Mysql that each one names. It responds with 204 when the bucket is up to date,

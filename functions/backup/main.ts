@@ -4,16 +4,20 @@
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { checksum } from '../../src/backup/compare/checksum-command.ts';
-import { compare } from '../../src/backup/compare/compare.ts';
+import { compare } from '../../src/backup/compare/compare-restored-tables.ts';
 import { check } from '../../src/backup/full/preflight.ts';
 import { upload } from '../../src/backup/full/upload.ts';
+import type { Job } from '../../src/backup/job/context-and-shared-paths.ts';
 import { emptyScratch } from '../../src/backup/job/empty-scratch-volume.ts';
-import { failureOf, formatTerminationMessage, isExpected } from '../../src/backup/job/failure.ts';
-import type { Job } from '../../src/backup/job/job.ts';
-import { passedProxy } from '../../src/backup/job/proxy.ts';
+import {
+  failureOf,
+  formatTerminationMessage,
+  isExpected,
+} from '../../src/backup/job/format-termination-message.ts';
+import { passedProxy } from '../../src/backup/job/read-http-proxy-settings.ts';
 import { readSettings, settingsHelp, volumeIn } from '../../src/backup/job/settings.ts';
 import { fetchBackup } from '../../src/backup/restore/fetch.ts';
-import { writeFullTextRebuild } from '../../src/backup/restore/full-text.ts';
+import { writeFullTextRebuild } from '../../src/backup/restore/prepare-full-text-rebuild.ts';
 import type { FailureReason, TerminationMessage } from '../../src/backup/status/termination-message.ts';
 import { storeFrom } from '../../src/backup/store/from-env.ts';
 import { Retryable } from '../../src/errors.ts';

@@ -1,7 +1,8 @@
 /** Entry point of the doorbell, the proxy that holds client connections while a sleeping Mysql wakes. */
-import { startDoorbell } from '../../src/doorbell/doorbell.ts';
-import { settingsFrom } from '../../src/doorbell/settings.ts';
-import { log } from '../../src/runtime/plain-log.ts';
+
+import { settingsFrom } from '../../src/doorbell/settings-from-env.ts';
+import { startDoorbell } from '../../src/doorbell/wake-on-connect-proxy.ts';
+import { log } from '../../src/runtime/minimal-json-logger.ts';
 
 const HELP = `The doorbell of mysql-operator: holds connections to a sleeping Mysql, asks the reconciler to wake it,
 and then relays the connections to the primary.

@@ -7,12 +7,12 @@ import { startReconciler } from '../../src/controller/reconciler.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { credentialsFor } from '../../src/kubernetes/credentials.ts';
 import { sender } from '../../src/kubernetes/request.ts';
-import { MysqlMembers } from '../../src/mysql/client/client.ts';
+import { MysqlMembers } from '../../src/mysql/client/members-client.ts';
 import { clusterDomainOf } from '../../src/runtime/cluster-domain.ts';
 import { help, readConfig, readFlags, reconcilerVariables } from '../../src/runtime/config.ts';
 import { createLog } from '../../src/runtime/log.ts';
 import { run } from '../../src/runtime/run-main.ts';
-import { ownNamespace, serve } from '../../src/runtime/serve.ts';
+import { ownNamespace, serve } from '../../src/runtime/run-server-until-signal.ts';
 
 const HELP = `The reconciler of mysql-operator: accepts CloudEvents on POST /, and reconciles the Mysql that each one names.
 

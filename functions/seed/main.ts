@@ -3,22 +3,22 @@
  * server (spec.follow).
  */
 import { existsSync, writeFileSync } from 'node:fs';
-import { isExpected } from '../../src/backup/job/failure.ts';
-import { passedProxy } from '../../src/backup/job/proxy.ts';
+import { isExpected } from '../../src/backup/job/format-termination-message.ts';
+import { passedProxy } from '../../src/backup/job/read-http-proxy-settings.ts';
 import { readSettings } from '../../src/backup/job/settings.ts';
 import { storeFrom } from '../../src/backup/store/from-env.ts';
 import { Retryable } from '../../src/errors.ts';
-import { parseFollowSettings } from '../../src/mysql/config/follow-settings.ts';
+import { parseFollowSettings } from '../../src/mysql/config/follow-settings-codec.ts';
 import { killsSettled } from '../../src/mysql/sql/session.ts';
-import { withPrivateServer } from '../../src/private-server/server.ts';
+import { withPrivateServer } from '../../src/private-server/control-temporary-mysqld.ts';
 import { InvalidConfig } from '../../src/runtime/config.ts';
 import { run } from '../../src/runtime/run-main.ts';
-import { CopyFailed } from '../../src/seed/copy/failure.ts';
-import type { Bucket } from '../../src/seed/earlier-promotion-check.ts';
+import type { Bucket } from '../../src/seed/check-bucket-for-newer-data.ts';
+import { readSourceLogin } from '../../src/seed/connect-to-source.ts';
+import { CopyFailed } from '../../src/seed/copy/copy-errors.ts';
 import { seed } from '../../src/seed/seed.ts';
-import { readSourceLogin } from '../../src/seed/source.ts';
 import { ServerSteps } from '../../src/seed/steps.ts';
-import { messageOf } from '../../src/util/message-of.ts';
+import { messageOf } from '../../src/util/error-message.ts';
 
 const HELP = `seed
 

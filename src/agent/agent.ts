@@ -1,16 +1,16 @@
 /** Runs the agent of a member. */
 import { once } from 'node:events';
-import { checkUid } from './adapters/check-uid.ts';
+import { checkUid } from './adapters/check-same-uid-as-mysqld.ts';
 import { clock } from './adapters/clock.ts';
 import { rememberedIn } from './adapters/files.ts';
-import { LocalServer } from './adapters/local-server.ts';
-import type { PodContext } from './adapters/pod-context.ts';
+import { LocalServer } from './adapters/local-sessions-and-status.ts';
 import { Tools } from './adapters/run-mysql-tools.ts';
-import type { AgentSettings } from './adapters/settings.ts';
+import type { AgentSettings } from './adapters/settings-from-env.ts';
+import type { PodContext } from './adapters/shared-dependencies.ts';
 import { agentTasksOf } from './task-list.ts';
-import { ticking } from './tasks/loop.ts';
-import { Publisher } from './tasks/publisher.ts';
-import type { Context } from './tasks/task.ts';
+import { Publisher } from './tasks/publish-values-for-reconciler.ts';
+import { ticking } from './tasks/run-loop-iteration.ts';
+import type { Context } from './tasks/task-types.ts';
 
 export async function runAgent(
   settings: AgentSettings,

@@ -3,7 +3,7 @@
  * data, as opposed to leftovers in a reused manifest (docs/design/failure-model.md).
  */
 import { conditionOf, isPromoted, type Mysql } from './mysql.ts';
-import { fieldOf } from './users.ts';
+import { fieldOf } from './spec-users.ts';
 
 /**
  * Maps the field path of each `ensure: absent` entry to the ID of its drop request. Each ID is executed at

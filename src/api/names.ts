@@ -45,8 +45,8 @@ export const METRICS_PORT = 9_104;
 /** The name of the container that runs mysqld in a member's pod. */
 export const SERVER_CONTAINER = 'mysqld';
 /**
- * The name of the agent's container, unless a user's container already has it (see agent-container.ts). The
- * kubelet sorts container statuses by name, and this name keeps the status of `mysqld` first.
+ * The name of the agent's container, unless a user's container already has it (see find-agent-container.ts).
+ * The kubelet sorts container statuses by name, and this name keeps the status of `mysqld` first.
  */
 export const AGENT_CONTAINER = 'mysqld-agent';
 /** The name of the container in a pooler pod. */
@@ -121,7 +121,7 @@ export const ANNOTATION = {
   tokenRenewed: 'mysql.example.com/token-renewed',
   /**
    * On a pod whose agent was replaced in place: the new image and the time of the change (see
-   * agent-image.ts).
+   * requested-agent-image.ts).
    */
   agentReplaced: 'mysql.example.com/agent-replaced',
   /**
@@ -150,7 +150,7 @@ export const ANNOTATION = {
   members: 'mysql.example.com/members',
   /**
    * On the StatefulSet: the sleep record, which says whether the Mysql is falling asleep, asleep or waking
-   * (see sleep.ts).
+   * (see sleep-state-annotation.ts).
    */
   sleep: 'mysql.example.com/sleep',
   /**
@@ -182,7 +182,7 @@ export const ANNOTATION = {
   archived: 'mysql.example.com/archived',
   /**
    * On members' pods: the name of the newly elected primary whose agent moved the role labels, and the time
-   * of the move (see src/agent/tasks/role-labels.ts).
+   * of the move (see src/agent/tasks/patch-role-labels.ts).
    */
   routedBy: 'mysql.example.com/routed-by',
   /** Set by the user on a Mysql: the pod name of an errant member whose data is to be replaced by a clone. */

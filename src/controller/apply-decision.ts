@@ -5,7 +5,7 @@ import { decide } from './decide/decide.ts';
 import { factsOf } from './facts/facts.ts';
 import { untilPrimary } from './observe/wait-for-primary.ts';
 import type { Decided } from './observe-and-decide.ts';
-import type { Ports } from './ports.ts';
+import type { Ports } from './reconcile-dependencies.ts';
 
 export interface AppliedDecision extends Applied {
   /** The number of pods that were relabelled for a new primary, in addition to the decided actions. */

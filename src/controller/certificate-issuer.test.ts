@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { describe, test } from 'node:test';
 import { issue } from './certificate-issuer.ts';
-import type { TlsKeyPair } from './desired/tls-key-pair.ts';
+import type { TlsKeyPair } from './desired/validate-tls-key-pair.ts';
 
 const now = new Date('2026-01-02T03:04:05Z');
 const request = { name: 'db', hosts: ['db', '*.db-nodes.shop.svc'], authority: undefined, now };

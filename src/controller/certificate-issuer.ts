@@ -1,6 +1,6 @@
 /** Issues TLS certificates: a CA for each Mysql, and one server certificate that all its members share. */
 import { createPrivateKey, KeyObject, type webcrypto } from 'node:crypto';
-import type { IssueCertificate } from './desired/tls-key-pair.ts';
+import type { IssueCertificate } from './desired/validate-tls-key-pair.ts';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
 const RSA = {

@@ -9,8 +9,8 @@ import type { Decision } from './decide/decision.ts';
 import { type Facts, factsOf } from './facts/facts.ts';
 import { observe } from './observe/observe.ts';
 import type { Observed } from './observe/observed.ts';
-import { hasPartialReports, withFullReports } from './observe/partial-reports.ts';
-import type { Ports } from './ports.ts';
+import { hasPartialReports, withFullReports } from './observe/partial-member-reports.ts';
+import type { Ports } from './reconcile-dependencies.ts';
 import { sameStatus, statusOf } from './report/status.ts';
 import type { CacheUpdate } from './requeue-plan.ts';
 

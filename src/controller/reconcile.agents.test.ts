@@ -4,11 +4,11 @@ import { doubtOf } from '../../test/support/doubt.ts';
 import { deleteObject } from '../../test/support/hands.ts';
 import { aProtectedStage, condition, STORE, until, write } from '../../test/support/protected.ts';
 import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
-import { agentContainerOf } from '../api/agent-container.ts';
-import { agentStatusOf } from '../api/agent-image.ts';
+import { agentContainerOf } from '../api/find-agent-container.ts';
 import { ANNOTATION } from '../api/names.ts';
+import { agentStatusOf } from '../api/requested-agent-image.ts';
 import { endpointsOf } from '../dev/fakes/kubernetes/index.ts';
-import type { Texts } from '../mysql/protocol/published-values.ts';
+import type { Texts } from '../mysql/agent-protocol/agent-published-values.ts';
 
 const MINUTE = 60_000;
 const OLD = 'operator:1';

@@ -4,8 +4,8 @@ import { deleteObject, runNow } from '../../test/support/hands.ts';
 import { aConvergedStage, aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import { ANNOTATION, API_VERSION, claimName, KIND } from '../api/names.ts';
 import { archive as bringLog } from '../backup/archiver/run.ts';
-import { archiveOn } from '../dev/fakes/archive.ts';
-import { withoutMarkers } from '../mysql/group/timeline.ts';
+import { archiveOn } from '../dev/fakes/archiver-binlog-source.ts';
+import { withoutMarkers } from '../mysql/group/timeline-marker-gtids.ts';
 import { formatGtidSet } from '../mysql/gtid.ts';
 
 const GROUP = 'aaaaaaaa-0000-4000-8000-000000000000';

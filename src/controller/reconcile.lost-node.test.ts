@@ -10,13 +10,13 @@ import { aRun } from '../../test/support/jobs.ts';
 import { aConvergedStage, REF, signal } from '../../test/support/stage.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
 import { jobSelector, LABEL } from '../api/names.ts';
-import type { Cluster } from '../kubernetes/cluster.ts';
+import type { Cluster } from '../kubernetes/client-interface.ts';
 import { decide } from './decide/decide.ts';
-import type { JobKind } from './desired/job-step.ts';
+import type { JobKind } from './desired/job-step-types.ts';
 import { factsOf } from './facts/facts.ts';
-import { runningPods } from './facts/job-runs.ts';
+import { runningPods } from './facts/finished-job-outcomes.ts';
 import { restoreJob } from './features/backup/desired-restore.ts';
-import { readIdleJobs } from './observe/idle-jobs.ts';
+import { readIdleJobs } from './observe/find-stalled-jobs.ts';
 
 const backup = { store: { bucket: 'backups' } };
 const withoutEvents = { events: async () => [] } as unknown as Cluster;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { deleteObject } from '../../test/support/hands.ts';
 import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
-import { agentContainerOf } from '../api/agent-container.ts';
+import { agentContainerOf } from '../api/find-agent-container.ts';
 import { ANNOTATION, FIELD_MANAGER } from '../api/names.ts';
 
 const CONFIG = { ...REF, name: 'db-config' };

@@ -8,9 +8,9 @@ import { aConvergedStage, aStage, isWrite, REF, type Stage, signal } from '../..
 import type { MysqlSpec } from '../api/mysql.ts';
 import { POOLER_STATUS_PORT, type PodKind, SQL_PORT, selectorLabels } from '../api/names.ts';
 import { nameOf } from '../dev/fakes/kubernetes/index.ts';
-import { identityOf } from '../kubernetes/cluster.ts';
+import { identityOf } from '../kubernetes/client-interface.ts';
 import { networkPolicy } from './desired/network-policies.ts';
-import { admitAdminPort } from './observe/admin-port.ts';
+import { admitAdminPort } from './observe/check-admin-port-reachable.ts';
 
 const rulesOf = (kind: PodKind, spec: Partial<MysqlSpec>, settings = {}) =>
   networkPolicy(kind, aMysql({ networkPolicy: {}, ...spec }), { ...someSettings(), ...settings }).spec ??

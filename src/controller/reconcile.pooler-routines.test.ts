@@ -6,9 +6,9 @@ import { editObject } from '../../test/support/hands.ts';
 import { condition } from '../../test/support/protected.ts';
 import { aStage, REF, type Stage } from '../../test/support/stage.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
-import { POOLER_KEY, textIn } from '../api/secrets.ts';
+import { POOLER_KEY, textIn } from '../api/secret-keys-and-values.ts';
 import { modelledTenants } from '../dev/fakes/mysql/index.ts';
-import type { Member, PoolerRequest, PoolerSetup } from '../mysql/members.ts';
+import type { Member, PoolerRequest, PoolerSetup } from '../mysql/members-interface.ts';
 import { issue } from './certificate-issuer.ts';
 import type { PoolerPasswords } from './features/pooler/observe.ts';
 

@@ -9,8 +9,8 @@ import type { MysqlSpec } from '../api/mysql.ts';
 import { ANNOTATION, API_VERSION, KIND, LABEL } from '../api/names.ts';
 import { archive } from '../backup/archiver/run.ts';
 import { archiverStatusOn } from '../backup/status/archiver-status.ts';
-import { archiveOn } from '../dev/fakes/archive.ts';
-import { identityOf } from '../kubernetes/cluster.ts';
+import { archiveOn } from '../dev/fakes/archiver-binlog-source.ts';
+import { identityOf } from '../kubernetes/client-interface.ts';
 import { formatGtidSet } from '../mysql/gtid.ts';
 import { issue } from './certificate-issuer.ts';
 

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { deleteObject } from '../../test/support/hands.ts';
 import { aConvergedStage, aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import { API_VERSION, LABEL } from '../api/names.ts';
-import type { MemberReport, Members } from '../mysql/members.ts';
+import type { MemberReport, Members } from '../mysql/members-interface.ts';
 import { groupName } from './desired/credentials-secret.ts';
 import { reconcile } from './reconcile.ts';
 

@@ -9,7 +9,7 @@ import type { Failure } from '../errors.ts';
 import { applyDecision } from './apply-decision.ts';
 import { pollForChangesSince } from './observe/poll-members.ts';
 import { observeAndDecide, updateCache } from './observe-and-decide.ts';
-import type { Ports } from './ports.ts';
+import type { Ports } from './reconcile-dependencies.ts';
 import { planRequeue } from './requeue-plan.ts';
 import type { ReconcileResult } from './result.ts';
 import { runWritesAfterActions } from './writes-after-actions.ts';

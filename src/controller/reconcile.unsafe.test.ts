@@ -5,7 +5,7 @@ import { primaryOf } from '../../test/support/hands.ts';
 import { aProtectedStage, condition, STORE, until, write } from '../../test/support/protected.ts';
 import { isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import { type ArchiverPorts, archive } from '../backup/archiver/run.ts';
-import { archiveOn } from '../dev/fakes/archive.ts';
+import { archiveOn } from '../dev/fakes/archiver-binlog-source.ts';
 import { contains, formatGtidSet, parseGtidSet, subtract } from '../mysql/gtid.ts';
 
 const backup = { store: STORE };

@@ -10,8 +10,8 @@ import { asRestored, type Item, inOrder, isBackedUp } from '../../test/support/v
 import { readyOf } from '../api/database.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
 import { ANNOTATION, API_VERSION, DATABASE_KIND, KIND } from '../api/names.ts';
-import { SECRET_KEY, textIn } from '../api/secrets.ts';
-import { RESTORE_LABEL } from '../api/velero.ts';
+import { SECRET_KEY, textIn } from '../api/secret-keys-and-values.ts';
+import { RESTORE_LABEL } from '../api/velero-labels.ts';
 import { modelledTenants } from '../dev/fakes/mysql/index.ts';
 
 const CLAIM = 'PersistentVolumeClaim';

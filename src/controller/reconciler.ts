@@ -8,18 +8,18 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import type { Mysql } from '../api/mysql.ts';
 import { type MysqlRef, refKey, refOf } from '../api/names.ts';
-import type { Cluster } from '../kubernetes/cluster.ts';
-import type { Members } from '../mysql/members.ts';
-import { readScripts } from '../mysql/scripts.ts';
+import type { Cluster } from '../kubernetes/client-interface.ts';
+import { readScripts } from '../mysql/load-and-minify-scripts.ts';
+import type { Members } from '../mysql/members-interface.ts';
 import { mysqlTenants } from '../mysql/tenants/client.ts';
-import type { Tenants } from '../mysql/tenants/port.ts';
+import type { Tenants } from '../mysql/tenants/tenants-interface.ts';
 import { agentBuild } from '../runtime/agent-build-digest.ts';
 import type { Config } from '../runtime/config.ts';
-import { keepAlive } from '../runtime/server/keep-alive.ts';
+import { keepAlive } from '../runtime/server/postpone-scale-to-zero.ts';
 import { type RunningServer, startServer } from '../runtime/server/start.ts';
 import { issue } from './certificate-issuer.ts';
 import { type PoolerPasswords, type TestPoolerLogin, testPoolerLogin } from './features/pooler/observe.ts';
-import { poolerPasswords } from './features/pooler/observe-passwords.ts';
+import { poolerPasswords } from './features/pooler/observe-and-send-passwords.ts';
 import { type QueryDoorbell, queryDoorbell } from './features/sleep/observe-doorbells.ts';
 import { jobOwnerFrom } from './observe/job-owner.ts';
 import { ObjectCache } from './observe/object-cache.ts';
@@ -28,7 +28,7 @@ import { type QueryRestoreProgress, queryRestoreProgress } from './observe/resto
 import { reconcile } from './reconcile.ts';
 import type { ReconcileResult } from './result.ts';
 import { findMissed } from './resync/missed-events.ts';
-import { dispatchTenants } from './tenants/dispatch.ts';
+import { dispatchTenants } from './tenants/enqueue-changed-mysqls.ts';
 
 export interface ReconcilerOptions {
   readonly config: Config;

@@ -9,7 +9,7 @@ import { dropsOf } from '../api/drop-requests.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
 import { dropIdOf } from '../mysql/accounts/database-incarnations.ts';
-import type { WantedUsers } from '../mysql/members.ts';
+import type { WantedUsers } from '../mysql/members-interface.ts';
 
 const app = { name: 'app', owner: ['shop'] };
 

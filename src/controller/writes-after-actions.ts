@@ -1,14 +1,14 @@
 /** Lists the writes that follow a reconcile's actions, including the status, and runs them in order. */
 import type { Failure } from '../errors.ts';
-import { identityOf } from '../kubernetes/cluster.ts';
+import { identityOf } from '../kubernetes/client-interface.ts';
 import { type Applied, apply } from './apply/apply.ts';
 import { isAnnotationRemoval } from './apply-decision.ts';
-import { acceptedUsers } from './facts/users.ts';
-import { sendPasswords } from './features/pooler/observe-passwords.ts';
-import { versionsOf } from './observe/resource-versions.ts';
+import { acceptedUsers } from './facts/user-sync-state.ts';
+import { sendPasswords } from './features/pooler/observe-and-send-passwords.ts';
+import { versionsOf } from './observe/record-resource-versions.ts';
 import type { Decided } from './observe-and-decide.ts';
-import type { Ports } from './ports.ts';
-import { announceEnded } from './report/ended-sessions.ts';
+import type { Ports } from './reconcile-dependencies.ts';
+import { announceEnded } from './report/killed-session-events.ts';
 import { type ReportResult, report } from './report/report.ts';
 import { reconcileTenants, type TenantsResult } from './tenants/reconcile.ts';
 

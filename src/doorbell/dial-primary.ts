@@ -5,7 +5,7 @@
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import type { Address } from './settings.ts';
+import type { Address } from './settings-from-env.ts';
 
 /**
  * The timeout of a TCP connect. It is short because a Service without endpoints may drop the packets, and TCP

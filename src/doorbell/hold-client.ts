@@ -5,7 +5,7 @@
 import type { Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Primary } from './dial-primary.ts';
-import type { Bell } from './wake-loop.ts';
+import type { WakeLoop } from './wake-loop.ts';
 
 /** How long a client must stay connected before it wakes the Mysql. A TCP health probe disconnects sooner. */
 const RING_AFTER_MS = 100;
@@ -16,7 +16,12 @@ const SHUTDOWN = 1053;
  * Holds the client until it can be relayed to the primary. Returns false if the client is still waiting after
  * `timeout` milliseconds.
  */
-export async function hold(client: Socket, primary: Primary, bell: Bell, timeout: number): Promise<boolean> {
+export async function hold(
+  client: Socket,
+  primary: Primary,
+  bell: WakeLoop,
+  timeout: number,
+): Promise<boolean> {
   // In the MySQL protocol the server speaks first, so a peer that sends data now is not a MySQL client.
   const drop = (): void => void client.destroy();
   client.on('data', drop);

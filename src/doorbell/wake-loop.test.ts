@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Bell } from './wake-loop.ts';
+import { WakeLoop } from './wake-loop.ts';
 
 test('a dial that gets no answer does not hold up the next one', async () => {
   const answers = [new Promise<boolean>(() => undefined), Promise.resolve(true)];
   const said: string[] = [];
-  const bell = new Bell({
+  const bell = new WakeLoop({
     greets: () => answers.shift() ?? assert.fail('it dials on'),
     notify: async () => true,
     timeout: 60_000,

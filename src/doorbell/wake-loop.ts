@@ -5,7 +5,7 @@
  */
 import { withTimeout } from '../util/with-timeout.ts';
 
-export interface BellOptions {
+export interface WakeLoopOptions {
   readonly greets: () => Promise<boolean>;
   readonly notify: () => Promise<unknown>;
   /** How long to keep trying to wake the Mysql after the last client arrived, in milliseconds. */
@@ -27,12 +27,12 @@ const MAX_DIALS = 5;
 const INITIAL_BACKOFF_MS = 1_000;
 const MAX_BACKOFF_MS = 15_000;
 
-export class Bell {
-  readonly #options: BellOptions;
+export class WakeLoop {
+  readonly #options: WakeLoopOptions;
   #ringing: Promise<void> | undefined;
   #until = 0;
 
-  constructor(options: BellOptions) {
+  constructor(options: WakeLoopOptions) {
     this.#options = options;
   }
 

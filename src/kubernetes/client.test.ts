@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../api/mysql.ts';
-import { EmbeddedCluster } from '../dev/fakes/cluster.ts';
+import { EmbeddedCluster } from '../dev/fakes/embedded-cluster.ts';
 import { type ApiServer, type Interception, Store, serveApi } from '../dev/fakes/kubernetes/index.ts';
 import { Permanent, Retryable } from '../errors.ts';
 import { KubernetesClient } from './client.ts';
-import { identityOf, type Live, type Named } from './cluster.ts';
+import { identityOf, type Live, type Named } from './client-interface.ts';
 import { sender } from './request.ts';
 
 let embedded: EmbeddedCluster;

@@ -16,9 +16,9 @@ import type {
   MetadataPatch,
   Named,
   SpecPatch,
-} from './cluster.ts';
+} from './client-interface.ts';
 import type { Request, Send } from './request.ts';
-import { apiVersionOf, collectionPath, coreEventsPath, eventsPath, objectPath } from './resources.ts';
+import { apiVersionOf, collectionPath, coreEventsPath, eventsPath, objectPath } from './resource-paths.ts';
 
 /**
  * The content type of a server-side apply; in our tests the API server accepted no other. The body may be

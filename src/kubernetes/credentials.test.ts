@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { after, test } from 'node:test';
-import { selfSigned } from '../tools/build/self-signed.ts';
+import { selfSigned } from '../tools/build/self-signed-certificate.ts';
 import { type Credentials, credentialsFor, kubeconfigCredentials } from './credentials.ts';
 import { sender } from './request.ts';
 

@@ -6,7 +6,7 @@ import type { RequestOptions } from 'node:https';
 import { delimiter, join } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { Permanent } from '../errors.ts';
-import { messageOf } from '../util/message-of.ts';
+import { messageOf } from '../util/error-message.ts';
 
 /** The settings from the environment that locate the API server and the credentials for it. */
 export interface ApiAccess {

@@ -7,7 +7,7 @@ import * as http from 'node:http';
 import * as https from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Failure, Permanent, Retryable } from '../errors.ts';
-import { messageOf } from '../util/message-of.ts';
+import { messageOf } from '../util/error-message.ts';
 import type { Credentials } from './credentials.ts';
 
 export interface Request {

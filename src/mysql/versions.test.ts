@@ -9,10 +9,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { SCRIPTS } from '../../test/support/scripts.ts';
-import { compareVersions, dialectFor } from './dialect.ts';
+import { compareVersions, dialectFor } from './dialect-for-version.ts';
 import type { Dialect } from './dialects/dialect.ts';
-import { readScripts } from './scripts.ts';
-import { canOpen, stepsBetween } from './upgrade.ts';
+import { readScripts } from './load-and-minify-scripts.ts';
+import { canOpen, stepsBetween } from './upgrade-paths.ts';
 
 /**
  * The versions to test, oldest first. For each change in MySQL, the list has the last version before it and
@@ -45,7 +45,7 @@ const bash = (script: string, args: readonly string[], more: NodeJS.ProcessEnv =
 
 const FUNCTIONS = [...(readScripts()['versions.sh'] ?? '').matchAll(/^(\w+)\(\)/gm)]
   .map(([, name = '']) => name)
-  // The last two functions read the volume, so scripts.test.ts tests them with one.
+  // The last two functions read the volume, so load-and-minify-scripts.test.ts tests them with one.
   .filter((name) => !['at_least', 'holds_57_data', 'data_version'].includes(name));
 
 /**

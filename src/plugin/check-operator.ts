@@ -5,7 +5,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
-import { nextRun } from '../backup/status/schedule.ts';
+import { nextRun } from '../backup/status/next-cron-run.ts';
 import { CommandError, type Kubectl, Missing } from './client/kubectl.ts';
 import { DATABASE_RESOURCE, NO_DATABASE_CRD } from './list-mysql-databases.ts';
 import type { Paint } from './terminal-format.ts';

@@ -2,9 +2,9 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Mysql } from '../api/mysql.ts';
-import { type AccountOutcome, compareAccounts } from '../mysql/checksum/accounts.ts';
-import { compareServers } from '../mysql/checksum/compare.ts';
+import { type AccountOutcome, compareAccounts } from '../mysql/checksum/compare-member-accounts.ts';
 import { Undecided } from '../mysql/checksum/compare-range.ts';
+import { compareServers } from '../mysql/checksum/compare-tables.ts';
 import { prepareSession } from '../mysql/checksum/prepare-session.ts';
 import { SYSTEM_SCHEMAS } from '../mysql/sql/catalog.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';

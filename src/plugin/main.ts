@@ -5,8 +5,8 @@
  */
 import { parseArgs } from 'node:util';
 import { CommandError, Kubectl } from './client/kubectl.ts';
+import { VERBS } from './subcommands.ts';
 import { table } from './terminal-format.ts';
-import { VERBS } from './verbs.ts';
 
 const HELP = `kubectl mysql VERB [options]
 

@@ -3,13 +3,13 @@
  * checks.
  */
 import type { StorageClass } from 'kubernetes-types/storage/v1.d.ts';
-import { agentContainerOf } from '../api/agent-container.ts';
-import type { RestartItem } from '../api/awaits-restart.ts';
+import type { RestartItem } from '../api/features-awaiting-restart.ts';
+import { agentContainerOf } from '../api/find-agent-container.ts';
 import { conditionOf, type MysqlSpec, scratchClassOf } from '../api/mysql.ts';
 import { verifyName } from '../api/names.ts';
 import { traitsOf } from '../api/state-traits.ts';
 import { timestamp } from '../api/timestamp.ts';
-import { nextRun } from '../backup/status/schedule.ts';
+import { nextRun } from '../backup/status/next-cron-run.ts';
 import type { ProductionFacts } from './production-check-inputs.ts';
 
 interface Verdict {

@@ -2,11 +2,16 @@
  * Finds the problems that block a follower's promotion until the user acts. It decides by fields of the spec
  * and the status, and only quotes status messages without parsing them.
  */
+
+import {
+  acceptedDifferences,
+  isSourceDeclaredLost,
+  type ReportedComparison,
+} from '../api/follower-promotion.ts';
 import { conditionOf, type Mysql } from '../api/mysql.ts';
 import { NOT_COMPARED, restoreName } from '../api/names.ts';
-import { acceptedDifferences, isSourceDeclaredLost, type ReportedComparison } from '../api/promotion.ts';
 import type { State } from '../api/reasons.ts';
-import { stateMessageOf } from './wait.ts';
+import { stateMessageOf } from './poll-until-done.ts';
 
 /** Adds the user's namespace and context to a command. */
 type AddKubectlOptions = (command: string) => string;

@@ -4,12 +4,12 @@
  */
 
 import { recordedRequest, unusedValue } from '../api/consent-annotations.ts';
+import { acceptedDifferences, isToBePromoted, remarksAfterPromotion } from '../api/follower-promotion.ts';
 import { conditionOf, isPromoted, type Mysql } from '../api/mysql.ts';
 import { ANNOTATION, NOT_COMPARED } from '../api/names.ts';
-import { acceptedDifferences, isToBePromoted, remarksAfterPromotion } from '../api/promotion.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
+import { stateMessageOf, waitFor } from './poll-until-done.ts';
 import { isCurrent, obstacleInComparison, obstacleInSpec, obstacleInState } from './promote-obstacles.ts';
-import { stateMessageOf, waitFor } from './wait.ts';
 
 /**
  * How long to wait for a promotion. That includes comparing all rows, and waiting for the user to make the

@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isFollower, type Mysql } from '../api/mysql.ts';
+import { fromHex, toHex } from '../mysql/agent-protocol/hex.ts';
 import { FULL_TEXT_INDEXES } from '../mysql/full-text/list-tables.ts';
 import {
   needsRebuild,
@@ -17,14 +18,13 @@ import {
   type Stopwords,
   stopwordsIn,
 } from '../mysql/full-text/stopwords.ts';
-import { fromHex, toHex } from '../mysql/protocol/hex.ts';
 import { quoteTable, shownTable, type TableName } from '../mysql/sql/catalog.ts';
+import { isLockTimeout, serverError } from '../mysql/sql/classify-errors.ts';
 import { prepared } from '../mysql/sql/cli-escaping.ts';
-import { hasSettingDependentColumn } from '../mysql/sql/create-table.ts';
-import { isLockTimeout, serverError } from '../mysql/sql/failure.ts';
+import { hasSettingDependentColumn } from '../mysql/sql/parse-show-create-table.ts';
 import { QUERY_TIMEOUT_MS, type Rows } from '../mysql/sql/queryable.ts';
 import { quoteBytes } from '../mysql/sql/quote.ts';
-import { messageOf } from '../util/message-of.ts';
+import { messageOf } from '../util/error-message.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { counted, withProgress } from './client/progress.ts';
 import { ReopeningSession } from './client/reopening-session.ts';

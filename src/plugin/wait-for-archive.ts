@@ -9,7 +9,7 @@ import { backupName } from '../api/names.ts';
 import { millisOf } from '../api/timestamp.ts';
 import { archiverStatusOn } from '../backup/status/archiver-status.ts';
 import type { Kubectl } from './client/kubectl.ts';
-import { waitFor } from './wait.ts';
+import { waitFor } from './poll-until-done.ts';
 
 /**
  * The longest time that a healthy archiver takes to upload a transaction. The wait ends after this time,

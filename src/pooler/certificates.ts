@@ -6,9 +6,9 @@ import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { PAIR_KEY } from '../api/secrets.ts';
-import { TLS_GROUPS } from '../mysql/sql/tls-groups.ts';
-import { messageOf } from '../util/message-of.ts';
+import { PAIR_KEY } from '../api/secret-keys-and-values.ts';
+import { TLS_GROUPS } from '../mysql/sql/tls-key-exchange-groups.ts';
+import { messageOf } from '../util/error-message.ts';
 
 export interface Keys {
   readonly forClients: SecureContext;

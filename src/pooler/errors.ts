@@ -9,8 +9,8 @@ import {
   WAIT_CAUSES,
   type WaitCause,
 } from '../api/pooler-report.ts';
-import { SqlError } from './protocol/replies.ts';
-import type { Diagnostic } from './session/statement-traits.ts';
+import { SqlError } from './protocol/ok-error-and-row-packets.ts';
+import type { Diagnostic } from './session/classify-statement.ts';
 
 export const ERRNO = {
   TOO_MANY_CONNECTIONS: 1040,

@@ -2,17 +2,17 @@
  * The steps that forward a client's command: getting a server connection, sending the command and relaying
  * the response.
  */
-import type { Client } from './client.ts';
+import type { Client } from './client-connection.ts';
+import type { Lease } from './connection-lease.ts';
 import { ERRNO, lost } from './errors.ts';
-import type { Lease } from './lease.ts';
 import { SHAPES } from './protocol/commands.ts';
 import { COM } from './protocol/constants.ts';
-import { SqlError } from './protocol/replies.ts';
-import { type Listener, Response } from './protocol/response.ts';
-import { type CommandHead, relayCommand, relayResponse } from './relay.ts';
-import { LongStatement } from './session/long-statement.ts';
+import { SqlError } from './protocol/ok-error-and-row-packets.ts';
+import { type Listener, Response } from './protocol/response-stream-parser.ts';
+import { type CommandHead, relayCommand, relayResponse } from './relay-packets.ts';
+import { type Traits, withPiece } from './session/classify-statement.ts';
 import type { Session } from './session/session.ts';
-import { type Traits, withPiece } from './session/statement-traits.ts';
+import { LongStatement } from './session/strip-literals-from-streamed-sql.ts';
 
 /**
  * The pooler has refused a command without running it. The client gets `error`, and its session continues.

@@ -3,15 +3,15 @@
  * following the policies in the folder pool/.
  */
 import type { PinReason, PoolerReport, WaitCause } from '../api/pooler-report.ts';
-import { Connections, INTERNAL_TIMEOUT_MS, type LoggedIn } from './connections.ts';
 import { isAccountFull, waitTimedOut } from './errors.ts';
-import { Queue, type Slot, type Waiter, type Work } from './pool/queue.ts';
-import { delaysSwitch, type Holding, mustYield, type PoolDemand, toRelease } from './pool/release.ts';
+import { Connections, INTERNAL_TIMEOUT_MS, type LoggedIn } from './open-and-reuse-connections.ts';
+import { Gate, type GateOptions } from './pause-during-switchover.ts';
+import { Queue, type Slot, type Waiter, type Work } from './pool/fair-wait-queue.ts';
+import { delaysSwitch, type Holding, mustYield, type PoolDemand, toRelease } from './pool/reclaim-policy.ts';
 import type { Greeting } from './protocol/handshake.ts';
-import type { SqlError } from './protocol/replies.ts';
+import type { SqlError } from './protocol/ok-error-and-row-packets.ts';
 import type { Credentials, ServerConnection } from './server-connection.ts';
-import type { PoolerSettings } from './settings.ts';
-import { Gate, type GateOptions } from './switchover-gate.ts';
+import type { PoolerSettings } from './settings-from-env.ts';
 
 export interface Holder extends Holding {
   /**
@@ -50,8 +50,8 @@ const RELEASE_LIMITED_AFTER_MS = 500;
  * gets one of the open connections, instead of repeating the failed attempt at once.
  */
 const COOL_DOWN_MS = 100;
-const BUSY_TICK_MS = 2;
-const TICK_MS = 250;
+const BUSY_SWEEP_INTERVAL_MS = 2;
+const SWEEP_INTERVAL_MS = 250;
 
 export class Pool {
   readonly gate: Gate;
@@ -260,7 +260,7 @@ export class Pool {
   #tick(now: number = performance.now()): void {
     for (const holder of toRelease(this.#holders, this.#need, now)) void holder.release();
     this.#connections.closeFree(!this.gate.isOpen, now);
-    if (now - this.#sweptAt >= TICK_MS) {
+    if (now - this.#sweptAt >= SWEEP_INTERVAL_MS) {
       this.#sweptAt = now;
       this.#queue.lapseLimits(now);
       for (const waiter of this.#queue.waiters())
@@ -275,7 +275,7 @@ export class Pool {
    */
   #schedule(): void {
     const isBusy = this.#holders.size > 0 && (this.#queue.waiting > 0 || !this.gate.isOpen);
-    const ms = isBusy ? BUSY_TICK_MS : TICK_MS;
+    const ms = isBusy ? BUSY_SWEEP_INTERVAL_MS : SWEEP_INTERVAL_MS;
     if (!this.#isInUse || (this.#timer && this.#timer.ms <= ms)) return;
     clearTimeout(this.#timer?.id);
     const id = setTimeout(() => {

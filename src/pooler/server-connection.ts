@@ -3,6 +3,7 @@
  */
 import type { Socket } from 'node:net';
 import { connect, type SecureContext } from 'node:tls';
+import { Wire } from './packet-socket.ts';
 import { authResponseFor, CACHING_SHA2, SHA2 } from './protocol/auth.ts';
 import { packet, terminated } from './protocol/bytes.ts';
 import { command, queryPayload, SHAPES } from './protocol/commands.ts';
@@ -17,9 +18,8 @@ import {
   parseGreeting,
   tlsRequest,
 } from './protocol/handshake.ts';
-import { type Ok, parseError, parseOk, parseRow, type Row } from './protocol/replies.ts';
-import { type Listener, Response } from './protocol/response.ts';
-import { Wire } from './wire.ts';
+import { type Ok, parseError, parseOk, parseRow, type Row } from './protocol/ok-error-and-row-packets.ts';
+import { type Listener, Response } from './protocol/response-stream-parser.ts';
 
 export interface Credentials extends Login {
   readonly password: string;

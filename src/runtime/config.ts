@@ -3,7 +3,7 @@
  */
 import { parseArgs } from 'node:util';
 import type { ApiAccess } from '../kubernetes/credentials.ts';
-import { messageOf } from '../util/message-of.ts';
+import { messageOf } from '../util/error-message.ts';
 
 /** The settings that the reconciler and the archiver share as servers of CloudEvents. */
 interface ServingConfig extends ApiAccess {

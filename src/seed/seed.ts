@@ -3,10 +3,10 @@
  * that the data directory. It is safe to run again after being killed at any point.
  */
 import { Permanent } from '../errors.ts';
-import { compareVersions } from '../mysql/dialect.ts';
-import type { PrivateServer } from '../private-server/server.ts';
+import { compareVersions } from '../mysql/dialect-for-version.ts';
+import type { PrivateServer } from '../private-server/control-temporary-mysqld.ts';
+import type { Source } from './connect-to-source.ts';
 import type { Preflight } from './preflight/preflight.ts';
-import type { Source } from './source.ts';
 import { outcomeMessage } from './success-message.ts';
 
 export interface SeedSteps {

@@ -4,25 +4,25 @@
  */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { SHARED } from '../backup/job/job.ts';
+import { SHARED } from '../backup/job/context-and-shared-paths.ts';
 import type { TerminationMessage } from '../backup/status/termination-message.ts';
 import { Permanent } from '../errors.ts';
 import { prepareSession } from '../mysql/checksum/prepare-session.ts';
 import { parseGtidSet } from '../mysql/gtid.ts';
-import { errorNumberOf } from '../mysql/source/client-error.ts';
+import { errorNumberOf } from '../mysql/source/client-error-numbers.ts';
 import { QUERY_TIMEOUT_MS } from '../mysql/sql/queryable.ts';
 import { quoteText } from '../mysql/sql/quote.ts';
 import type { Session } from '../mysql/sql/session.ts';
-import type { PrivateServer } from '../private-server/server.ts';
-import { copyAccounts, missingDefiners } from './accounts.ts';
+import type { PrivateServer } from '../private-server/control-temporary-mysqld.ts';
+import { type Bucket, refusalByBucket } from './check-bucket-for-newer-data.ts';
+import { connectTo, type Source } from './connect-to-source.ts';
 import { copyDatabases } from './copy/copy.ts';
-import { disableEvents } from './disable-events.ts';
-import { type Bucket, refusalByBucket } from './earlier-promotion-check.ts';
+import { copyAccounts, missingDefiners } from './copy-accounts.ts';
+import { disableEvents } from './disable-scheduled-events.ts';
 import { noConnection } from './preflight/connection-errors.ts';
+import { readOwnServer } from './preflight/predict-member-settings.ts';
 import { checkSource, type Preflight } from './preflight/preflight.ts';
-import { readOwnServer } from './preflight/read-member-settings.ts';
 import type { SeedSteps } from './seed.ts';
-import { connectTo, type Source } from './source.ts';
 
 export interface SeedContext {
   readonly volume: string;

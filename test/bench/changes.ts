@@ -1,8 +1,8 @@
 /** How soon a change takes effect with the function at zero: of each watched kind, and of Secrets among 500 MysqlDatabases. */
 import assert from 'node:assert/strict';
-import { textIn } from '../../src/api/secrets.ts';
-import type { Kind } from '../../src/kubernetes/cluster.ts';
-import { collectionPath, objectPath } from '../../src/kubernetes/resources.ts';
+import { textIn } from '../../src/api/secret-keys-and-values.ts';
+import type { Kind } from '../../src/kubernetes/client-interface.ts';
+import { collectionPath, objectPath } from '../../src/kubernetes/resource-paths.ts';
 import { wireTo } from '../contract/http.ts';
 import { sqlClient } from '../e2e/faults/tenants/team.ts';
 import type { E2eTest } from '../e2e/support/e2e.ts';

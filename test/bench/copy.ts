@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { Misused } from '../../src/tools/command.ts';
+import { Misused } from '../../src/tools/script-cli-runner.ts';
 import { aTarget, socketOf } from '../mysqld/support/copy.ts';
 import { INSTALLED, MYSQLDUMP } from '../mysqld/support/installation.ts';
 import { MOVER, Outside } from '../mysqld/support/outside.ts';

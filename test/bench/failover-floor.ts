@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { dialectFor } from '../../src/mysql/dialect.ts';
+import { dialectFor } from '../../src/mysql/dialect-for-version.ts';
 import { ACCESS, Machine } from '../mysqld/support/group.ts';
 import { INSTALLED } from '../mysqld/support/installation.ts';
 import { connectAs, freePorts, sqlAs } from '../mysqld/support/pod.ts';

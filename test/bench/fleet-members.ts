@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { SQL_PORT } from '../../src/api/names.ts';
-import type { Access, Member } from '../../src/mysql/members.ts';
+import type { Access, Member } from '../../src/mysql/members-interface.ts';
 import { DistantMembers, type Reply } from '../simulation/soak/members.ts';
 import { serveConnection } from '../support/mysql-wire.ts';
 import { rowsFor } from './fleet-rows.ts';

@@ -1,5 +1,5 @@
 /** The rows from which src/mysql/report/read-report.ts reads a report. */
-import type { SuccessfulReport } from '../../src/mysql/members.ts';
+import type { SuccessfulReport } from '../../src/mysql/members-interface.ts';
 import type { Row } from '../support/mysql-wire.ts';
 
 const flag = (isSet: boolean): string => (isSet ? '1' : '0');

@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
+import { command, Misused, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { ArchiveFunction } from '../mysqld/support/archive-function.ts';
 import { AGENT_MIB, AGENT_SHARE, Cgroup } from '../mysqld/support/cgroup.ts';
 import { type Clients, clientsOf } from '../mysqld/support/clients.ts';

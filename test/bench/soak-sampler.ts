@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { AGENT_CONTAINER, POOLER_CONTAINER, SERVER_CONTAINER } from '../../src/api/names.ts';
-import { messageOf } from '../../src/util/message-of.ts';
+import { messageOf } from '../../src/util/error-message.ts';
 import { type E2eTest, e2eTestIn } from '../e2e/support/e2e.ts';
 import { NAMESPACE } from '../e2e/support/names.ts';
 import type { Program, RunningContainer, Sample } from '../workload/soak-oracles.ts';

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
+import { EmbeddedCluster } from '../../src/dev/fakes/embedded-cluster.ts';
 import { handlerFor, type Store } from '../../src/dev/fakes/kubernetes/index.ts';
 import { addConverged } from '../support/many.ts';
 

@@ -1,7 +1,7 @@
 /** How long a team waits for its database, and what 500 of them cost a reconcile. */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import { textIn } from '../../src/api/secrets.ts';
+import { textIn } from '../../src/api/secret-keys-and-values.ts';
 import { wireTo } from '../contract/http.ts';
 import { aTeam } from '../e2e/faults/tenants/team.ts';
 import type { E2eTest } from '../e2e/support/e2e.ts';

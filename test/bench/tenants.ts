@@ -1,7 +1,7 @@
 /** `npm run bench:tenants`: the RPO of one tenant while the stores of others stall. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { type FakeStore, serveStore } from '../../src/dev/fakes/store/index.ts';
-import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
+import { command, Misused, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { ArchiveFunction } from '../mysqld/support/archive-function.ts';
 import { bundles } from '../mysqld/support/bundles.ts';
 import { noMysqld } from '../mysqld/support/installation.ts';

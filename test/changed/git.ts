@@ -1,6 +1,6 @@
 /** Lists the changed files of a checkout. */
 import { spawnSync } from 'node:child_process';
-import { Misused } from '../../src/tools/command.ts';
+import { Misused } from '../../src/tools/script-cli-runner.ts';
 
 /**
  * Returns the files that differ from the commit at which HEAD branched off `base`, including uncommitted and

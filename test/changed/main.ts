@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import { command, Misused, type Values } from '../../src/tools/command.ts';
+import { command, Misused, type Values } from '../../src/tools/script-cli-runner.ts';
 import { localSteps } from '../gate.ts';
 import { installedServers, resultsIn, runSteps, serversIn } from '../run-steps.ts';
 import { nameOf, type Step } from '../steps.ts';

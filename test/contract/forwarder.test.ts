@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, test } from 'node:test';
-import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
+import { EmbeddedCluster } from '../../src/dev/fakes/embedded-cluster.ts';
 import { type ForwardedEvent, Forwarder, type ForwarderOptions } from '../../src/dev/fakes/knative/index.ts';
 import type { JsonObject } from '../../src/dev/fakes/kubernetes/index.ts';
 import { CRD } from '../../src/dev/paths.ts';

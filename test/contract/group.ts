@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { ModelledAgents } from '../../src/dev/fakes/agent/index.ts';
 import { KubernetesCluster } from '../../src/dev/fakes/kubernetes/index.ts';
 import { GroupModel, ModelMembers, type Server } from '../../src/dev/fakes/mysql/index.ts';
-import type { Access, Member, Members } from '../../src/mysql/members.ts';
+import type { Access, Member, Members } from '../../src/mysql/members-interface.ts';
 import type { Defined } from '../support/eventually.ts';
 
 export interface Group extends AsyncDisposable {

@@ -5,10 +5,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Retryable } from '../../src/errors.ts';
-import type { PlannedChange } from '../../src/mysql/activity/grace-period.ts';
-import { newTimeline, timelineOf } from '../../src/mysql/group/timeline.ts';
+import type { PlannedChange } from '../../src/mysql/activity/session-grace-period.ts';
+import { newTimeline, timelineOf } from '../../src/mysql/group/timeline-marker-gtids.ts';
 import { contains, EMPTY, parseGtidSet } from '../../src/mysql/gtid.ts';
-import type { Member, MemberReport, SuccessfulReport, WantedUsers } from '../../src/mysql/members.ts';
+import type {
+  Member,
+  MemberReport,
+  SuccessfulReport,
+  WantedUsers,
+} from '../../src/mysql/members-interface.ts';
 import { GROUP_NAME, type Group } from './group.ts';
 
 const { signal } = new AbortController();

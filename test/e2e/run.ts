@@ -5,7 +5,7 @@
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
+import { command, Misused, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { commitOf, RELEASED } from '../support/release.ts';
 import { conclude, runFiles, type Tally } from '../support/run-files.ts';
 import { clusterFilesOf, FOLDERS, selectsTests } from './files.ts';

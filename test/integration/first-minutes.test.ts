@@ -44,7 +44,12 @@ test('outside Linux, npm start models the servers although there is a mysqld, an
 
 test('outside Linux, npm run image points to Docker', () => {
   using mac = aMachine();
-  const { status, stderr } = mac.node(AS_MACOS, 'src/tools/build/image.ts', '--tag', 'dev.local/mine:1');
+  const { status, stderr } = mac.node(
+    AS_MACOS,
+    'src/tools/build/local-image-command.ts',
+    '--tag',
+    'dev.local/mine:1',
+  );
   assert.equal(status, 2);
   assert.match(stderr, /^npm run image needs Linux.* docker build --tag dev\.local\/mine:1 \.\n$/);
 });

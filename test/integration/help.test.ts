@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import manifest from '../../package.json' with { type: 'json' };
 
 /** What node runs itself; the others are chains of these, or have the command line of somebody else's program. */
-const COMMANDS = Object.entries(manifest.scripts).filter(([, script]) => /^node [\w/]+\.ts\b/.test(script));
+const COMMANDS = Object.entries(manifest.scripts).filter(([, script]) => /^node [\w/-]+\.ts\b/.test(script));
 
 describe('the command', () => {
   for (const [name, script] of COMMANDS) {

@@ -13,7 +13,7 @@ import { promisify } from 'node:util';
 import { type Connection, createServer } from 'mysql2';
 import { type Bundled, FUNCTIONS, PROGRAMS } from '../../src/tools/build/bundle.ts';
 import { MAX_BUNDLE_BYTES } from '../../src/tools/build/bundle-size-limits.ts';
-import { makePrograms } from '../../src/tools/build/programs.ts';
+import { makePrograms } from '../../src/tools/build/bundle-with-code-caches.ts';
 import { BackupBench, onlyMember } from '../support/backup-job.ts';
 import { temporaryFolder } from '../support/folder.ts';
 import { proxyTo } from '../support/http.ts';

@@ -16,7 +16,7 @@ import { archive } from '../../src/backup/archiver/run.ts';
 import { formatArchiverStatus } from '../../src/backup/status/archiver-status.ts';
 import { issue } from '../../src/controller/certificate-issuer.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
-import { archiveOn } from '../../src/dev/fakes/archive.ts';
+import { archiveOn } from '../../src/dev/fakes/archiver-binlog-source.ts';
 import { type Interception, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { modelledTenants } from '../../src/dev/fakes/mysql/index.ts';
 import { aDatabase, aNamespace } from '../support/databases.ts';
@@ -35,7 +35,7 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
   let api: Awaited<ReturnType<typeof serveApi>>;
   let answer: (path: string) => Interception | undefined = () => undefined;
   before(async () => {
-    await run(process.execPath, [join(root, 'src/tools/build/plugin.ts')]);
+    await run(process.execPath, [join(root, 'src/tools/build/kubectl-plugin-command.ts')]);
     stage = await aConvergedStage({ users: [{ name: 'app' }] });
     api = await serveApi(stage.cluster.api, { intercept: ({ path }) => answer(path) });
   });

@@ -13,8 +13,8 @@ import { parseAllDocuments } from 'yaml';
 import { KubernetesCluster, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { PROGRAMS } from '../../src/tools/build/bundle.ts';
 import { OWN_ARCHITECTURE } from '../../src/tools/build/image-layers.ts';
-import { BASE, publishedImage } from '../../src/tools/release/image.ts';
-import { type Released, release } from '../../src/tools/release/release.ts';
+import { BASE, publishedImage } from '../../src/tools/release/build-multi-arch-image.ts';
+import { type Released, release } from '../../src/tools/release/build-release-files.ts';
 import { aPlatform } from '../support/base-image.ts';
 import { requires, requiresKubectl } from '../support/requires.ts';
 

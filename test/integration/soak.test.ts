@@ -1,7 +1,7 @@
 /** The soak itself: it comes to its end, and it finds the faults that it is made for. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
+import { EmbeddedCluster } from '../../src/dev/fakes/embedded-cluster.ts';
 import { Auditor } from '../simulation/soak/auditor.ts';
 import { slopeOf } from '../simulation/soak/slope.ts';
 import { type SoakOptions, soak } from '../simulation/soak/soak.ts';

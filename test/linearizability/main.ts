@@ -1,5 +1,5 @@
 /** `npm run register`: faults under load on real servers, and a checker that was not made here. */
-import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
+import { command, Misused, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { noMysqld } from '../mysqld/support/installation.ts';
 import { noChecker } from './checker.ts';
 import type { Outcome } from './run.ts';

@@ -49,7 +49,7 @@ test('each file of a feature is named after a stage, and has its rules', () => {
     files.filter((file) => !(layerOf(file) in MAY_IMPORT)),
     [],
   );
-  assert.ok(PURE.includes(rowOf('controller/features/sleep/decide-routes.ts')));
+  assert.ok(PURE.includes(rowOf('controller/features/sleep/decide-service-selectors.ts')));
   assert.equal(isAllowed('controller/features/sleep/facts.ts', 'controller/features/sleep/decide.ts'), false);
 });
 

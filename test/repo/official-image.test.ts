@@ -5,8 +5,8 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { scriptKeys } from '../../src/controller/desired/config-map-scripts.ts';
-import { readScripts } from '../../src/mysql/scripts.ts';
-import { inUtf8 } from '../../src/plugin/client/locale.ts';
+import { readScripts } from '../../src/mysql/load-and-minify-scripts.ts';
+import { inUtf8 } from '../../src/plugin/client/force-utf8-locale.ts';
 import { commandsIn } from './shell-commands.ts';
 
 /** By the packages in repos/mysql/local/8.4.13.md of docker-library/repo-info. Not gzip: Oracle's own image may lack it. */

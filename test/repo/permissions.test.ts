@@ -6,25 +6,25 @@ import { after, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseAllDocuments } from 'yaml';
 import { ADMIN_PORT, PROGRESS_PORT } from '../../src/api/names.ts';
-import { leadsIntoForeignFolder } from '../../src/backup/archiver/other-namespace-prefix.ts';
+import { leadsIntoForeignFolder } from '../../src/backup/archiver/detect-cross-namespace-prefix.ts';
 import { issue } from '../../src/controller/certificate-issuer.ts';
 import { podTemplate } from '../../src/controller/desired/pod-template.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
 import { newPassword } from '../../src/controller/reconciler.ts';
 import { findMissed } from '../../src/controller/resync/missed-events.ts';
 import { resync } from '../../src/controller/resync/resync.ts';
-import { dispatchTenants } from '../../src/controller/tenants/dispatch.ts';
-import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
+import { dispatchTenants } from '../../src/controller/tenants/enqueue-changed-mysqls.ts';
+import { EmbeddedCluster } from '../../src/dev/fakes/embedded-cluster.ts';
 import { type ApiServer, type JsonObject, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { modelledTenants } from '../../src/dev/fakes/mysql/index.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
+import { type Request, type Send, sender, toFailure } from '../../src/kubernetes/request.ts';
 import {
   COMPARED_KINDS,
   compareVersions,
   mergeVersions,
   versionEntry,
-} from '../../src/kubernetes/observed-versions.ts';
-import { type Request, type Send, sender, toFailure } from '../../src/kubernetes/request.ts';
+} from '../../src/kubernetes/track-unwatched-object-versions.ts';
 import { mysqlYaml } from '../integration/function/world.ts';
 import { ArchiveBench } from '../support/archive-bench.ts';
 import { aDatabase, aNamespace } from '../support/databases.ts';

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { pluginPackage } from '../../src/tools/build/plugin-package.ts';
+import { pluginPackage } from '../../src/tools/build/bundle-kubectl-plugin.ts';
 import { temporaryFolder } from '../support/folder.ts';
 import { ROOT } from '../support/pages.ts';
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { NO_LIMITS, NO_SLOW_LOG } from '../../src/mysql/sql/preamble.ts';
+import { NO_LIMITS, NO_SLOW_LOG } from '../../src/mysql/sql/session-init-sql.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8');

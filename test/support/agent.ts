@@ -1,6 +1,6 @@
 /** Runs one task of the member agent in virtual time, against a port that the test makes. */
-import { Publisher } from '../../src/agent/tasks/publisher.ts';
-import type { Context, Status, Task } from '../../src/agent/tasks/task.ts';
+import { Publisher } from '../../src/agent/tasks/publish-values-for-reconciler.ts';
+import type { Context, Status, Task } from '../../src/agent/tasks/task-types.ts';
 import { VirtualTime } from '../../src/dev/fakes/time/virtual-time.ts';
 
 const ONLINE = {

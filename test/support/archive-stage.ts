@@ -3,7 +3,7 @@
 import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { ANNOTATION, backupName, refKey } from '../../src/api/names.ts';
 import { type ArchiverPorts, archive } from '../../src/backup/archiver/run.ts';
-import { LogCatalogue } from '../../src/backup/repository/log-catalogue.ts';
+import { LogCatalogue } from '../../src/backup/repository/binlog-catalogue.ts';
 import type { Segment } from '../../src/backup/repository/segment-index.ts';
 import { type ArchiverStatus, parseArchiverStatus } from '../../src/backup/status/archiver-status.ts';
 import { storeFrom } from '../../src/backup/store/from-env.ts';

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { OWN_ARCHITECTURE } from '../../src/tools/build/image-layers.ts';
-import { archiveOf, file, imageOf, layerOf } from '../../src/tools/build/oci.ts';
-import type { Platform } from '../../src/tools/release/image.ts';
+import { archiveOf, file, imageOf, layerOf } from '../../src/tools/build/oci-image-archive.ts';
+import type { Platform } from '../../src/tools/release/build-multi-arch-image.ts';
 
 export async function aPlatform(work: string, architecture: string): Promise<Platform> {
   const layer = await layerOf([file('etc/base', Buffer.from(architecture))]);

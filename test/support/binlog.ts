@@ -1,6 +1,6 @@
 /** Writes small binlog files, for tests of what reads them. No server could replay them: test/mysqld/backup/binlog.test.ts has the logs of real ones. */
 import { crc32 } from 'node:zlib';
-import { BOUNDARY_EVENTS, HEADER, MAGIC, STATEMENT_EVENTS } from '../../src/mysql/binlog/events.ts';
+import { BOUNDARY_EVENTS, HEADER, MAGIC, STATEMENT_EVENTS } from '../../src/mysql/binlog/event-format.ts';
 import type { Transaction } from '../../src/mysql/binlog/gtid-event.ts';
 
 export const SOURCE = 'aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa';

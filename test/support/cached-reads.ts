@@ -1,5 +1,5 @@
 /** Most reads of a reconcile repeat those of the one before, and answering them is much of a test's time. */
-import { parseRoute } from '../../src/dev/fakes/kubernetes/api/route.ts';
+import { parseRoute } from '../../src/dev/fakes/kubernetes/api/parse-resource-path.ts';
 import type { Api } from '../../src/dev/fakes/kubernetes/index.ts';
 import type { Send } from '../../src/kubernetes/request.ts';
 

@@ -15,12 +15,17 @@ import { timestamp } from '../../src/api/timestamp.ts';
 import { type ArchiverStatus, formatArchiverStatus } from '../../src/backup/status/archiver-status.ts';
 import { decide } from '../../src/controller/decide/decide.ts';
 import type { Decision } from '../../src/controller/decide/decision.ts';
-import { type BuildInput, type Children, owned } from '../../src/controller/desired/owned.ts';
+import { type BuildInput, type Children, owned } from '../../src/controller/desired/owned-objects-table.ts';
 import { type Facts, factsOf } from '../../src/controller/facts/facts.ts';
 import type { Jobs, SeenBackup } from '../../src/controller/observe/jobs.ts';
 import type { Observed } from '../../src/controller/observe/observed.ts';
-import { accessOf } from '../../src/mysql/accounts/access-from-secrets.ts';
-import type { FailedReport, MemberReport, Peer, SuccessfulReport } from '../../src/mysql/members.ts';
+import { accessOf } from '../../src/mysql/accounts/credentials-from-secrets.ts';
+import type {
+  FailedReport,
+  MemberReport,
+  Peer,
+  SuccessfulReport,
+} from '../../src/mysql/members-interface.ts';
 import { PAIR } from './pair.ts';
 import { someSettings } from './settings.ts';
 

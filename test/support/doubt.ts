@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { refKey } from '../../src/api/names.ts';
-import { legacyReasonToReconcile } from '../../src/controller/resync/legacy/converged.ts';
+import { legacyReasonToReconcile } from '../../src/controller/resync/legacy/needs-reconcile-fallback.ts';
 import { reasonToReconcile } from '../../src/controller/resync/needs-reconcile.ts';
-import { Summaries } from '../../src/controller/resync/workload-summary.ts';
+import { WorkloadSummaries } from '../../src/controller/resync/workload-summary.ts';
 import { REF, type Stage } from './stage.ts';
 
 /**
@@ -15,7 +15,7 @@ export function doubtOf(
   morePods: readonly object[] = [],
 ): string | undefined {
   const { api } = stage.cluster;
-  const summaries = new Summaries();
+  const summaries = new WorkloadSummaries();
   if (stage.live('StatefulSet')) summaries.addStatefulSet(stage.live('StatefulSet'));
   for (const pod of [...api.list(api.kindOf('v1', 'Pod')), ...morePods]) summaries.addPod(pod as never);
   const input = [stage.live('Mysql'), summaries.get(refKey(REF)), stage.ports.clock(), agentBuild] as const;

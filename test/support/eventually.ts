@@ -1,6 +1,6 @@
 /** Polls for a condition on the real clock. TEST_TIMEOUT_FACTOR multiplies every deadline. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { messageOf } from '../../src/util/message-of.ts';
+import { messageOf } from '../../src/util/error-message.ts';
 import { isProgrammingError } from './programming-error.ts';
 
 /** Any value but undefined. This makes the compiler reject a check that returns nothing. */

@@ -1,14 +1,14 @@
 /** The follower's task on a modelled group of one, with a source. Tests replace single methods of `port`. */
 import assert from 'node:assert/strict';
-import type { FollowPort, Setup, SourceSetup } from '../../src/agent/tasks/follow/port.ts';
-import { following } from '../../src/agent/tasks/follow/task.ts';
-import { followPort } from '../../src/dev/fakes/agent/ports/follow.ts';
-import type { AgentPod } from '../../src/dev/fakes/agent/ports/pod.ts';
+import type { FollowPort, Setup, SourceSetup } from '../../src/agent/tasks/follow/io-interface.ts';
+import { following } from '../../src/agent/tasks/follow/schedule-replication-checks.ts';
+import type { AgentPod } from '../../src/dev/fakes/agent/ports/agent-pod-interface.ts';
+import { followPort } from '../../src/dev/fakes/agent/ports/replicate-from-source.ts';
 import { GroupModel } from '../../src/dev/fakes/mysql/index.ts';
-import type { ProofRequest } from '../../src/mysql/config/follow-settings.ts';
-import { followerGroupName, hasPromotion } from '../../src/mysql/group/follower-identity.ts';
+import { writeValue } from '../../src/mysql/agent-protocol/agent-published-values.ts';
+import type { ProofRequest } from '../../src/mysql/config/follow-settings-codec.ts';
+import { followerGroupName, hasPromotion } from '../../src/mysql/group/follower-group-uuids.ts';
 import { formatGtidSet } from '../../src/mysql/gtid.ts';
-import { writeValue } from '../../src/mysql/protocol/published-values.ts';
 import { PRIMARY, TaskRun } from './agent.ts';
 
 export const GROUP = followerGroupName('uid');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import express from 'express';
 import { API_VERSION } from '../../src/api/names.ts';
-import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
+import { EmbeddedCluster } from '../../src/dev/fakes/embedded-cluster.ts';
 import { type ApiServer, handlerFor, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { Permanent, Retryable } from '../../src/errors.ts';
 import { type Request, type Send, sender } from '../../src/kubernetes/request.ts';

@@ -2,7 +2,7 @@
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { ANNOTATION, LABEL } from '../../src/api/names.ts';
 import type { TerminationMessage } from '../../src/backup/status/termination-message.ts';
-import type { Live } from '../../src/kubernetes/cluster.ts';
+import type { Live } from '../../src/kubernetes/client-interface.ts';
 import { secondsAgo } from './cluster.ts';
 
 interface Ended {

@@ -1,9 +1,9 @@
 /** A segment of a cluster's log, for tests: what they do not say is filled in. */
 import { Readable } from 'node:stream';
-import type { Job } from '../../src/backup/job/job.ts';
+import type { Job } from '../../src/backup/job/context-and-shared-paths.ts';
+import { LogCatalogue } from '../../src/backup/repository/binlog-catalogue.ts';
 import { Meter, toStored } from '../../src/backup/repository/chunk-encoding.ts';
 import type { Key } from '../../src/backup/repository/encryption.ts';
-import { LogCatalogue } from '../../src/backup/repository/log-catalogue.ts';
 import type { Segment } from '../../src/backup/repository/segment-index.ts';
 
 export const TIMELINE = '0193a2b4-7c00-7000-8000-000000000001';

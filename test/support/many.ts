@@ -2,7 +2,7 @@
 
 import type { Mysql, MysqlStatus } from '../../src/api/mysql.ts';
 import { LABEL, ownedLabels, podName } from '../../src/api/names.ts';
-import { resyncStatus } from '../../src/controller/report/resync.ts';
+import { resyncStatus } from '../../src/controller/report/resync-status.ts';
 import { type Api, type JsonObject, resourceKey } from '../../src/dev/fakes/kubernetes/index.ts';
 
 const AT = '2026-01-01T00:00:00Z';

@@ -1,7 +1,7 @@
 /** One certificate for all tests. It is valid for a hundred years, so that the clock of a test may say what it likes. */
 import { X509Certificate } from 'node:crypto';
-import type { IssueCertificate, TlsKeyPair } from '../../src/controller/desired/tls-key-pair.ts';
-import { selfSigned } from '../../src/tools/build/self-signed.ts';
+import type { IssueCertificate, TlsKeyPair } from '../../src/controller/desired/validate-tls-key-pair.ts';
+import { selfSigned } from '../../src/tools/build/self-signed-certificate.ts';
 
 const { key, cert } = await selfSigned(36_500);
 

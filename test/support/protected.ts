@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { conditionOf, isArchived, type MysqlSpec } from '../../src/api/mysql.ts';
 import { archive } from '../../src/backup/archiver/run.ts';
-import { archiveOn } from '../../src/dev/fakes/archive.ts';
+import { archiveOn } from '../../src/dev/fakes/archiver-binlog-source.ts';
 import { primaryOf } from './hands.ts';
 import { aStage, REF, type Stage, signal } from './stage.ts';
 

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Misused } from '../../src/tools/command.ts';
+import { Misused } from '../../src/tools/script-cli-runner.ts';
 import { TEST_TOOLS } from './tools.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));

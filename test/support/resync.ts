@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { hasTurn } from '../../src/controller/resync/hourly-reconcile-slots.ts';
 import { resync } from '../../src/controller/resync/resync.ts';
-import { hasTurn } from '../../src/controller/resync/schedule.ts';
 import { type Stage, signal } from './stage.ts';
 
 /** One run of the resync outside the Mysql's hourly turn, and the reconciles that it causes. */

@@ -3,7 +3,7 @@ import { join, relative } from 'node:path';
 import { run } from 'node:test';
 import type { TestEvent } from 'node:test/reporters';
 import { inspect } from 'node:util';
-import { shorten } from '../../src/util/shorten.ts';
+import { shorten } from '../../src/util/truncate-text.ts';
 import { takeCheckpoint } from './checkpoint.ts';
 import { MISSING } from './requires.ts';
 

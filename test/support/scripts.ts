@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readScripts } from '../../src/mysql/scripts.ts';
+import { readScripts } from '../../src/mysql/load-and-minify-scripts.ts';
 
 /** A folder with the scripts as a pod has them: side by side, and without comments. */
 export const SCRIPTS: string = mkdtempSync(join(tmpdir(), 'scripts-'));

@@ -1,7 +1,7 @@
 /** Test data: a Mysql as the API server returns it, and the settings of a function. */
 
 import type { Mysql, MysqlSpec } from '../../src/api/mysql.ts';
-import type { DesiredSettings } from '../../src/controller/desired/settings.ts';
+import type { DesiredSettings } from '../../src/controller/desired/operator-settings-types.ts';
 
 export const aMysql = (spec: Partial<MysqlSpec> = {}): Mysql => ({
   apiVersion: 'example.com/v1alpha1',

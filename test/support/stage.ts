@@ -6,10 +6,10 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { API_VERSION, podName } from '../../src/api/names.ts';
-import type { Ports } from '../../src/controller/ports.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
+import type { Ports } from '../../src/controller/reconcile-dependencies.ts';
 import type { ReconcileResult } from '../../src/controller/result.ts';
-import type { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
+import type { EmbeddedCluster } from '../../src/dev/fakes/embedded-cluster.ts';
 import { handlerFor, type Interception, textAt } from '../../src/dev/fakes/kubernetes/index.ts';
 import type { Server } from '../../src/dev/fakes/mysql/index.ts';
 import { serveCluster } from '../../src/dev/fakes/serve-cluster.ts';

@@ -1,7 +1,7 @@
 /** What can happen to a Mysql under the workload, and the verdict on it. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { conditionOf } from '../../src/api/mysql.ts';
-import { messageOf } from '../../src/util/message-of.ts';
+import { messageOf } from '../../src/util/error-message.ts';
 import { eventually } from '../support/eventually.ts';
 import { JOBS } from './app/events.ts';
 import { agedReads, type Figures, figuresOf, secondsOf } from './history.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MysqlStatus } from '../../src/api/mysql.ts';
-import { newName } from '../../src/backup/repository/names.ts';
+import { newName } from '../../src/backup/repository/backup-object-names.ts';
 import {
   backupsDue,
   endsProtected,

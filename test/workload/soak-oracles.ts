@@ -1,6 +1,6 @@
 /** What must hold after a soak, beside oracles.ts. Times are milliseconds since 1970. */
 import { conditionOf } from '../../src/api/mysql.ts';
-import { startedAt } from '../../src/controller/features/backup/desired-deadline.ts';
+import { startedAt } from '../../src/controller/features/backup/desired-next-backup-deadline.ts';
 import { spreadOf } from '../support/spread.ts';
 import type { Span, StatusChange } from './history.ts';
 

@@ -2,9 +2,9 @@
 
 import { FROM_APPLICATIONS } from '../../mysql/sessions/filters.ts';
 import { endMatching } from '../../mysql/sessions/kill.ts';
-import type { SessionsPort } from '../tasks/close-sessions.ts';
+import type { SessionsPort } from '../tasks/close-sessions-on-demotion.ts';
 import { readText } from './files.ts';
-import type { PodContext } from './pod-context.ts';
+import type { PodContext } from './shared-dependencies.ts';
 
 /**
  * An SQL condition on the error summary tables for ER_OPTION_PREVENTS_STATEMENT, with which a read-only

@@ -5,7 +5,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Context } from '../tasks/task.ts';
+import type { Context } from '../tasks/task-types.ts';
 
 /** Returns the content of a file, or undefined if it does not exist. */
 export function readText(folder: string, name: string): string | undefined {

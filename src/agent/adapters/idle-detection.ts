@@ -1,12 +1,12 @@
 /** Counts the logins and open sessions of clients, to detect that the server is idle. */
 
-import { ROOT_CHECK_ADDRESS } from '../../api/accounts.ts';
+import { ROOT_CHECK_ADDRESS } from '../../api/operator-account-names.ts';
+import { fromHex } from '../../mysql/agent-protocol/hex.ts';
 import type { Dialect } from '../../mysql/dialects/dialect.ts';
-import { fromHex } from '../../mysql/protocol/hex.ts';
 import { IS_LOCAL_ACCOUNT } from '../../mysql/sql/local-account.ts';
 import type { IdlePort } from '../tasks/idle-detection.ts';
 import { readLine } from './files.ts';
-import type { PodContext } from './pod-context.ts';
+import type { PodContext } from './shared-dependencies.ts';
 
 /**
  * A subquery that counts the refused logins (ER_ACCESS_DENIED_ERROR) of the user `u`. A few statements raise

@@ -2,9 +2,9 @@
  * Kills mysqld through a request to its container, whose processes the agent cannot signal. run.sh then
  * restarts the server.
  */
-import { unwatchServer } from './crashes.ts';
+import { unwatchServer } from './detect-mysqld-crash.ts';
 import { readLine } from './files.ts';
-import type { PodContext } from './pod-context.ts';
+import type { PodContext } from './shared-dependencies.ts';
 
 export const serverPid = ({ folders }: PodContext): string => readLine(folders.run, 'mysqld.pid');
 

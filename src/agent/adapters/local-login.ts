@@ -3,7 +3,7 @@
  * interface with the credentials that scripts/member/admin.sh has written.
  */
 import { dirname } from 'node:path';
-import type { AdminLogin } from '../../mysql/sql/too-many-connections.ts';
+import type { AdminLogin } from '../../mysql/sql/log-in-at-connection-limit.ts';
 import { readText } from './files.ts';
 import type { Login } from './peer-login.ts';
 

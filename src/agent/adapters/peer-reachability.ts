@@ -6,7 +6,7 @@ import { PROBE_REQUESTS } from '../../mysql/group/admin-port-probe-sql.ts';
 import { inSession } from '../../mysql/sql/session.ts';
 import type { ProbesPort } from '../tasks/peer-reachability.ts';
 import { peerLogin } from './peer-login.ts';
-import type { PodContext } from './pod-context.ts';
+import type { PodContext } from './shared-dependencies.ts';
 
 const TIMEOUT_MS = 2_000;
 

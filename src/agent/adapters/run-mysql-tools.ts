@@ -19,7 +19,7 @@ import {
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Disconnected } from '../tasks/task.ts';
+import { Disconnected } from '../tasks/task-types.ts';
 import { readText } from './files.ts';
 
 export interface ToolRequest {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OFFLINE, PRIMARY, TaskRun } from '../../../test/support/agent.ts';
-import { idleSettingsLine } from '../../mysql/protocol/idle.ts';
+import { idleSettingsLine } from '../../mysql/agent-protocol/idle-detection-codecs.ts';
 import { type Connections, watchingIdle } from './idle-detection.ts';
 
 const NOBODY: Connections = { logins: new Map([['app', 7]]), lostLogins: 0, connected: [], local: [] };

@@ -2,8 +2,12 @@
  * Publishes whether this member has had a client within spec.sleep.afterIdle, and which users connected. A
  * new agent does not know about earlier activity, so it waits for the whole period again.
  */
-import { type IdleSettings, idleSettingsLine, type Use } from '../../mysql/protocol/idle.ts';
-import type { Context, Task } from './task.ts';
+import {
+  type IdleSettings,
+  idleSettingsLine,
+  type Use,
+} from '../../mysql/agent-protocol/idle-detection-codecs.ts';
+import type { Context, Task } from './task-types.ts';
 
 export interface Connections {
   /**

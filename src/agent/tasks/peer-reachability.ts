@@ -4,7 +4,7 @@
  */
 import { type HostAndPort, probeResult } from '../../mysql/group/admin-port-probe-sql.ts';
 import { withTimeout } from '../../util/with-timeout.ts';
-import type { Context, Task } from './task.ts';
+import type { Context, Task } from './task-types.ts';
 
 export interface ProbesPort {
   /** Returns the addresses to test, by the id of the reconciler's session that requests each test. */

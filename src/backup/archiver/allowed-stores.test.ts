@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { serveStore } from '../../dev/fakes/store/index.ts';
-import { UNMARKED } from '../../mysql/group/timeline.ts';
+import { UNMARKED } from '../../mysql/group/timeline-marker-gtids.ts';
 import { readStorePolicy } from '../../runtime/config.ts';
-import { Catalogue } from '../repository/catalogue.ts';
-import { LogCatalogue } from '../repository/log-catalogue.ts';
+import { Catalogue } from '../repository/backup-catalogue.ts';
+import { LogCatalogue } from '../repository/binlog-catalogue.ts';
 import { prune } from '../repository/prune.ts';
 import { storeFrom } from '../store/from-env.ts';
 import { refusalOf } from './allowed-stores.ts';

@@ -4,7 +4,7 @@
  */
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { AMAZON, type StorePolicy } from '../../runtime/config.ts';
-import { startOf } from '../repository/names.ts';
+import { startOf } from '../repository/backup-object-names.ts';
 
 export type StoreSpec = NonNullable<MysqlSpec['backup']>['store'];
 

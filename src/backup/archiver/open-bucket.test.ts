@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryFolder } from '../../../test/support/folder.ts';
 import { serveStore } from '../../dev/fakes/store/index.ts';
-import type { Cluster } from '../../kubernetes/cluster.ts';
-import { selfSigned } from '../../tools/build/self-signed.ts';
+import type { Cluster } from '../../kubernetes/client-interface.ts';
+import { selfSigned } from '../../tools/build/self-signed-certificate.ts';
 import { storeFrom } from '../store/from-env.ts';
 import { openBucket } from './open-bucket.ts';
 

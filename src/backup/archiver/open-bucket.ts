@@ -4,15 +4,15 @@
  */
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
-import { credentialKeys, storeEnv } from '../../api/store-env.ts';
-import type { Cluster } from '../../kubernetes/cluster.ts';
+import { credentialKeys, storeEnv } from '../../api/object-store-env.ts';
+import type { Cluster } from '../../kubernetes/client-interface.ts';
 import { readStorePolicy, type StorePolicy } from '../../runtime/config.ts';
 import { ACTIVE_KEY_NAME, type Key, keyFrom, requireKey } from '../repository/encryption.ts';
 import { storeFrom, stsAddress } from '../store/from-env.ts';
-import { proxyFrom } from '../store/proxy.ts';
+import { proxyFrom } from '../store/http-proxy-settings.ts';
 import { type Store, StoreError } from '../store/store.ts';
 import { isListedPrefix, originOf, refusalOf, usesOwnIdentity } from './allowed-stores.ts';
-import { leadsIntoForeignFolder } from './other-namespace-prefix.ts';
+import { leadsIntoForeignFolder } from './detect-cross-namespace-prefix.ts';
 
 export interface OpenedBucket {
   readonly store: Store;

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { temporaryFolder } from '../../../test/support/folder.ts';
 import { proxyTo, serve } from '../../../test/support/http.ts';
 import { inMemory, serveStore } from '../../dev/fakes/store/index.ts';
-import type { Cluster } from '../../kubernetes/cluster.ts';
+import type { Cluster } from '../../kubernetes/client-interface.ts';
 import { openBucket } from './open-bucket.ts';
 
 const { signal } = new AbortController();

@@ -5,15 +5,15 @@
 
 import { timestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
-import { timelineOf } from '../../mysql/group/timeline.ts';
+import { timelineOf } from '../../mysql/group/timeline-marker-gtids.ts';
 import { contains, type GtidSet, parseGtidSet } from '../../mysql/gtid.ts';
-import type { Catalogue } from '../repository/catalogue.ts';
-import type { LogCatalogue } from '../repository/log-catalogue.ts';
-import { begunAt } from '../repository/log-names.ts';
+import type { Catalogue } from '../repository/backup-catalogue.ts';
+import type { LogCatalogue } from '../repository/binlog-catalogue.ts';
+import { begunAt } from '../repository/binlog-object-names.ts';
 import { archivedBy, type Segment } from '../repository/segment-index.ts';
-import type { ReadLog } from './binlog-reader.ts';
-import type { BinlogSources } from './binlog-sources.ts';
-import { hasForked } from './detect-rollback.ts';
+import type { ReadLog } from './binlog-reader-interface.ts';
+import type { BinlogSources } from './choose-source-members.ts';
+import { wasRolledBack } from './detect-volume-rollback.ts';
 
 export interface ResumePoint {
   readonly timeline: string;
@@ -65,9 +65,10 @@ export async function* resumePoints(
   const now = clock();
   const timeline = timelineOf(executed);
   const segment = await log.newest(timeline, around, signal);
-  const isLost = segment !== undefined && (await hasForked(segment, sources, rereadSources, read, signal));
+  const isRolledBack =
+    segment !== undefined && (await wasRolledBack(segment, sources, rereadSources, read, signal));
   const fresh = { timeline, newest: segment?.name, isNew: true };
-  if (segment && !isLost)
+  if (segment && !isRolledBack)
     yield {
       ...fresh,
       since: segment.since,
@@ -77,7 +78,7 @@ export async function* resumePoints(
       isNew: false,
     };
   const backup = await newestBackup(backups, timeline, signal);
-  if (backup && !isLost && contains(executed, backup.have))
+  if (backup && !isRolledBack && contains(executed, backup.have))
     yield { ...fresh, since: timestamp(backup.time), have: backup.have, last: timestamp(backup.time) };
   // Date the new sequence of segments after every existing backup and segment, even if the clock was set
   // back. Otherwise a restore could replay these segments on an earlier backup, which they do not continue.

@@ -4,22 +4,21 @@
  */
 
 import { ANNOTATION, backupName, type MysqlRef, refOf } from '../../api/names.ts';
-import { isAsleep } from '../../api/sleep.ts';
+import { isAsleep } from '../../api/sleep-state-annotation.ts';
 import { type Failure, Permanent, Retryable } from '../../errors.ts';
-import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
+import { type Cluster, identityOf } from '../../kubernetes/client-interface.ts';
 import type { GtidSet } from '../../mysql/gtid.ts';
-import type { Access, Member, Members } from '../../mysql/members.ts';
+import type { Access, Member, Members } from '../../mysql/members-interface.ts';
 import type { Post } from '../../runtime/event/post.ts';
 import type { ReconcileResult } from '../../runtime/server/reconcile-result.ts';
-import { Catalogue } from '../repository/catalogue.ts';
-import { LogCatalogue } from '../repository/log-catalogue.ts';
+import { Catalogue } from '../repository/backup-catalogue.ts';
+import { LogCatalogue } from '../repository/binlog-catalogue.ts';
 import { type ArchiverStatus, archiverStatusOn, formatArchiverStatus } from '../status/archiver-status.ts';
 import { StoreError } from '../store/store.ts';
-import type { BinlogStream } from './binlog-reader.ts';
-import { sourcesIn } from './binlog-sources.ts';
+import type { BinlogStream } from './binlog-reader-interface.ts';
+import { sourcesIn } from './choose-source-members.ts';
 import { type BucketPorts, openBucket } from './open-bucket.ts';
-import { type ArchiverInputs, readInputs } from './read-inputs.ts';
-import { type Restorable, recoveryAfter } from './restore-size.ts';
+import { type ArchiverInputs, readInputs } from './read-kubernetes-objects.ts';
 import { type Shipment, type Shipped, ship } from './ship-segments.ts';
 import {
   hasStatusChanged,
@@ -29,6 +28,7 @@ import {
   statusAfter,
   statusOfFailure,
 } from './status-update.ts';
+import { type Restorable, recoveryAfter } from './track-restore-size.ts';
 
 export interface ArchiverPorts extends BucketPorts {
   readonly members: Pick<Members, 'report'>;

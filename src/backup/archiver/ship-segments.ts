@@ -5,14 +5,14 @@ import { microsOf, microTimestamp } from '../../api/timestamp.ts';
 import { asFailure, Retryable } from '../../errors.ts';
 import { Purged } from '../../mysql/binlog/dump.ts';
 import { contains, formatGtidSet, union } from '../../mysql/gtid.ts';
+import { newSegmentName } from '../repository/binlog-object-names.ts';
 import { Meter, toStored } from '../repository/chunk-encoding.ts';
 import type { Key } from '../repository/encryption.ts';
-import { newSegmentName } from '../repository/log-names.ts';
 import type { Segment } from '../repository/segment-index.ts';
 import type { Store } from '../store/store.ts';
-import type { BinlogStream } from './binlog-reader.ts';
-import type { BinlogSource } from './binlog-sources.ts';
-import { newestOf } from './detect-rollback.ts';
+import type { BinlogStream } from './binlog-reader-interface.ts';
+import type { BinlogSource } from './choose-source-members.ts';
+import { newestOf } from './detect-volume-rollback.ts';
 import { type ArchiveContext, type ResumePoint, resumePoints } from './resume-points.ts';
 
 export interface Shipment extends ArchiveContext {

@@ -2,7 +2,7 @@
 import type { Logger } from 'pino';
 import { SQL_PORT } from '../../api/names.ts';
 import { Dump } from '../../mysql/binlog/dump.ts';
-import type { Member } from '../../mysql/members.ts';
+import type { Member } from '../../mysql/members-interface.ts';
 import { connectionDetailsOf } from '../../mysql/sql/connect.ts';
 import type { ArchiveConfig } from '../../runtime/config.ts';
 import { poster } from '../../runtime/event/post.ts';

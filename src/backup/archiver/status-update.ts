@@ -8,8 +8,8 @@ import { millisOf, timestamp } from '../../api/timestamp.ts';
 import type { Failure } from '../../errors.ts';
 import { formatGtidSet } from '../../mysql/gtid.ts';
 import type { ArchiverStatus } from '../status/archiver-status.ts';
-import { growthBackupDueAt, restoreVolume } from '../status/binlog-growth.ts';
-import { unsafeSince } from '../status/unsafe-transactions.ts';
+import { growthBackupDueAt, restoreCapacityBytes } from '../status/backup-due-by-binlog-growth.ts';
+import { unsafeSince } from '../status/unsafe-transaction-since-backup.ts';
 import type { Shipped } from './ship-segments.ts';
 
 const EMPTY_STATUS: ArchiverStatus = { history: '', since: '', last: '', gtids: '', at: '' };
@@ -81,7 +81,7 @@ export function shouldNotifyOfRestore(archiverStatus: ArchiverStatus, mysql: Mys
   const { recovery, missingBackup } = archiverStatus;
   const isProtected = mayBeProtected(mysql.status);
   if (!recovery) return isProtected && missingBackup !== undefined;
-  if (isProtected && recovery.dataBytes + recovery.logBytes > restoreVolume(mysql)) return true;
+  if (isProtected && recovery.dataBytes + recovery.logBytes > restoreCapacityBytes(mysql)) return true;
   return now.getTime() >= (growthBackupDueAt(mysql, recovery) ?? Number.POSITIVE_INFINITY);
 }
 

@@ -5,12 +5,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { onMember } from '../../mysql/sql/member-session.ts';
 import { killsSettled } from '../../mysql/sql/session.ts';
-import { messageOf } from '../../util/message-of.ts';
+import { messageOf } from '../../util/error-message.ts';
 import { findDonors } from '../full/preflight.ts';
 import { targetOf } from '../full/query-members.ts';
-import { type Checksums, type NotCompared, writeChecksums } from '../job/checksums.ts';
-import type { Job } from '../job/job.ts';
+import type { Job } from '../job/context-and-shared-paths.ts';
 import { addressOf } from '../job/settings.ts';
+import { type Checksums, type NotCompared, writeChecksums } from '../job/table-checksums-file.ts';
 import { liveChecksums } from './live-checksums.ts';
 
 /** The maximum number of attempts to take the checksums. It is low because each attempt reads all rows. */

@@ -1,10 +1,10 @@
 /** Takes checksums of all tables of a member in one snapshot, while clients continue to write. */
 import { timestamp } from '../../api/timestamp.ts';
 import { keepOutOfDigests, prepareSession } from '../../mysql/checksum/prepare-session.ts';
-import { startSnapshot } from '../../mysql/checksum/snapshot.ts';
+import { startSnapshot } from '../../mysql/checksum/start-consistent-snapshot.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../../mysql/sql/queryable.ts';
-import type { Checksums, TableSum } from '../job/checksums.ts';
-import type { Job } from '../job/job.ts';
+import type { Job } from '../job/context-and-shared-paths.ts';
+import type { Checksums, TableSum } from '../job/table-checksums-file.ts';
 import { tableSum } from './table-checksum.ts';
 
 export interface LiveMember extends Pick<Job, 'clock' | 'say'> {

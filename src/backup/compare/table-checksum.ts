@@ -5,9 +5,9 @@ import { Retryable } from '../../errors.ts';
 import { TABLESPACE_DISCARDED } from '../../mysql/checksum/discarded-tablespace.ts';
 import { sumOfTable, Unreadable } from '../../mysql/checksum/row-checksum.ts';
 import { describeTable, layoutOf, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
-import { serverError } from '../../mysql/sql/failure.ts';
+import { serverError } from '../../mysql/sql/classify-errors.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
-import type { TableSum } from '../job/checksums.ts';
+import type { TableSum } from '../job/table-checksums-file.ts';
 
 export async function tableSum(
   db: Queryable,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SOURCE } from '../../../test/support/binlog.ts';
-import { newTimeline } from '../../mysql/group/timeline.ts';
+import { newTimeline } from '../../mysql/group/timeline-marker-gtids.ts';
 import { EMPTY } from '../../mysql/gtid.ts';
-import { formatTerminationMessage } from '../job/failure.ts';
+import { formatTerminationMessage } from '../job/format-termination-message.ts';
 import { withRetry } from './checksum-command.ts';
 import { verdictOf } from './verdict.ts';
 

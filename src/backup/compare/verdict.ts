@@ -3,12 +3,12 @@
  * result. This file does no I/O.
  */
 
-import { withoutMarkers } from '../../mysql/group/timeline.ts';
+import { withoutMarkers } from '../../mysql/group/timeline-marker-gtids.ts';
 import { parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
 import { quoteTable, shownTable } from '../../mysql/sql/catalog.ts';
-import { shorten } from '../../util/shorten.ts';
-import type { Checksums, TableSum } from '../job/checksums.ts';
-import { describeDifference, describeTableNames, firstNames } from '../status/row-comparison.ts';
+import { shorten } from '../../util/truncate-text.ts';
+import type { Checksums, TableSum } from '../job/table-checksums-file.ts';
+import { describeDifference, describeTableNames, firstNames } from '../status/row-comparison-result.ts';
 import type { TerminationMessage, Verified } from '../status/termination-message.ts';
 
 export type Restored = Pick<Checksums, 'executed' | 'tables'>;

@@ -4,7 +4,7 @@ import { describe, test } from 'node:test';
 import { BackupBench, onlyMember } from '../../../test/support/backup-job.ts';
 import { CERTIFICATES, PAIR } from '../../../test/support/pair.ts';
 import { scriptedServer } from '../../../test/support/scripted-server.ts';
-import { selfSigned } from '../../tools/build/self-signed.ts';
+import { selfSigned } from '../../tools/build/self-signed-certificate.ts';
 import { check } from './preflight.ts';
 
 /** A server that says it is the only member of its group. */

@@ -6,11 +6,11 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Permanent, Retryable } from '../../errors.ts';
-import { type Job, SHARED } from '../job/job.ts';
+import { type Job, SHARED } from '../job/context-and-shared-paths.ts';
+import { folderOf } from '../repository/backup-object-names.ts';
 import { encryptingKey } from '../repository/encryption.ts';
-import { folderOf } from '../repository/names.ts';
 import { StoreError } from '../store/store.ts';
-import { chooseDonors, type DonorChoice } from './donors.ts';
+import { chooseDonors, type DonorChoice } from './choose-donors.ts';
 import { queryMembers } from './query-members.ts';
 
 /** The interval between queries of the members while waiting for a donor, in milliseconds. */

@@ -3,16 +3,16 @@ import { lookup } from 'node:dns/promises';
 import { existsSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { OPERATOR_USER } from '../../api/accounts.ts';
-import { pinnedIn } from '../../api/secrets.ts';
-import { readReplaySettings } from '../../mysql/config/replay-settings.ts';
-import { canClone } from '../../mysql/dialect.ts';
+import { OPERATOR_USER } from '../../api/operator-account-names.ts';
+import { pinnedIn } from '../../api/secret-keys-and-values.ts';
+import { readReplaySettings } from '../../mysql/config/read-binlog-replay-settings.ts';
+import { canClone } from '../../mysql/dialect-for-version.ts';
 import { readReport } from '../../mysql/report/read-report.ts';
+import { failedReportOf } from '../../mysql/sql/classify-errors.ts';
 import type { Target } from '../../mysql/sql/connect.ts';
-import { failedReportOf } from '../../mysql/sql/failure.ts';
 import { onMember } from '../../mysql/sql/member-session.ts';
 import type { Address, BackupJobSettings } from '../job/settings.ts';
-import type { DonorReply } from './donors.ts';
+import type { DonorReply } from './choose-donors.ts';
 
 /** The timeout for querying one member, in milliseconds. */
 const MEMBER_TIMEOUT_MS = 10_000;

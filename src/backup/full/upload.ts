@@ -5,23 +5,23 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ReplaySettings } from '../../mysql/config/replay-settings.ts';
-import { fromHex } from '../../mysql/protocol/hex.ts';
+import { fromHex } from '../../mysql/agent-protocol/hex.ts';
+import type { ReplaySettings } from '../../mysql/config/read-binlog-replay-settings.ts';
 import {
   describeMissingFromBackups,
   isMissingFromBackups,
   type TableWithEngine,
 } from '../../mysql/report/tables-not-backed-up.ts';
-import { type Job, SHARED } from '../job/job.ts';
+import { type Job, SHARED } from '../job/context-and-shared-paths.ts';
+import { factOf, fixedIn, readFacts, type ServerFacts } from '../job/parse-server-facts-file.ts';
 import { formatDuration, formatSize, Progress } from '../job/progress.ts';
-import { factOf, fixedIn, readFacts, type ServerFacts } from '../job/server-facts.ts';
-import { Catalogue } from '../repository/catalogue.ts';
+import { Catalogue } from '../repository/backup-catalogue.ts';
+import { chunkName, newName } from '../repository/backup-object-names.ts';
+import { LogCatalogue } from '../repository/binlog-catalogue.ts';
 import { Meter, toStored } from '../repository/chunk-encoding.ts';
-import { lengthOf } from '../repository/data-directory.ts';
 import { encryptingKey } from '../repository/encryption.ts';
-import { LogCatalogue } from '../repository/log-catalogue.ts';
+import { lengthOf } from '../repository/list-files-to-back-up.ts';
 import type { Manifest, StoredChunk } from '../repository/manifest.ts';
-import { chunkName, newName } from '../repository/names.ts';
 import { type Pruned, prune } from '../repository/prune.ts';
 import { tarOf } from '../repository/tar.ts';
 import { readBack } from '../restore/check-readable.ts';

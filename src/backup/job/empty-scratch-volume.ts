@@ -1,10 +1,10 @@
 /**
- * Empties a Job's scratch volume if MYSQL_EMPTY_SCRATCH requests it (src/controller/desired/job-cleanup.ts).
- * job.sh does the same for scripts.
+ * Empties a Job's scratch volume if MYSQL_EMPTY_SCRATCH requests it
+ * (src/controller/desired/job-scratch-volume-cleanup.ts). job.sh does the same for scripts.
  */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { SHARED } from './job.ts';
+import { SHARED } from './context-and-shared-paths.ts';
 import { volumeIn } from './settings.ts';
 
 /**

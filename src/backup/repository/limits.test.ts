@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Buckets } from '../../dev/fakes/backup/buckets.ts';
 import type { Store } from '../store/store.ts';
-import { Catalogue } from './catalogue.ts';
-import { LogCatalogue } from './log-catalogue.ts';
-import { nameAt } from './log-names.ts';
-import { newName } from './names.ts';
+import { Catalogue } from './backup-catalogue.ts';
+import { newName } from './backup-object-names.ts';
+import { LogCatalogue } from './binlog-catalogue.ts';
+import { nameAt } from './binlog-object-names.ts';
 
 const { signal } = new AbortController();
 const CLUSTER = { namespace: 'shop', name: 'db' };

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from '../../../test/support/property.ts';
+import { chunkName, newName, startOf } from './backup-object-names.ts';
 import { formatManifest, type Manifest, parseManifest } from './manifest.ts';
-import { chunkName, newName, startOf } from './names.ts';
 
 const MANIFEST: Manifest = {
   format: 1,

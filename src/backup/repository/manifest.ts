@@ -2,7 +2,7 @@
  * The manifest, a JSON document that describes one backup. It is written last, so a folder without a manifest
  * is not a backup.
  */
-import type { ReplaySettings } from '../../mysql/config/replay-settings.ts';
+import type { ReplaySettings } from '../../mysql/config/read-binlog-replay-settings.ts';
 import { isRecord } from '../../util/is-record.ts';
 import {
   type Check,
@@ -15,7 +15,7 @@ import {
   isVersion,
   matches,
   parserOf,
-} from './parse-document.ts';
+} from './validate-json-document.ts';
 
 export interface StoredChunk {
   /** The name of the object in the backup's folder. */

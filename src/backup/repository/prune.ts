@@ -3,11 +3,11 @@
  * Jobs.
  */
 
-import { descendsFrom, timelineOf } from '../../mysql/group/timeline.ts';
+import { descendsFrom, timelineOf } from '../../mysql/group/timeline-marker-gtids.ts';
 import { parseGtidSet } from '../../mysql/gtid.ts';
-import { messageOf } from '../../util/message-of.ts';
-import type { BackupRun, Catalogue } from './catalogue.ts';
-import type { LogCatalogue } from './log-catalogue.ts';
+import { messageOf } from '../../util/error-message.ts';
+import type { BackupRun, Catalogue } from './backup-catalogue.ts';
+import type { LogCatalogue } from './binlog-catalogue.ts';
 import type { Manifest } from './manifest.ts';
 import { expired, windowStart } from './retention.ts';
 

@@ -18,7 +18,7 @@ import {
   isVersion,
   matches,
   parserOf,
-} from './parse-document.ts';
+} from './validate-json-document.ts';
 
 export interface Segment {
   readonly format: 1;
@@ -27,7 +27,7 @@ export interface Segment {
   readonly cluster: string;
   /**
    * The UUID of the segment's timeline: the history of transactions that began with the Mysql's creation,
-   * restore or last accepted loss of data (src/mysql/group/timeline.ts).
+   * restore or last accepted loss of data (src/mysql/group/timeline-marker-gtids.ts).
    */
   readonly history: string;
   /** The MySQL version of the member from which the log was read. */

@@ -4,7 +4,7 @@ import { mkdir, open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { type ExtractEvents, extract, type Header, type Pack, pack } from 'tar-stream';
-import { entriesToKeep } from './data-directory.ts';
+import { entriesToKeep } from './list-files-to-back-up.ts';
 
 /**
  * The size of file reads and of output chunks, in bytes. Smaller chunks are slower, and there may be 100,000

@@ -5,9 +5,9 @@
 import { join } from 'node:path';
 import { Permanent } from '../../errors.ts';
 import { parseGtidSet } from '../../mysql/gtid.ts';
-import { type Job, SHARED } from '../job/job.ts';
-import { readFacts } from '../job/server-facts.ts';
-import { Catalogue } from '../repository/catalogue.ts';
+import { type Job, SHARED } from '../job/context-and-shared-paths.ts';
+import { readFacts } from '../job/parse-server-facts-file.ts';
+import { Catalogue } from '../repository/backup-catalogue.ts';
 import { decryptingKey } from '../repository/encryption.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import { obstacleToOpening } from './server-compatibility.ts';

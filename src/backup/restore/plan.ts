@@ -2,15 +2,14 @@
 
 import { microTimestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
-import { timelineOf } from '../../mysql/group/timeline.ts';
+import { timelineOf } from '../../mysql/group/timeline-marker-gtids.ts';
 import { contains, type GtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
-import type { Job } from '../job/job.ts';
-import { type BackupRun, Catalogue } from '../repository/catalogue.ts';
+import type { Job } from '../job/context-and-shared-paths.ts';
+import { type BackupRun, Catalogue } from '../repository/backup-catalogue.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import type { Segment } from '../repository/segment-index.ts';
-import { ArchiveReader } from './archive-reader.ts';
+import { ArchiveReader } from './binlog-archive-reader.ts';
 import { type Cutoff, EVERYTHING, isAmong, type Selection } from './cutoff.ts';
-import type { Chain } from './segment-chain.ts';
 import {
   inFuture,
   noBackups,
@@ -19,7 +18,8 @@ import {
   tooEarly,
   tooLate,
   unreachable,
-} from './target-errors.ts';
+} from './recovery-target-errors.ts';
+import type { Chain } from './segment-chain.ts';
 import { Unusable, type Unusables } from './unusable-error.ts';
 
 export interface RestorePlan {

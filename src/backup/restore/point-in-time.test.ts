@@ -12,16 +12,16 @@ import { binlogOf, queryOf, SOURCE, type Written } from '../../../test/support/b
 import { archived } from '../../../test/support/log-segment.ts';
 import { microsOf, microTimestamp } from '../../api/timestamp.ts';
 import { filterTransactions } from '../../mysql/binlog/filter-transactions.ts';
-import { newTimeline, UNMARKED } from '../../mysql/group/timeline.ts';
+import { newTimeline, UNMARKED } from '../../mysql/group/timeline-marker-gtids.ts';
 import { formatGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import { upload } from '../full/upload.ts';
-import { readChecksums, writeChecksums } from '../job/checksums.ts';
+import { readChecksums, writeChecksums } from '../job/table-checksums-file.ts';
+import { LogCatalogue } from '../repository/binlog-catalogue.ts';
+import { newSegmentName } from '../repository/binlog-object-names.ts';
 import { keyFrom } from '../repository/encryption.ts';
-import { LogCatalogue } from '../repository/log-catalogue.ts';
-import { newSegmentName } from '../repository/log-names.ts';
 import type { Segment } from '../repository/segment-index.ts';
 import { fetchBackup } from './fetch.ts';
-import { planForChecksums } from './plan-for-checksums.ts';
+import { planForChecksums } from './plan-to-checksum-gtids.ts';
 
 type Env = Readonly<Record<string, string>>;
 

@@ -1,7 +1,7 @@
 /** Serves a restore's progress over HTTP, so that the reconciler can show it in the Mysql's status. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { messageOf } from '../../util/message-of.ts';
+import { messageOf } from '../../util/error-message.ts';
 
 /**
  * Starts a server that responds to every request with JSON such as `{"percent": 42}`. If it cannot listen on

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryFolder } from '../../../test/support/folder.ts';
-import { fixedIn, readFacts } from '../job/server-facts.ts';
+import { fixedIn, readFacts } from '../job/parse-server-facts-file.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import { obstacleToOpening } from './server-compatibility.ts';
 

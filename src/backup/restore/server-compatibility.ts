@@ -1,7 +1,7 @@
 /** Checks, before any download, that the restoring server can open a backup and replay its binary log. */
 
-import { canOpen, stepsBetween } from '../../mysql/upgrade.ts';
-import { factOf, fixedIn, type ServerFacts } from '../job/server-facts.ts';
+import { canOpen, stepsBetween } from '../../mysql/upgrade-paths.ts';
+import { factOf, fixedIn, type ServerFacts } from '../job/parse-server-facts-file.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import type { Segment } from '../repository/segment-index.ts';
 

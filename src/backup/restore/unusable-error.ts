@@ -1,7 +1,7 @@
 /** The error that makes a restore try again without a particular backup or binlog segment. */
 
 import { Permanent } from '../../errors.ts';
-import { messageOf } from '../../util/message-of.ts';
+import { messageOf } from '../../util/error-message.ts';
 import { StoreError } from '../store/store.ts';
 
 /**

@@ -12,10 +12,10 @@ import { GtidSetBuilder } from '../../mysql/binlog/gtid-set-builder.ts';
 import type { UnsafeTransaction } from '../../mysql/binlog/unsafe-to-replay.ts';
 import { formatGtidSet, parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
 import type { Progress } from '../job/progress.ts';
-import type { ArchiveReader } from './archive-reader.ts';
+import type { ArchiveReader } from './binlog-archive-reader.ts';
 import { mayBeLate, Selection } from './cutoff.ts';
 import type { RestorePlan } from './plan.ts';
-import { tooLate } from './target-errors.ts';
+import { tooLate } from './recovery-target-errors.ts';
 import { Unusable } from './unusable-error.ts';
 
 /**

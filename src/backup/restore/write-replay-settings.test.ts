@@ -4,8 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { test } from 'node:test';
 import { BackupBench } from '../../../test/support/backup-job.ts';
-import { REPLAY_VARIABLES } from '../../mysql/config/replay-settings.ts';
-import { readScripts } from '../../mysql/scripts.ts';
+import { REPLAY_VARIABLES } from '../../mysql/config/read-binlog-replay-settings.ts';
+import { readScripts } from '../../mysql/load-and-minify-scripts.ts';
 import { upload } from '../full/upload.ts';
 import { fetchBackup } from './fetch.ts';
 

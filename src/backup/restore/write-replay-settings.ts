@@ -4,9 +4,9 @@
  */
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { REPLAY_VARIABLES, type ReplaySettings } from '../../mysql/config/replay-settings.ts';
+import { REPLAY_VARIABLES, type ReplaySettings } from '../../mysql/config/read-binlog-replay-settings.ts';
 import { quoteBytes } from '../../mysql/sql/quote.ts';
-import { zoneFile } from './time-zone-file.ts';
+import { zoneFile } from './encode-tzif-file.ts';
 
 /**
  * Writes the settings to `folder` as an option file, SQL statements and a time zone file. Without settings,

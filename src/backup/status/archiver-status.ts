@@ -21,8 +21,8 @@ export interface Recovery {
 export interface ArchiverStatus {
   /**
    * The UUID of the timeline (history of transactions) that is being archived; see
-   * src/mysql/group/timeline.ts. Like `since`, `last`, `gtids` and `at`, it is empty until an archiver run
-   * has succeeded.
+   * src/mysql/group/timeline-marker-gtids.ts. Like `since`, `last`, `gtids` and `at`, it is empty until an
+   * archiver run has succeeded.
    */
   readonly history: string;
   /**

@@ -2,7 +2,7 @@
  * The result of a backup, verification or restore Job, which Kubernetes keeps as the container's termination
  * message. The reconciler reads it from the pod, and so never needs to access the bucket.
  */
-import type { Difference, Equal } from './row-comparison.ts';
+import type { Difference, Equal } from './row-comparison-result.ts';
 
 export interface BackupDone {
   readonly name: string;

@@ -8,7 +8,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
-import { selfSigned } from '../../tools/build/self-signed.ts';
+import { selfSigned } from '../../tools/build/self-signed-certificate.ts';
 import { azureSettings } from './azure-settings.ts';
 import { storeFrom } from './from-env.ts';
 import { type Store, StoreError } from './store.ts';

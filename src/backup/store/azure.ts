@@ -8,8 +8,8 @@ import { type Call, type ContainerAccess, callAzure, PAGE_SIZE } from './azure-c
 import { MIN_PROGRESS_BYTES } from './http-client.ts';
 import { type Page, paginate } from './response-limits.ts';
 import { Retries } from './retries.ts';
+import { partsOf } from './split-into-upload-parts.ts';
 import { type Store, type StoredObject, StoreError, type StoreOptions } from './store.ts';
-import { partsOf } from './upload-parts.ts';
 
 export type AzureOptions = ContainerAccess & StoreOptions;
 

@@ -5,11 +5,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { AzureStore } from './azure.ts';
 import { azureSettings } from './azure-settings.ts';
-import { credentialsFrom } from './credentials.ts';
 import type { SettingsOrigin } from './error-advice.ts';
 import { sender } from './http-client.ts';
-import { proxyFrom } from './proxy.ts';
+import { proxyFrom } from './http-proxy-settings.ts';
 import { S3Store } from './s3.ts';
+import { credentialsFrom } from './s3-credentials.ts';
 import { invalidSetting, type Store } from './store.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;

@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { serve } from '../../../test/support/http.ts';
 import { serveStore } from '../../dev/fakes/store/index.ts';
-import { selfSigned } from '../../tools/build/self-signed.ts';
+import { selfSigned } from '../../tools/build/self-signed-certificate.ts';
 import { storeFrom } from './from-env.ts';
 import { sender } from './http-client.ts';
 import { StoreError } from './store.ts';

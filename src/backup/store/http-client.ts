@@ -7,7 +7,7 @@ import * as https from 'node:https';
 import { Readable } from 'node:stream';
 import { createSecureContext, getCACertificates } from 'node:tls';
 import type { SettingsOrigin } from './error-advice.ts';
-import type { ProxyEnv } from './proxy.ts';
+import type { ProxyEnv } from './http-proxy-settings.ts';
 import { StoreError } from './store.ts';
 
 export interface HttpRequest {

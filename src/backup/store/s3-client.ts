@@ -2,9 +2,9 @@
 import { createHash } from 'node:crypto';
 import type { S3Client } from '@aws-sdk/client-s3';
 import { CLIENT_SETTINGS, Exchange, type ExpectedResponse, type SdkRequest } from './aws-request-handler.ts';
-import type { Credentials, Keys } from './credentials.ts';
 import type { SettingsOrigin } from './error-advice.ts';
 import type { Send, StoreResponse } from './http-client.ts';
+import type { Credentials, Keys } from './s3-credentials.ts';
 import { toStoreError } from './s3-errors.ts';
 
 type Sdk = typeof import('./aws-sdk.ts');

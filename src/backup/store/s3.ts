@@ -9,8 +9,8 @@ import { MAX_PAGE_BYTES, type Page, paginate } from './response-limits.ts';
 import { Retries } from './retries.ts';
 import { BUCKET, type BucketAccess, BucketClient, type Command } from './s3-client.ts';
 import { toStoreError } from './s3-errors.ts';
+import { partsOf } from './split-into-upload-parts.ts';
 import { type Store, type StoredObject, StoreError, type StoreOptions } from './store.ts';
-import { partsOf } from './upload-parts.ts';
 
 export type S3Options = BucketAccess & StoreOptions;
 

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, type ClusterBuilder, gtids, ownGtids } from '../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import { followerGroupName, promotionSource } from '../../mysql/group/follower-identity.ts';
-import type { Channel } from '../../mysql/protocol/follower-channel.ts';
-import { whyBroken } from '../features/follow/decide-broken-replication.ts';
+import type { Channel } from '../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import { followerGroupName, promotionSource } from '../../mysql/group/follower-group-uuids.ts';
+import { whyBroken } from '../features/follow/decide-replication-error-messages.ts';
 
 const DESTROYS = /delete (the|this|these|their) (Mysql|volume)|accept-data-loss|\/rebuild/i;
 

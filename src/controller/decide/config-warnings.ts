@@ -3,9 +3,9 @@
  * with them, so they do not make the spec Invalid.
  */
 import type { Mysql } from '../../api/mysql.ts';
-import { contradictions, optionLines, turnsOn } from '../../mysql/config/options.ts';
-import { LOG_TABLE_PERCENT, QUERY_LOGS } from '../../mysql/config/query-logs.ts';
+import { LOG_TABLE_PERCENT, QUERY_LOGS } from '../../mysql/config/query-log-limits.ts';
 import { DURABLE } from '../../mysql/config/unsafe-settings.ts';
+import { contradictions, optionLines, turnsOn } from '../../mysql/config/validate-and-render-options.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { names, READING_LOGS } from './message-parts.ts';

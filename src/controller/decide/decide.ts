@@ -6,29 +6,29 @@
 
 import type { State } from '../../api/reasons.ts';
 import { TRAITS } from '../../api/state-traits.ts';
-import type { DesiredSettings } from '../desired/settings.ts';
+import type { DesiredSettings } from '../desired/operator-settings-types.ts';
 import type { Facts } from '../facts/facts.ts';
 import { agentSentences } from '../features/agent/decide-failing.ts';
 import { agentRollout } from '../features/agent/decide-rollout.ts';
-import { agentWarnings } from '../features/agent/decide-warnings.ts';
+import { agentWarnings } from '../features/agent/decide-unparsable-value-warnings.ts';
 import { lagMessage } from '../features/lag/decide.ts';
 import { digestWarnings, memoryTableWarnings } from '../features/unlogged/decide.ts';
-import { copyUsedRequests, ignoredRequestWarnings, requestsAfter } from './annotation-requests.ts';
-import { deferForSessions } from './awaiting-sessions.ts';
-import { firstOf } from './conclusion.ts';
+import { keptShutdown, resumeWrites } from './archive-before-shutdown.ts';
+import { copyUsedRequests, ignoredRequestWarnings, requestsAfter } from './complete-annotation-requests.ts';
 import { configWarnings } from './config-warnings.ts';
-import { databaseWarnings } from './database-warnings.ts';
 import type { Decision } from './decision.ts';
+import { deferForSessions } from './delay-changes-for-sessions.ts';
 import { fullTextWarnings } from './full-text-warnings.ts';
 import { idleLockWarnings } from './idle-lock-warnings.ts';
-import { hasCompletedAnnotations, nonDisruptiveActions } from './non-disruptive.ts';
-import { stateOf } from './planned-start.ts';
+import { databaseWarnings } from './missing-database-warnings.ts';
+import { hasCompletedAnnotations, nonDisruptiveActions } from './non-disruptive-steps.ts';
 import { rebuildsAfter, rebuildWarnings } from './rebuilding.ts';
+import { stateOf } from './report-planned-start.ts';
 import { requeueOf } from './requeue.ts';
 import { rootWarnings } from './root-login-warnings.ts';
+import { firstOf } from './rule-types.ts';
 import { rules } from './rules.ts';
-import { keptShutdown, resumeWrites } from './shutdown.ts';
-import { policyHint } from './unreachable.ts';
+import { policyHint } from './unreachable-member-messages.ts';
 import { unsafeSentences } from './unsafe-settings.ts';
 
 function warningsFor(state: State, facts: Facts): readonly string[] {

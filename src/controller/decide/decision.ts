@@ -7,7 +7,7 @@ import type { Requests } from '../../api/consent-annotations.ts';
 import type { BootstrapRecord, ShutdownRecord } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
 import type { Action } from '../actions/action.ts';
-import type { Rebuild } from '../facts/rebuilds.ts';
+import type { Rebuild } from '../facts/rebuild-eligibility.ts';
 
 export interface Requeue {
   /**

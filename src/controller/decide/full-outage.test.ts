@@ -14,7 +14,7 @@ import {
   uuidOf,
 } from '../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import { timeOf, wasBegunBy } from '../../mysql/group/timeline.ts';
+import { timeOf, wasBegunBy } from '../../mysql/group/timeline-marker-gtids.ts';
 import { parseGtidSet } from '../../mysql/gtid.ts';
 import { factsOf } from '../facts/facts.ts';
 import { statusOf } from '../report/status.ts';

@@ -7,24 +7,24 @@
 
 import { isPromoted } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
-import { firstTimeline, newTimeline, timelineOf, UNMARKED } from '../../mysql/group/timeline.ts';
+import { firstTimeline, newTimeline, timelineOf, UNMARKED } from '../../mysql/group/timeline-marker-gtids.ts';
 import { contains, formatGtidSet, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
-import type { StartKind } from '../../mysql/members.ts';
+import type { StartKind } from '../../mysql/members-interface.ts';
 import { type Facts, recordOf } from '../facts/facts.ts';
 import { isRepeatedlyRefused, mustWait } from '../facts/join-backoff.ts';
 import type { RespondingMember } from '../facts/member-view.ts';
 import { isWaking } from '../features/sleep/facts.ts';
-import type { Rule } from './conclusion.ts';
-import { markLostVolumes } from './declared-lost.ts';
+import { markLostVolumes } from './fence-lost-members.ts';
 import { AFTER_TOTAL_LOSS, acceptLossOf, names, troubles } from './message-parts.ts';
 import { adviceOnMissing } from './missing-member-advice.ts';
 import { stateWithoutGroup } from './not-bootstrapped.ts';
 import { replace } from './rolling-out.ts';
+import type { Rule } from './rule-types.ts';
 import { isStartingReplication, startsStandalone } from './standalone.ts';
-import { unknownAvailability } from './unreachable.ts';
+import { unknownAvailability } from './unreachable-member-messages.ts';
 
 /** Delays the bootstrap while any member does not respond, because that member may have the latest writes. */
-export const silentMembers: Rule = (facts) => {
+export const awaitingUnresponsiveMembers: Rule = (facts) => {
   if (!facts.bootstrapPlan || facts.unresponsive.length === 0) return undefined;
   const { transitional, wayOut } = adviceOnMissing(facts, facts.unresponsive);
   const finding =

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, gtids } from '../../../test/support/cluster.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
-import { recoveredTables } from '../../mysql/protocol/full-text.ts';
+import { recoveredTables } from '../../mysql/agent-protocol/incomplete-full-text-indexes-codec.ts';
 import { factsOf } from '../facts/facts.ts';
 import { fullTextWarnings } from './full-text-warnings.ts';
 

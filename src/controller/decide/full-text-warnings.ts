@@ -1,9 +1,9 @@
 /**
  * Warns about tables in which full-text searches may miss rows after a crash or a clone. The agents report
- * these tables (src/agent/tasks/tables/full-text.ts).
+ * these tables (src/agent/tasks/tables/report-crash-recovered-full-text.ts).
  */
 import { isFollower } from '../../api/mysql.ts';
-import { readValue } from '../../mysql/protocol/published-values.ts';
+import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts';
 import { shownTable } from '../../mysql/sql/catalog.ts';
 import { andMore } from '../../util/abbreviate-list.ts';
 import type { Facts } from '../facts/facts.ts';

@@ -1,6 +1,6 @@
 /** The last rule, which reports the state Healthy or ReadOnly. */
 
-import type { Rule } from './conclusion.ts';
+import type { Rule } from './rule-types.ts';
 
 /**
  * Matches any cluster with a group. No earlier rule has matched, so every member is ONLINE and up to date.

@@ -1,6 +1,6 @@
 /** The rule for the state Hibernated. */
 
-import type { Rule } from './conclusion.ts';
+import type { Rule } from './rule-types.ts';
 
 /** Matches if `spec.size` is 0 and no pod is left. The volumes keep all data. */
 export const hibernated: Rule = ({ size, replicas, sizeBeforeStop, memberViews }) =>

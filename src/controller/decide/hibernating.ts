@@ -1,8 +1,8 @@
 /** The rule for the state Hibernating, which stops all members when `spec.size` is 0. */
 
-import type { Rule } from './conclusion.ts';
+import { shutdownStep } from './archive-before-shutdown.ts';
 import { names, troubles } from './message-parts.ts';
-import { shutdownStep } from './shutdown.ts';
+import type { Rule } from './rule-types.ts';
 
 /**
  * The maximum time that hibernation waits for the last writes to be archived. It is short because users

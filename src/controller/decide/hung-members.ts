@@ -1,8 +1,8 @@
 /** The rule that restarts members which hang while leaving or joining a group that no longer exists. */
 
-import type { Rule } from './conclusion.ts';
 import { names } from './message-parts.ts';
 import { stateWithoutGroup } from './not-bootstrapped.ts';
+import type { Rule } from './rule-types.ts';
 
 /**
  * Restarts mysqld on members that wait for a group that is gone (docs/adr/0038). They block the bootstrap: a

@@ -2,8 +2,8 @@
  * Reports an idle lock holder that blocks statements on the primary. The operator does not end the holder,
  * because only the application knows whether that is safe.
  */
-import { describeHolder, howToRelease } from '../../mysql/activity/lock-holders.ts';
-import { readValue } from '../../mysql/protocol/published-values.ts';
+import { describeHolder, howToRelease } from '../../mysql/activity/describe-lock-holders.ts';
+import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts';
 import type { Facts } from '../facts/facts.ts';
 
 export function idleLockWarnings({ primary }: Facts): readonly string[] {

@@ -2,9 +2,9 @@
  * The rules that keep a Mysql from being Ready until spec.initSql has run. The member agent runs the files,
  * and triggers a reconcile at each step.
  */
-import { describeActivities } from '../../mysql/activity/session-activity.ts';
+import { describeActivities } from '../../mysql/activity/describe-session-activity.ts';
 import type { Facts } from '../facts/facts.ts';
-import type { Rule } from './conclusion.ts';
+import type { Rule } from './rule-types.ts';
 
 /**
  * Holds back planned changes while spec.initSql is pending or running, because a file that a switchover or

@@ -1,9 +1,9 @@
 /** Validates the spec, and reports the state Invalid. */
 
 import { quantity } from '../../kubernetes/quantity.ts';
-import { refusedConfig, unsafeEntries } from '../../mysql/config/options.ts';
 import { unsafeByName } from '../../mysql/config/unsafe-settings.ts';
-import { upgradeObstacle } from '../../mysql/upgrade.ts';
+import { refusedConfig, unsafeEntries } from '../../mysql/config/validate-and-render-options.ts';
+import { upgradeObstacle } from '../../mysql/upgrade-paths.ts';
 import { ipAddress } from '../desired/certificate-names.ts';
 import { isEnoughMemory, MIN_MEMORY, MIN_STANDALONE_MEMORY } from '../desired/minimum-memory.ts';
 import { podTemplateConflicts } from '../desired/pod-template-conflicts.ts';
@@ -11,7 +11,7 @@ import { metadataErrors } from '../desired/validate-metadata.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isRolledOut } from '../facts/unsafe-settings.ts';
 import { refusedFollow } from '../features/follow/decide-invalid-spec.ts';
-import { firstOf, type Rule } from './conclusion.ts';
+import { firstOf, type Rule } from './rule-types.ts';
 
 /**
  * Returns the rule for an invalid spec. The CRD's schema rejects most mistakes at admission. This rule

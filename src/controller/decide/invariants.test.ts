@@ -13,7 +13,7 @@ import {
 import fc from '../../../test/support/property.ts';
 import { ANNOTATION, LABEL, podHost, podName } from '../../api/names.ts';
 import { inSomeGroup } from '../../mysql/group/quorum.ts';
-import type { MemberState } from '../../mysql/members.ts';
+import type { MemberState } from '../../mysql/members-interface.ts';
 import type { Action } from '../actions/action.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Observed } from '../observe/observed.ts';

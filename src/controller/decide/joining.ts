@@ -1,13 +1,13 @@
 /** The rules for the state Joining, in which a group exists but not every member is ONLINE in it. */
 
 import { isLaterView } from '../../mysql/group/quorum.ts';
-import { isCloneUnderWay } from '../facts/clones.ts';
+import { isCloneUnderWay } from '../facts/clones-in-progress.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isRepeatedlyRefused, isStuckApplying, mustWait } from '../facts/join-backoff.ts';
 import type { MemberView } from '../facts/member-view.ts';
-import { canCloneFrom } from '../facts/rebuilds.ts';
-import type { Rule } from './conclusion.ts';
+import { canCloneFrom } from '../facts/rebuild-eligibility.ts';
 import { names, troubles } from './message-parts.ts';
+import type { Rule } from './rule-types.ts';
 
 /**
  * Requeues if a member that the majority does not list reports a later view ID of the same group. Its report
@@ -78,8 +78,8 @@ const donorFor = (view: MemberView, { donor, online, differing }: Facts): Member
 
 /**
  * Matches if a group exists, but a member is not yet ONLINE in it or it has no primary. The rule only
- * reports: the step `join` in non-disruptive.ts sends the commands. Later rules can assume that every member
- * within spec.size is ONLINE.
+ * reports: the step `join` in non-disruptive-steps.ts sends the commands. Later rules can assume that every
+ * member within spec.size is ONLINE.
  */
 export const joining: Rule = ({ group, staying, primary, follow }) => {
   if (!group) return undefined;

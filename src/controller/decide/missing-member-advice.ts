@@ -2,7 +2,7 @@
 
 import type { Facts } from '../facts/facts.ts';
 import { holdsData, type MemberView } from '../facts/member-view.ts';
-import { isLongAgo, outageMs } from '../facts/outage.ts';
+import { isLongAgo, outageMs } from '../facts/outage-duration.ts';
 import { isServerPending, lacksImage } from '../facts/pod-trouble.ts';
 import { hasReadyPod, isOnlineForPeer } from '../facts/possibly-serving-members.ts';
 import { AFTER_TOTAL_LOSS, acceptLossOf, names } from './message-parts.ts';

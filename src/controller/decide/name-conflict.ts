@@ -1,12 +1,12 @@
 /** The rule for the state NameConflict. */
 
 import type { ForeignObject } from '../facts/foreign-objects.ts';
-import type { Rule } from './conclusion.ts';
+import type { Rule } from './rule-types.ts';
 
 /**
  * Matches if an object with a name that this Mysql needs has another owner. The object is never adopted, and
- * no disruptive action runs meanwhile. The table in desired/owned.ts says which non-disruptive steps
- * continue.
+ * no disruptive action runs meanwhile. The table in desired/owned-objects-table.ts says which non-disruptive
+ * steps continue.
  */
 export const nameConflict: Rule = ({ foreign }) => {
   if (foreign.length === 0) return undefined;

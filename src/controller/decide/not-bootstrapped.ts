@@ -5,8 +5,8 @@
 import type { State } from '../../api/reasons.ts';
 import type { Facts } from '../facts/facts.ts';
 import { holdsData } from '../facts/member-view.ts';
-import type { Rule } from './conclusion.ts';
 import { troubles } from './message-parts.ts';
+import type { Rule } from './rule-types.ts';
 
 /**
  * Waits for all members of a new cluster to respond. No group has existed and no member is known to have

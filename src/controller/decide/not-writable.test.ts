@@ -10,7 +10,7 @@ import {
   steps,
 } from '../../../test/support/cluster.ts';
 import { conditionOf } from '../../api/mysql.ts';
-import type { SuccessfulReport } from '../../mysql/members.ts';
+import type { SuccessfulReport } from '../../mysql/members-interface.ts';
 import { factsOf } from '../facts/facts.ts';
 import { BLOCKER_MESSAGES } from '../facts/write-blockers.ts';
 import { statusOf } from '../report/status.ts';

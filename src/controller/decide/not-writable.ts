@@ -3,13 +3,13 @@
  * member agent triggers a reconcile when the problem ends.
  */
 
-import { identityOf } from '../../kubernetes/cluster.ts';
-import { isDiskBlocker } from '../../mysql/protocol/write-blocker.ts';
+import { identityOf } from '../../kubernetes/client-interface.ts';
+import { isDiskBlocker } from '../../mysql/agent-protocol/write-blocker-reasons.ts';
 import { andMore } from '../../util/abbreviate-list.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { isReadOnlyPrimary } from '../facts/write-blockers.ts';
-import type { Rule } from './conclusion.ts';
 import { blockers } from './message-parts.ts';
+import type { Rule } from './rule-types.ts';
 import { canSwitchTo, switchingOver } from './switching-over.ts';
 
 /**

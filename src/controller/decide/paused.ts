@@ -1,8 +1,8 @@
 /** The rule for the state Paused. */
 
-import { route } from '../features/sleep/decide-routes.ts';
-import type { Rule } from './conclusion.ts';
-import { resumeWrites } from './shutdown.ts';
+import { route } from '../features/sleep/decide-service-selectors.ts';
+import { resumeWrites } from './archive-before-shutdown.ts';
+import type { Rule } from './rule-types.ts';
 
 /** Matches if `spec.paused` is true. The operator then makes no changes, but keeps the status up to date. */
 export const paused: Rule = (facts) => {

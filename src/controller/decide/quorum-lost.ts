@@ -3,10 +3,10 @@
 import { seesMajority } from '../../mysql/group/quorum.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { mayHaveServedUnseen } from '../facts/possibly-serving-members.ts';
-import type { Rule } from './conclusion.ts';
 import { names, troubles } from './message-parts.ts';
 import { adviceOnMissing } from './missing-member-advice.ts';
-import { unknownAvailability } from './unreachable.ts';
+import type { Rule } from './rule-types.ts';
+import { unknownAvailability } from './unreachable-member-messages.ts';
 
 /**
  * Matches if members report that they are in a group, but no majority agrees. The rule waits for missing

@@ -5,9 +5,9 @@
 
 import { ANNOTATION, claimName } from '../../api/names.ts';
 import { timestamp } from '../../api/timestamp.ts';
-import type { Announcement } from '../../kubernetes/cluster.ts';
+import type { Announcement } from '../../kubernetes/client-interface.ts';
 import { describeApplierError } from '../../mysql/group/applier-error.ts';
-import { isCloneUnderWay } from '../facts/clones.ts';
+import { isCloneUnderWay } from '../facts/clones-in-progress.ts';
 import { copyOf, isReplaced } from '../facts/differing-tables.ts';
 import type { Facts } from '../facts/facts.ts';
 import { keepsFailingToApply } from '../facts/join-backoff.ts';
@@ -21,9 +21,9 @@ import {
   lastRebuild,
   nextCount,
   type Rebuild,
-} from '../facts/rebuilds.ts';
-import type { Conclusion, Rule } from './conclusion.ts';
+} from '../facts/rebuild-eligibility.ts';
 import { troubles } from './message-parts.ts';
+import type { Conclusion, Rule } from './rule-types.ts';
 
 /**
  * True if a pending `rebuild` annotation names this member, and the member's data differ from the primary's
@@ -95,14 +95,14 @@ export const rebuilding: Rule = (facts) => {
   const rebuilt = memberToRebuild(facts);
   if (!rebuilt || !primary?.member) return undefined;
   const others = memberViews.filter((view) => view !== rebuilt);
-  const isAsked = isRequested(rebuilt, facts);
+  const isUserRequest = isRequested(rebuilt, facts);
   const record = recordFor(rebuilt, facts);
   const awaited = others.filter((view) =>
-    isAsked ? rebuilt.listed && view.listed && !view.steady : isReturning(view, facts),
+    isUserRequest ? rebuilt.listed && view.listed && !view.steady : isReturning(view, facts),
   );
   const isNeeded = awaited.length > 0;
   const isTrying = record !== undefined && (rebuilt.listed || rebuilt.report.starting === true);
-  const isUnrecorded = !isAsked && record !== lastRebuild(facts, rebuilt.name);
+  const isUnrecorded = !isUserRequest && record !== lastRebuild(facts, rebuilt.name);
   const isBusy = isCloneUnderWay(facts) || isTrying || isUnrecorded;
   const soFar = rebuilt.progress ? ` (${rebuilt.progress})` : '';
   const cause = record ? `${rebuilt.name} ${record.cause}. ` : '';
@@ -168,15 +168,15 @@ function warningFor(view: RespondingMember, facts: Facts): string | undefined {
   const { primary, rebuildRequest } = facts;
   const save = `Save what only ${name} has; then, to replace all its data,`;
   const byNewVolume = `${save} delete the volume claim ${claimName(facts.name, ordinal)} and the pod ${name}.`;
-  const isAsked = isRequested(view, facts);
-  if (!isAsked && !keepsFailingToApply(report))
+  const isUserRequest = isRequested(view, facts);
+  if (!isUserRequest && !keepsFailingToApply(report))
     return primary && name === rebuildRequest && !inGroup && report.refused && !report.applierError
       ? `${name} is not rebuilt: it has no applier error and is not known to differ. ${byNewVolume}`
       : undefined;
   const obstacle = cloneObstacle(view, facts);
   if (obstacle)
     return `${name} is not rebuilt: ${obstacle}.${primary?.steady && !inGroup && !canCloneFrom(primary, view) ? ` ${byNewVolume}` : ''}`;
-  const doubt = isAsked ? undefined : autoRebuildObstacle(view, facts);
+  const doubt = isUserRequest ? undefined : autoRebuildObstacle(view, facts);
   return doubt
     ? `${name} is not rebuilt automatically: ${doubt}. ${save} annotate with ${ANNOTATION.rebuild}: ${name}.`
     : `${name} is waiting for its turn to be rebuilt.`;

@@ -7,10 +7,10 @@ import { TRAITS } from '../../api/state-traits.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import type { Facts } from '../facts/facts.ts';
 import { awaitsJobs } from '../facts/pending-jobs.ts';
-import { isPremature } from '../features/backup/desired-unscheduled-backup.ts';
+import { isPremature } from '../features/backup/desired-automatic-backup-triggers.ts';
 import { isClientWaiting } from '../features/sleep/facts.ts';
-import type { SessionDeferral } from './awaiting-sessions.ts';
 import type { Decision, Requeue } from './decision.ts';
+import type { SessionDeferral } from './delay-changes-for-sessions.ts';
 
 type Decided = Pick<Decision, 'state' | 'transitional' | 'shutdown' | 'agentProgress'>;
 

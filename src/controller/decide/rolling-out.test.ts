@@ -4,8 +4,8 @@ import { aCluster, steps } from '../../../test/support/cluster.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import { revisionRecordOn } from '../../api/statefulset-revisions.ts';
-import { withDigest } from '../desired/digest.ts';
-import type { Children } from '../desired/owned.ts';
+import { withDigest } from '../desired/detect-object-drift.ts';
+import type { Children } from '../desired/owned-objects-table.ts';
 import { statefulSet } from '../desired/statefulset.ts';
 
 const outdated = (...ordinals: readonly number[]) => {

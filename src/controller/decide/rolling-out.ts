@@ -1,15 +1,15 @@
 /** The rules for the state RollingOut, which replace outdated pods one at a time. */
 
-import { identityOf } from '../../kubernetes/cluster.ts';
-import { canHandOver } from '../../mysql/dialect.ts';
-import { isDiskBlocker } from '../../mysql/protocol/write-blocker.ts';
-import { isAppliedFrom } from '../desired/digest.ts';
-import { hasCurrentPodFields } from '../desired/revisions.ts';
+import { identityOf } from '../../kubernetes/client-interface.ts';
+import { isDiskBlocker } from '../../mysql/agent-protocol/write-blocker-reasons.ts';
+import { canHandOver } from '../../mysql/dialect-for-version.ts';
+import { isAppliedFrom } from '../desired/detect-object-drift.ts';
+import { hasCurrentPodFields } from '../desired/equivalent-pod-revisions.ts';
 import { agentImageFor, statefulSet } from '../desired/statefulset.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isServing, type MemberView } from '../facts/member-view.ts';
 import { freshestOf } from '../features/lag/decide.ts';
-import type { Conclusion, Rule } from './conclusion.ts';
+import type { Conclusion, Rule } from './rule-types.ts';
 import { canSwitchTo, switchTo } from './switching-over.ts';
 import { UNKNOWN_AGENT_IMAGE } from './waiting-for-pods.ts';
 

@@ -1,13 +1,13 @@
 /**
  * Warns if root cannot log in with the password in its Secret. Each member's agent tries the login
- * (src/agent/tasks/accounts/root-login.ts).
+ * (src/agent/tasks/accounts/check-root-login.ts).
  *
  * Legacy (pods of 3b61ee4): Agents of that release do not test root's login, so their members get no warning
  * about it.
  */
 import { secretName } from '../../api/names.ts';
-import { readValue } from '../../mysql/protocol/published-values.ts';
-import type { RootLogin } from '../../mysql/protocol/root-login.ts';
+import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts';
+import type { RootLogin } from '../../mysql/agent-protocol/root-login-result-codec.ts';
 import type { Facts } from '../facts/facts.ts';
 import { names } from './message-parts.ts';
 

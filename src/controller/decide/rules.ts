@@ -10,12 +10,12 @@ import { applyingBacklog, replicaLagging } from '../features/lag/decide.ts';
 import { asleep, awake, fallingAsleep, startingToSleep, waking } from '../features/sleep/decide.ts';
 import { wakingForTenants } from '../features/sleep/decide-waking-for-tenants.ts';
 import { holdingUntilCompared, onceEvidenceIsRead, uncompared } from '../features/unlogged/decide.ts';
-import type { Rule } from './conclusion.ts';
-import { configuring } from './configuring.ts';
-import { fencingLost, stoppingRejoins, unmarkingBootstrapMember } from './declared-lost.ts';
-import { errant } from './errant.ts';
-import { fencing } from './fencing.ts';
+import { configuring } from './await-config-change.ts';
+import { fencing } from './enforce-read-only.ts';
+import { errant } from './errant-transactions.ts';
+import { fencingLost, stoppingRejoins, unmarkingBootstrapMember } from './fence-lost-members.ts';
 import {
+  awaitingUnresponsiveMembers,
   busyMembers,
   choosingBootstrapMember,
   divergedMembers,
@@ -23,7 +23,6 @@ import {
   markingLost,
   nothingLeft,
   refusedStart,
-  silentMembers,
   startingGroup,
 } from './full-outage.ts';
 import { healthy } from './healthy.ts';
@@ -33,23 +32,24 @@ import { restartingHung } from './hung-members.ts';
 import { initializing, initSqlFailed } from './init-sql.ts';
 import { invalidUnless } from './invalid-spec.ts';
 import { awaitingConsistentView, joining, removingStray, retryingClone } from './joining.ts';
-import { lockedOut } from './locked-out.ts';
-import { upgradingDonor } from './missing-donor.ts';
 import { nameConflict } from './name-conflict.ts';
 import { notBootstrapped } from './not-bootstrapped.ts';
 import { leavingBlockedPrimary, notWritable, storageDegraded } from './not-writable.ts';
+import { lockedOut } from './operator-locked-out.ts';
 import { paused } from './paused.ts';
 import { quorumLost } from './quorum-lost.ts';
 import { rebuilding } from './rebuilding.ts';
 import { awaitingRevision, newSpec, replacingBroken, rollingOut } from './rolling-out.ts';
+import type { Rule } from './rule-types.ts';
 import { scalingDown, shrinkingUnstarted } from './scaling-down.ts';
 import { growingUnstarted, scalingUp, startingMembersWithVolumes } from './scaling-up.ts';
-import { haltingRollout, unreadySidecars } from './sidecars.ts';
 import { growingStandalone } from './standalone.ts';
-import { givingUpGrowth } from './standalone-to-group.ts';
+import { givingUpGrowth } from './standalone-to-group-retries.ts';
 import { switchingOver } from './switching-over.ts';
 import { tablesDiffer } from './tables-differ.ts';
+import { haltingRollout, unreadySidecars } from './unready-sidecars.ts';
 import { keepingUnloggedWrites, refusingUnsafeSuccessor, unsafe } from './unsafe-settings.ts';
+import { upgradingDonor } from './upgrade-clone-donor.ts';
 import { waitingForPods } from './waiting-for-pods.ts';
 import { restoredEmpty, waitingForVelero } from './waiting-for-velero.ts';
 
@@ -61,7 +61,7 @@ const outage: readonly Rule[] = [
   lockedOut,
   quorumLost,
   restartingHung,
-  silentMembers,
+  awaitingUnresponsiveMembers,
   busyMembers,
   lostWrites,
   nothingLeft,
@@ -137,7 +137,7 @@ export const rules: readonly Rule[] = [
   // In a new cluster, wait until every member responds.
   notBootstrapped,
   // Wait for unresponsive members, which may have the latest writes. Later, explain how to accept their loss.
-  silentMembers,
+  awaitingUnresponsiveMembers,
   // Wait until no member is being cloned or deleted.
   busyMembers,
   // If Velero has restored only empty volumes, let the user decide how to continue.

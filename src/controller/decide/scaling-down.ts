@@ -2,9 +2,9 @@
 
 import type { MemberView } from '../facts/member-view.ts';
 import { freshestOf } from '../features/lag/decide.ts';
-import { announcing } from '../features/pooler/decide.ts';
-import type { Rule } from './conclusion.ts';
+import { withPoolerAnnouncement } from '../features/pooler/decide-member-commands.ts';
 import { names, troubles } from './message-parts.ts';
+import type { Rule } from './rule-types.ts';
 import { canSwitchTo, switchTo } from './switching-over.ts';
 
 /**
@@ -27,7 +27,8 @@ export const scalingDown: Rule = (facts) => {
   }
   const listed = surplus.filter((view) => view.listed);
   const leaver = listed.findLast((view) => view.inGroup && view.report);
-  const member = leaver?.member && leaver === primary ? announcing(facts, leaver.member) : leaver?.member;
+  const member =
+    leaver?.member && leaver === primary ? withPoolerAnnouncement(facts, leaver.member) : leaver?.member;
   if (listed.length > 0) {
     return {
       ...base,

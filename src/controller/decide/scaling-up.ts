@@ -1,8 +1,8 @@
 /** The rules that add replicas to the StatefulSet, with the state ScalingUp. */
 
 import type { Facts } from '../facts/facts.ts';
-import type { Conclusion, Rule } from './conclusion.ts';
 import { newSpec } from './rolling-out.ts';
+import type { Conclusion, Rule } from './rule-types.ts';
 
 /**
  * Scales the StatefulSet up to spec.size, after which the new members join. The rule requires a running

@@ -4,19 +4,19 @@
  */
 
 import { conditionOf } from '../../api/mysql.ts';
-import { canClone } from '../../mysql/dialect.ts';
-import { isFollowerGroup } from '../../mysql/group/follower-identity.ts';
+import { canClone } from '../../mysql/dialect-for-version.ts';
+import { isFollowerGroup } from '../../mysql/group/follower-group-uuids.ts';
 import { incompatibleTables } from '../../mysql/report/incompatible-tables.ts';
 import { hasOwnScripts } from '../desired/pod-template.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { RespondingMember } from '../facts/member-view.ts';
 import { failingAgents } from '../features/agent/decide-failing.ts';
-import { announcing } from '../features/pooler/decide.ts';
+import { withPoolerAnnouncement } from '../features/pooler/decide-member-commands.ts';
 import { startingToSleep } from '../features/sleep/decide.ts';
-import type { Conclusion, Rule } from './conclusion.ts';
 import { healthy } from './healthy.ts';
-import { unreadySidecars } from './sidecars.ts';
-import { backingOff, givingUpStop, hasAppliedAll, nextAttempt } from './standalone-to-group.ts';
+import type { Conclusion, Rule } from './rule-types.ts';
+import { backingOff, givingUpStop, hasAppliedAll, nextAttempt } from './standalone-to-group-retries.ts';
+import { unreadySidecars } from './unready-sidecars.ts';
 import { unsafe } from './unsafe-settings.ts';
 
 export function startsStandalone(facts: Facts, bootstrapMember: RespondingMember): boolean {
@@ -69,7 +69,7 @@ export const growingStandalone: Rule = (facts) => {
   return (
     givingUpStop(facts) ?? {
       ...starting,
-      actions: [{ do: 'leave', member: announcing(facts, primary.member) }],
+      actions: [{ do: 'leave', member: withPoolerAnnouncement(facts, primary.member) }],
     }
   );
 };

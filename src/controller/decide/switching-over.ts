@@ -1,13 +1,13 @@
 /** The rule for the state SwitchingOver, and the switchover helpers that other rules share. */
 
-import { compareVersions, mayBeMadePrimary } from '../../mysql/dialect.ts';
-import { isDiskBlocker } from '../../mysql/protocol/write-blocker.ts';
+import { isDiskBlocker } from '../../mysql/agent-protocol/write-blocker-reasons.ts';
+import { compareVersions, mayBeMadePrimary } from '../../mysql/dialect-for-version.ts';
 import type { Action } from '../actions/action.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
-import { announcing } from '../features/pooler/decide.ts';
-import type { Rule } from './conclusion.ts';
+import { withPoolerAnnouncement } from '../features/pooler/decide-member-commands.ts';
 import { names } from './message-parts.ts';
+import type { Rule } from './rule-types.ts';
 
 /** Performs a planned switchover if `spec.primary` names an ONLINE member other than the current primary. */
 export const switchingOver: Rule = (facts) => {
@@ -62,6 +62,13 @@ export const canSwitchTo = (facts: Facts, target: MemberView): boolean =>
 export function switchTo(facts: Facts, target: MemberView): readonly Action[] {
   const via = facts.primary?.report ? facts.primary.member : target.member;
   return target.report && target.member && via
-    ? [{ do: 'setPrimary', via: announcing(facts, via), target: target.member, uuid: target.report.uuid }]
+    ? [
+        {
+          do: 'setPrimary',
+          via: withPoolerAnnouncement(facts, via),
+          target: target.member,
+          uuid: target.report.uuid,
+        },
+      ]
     : [];
 }

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { aCluster, type ClusterBuilder, gtids, settings, steps } from '../../../test/support/cluster.ts';
 import { conditionOf } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import type { SuccessfulReport } from '../../mysql/members.ts';
+import type { SuccessfulReport } from '../../mysql/members-interface.ts';
 import { factsOf } from '../facts/facts.ts';
 import { statusOf } from '../report/status.ts';
 import { decide } from './decide.ts';

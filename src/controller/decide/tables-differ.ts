@@ -3,11 +3,11 @@
 import { ANNOTATION } from '../../api/names.ts';
 import type { Tables } from '../facts/differing-tables.ts';
 import type { MemberView } from '../facts/member-view.ts';
-import { canCloneFrom } from '../facts/rebuilds.ts';
-import type { Rule } from './conclusion.ts';
+import { canCloneFrom } from '../facts/rebuild-eligibility.ts';
 import { joining } from './joining.ts';
 import { names } from './message-parts.ts';
 import { notWritable } from './not-writable.ts';
+import type { Rule } from './rule-types.ts';
 
 /**
  * Matches if a schema change has bypassed the binary log, so that clients would see different tables on

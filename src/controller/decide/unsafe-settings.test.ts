@@ -3,11 +3,11 @@ import { describe, test } from 'node:test';
 import { aCluster, type ClusterBuilder, secondsAgo, settings, steps } from '../../../test/support/cluster.ts';
 import { conditionOf, type MysqlStatus } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import type { SuccessfulReport } from '../../mysql/members.ts';
-import type { ServerSettings } from '../../mysql/server-settings.ts';
+import type { SuccessfulReport } from '../../mysql/members-interface.ts';
+import type { ServerSettings } from '../../mysql/server-settings-types.ts';
 import { configDigest } from '../desired/config-digest.ts';
 import { factsOf } from '../facts/facts.ts';
-import { outdatedBy } from '../features/backup/desired-outdated-backup.ts';
+import { outdatedBy } from '../features/backup/desired-detect-outdated-backup.ts';
 import { statusOf } from '../report/status.ts';
 import { decide } from './decide.ts';
 

@@ -9,9 +9,9 @@ import type { Facts } from '../facts/facts.ts';
 import { type Finding, harmOf, isSame } from '../facts/unsafe-settings.ts';
 import { following } from '../features/follow/decide.ts';
 import type { Unlogged } from '../features/unlogged/facts.ts';
-import { type Conclusion, firstOf, type Rule } from './conclusion.ts';
 import { names } from './message-parts.ts';
 import { notWritable, storageDegraded } from './not-writable.ts';
+import { type Conclusion, firstOf, type Rule } from './rule-types.ts';
 
 /**
  * Keeps the current primary after a setting let rows bypass the binary log, because those rows exist on only

@@ -1,8 +1,8 @@
 /** The rule for the state WaitingForPods. */
 
-import { waitsForLeftovers } from '../facts/pod-creation-delay.ts';
-import type { Rule } from './conclusion.ts';
+import { waitsForLeftovers } from '../facts/postpone-pod-creation.ts';
 import { names, troubles } from './message-parts.ts';
+import type { Rule } from './rule-types.ts';
 
 export const UNKNOWN_AGENT_IMAGE =
   'The operator does not know its own image, which the member agent runs: set OPERATOR_IMAGE on it.';

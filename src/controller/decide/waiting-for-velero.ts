@@ -6,14 +6,14 @@
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { controllerOf } from '../../api/kubernetes-object.ts';
 import { ANNOTATION, certificateName, claimName, secretName } from '../../api/names.ts';
-import { isFromVelero } from '../../api/velero.ts';
-import { identityOf } from '../../kubernetes/cluster.ts';
+import { isFromVelero } from '../../api/velero-labels.ts';
+import { identityOf } from '../../kubernetes/client-interface.ts';
 import type { Action } from '../actions/action.ts';
-import { isOwnedBy } from '../desired/owner.ts';
+import { isOwnedBy } from '../desired/owner-references.ts';
 import type { Facts } from '../facts/facts.ts';
-import type { Rule } from './conclusion.ts';
-import { displacedClaims } from './legacy/restored-statefulset.ts';
-import { createdAt, listOf, waiting } from './velero-conclusion.ts';
+import { displacedClaims } from './legacy/detect-empty-velero-claims.ts';
+import type { Rule } from './rule-types.ts';
+import { createdAt, listOf, waiting } from './velero-wait-message.ts';
 
 /**
  * How long after the Mysql's creation the reconciler polls for restored Secrets and claims, which send no

@@ -2,7 +2,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Mysql } from '../../api/mysql.ts';
 import { nodesServiceName, poolerName, primaryServiceName, readServiceName } from '../../api/names.ts';
-import type { IssueRequest } from './tls-key-pair.ts';
+import type { IssueRequest } from './validate-tls-key-pair.ts';
 
 type Names = Required<Pick<IssueRequest, 'hosts' | 'addresses'>>;
 

@@ -6,7 +6,7 @@
 import type { ObjectMeta } from 'kubernetes-types/meta/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import type { MetadataPatch } from '../../kubernetes/cluster.ts';
+import type { MetadataPatch } from '../../kubernetes/client-interface.ts';
 
 type Texts = Readonly<Record<string, string>>;
 

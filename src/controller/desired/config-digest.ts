@@ -1,7 +1,7 @@
 /** Computes the digests by which the reconciler and the agents identify a version of spec.config. */
 
 import type { MysqlSpec } from '../../api/mysql.ts';
-import { digest } from './digest.ts';
+import { digest } from './detect-object-drift.ts';
 
 /** The digest of an empty spec.config. Pods with an empty spec.config have no config annotation. */
 export const NO_CONFIG = 'none';

@@ -10,7 +10,7 @@ import type { Pod, PodSpec } from 'kubernetes-types/core/v1.d.ts';
 import type { Live } from '../../api/kubernetes-object.ts';
 import { finishedAtMs } from '../../api/pod-termination.ts';
 import { newestRevision } from '../../api/statefulset-revisions.ts';
-import type { Scripts } from '../../mysql/scripts.ts';
+import type { Scripts } from '../../mysql/load-and-minify-scripts.ts';
 
 /**
  * The entry script, which copies the prefixed scripts from the ConfigMap into the pod and runs one of them.

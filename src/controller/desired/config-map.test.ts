@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aMysql, someSettings } from '../../../test/support/settings.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
-import { readScripts } from '../../mysql/scripts.ts';
+import { readScripts } from '../../mysql/load-and-minify-scripts.ts';
 import { configMap } from './config-map.ts';
 import { groupName } from './credentials-secret.ts';
 

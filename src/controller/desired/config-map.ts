@@ -7,18 +7,18 @@ import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import type { Named } from '../../api/kubernetes-object.ts';
 import { isArchived, type Mysql, specSize } from '../../api/mysql.ts';
 import { configMapName } from '../../api/names.ts';
-import { GRACE_PERIOD_KEY } from '../../mysql/activity/grace-period.ts';
-import { REPLICAS_KEY } from '../../mysql/config/follow-settings.ts';
+import { GRACE_PERIOD_KEY } from '../../mysql/activity/session-grace-period.ts';
+import { REPLICATION_KEY, replicationSettings } from '../../mysql/agent-protocol/replica-lag-codecs.ts';
+import { REPLICAS_KEY } from '../../mysql/config/follow-settings-codec.ts';
 import { initCnf, myCnf, storageSettings } from '../../mysql/config/my-cnf.ts';
-import { REPLICATION_KEY, replicationSettings } from '../../mysql/protocol/replica-lag.ts';
 import { followKeys } from '../features/follow/desired.ts';
 import { idleSettings } from '../features/sleep/desired-idle-settings.ts';
 import { configStamp } from './config-digest.ts';
 import { type LegacyScriptReaders, scriptKeys } from './config-map-scripts.ts';
 import { groupNameOf } from './credentials-secret.ts';
-import { initSqlSettings } from './init-sql.ts';
-import { ownedMetadata } from './owner.ts';
-import type { DesiredSettings } from './settings.ts';
+import { initSqlSettings } from './init-sql-volume.ts';
+import type { DesiredSettings } from './operator-settings-types.ts';
+import { ownedMetadata } from './owner-references.ts';
 import { bytesOf, largest } from './volume-size.ts';
 
 export function configMap(

@@ -14,10 +14,10 @@ import {
   readServiceName,
   SQL_PORT,
 } from '../../api/names.ts';
-import { PAIR_KEY, textIn } from '../../api/secrets.ts';
-import { databasesOf, type User } from '../../api/users.ts';
-import { type Children, hasOwnPooler } from './owned.ts';
-import { bareMetadata } from './owner.ts';
+import { PAIR_KEY, textIn } from '../../api/secret-keys-and-values.ts';
+import { databasesOf, type User } from '../../api/spec-users.ts';
+import { type Children, hasOwnPooler } from './owned-objects-table.ts';
+import { bareMetadata } from './owner-references.ts';
 
 /**
  * Returns the Service to which the Secret's `pooler-host` and `pooler-uri` point, if it has these keys. Pods

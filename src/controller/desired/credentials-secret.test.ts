@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { aMysql, someSettings } from '../../../test/support/settings.ts';
-import { SECRET_KEY, valueIn } from '../../api/secrets.ts';
+import { SECRET_KEY, valueIn } from '../../api/secret-keys-and-values.ts';
 import { groupName, newSecret, updatedSecret } from './credentials-secret.ts';
-import { ownerReference } from './owner.ts';
+import { ownerReference } from './owner-references.ts';
 
 const retained = aMysql();
 const deleted = aMysql({ storage: { whenDeleted: 'Delete' } });

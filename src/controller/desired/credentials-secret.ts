@@ -18,13 +18,13 @@ import {
   type SecretKey,
   textIn,
   valueIn,
-} from '../../api/secrets.ts';
-import { type GivenPassword, presentUsers } from '../../api/users.ts';
-import { identityOf } from '../../kubernetes/cluster.ts';
-import { followerGroupName } from '../../mysql/group/follower-identity.ts';
+} from '../../api/secret-keys-and-values.ts';
+import { type GivenPassword, presentUsers } from '../../api/spec-users.ts';
+import { identityOf } from '../../kubernetes/client-interface.ts';
+import { followerGroupName } from '../../mysql/group/follower-group-uuids.ts';
 import { NEVER_PRUNED, withTrackedMetadata } from './common-metadata.ts';
 import type { ObjectChange } from './object-change.ts';
-import { isOwnedBy, ownerReference } from './owner.ts';
+import { isOwnedBy, ownerReference } from './owner-references.ts';
 
 /** The values of a Secret by key. */
 type Values = Readonly<Record<string, string>>;

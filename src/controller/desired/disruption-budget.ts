@@ -6,8 +6,8 @@ import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1.d.ts';
 import type { Named } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { disruptionBudgetName, selectorLabels } from '../../api/names.ts';
-import { withoutDoorbell } from './exclude-doorbell.ts';
-import { ownedMetadata } from './owner.ts';
+import { withoutDoorbell } from './exclude-doorbell-from-selectors.ts';
+import { ownedMetadata } from './owner-references.ts';
 
 export function disruptionBudget(mysql: Mysql): Named<PodDisruptionBudget> {
   const selector = { matchLabels: selectorLabels(mysql.metadata.name) };

@@ -3,12 +3,12 @@
  * src/mysql/scripts/lib/accounts.sh, and works only inside the pod.
  */
 import type { Container, ResourceRequirements } from 'kubernetes-types/core/v1.d.ts';
-import { METRICS_USER } from '../../api/accounts.ts';
 import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
 import { METRICS_PORT, SQL_PORT, secretName } from '../../api/names.ts';
-import { METRICS_KEY } from '../../api/secrets.ts';
+import { METRICS_USER } from '../../api/operator-account-names.ts';
+import { METRICS_KEY } from '../../api/secret-keys-and-values.ts';
+import type { PodDefaults } from './operator-settings-types.ts';
 import { restricted } from './pod-security.ts';
-import type { PodDefaults } from './settings.ts';
 
 /**
  * The default exporter image. It includes the registry, because CRI-O rejects a short name if several search

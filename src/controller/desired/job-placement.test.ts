@@ -6,9 +6,9 @@ import type { MysqlSpec } from '../../api/mysql.ts';
 import { LABEL } from '../../api/names.ts';
 import { backupJob, verifyJob } from '../features/backup/desired-cronjobs.ts';
 import { restoreId, restoreJob } from '../features/backup/desired-restore.ts';
-import type { JobKind } from './job-step.ts';
-import { NATIVE_SIDECARS } from './native-sidecars.ts';
+import type { JobKind } from './job-step-types.ts';
 import { apartFromMembers } from './pod-template.ts';
+import { NATIVE_SIDECARS } from './service-mesh-annotations.ts';
 
 const backup = { store: { bucket: 'backups' } };
 const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution';

@@ -2,9 +2,9 @@
 import type { Affinity, PodAffinityTerm } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { LABEL } from '../../api/names.ts';
-import type { JobKind } from './job-step.ts';
-import { NATIVE_SIDECARS } from './native-sidecars.ts';
+import type { JobKind } from './job-step-types.ts';
 import { apartFromMembers, withoutOperatorKeys } from './pod-template.ts';
+import { NATIVE_SIDECARS } from './service-mesh-annotations.ts';
 
 type Marks = Readonly<Record<string, string>>;
 type Selecting = Pick<PodAffinityTerm, 'labelSelector'> | undefined;

@@ -5,8 +5,8 @@
 import type { ResourceRequirements } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
-import type { JobKind, Step } from './job-step.ts';
-import { memberResources } from './member-resources.ts';
+import type { JobKind, Step } from './job-step-types.ts';
+import { memberResources } from './split-member-resources.ts';
 
 /**
  * The maximum CPU request of a backup or verification. It is small so that the databases take priority,

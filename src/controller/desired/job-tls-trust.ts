@@ -4,7 +4,7 @@
  */
 import type { JobTemplateSpec } from 'kubernetes-types/batch/v1.d.ts';
 import { certificateName } from '../../api/names.ts';
-import { EARLIER_CERTIFICATES_KEY, PAIR_KEY } from '../../api/secrets.ts';
+import { EARLIER_CERTIFICATES_KEY, PAIR_KEY } from '../../api/secret-keys-and-values.ts';
 
 export function withTrust(cluster: string, template: JobTemplateSpec): JobTemplateSpec {
   const job = structuredClone(template);

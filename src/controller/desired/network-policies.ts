@@ -25,8 +25,8 @@ import {
   SQL_PORT,
   selectorLabels,
 } from '../../api/names.ts';
-import { ownedMetadata } from './owner.ts';
-import type { DesiredSettings } from './settings.ts';
+import type { DesiredSettings } from './operator-settings-types.ts';
+import { ownedMetadata } from './owner-references.ts';
 
 const NAMESPACE = 'kubernetes.io/metadata.name';
 const HTTPS = 443;

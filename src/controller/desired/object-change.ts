@@ -2,9 +2,9 @@
 
 import { withGeneration } from '../../api/applied-generation.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import type { Identity, Kind, Kinds, Live, Named } from '../../kubernetes/cluster.ts';
-import { identityOf } from '../../kubernetes/cluster.ts';
-import { isSubsetOf, withDigest } from './digest.ts';
+import type { Identity, Kind, Kinds, Live, Named } from '../../kubernetes/client-interface.ts';
+import { identityOf } from '../../kubernetes/client-interface.ts';
+import { isSubsetOf, withDigest } from './detect-object-drift.ts';
 
 export interface ObjectChange<K extends Kind = Kind> {
   readonly do: 'create' | 'apply';

@@ -4,7 +4,7 @@ import { aCluster, settings } from '../../../test/support/cluster.ts';
 import { PAIR } from '../../../test/support/pair.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import type { Observed } from '../observe/observed.ts';
-import type { Children } from './owned.ts';
+import type { Children } from './owned-objects-table.ts';
 import { changes } from './plan-changes.ts';
 
 const membership = { replicas: 3 };

@@ -3,21 +3,21 @@
 import type { PersistentVolumeClaim, Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION, parsePodName, podName } from '../../api/names.ts';
-import { SECRET_KEY, valueIn } from '../../api/secrets.ts';
-import { isStopped, type SleepRecord } from '../../api/sleep.ts';
-import { identityOf, type Live } from '../../kubernetes/cluster.ts';
-import { isFollowerGroup } from '../../mysql/group/follower-identity.ts';
-import type { MemberReport } from '../../mysql/members.ts';
-import { canPresentCertificate } from '../../mysql/pods.ts';
+import { SECRET_KEY, valueIn } from '../../api/secret-keys-and-values.ts';
+import { isStopped, type SleepRecord } from '../../api/sleep-state-annotation.ts';
+import { identityOf, type Live } from '../../kubernetes/client-interface.ts';
+import { isFollowerGroup } from '../../mysql/group/follower-group-uuids.ts';
+import { canPresentCertificate } from '../../mysql/member-from-pod.ts';
+import type { MemberReport } from '../../mysql/members-interface.ts';
 import { isSeeding } from '../features/backup/desired-restore.ts';
-import { updatedClaim } from './claims.ts';
 import { legacyScriptReaders } from './config-map-scripts.ts';
 import { groupNameOf } from './credentials-secret.ts';
 import type { ObjectChange } from './object-change.ts';
-import { type BuildInput, type Children, hasOwnPooler, owned } from './owned.ts';
-import { isOurs } from './owner.ts';
-import type { DesiredSettings, Membership } from './settings.ts';
-import type { TlsKeyPair } from './tls-key-pair.ts';
+import type { DesiredSettings, Membership } from './operator-settings-types.ts';
+import { type BuildInput, type Children, hasOwnPooler, owned } from './owned-objects-table.ts';
+import { isOurs } from './owner-references.ts';
+import { updatedClaim } from './update-volume-claims.ts';
+import type { TlsKeyPair } from './validate-tls-key-pair.ts';
 import { volumeSize } from './volume-size.ts';
 
 interface Found extends Pick<BuildInput, 'passwords'> {

@@ -5,8 +5,8 @@ import type { MysqlSpec } from '../../api/mysql.ts';
 import { backupJob, verifyJob } from '../features/backup/desired-cronjobs.ts';
 import { restoreJob } from '../features/backup/desired-restore.ts';
 import { doorbell } from '../features/sleep/desired-doorbell.ts';
+import type { PodDefaults } from './operator-settings-types.ts';
 import { podTemplate } from './pod-template.ts';
-import type { PodDefaults } from './settings.ts';
 
 const backup = { store: { bucket: 'backups' } };
 const SAFE = {

@@ -6,7 +6,7 @@ import type {
   VolumeMount,
 } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
-import type { PodDefaults } from './settings.ts';
+import type { PodDefaults } from './operator-settings-types.ts';
 
 /** Uid and gid of the user mysql in the official image and in Debian's. */
 const MYSQL_IDS: PodSecurityContext = { runAsUser: 999, runAsGroup: 999, fsGroup: 999 };

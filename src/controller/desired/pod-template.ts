@@ -27,19 +27,19 @@ import {
   secretName,
   selectorLabels,
 } from '../../api/names.ts';
-import { PAIR_KEY } from '../../api/secrets.ts';
+import { PAIR_KEY } from '../../api/secret-keys-and-values.ts';
 import { agentContainer } from '../features/agent/desired-container.ts';
 import { followParts } from '../features/follow/desired.ts';
 import { configDigest, NO_CONFIG } from './config-digest.ts';
 import { ownCopyCommand, startCommand } from './config-map-scripts.ts';
-import { spreadAmongMembers } from './exclude-doorbell.ts';
+import { spreadAmongMembers } from './exclude-doorbell-from-selectors.ts';
 import { exporter } from './exporter.ts';
-import { initSqlParts } from './init-sql.ts';
-import { memberResources } from './member-resources.ts';
-import { NATIVE_SIDECARS } from './native-sidecars.ts';
-import { withAdditions } from './pod-additions.ts';
+import { initSqlParts } from './init-sql-volume.ts';
+import { withAdditions } from './merge-user-pod-template.ts';
+import type { PodDefaults } from './operator-settings-types.ts';
 import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-security.ts';
-import type { PodDefaults } from './settings.ts';
+import { NATIVE_SIDECARS } from './service-mesh-annotations.ts';
+import { memberResources } from './split-member-resources.ts';
 
 /**
  * The pod's termination grace period. It lets stop.sh hand over the primary role, which takes up to 45 s, and

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aMysql } from '../../../test/support/settings.ts';
-import { ownerReference } from './owner.ts';
+import { ownerReference } from './owner-references.ts';
 import { nodesService, primaryService, readService } from './services.ts';
 
 const mysql = aMysql();

@@ -12,7 +12,7 @@ import {
   SQL_PORT,
   selectorLabels,
 } from '../../api/names.ts';
-import { ownedMetadata } from './owner.ts';
+import { ownedMetadata } from './owner-references.ts';
 
 /**
  * Builds the headless Service that gives each pod a stable DNS name. It includes unready pods, because

@@ -5,7 +5,7 @@ import { aMysql } from '../../../test/support/settings.ts';
 import type { Live } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import { ownerReference } from './owner.ts';
+import { ownerReference } from './owner-references.ts';
 import { podTemplate } from './pod-template.ts';
 import { statefulSet } from './statefulset.ts';
 

@@ -1,24 +1,24 @@
 /**
  * Builds the members' StatefulSet. Its pod management is Parallel, because members must find each other to
  * start a group. Its update strategy is OnDelete, because the reconciler decides which member restarts next.
- * Its replica count is the durable membership (facts/membership.ts), which can differ from spec.size.
+ * Its replica count is the durable membership (facts/member-count.ts), which can differ from spec.size.
  */
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
-import { agentContainerOf } from '../../api/agent-container.ts';
+import { agentContainerOf } from '../../api/find-agent-container.ts';
 import type { Live, Named } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { DEFAULT_STORAGE } from '../../api/mysql.ts';
 import { ANNOTATION, nodesServiceName, selectorLabels, statefulSetName } from '../../api/names.ts';
-import { NOT_BACKED_UP } from '../../api/velero.ts';
+import { NOT_BACKED_UP } from '../../api/velero-labels.ts';
 import { withTrackedMetadata } from './common-metadata.ts';
+import { revisionRecord } from './equivalent-pod-revisions.ts';
 import { containerMinimum, minimumAnnotation } from './limit-range-minimum.ts';
-import { withMinimum } from './member-resources.ts';
-import { ownedMetadata } from './owner.ts';
+import type { Membership, PodDefaults } from './operator-settings-types.ts';
+import { ownedMetadata } from './owner-references.ts';
 import { podTemplate } from './pod-template.ts';
-import { revisionRecord } from './revisions.ts';
-import type { Membership, PodDefaults } from './settings.ts';
+import { withMinimum } from './split-member-resources.ts';
 
 /**
  * Returns the image for the agent: the operator's own, or the one in the live template if the operator's is
@@ -84,7 +84,7 @@ export function statefulSet(
 
 /**
  * Builds the volume claim template. It is immutable, so an existing one keeps its size, class and metadata.
- * The claims themselves are updated individually (claims.ts).
+ * The claims themselves are updated individually (update-volume-claims.ts).
  */
 export function claimTemplate(mysql: Mysql, live: StatefulSet | undefined): PersistentVolumeClaim {
   const stored = live?.spec?.volumeClaimTemplates?.find((claim) => claim.metadata?.name === 'data');

@@ -5,10 +5,10 @@ import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { dropsOf } from '../../api/drop-requests.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { bindingName } from '../../api/names.ts';
-import { passwordKey, SECRET_KEY, valueIn } from '../../api/secrets.ts';
-import { databasesOf, fieldOf, presentUsers, type User } from '../../api/users.ts';
-import type { Grant, RefusedEntries, WantedUser, WantedUsers } from '../../mysql/members.ts';
-import { keyedDigest } from './digest.ts';
+import { passwordKey, SECRET_KEY, valueIn } from '../../api/secret-keys-and-values.ts';
+import { databasesOf, fieldOf, presentUsers, type User } from '../../api/spec-users.ts';
+import type { Grant, RefusedEntries, WantedUser, WantedUsers } from '../../mysql/members-interface.ts';
+import { keyedDigest } from './detect-object-drift.ts';
 
 export interface Requested {
   readonly wanted: WantedUsers;

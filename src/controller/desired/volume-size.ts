@@ -9,7 +9,7 @@ import type { Mysql } from '../../api/mysql.ts';
 import { specSize } from '../../api/mysql.ts';
 import { parsePodName, podName } from '../../api/names.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
-import type { MemberReport } from '../../mysql/members.ts';
+import type { MemberReport } from '../../mysql/members-interface.ts';
 import { NEARLY_FULL_PERCENT, usageIn } from '../../mysql/report/volume-usage.ts';
 
 type Claim = Live<PersistentVolumeClaim>;

@@ -5,8 +5,12 @@
 
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { parsePodName } from '../../api/names.ts';
-import type { SuccessfulReport } from '../../mysql/members.ts';
-import { provablyDiffer, type TableDigest, tableDigest } from '../../mysql/report/table-digest.ts';
+import type { SuccessfulReport } from '../../mysql/members-interface.ts';
+import {
+  provablyDiffer,
+  type TableDigest,
+  tableDigest,
+} from '../../mysql/report/table-definitions-digest.ts';
 import { isResponding, type MemberView, type RespondingMember } from './member-view.ts';
 
 type Entry = NonNullable<MysqlStatus['differingTables']>[number];

@@ -5,7 +5,7 @@ import { aCluster, secondsAgo } from '../../../test/support/cluster.ts';
 import { aRun } from '../../../test/support/jobs.ts';
 import type { Live } from '../../api/kubernetes-object.ts';
 import { restoreJob } from '../features/backup/desired-restore.ts';
-import { runningPods, runOf } from './job-runs.ts';
+import { runningPods, runOf } from './finished-job-outcomes.ts';
 import { pendingJobsOf } from './pending-jobs.ts';
 
 const observed = aCluster().observed();

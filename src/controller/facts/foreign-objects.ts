@@ -1,8 +1,8 @@
 /** Finds objects that have a name which the Mysql needs, but that the Mysql does not own. */
 
-import type { AllowedWork } from '../desired/owned.ts';
-import { owned } from '../desired/owned.ts';
-import { isLeftOver, isOurs } from '../desired/owner.ts';
+import type { AllowedWork } from '../desired/owned-objects-table.ts';
+import { owned } from '../desired/owned-objects-table.ts';
+import { isLeftOver, isOurs } from '../desired/owner-references.ts';
 import type { Observed } from '../observe/observed.ts';
 
 export interface ForeignObject {

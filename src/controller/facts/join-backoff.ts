@@ -4,12 +4,12 @@
  * number of failures comes from the member's own log, so the reconciler keeps no state.
  */
 import { isResourceError } from '../../mysql/group/applier-error.ts';
-import type { SuccessfulReport } from '../../mysql/members.ts';
+import type { SuccessfulReport } from '../../mysql/members-interface.ts';
 
 const IMMEDIATE_RETRIES = 3;
 /**
  * The bounds of the delay between attempts. The maximum is below the five minutes after which the member's
- * agent triggers another reconcile (see the backoff in src/agent/tasks/task.ts).
+ * agent triggers another reconcile (see the backoff in src/agent/tasks/task-types.ts).
  */
 const MIN_PAUSE_SECONDS = 10;
 const MAX_PAUSE_SECONDS = 240;

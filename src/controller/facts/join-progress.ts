@@ -5,7 +5,7 @@
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { SERVER_CONTAINER } from '../../api/names.ts';
 import { count, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
-import type { MemberReport } from '../../mysql/members.ts';
+import type { MemberReport } from '../../mysql/members-interface.ts';
 import { isServer } from './pod-trouble.ts';
 
 const STEP_PERCENT = 5;

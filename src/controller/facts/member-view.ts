@@ -3,10 +3,13 @@
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { podName } from '../../api/names.ts';
 import { upToDateRevisions } from '../../api/statefulset-revisions.ts';
-import type { Live } from '../../kubernetes/cluster.ts';
+import type { Live } from '../../kubernetes/client-interface.ts';
+import type { Lag } from '../../mysql/agent-protocol/replica-lag-codecs.ts';
+import type { Blocker } from '../../mysql/agent-protocol/write-blocker-reasons.ts';
 import { type Group, inSomeGroup } from '../../mysql/group/quorum.ts';
-import { withoutMarkers } from '../../mysql/group/timeline.ts';
+import { withoutMarkers } from '../../mysql/group/timeline-marker-gtids.ts';
 import { EMPTY, type GtidSet, isEmpty, parseGtidSet, subtract, union } from '../../mysql/gtid.ts';
+import { memberOf } from '../../mysql/member-from-pod.ts';
 import type {
   Member,
   MemberReport,
@@ -14,15 +17,12 @@ import type {
   MemberState,
   Peer,
   SuccessfulReport,
-} from '../../mysql/members.ts';
-import { memberOf } from '../../mysql/pods.ts';
-import type { Lag } from '../../mysql/protocol/replica-lag.ts';
-import type { Blocker } from '../../mysql/protocol/write-blocker.ts';
+} from '../../mysql/members-interface.ts';
 import { agentOf, hasPublished, type MemberAgent } from '../features/agent/facts.ts';
 import { lagOf } from '../features/lag/facts.ts';
 import type { Observed } from '../observe/observed.ts';
 import { progressOf } from './join-progress.ts';
-import { type MemberConfig, memberConfig } from './member-config.ts';
+import { type MemberConfig, memberConfig } from './member-config-state.ts';
 import { podTrouble } from './pod-trouble.ts';
 import { type Silence, silenceInOutage } from './unresponsive-member.ts';
 import { blockedText, blockerOf } from './write-blockers.ts';

@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import type { ContainerState, ContainerStatus } from 'kubernetes-types/core/v1.d.ts';
 import { aCluster } from '../../../test/support/cluster.ts';
 import { aRun } from '../../../test/support/jobs.ts';
-import type { Cluster } from '../../kubernetes/cluster.ts';
+import type { Cluster } from '../../kubernetes/client-interface.ts';
 import { restoreJob } from '../features/backup/desired-restore.ts';
-import { readIdleJobs } from '../observe/idle-jobs.ts';
-import { runOf } from './job-runs.ts';
+import { readIdleJobs } from '../observe/find-stalled-jobs.ts';
+import { runOf } from './finished-job-outcomes.ts';
 import { pendingJobsOf } from './pending-jobs.ts';
 
 const container = (name: string, state: ContainerState): ContainerStatus => ({

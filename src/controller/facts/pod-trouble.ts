@@ -1,11 +1,11 @@
 /** Explains from a pod's status why its server cannot respond, in texts for the user. */
 
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
-import { agentContainerOf } from '../../api/agent-container.ts';
+import { agentContainerOf } from '../../api/find-agent-container.ts';
 import { SERVER_CONTAINER } from '../../api/names.ts';
 import { redactedEntry } from '../../mysql/sql/redact.ts';
-import { memoryLimitOf } from '../desired/member-resources.ts';
 import { isEnoughMemory, MIN_MEMORY } from '../desired/minimum-memory.ts';
+import { memoryLimitOf } from '../desired/split-member-resources.ts';
 
 export interface PodTrouble {
   /** A phrase that follows the pod's name, as in `db-1 is Pending` or `db-1 ImagePullBackOff: …`. */

@@ -4,8 +4,8 @@
  */
 
 import type { BootstrapRecord, MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
-import { compareVersions } from '../../mysql/dialect.ts';
-import { isDiskBlocker } from '../../mysql/protocol/write-blocker.ts';
+import { isDiskBlocker } from '../../mysql/agent-protocol/write-blocker-reasons.ts';
+import { compareVersions } from '../../mysql/dialect-for-version.ts';
 import type { MemberView, RespondingMember } from './member-view.ts';
 import { harmOf } from './unsafe-settings.ts';
 

@@ -4,9 +4,9 @@
  */
 import { conditionOf, type MemberStatus } from '../../api/mysql.ts';
 import { timestamp } from '../../api/timestamp.ts';
-import type { FailedReport } from '../../mysql/members.ts';
+import type { FailedReport } from '../../mysql/members-interface.ts';
 import type { Observed } from '../observe/observed.ts';
-import { countsAsUnavailable } from './outage.ts';
+import { countsAsUnavailable } from './outage-duration.ts';
 
 export interface Silence {
   /** The temporary reason why the member does not respond: it is restarting or leaving its group. */

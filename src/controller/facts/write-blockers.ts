@@ -5,10 +5,14 @@
 
 import { conditionOf } from '../../api/mysql.ts';
 import { millisOf } from '../../api/timestamp.ts';
+import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts';
+import {
+  type Blocker,
+  isDiskBlocker,
+  parseBlocker,
+} from '../../mysql/agent-protocol/write-blocker-reasons.ts';
 import { contains, parseGtidSet } from '../../mysql/gtid.ts';
-import type { MemberReport, SuccessfulReport } from '../../mysql/members.ts';
-import { readValue } from '../../mysql/protocol/published-values.ts';
-import { type Blocker, isDiskBlocker, parseBlocker } from '../../mysql/protocol/write-blocker.ts';
+import type { MemberReport, SuccessfulReport } from '../../mysql/members-interface.ts';
 import type { MemberAgent } from '../features/agent/facts.ts';
 import type { Observed } from '../observe/observed.ts';
 
@@ -76,7 +80,8 @@ export function blockerOf(
   // Legacy (pods of 3ff298e): Agents of that commit report a fenced primary as PrimaryReadOnly, so the
   // reconciler ignores that blocker on a fenced member.
   if (report.fenced || isCatchingUp(report)) return undefined;
-  // During a planned shutdown, the operator itself has made the primary read-only (decide/shutdown.ts).
+  // During a planned shutdown, the operator itself has made the primary read-only
+  // (decide/archive-before-shutdown.ts).
   if (status?.shutdown) return undefined;
   // A primary is briefly read-only after its election. Unless the agent or the last status confirms a
   // blocker, report PrimaryReadOnly only for a primary that has been available for a while.

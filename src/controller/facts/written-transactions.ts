@@ -2,7 +2,7 @@
  * Collects the transactions that are known to have been written to a Mysql, for comparison with the backups
  * in its bucket.
  */
-import { isStopped } from '../../api/sleep.ts';
+import { isStopped } from '../../api/sleep-state-annotation.ts';
 import { type GtidSet, isGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import type { Observed } from '../observe/observed.ts';
 import type { MemberView } from './member-view.ts';

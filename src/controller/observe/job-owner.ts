@@ -3,7 +3,7 @@
  * from a CronJob can choose any name.
  */
 import { LABEL, type MysqlRef } from '../../api/names.ts';
-import type { Cluster } from '../../kubernetes/cluster.ts';
+import type { Cluster } from '../../kubernetes/client-interface.ts';
 
 /**
  * The timeout of the lookup. Knative's adapter sends events one at a time, and the next may report a lost

@@ -3,10 +3,10 @@ import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { FIELD_MANAGER, jobSelector, LABEL, restoreName } from '../../api/names.ts';
-import { isFromVelero } from '../../api/velero.ts';
-import type { Cluster, Live } from '../../kubernetes/cluster.ts';
-import { backupDueNow, type DueBackup } from '../features/backup/desired-unscheduled-backup.ts';
-import { type IdleJob, readIdleJobs } from './idle-jobs.ts';
+import { isFromVelero } from '../../api/velero-labels.ts';
+import type { Cluster, Live } from '../../kubernetes/client-interface.ts';
+import { backupDueNow, type DueBackup } from '../features/backup/desired-automatic-backup-triggers.ts';
+import { type IdleJob, readIdleJobs } from './find-stalled-jobs.ts';
 import { downloaderOf, type QueryRestoreProgress } from './restore-progress.ts';
 
 export interface Jobs {

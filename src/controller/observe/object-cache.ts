@@ -4,7 +4,7 @@
  * its pods, while these other objects rarely change.
  */
 import type { Mysql } from '../../api/mysql.ts';
-import type { Scripts } from '../../mysql/scripts.ts';
+import type { Scripts } from '../../mysql/load-and-minify-scripts.ts';
 import { type Packed, pack, type RelatedObjects, unpack } from './cache-serialization.ts';
 import type { Observed } from './observed.ts';
 

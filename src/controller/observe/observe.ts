@@ -17,27 +17,27 @@ import {
   selectorLabels,
   statefulSetName,
 } from '../../api/names.ts';
-import { isStopped, sleepRecordOn } from '../../api/sleep.ts';
-import { presentUsers } from '../../api/users.ts';
-import type { Cluster, Live } from '../../kubernetes/cluster.ts';
-import { accessOf } from '../../mysql/accounts/access-from-secrets.ts';
-import type { Access, MemberReport, Members } from '../../mysql/members.ts';
-import { memberOf } from '../../mysql/pods.ts';
-import { isOurs } from '../desired/owner.ts';
-import type { DesiredSettings } from '../desired/settings.ts';
-import { duePair } from '../desired/tls.ts';
-import type { IssueCertificate, TlsKeyPair } from '../desired/tls-key-pair.ts';
+import { isStopped, sleepRecordOn } from '../../api/sleep-state-annotation.ts';
+import { presentUsers } from '../../api/spec-users.ts';
+import type { Cluster, Live } from '../../kubernetes/client-interface.ts';
+import { accessOf } from '../../mysql/accounts/credentials-from-secrets.ts';
+import { memberOf } from '../../mysql/member-from-pod.ts';
+import type { Access, MemberReport, Members } from '../../mysql/members-interface.ts';
+import { duePair } from '../desired/certificate-secret.ts';
+import type { DesiredSettings } from '../desired/operator-settings-types.ts';
+import { isOurs } from '../desired/owner-references.ts';
+import type { IssueCertificate, TlsKeyPair } from '../desired/validate-tls-key-pair.ts';
 import { type PoolerSources, readPoolerPods, tryPoolers } from '../features/pooler/observe.ts';
 import { type QueryDoorbell, readDoorbells } from '../features/sleep/observe-doorbells.ts';
 import type { RelatedObjects } from './cache-serialization.ts';
+import { mayBeIsolated } from './detect-blocking-network-policy.ts';
 import { type JobSources, readDueBackup, readJobs } from './jobs.ts';
-import { mayBeIsolated } from './network-isolation.ts';
+import { reportOptionsFor } from './member-report-options.ts';
 import type { ObjectCache } from './object-cache.ts';
 import type { Observed, Operator } from './observed.ts';
 import { readChildren } from './owned-objects.ts';
-import { wasSteady } from './partial-reports.ts';
-import { readPasswords } from './passwords.ts';
-import { reportOptionsFor } from './report-options.ts';
+import { wasSteady } from './partial-member-reports.ts';
+import { readPasswords } from './read-password-secrets.ts';
 import { warningsOf } from './warning-events.ts';
 
 export interface Sources extends JobSources, PoolerSources {

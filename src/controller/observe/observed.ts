@@ -4,13 +4,13 @@
  */
 import type { PersistentVolumeClaim, Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import type { SleepRecord } from '../../api/sleep.ts';
-import type { GivenPassword } from '../../api/users.ts';
-import type { Live } from '../../kubernetes/cluster.ts';
-import type { Access, MemberReport } from '../../mysql/members.ts';
-import type { Children } from '../desired/owned.ts';
-import type { PodDefaults } from '../desired/settings.ts';
-import type { TlsKeyPair } from '../desired/tls-key-pair.ts';
+import type { SleepRecord } from '../../api/sleep-state-annotation.ts';
+import type { GivenPassword } from '../../api/spec-users.ts';
+import type { Live } from '../../kubernetes/client-interface.ts';
+import type { Access, MemberReport } from '../../mysql/members-interface.ts';
+import type { PodDefaults } from '../desired/operator-settings-types.ts';
+import type { Children } from '../desired/owned-objects-table.ts';
+import type { TlsKeyPair } from '../desired/validate-tls-key-pair.ts';
 import type { SeenPooler } from '../features/pooler/observe.ts';
 import type { SeenDoorbell } from '../features/sleep/observe-doorbells.ts';
 import type { Jobs, SeenBackup } from './jobs.ts';

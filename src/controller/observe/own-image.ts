@@ -4,7 +4,7 @@
  */
 
 import { FIELD_MANAGER, LABEL } from '../../api/names.ts';
-import type { Cluster } from '../../kubernetes/cluster.ts';
+import type { Cluster } from '../../kubernetes/client-interface.ts';
 
 interface OwnPod {
   readonly namespace: string;

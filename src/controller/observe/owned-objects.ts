@@ -1,9 +1,9 @@
-/** Reads the objects that a Mysql owns (desired/owned.ts), by their names. */
+/** Reads the objects that a Mysql owns (desired/owned-objects-table.ts), by their names. */
 
 import type { Mysql } from '../../api/mysql.ts';
 import { selectorLabels } from '../../api/names.ts';
-import type { Cluster, Kind, Live } from '../../kubernetes/cluster.ts';
-import { type Children, owned } from '../desired/owned.ts';
+import type { Cluster, Kind, Live } from '../../kubernetes/client-interface.ts';
+import { type Children, owned } from '../desired/owned-objects-table.ts';
 
 /**
  * The kinds that are read with a list request. The others are read by name: permission to list Secrets, for

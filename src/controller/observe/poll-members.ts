@@ -1,8 +1,9 @@
 /**
  * Polls the members for changes. This puts no load on the API server, so a failover can be followed closely.
  */
-import type { Member, MemberReport, Members } from '../../mysql/members.ts';
-import { memberOf } from '../../mysql/pods.ts';
+
+import { memberOf } from '../../mysql/member-from-pod.ts';
+import type { Member, MemberReport, Members } from '../../mysql/members-interface.ts';
 import type { Observed } from './observed.ts';
 
 /**

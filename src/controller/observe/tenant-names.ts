@@ -5,8 +5,8 @@
 import { databaseName, type MysqlDatabase, mysqlOf } from '../../api/database.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { refKey, refOf } from '../../api/names.ts';
-import type { Cluster } from '../../kubernetes/cluster.ts';
-import { byConsent, readDatabases } from '../../kubernetes/databases.ts';
+import type { Cluster } from '../../kubernetes/client-interface.ts';
+import { readDatabases, splitByAdmission } from '../../kubernetes/list-and-admit-mysql-databases.ts';
 import { ownerKey } from '../../mysql/accounts/tenant-owners-table.ts';
 
 export async function readNamesOfTenants(
@@ -17,7 +17,7 @@ export async function readNamesOfTenants(
   const only = (one: MysqlDatabase) =>
     refKey(mysqlOf(one)) === refKey(refOf(mysql)) && one.spec.ensure !== 'absent';
   const asking = (await readDatabases(cluster, { only }, signal)) ?? [];
-  return (await byConsent(mysql, asking, cluster, signal)).admitted.flatMap((one) => [
+  return (await splitByAdmission(mysql, asking, cluster, signal)).admitted.flatMap((one) => [
     ownerKey('database', databaseName(one)),
     ...one.spec.users.flatMap(({ name, ensure }) => (ensure === 'absent' ? [] : ownerKey('user', name))),
   ]);

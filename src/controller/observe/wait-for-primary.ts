@@ -2,7 +2,7 @@
  * Polls a bootstrapping member until it takes writes. START GROUP_REPLICATION returns a whole second later
  * than that, so polling saves a second for a client that waits for a sleeping Mysql to wake.
  */
-import type { Access, Member, Members } from '../../mysql/members.ts';
+import type { Access, Member, Members } from '../../mysql/members-interface.ts';
 
 export type Pause = (milliseconds: number) => Promise<unknown>;
 

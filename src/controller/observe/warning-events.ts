@@ -5,7 +5,7 @@
  */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import type { Cluster, Kind, Live } from '../../kubernetes/cluster.ts';
+import type { Cluster, Kind, Live } from '../../kubernetes/client-interface.ts';
 
 /**
  * How long a pod may be Pending on its node before its Events are read. Until then, the kubelet's warnings

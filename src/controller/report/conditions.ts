@@ -9,16 +9,16 @@ import type { ConditionType, ReasonOf } from '../../api/reasons.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import type { Failure } from '../../errors.ts';
-import { isDiskBlocker } from '../../mysql/protocol/write-blocker.ts';
+import { isDiskBlocker } from '../../mysql/agent-protocol/write-blocker-reasons.ts';
 import type { Decision } from '../decide/decision.ts';
 import { blockers } from '../decide/message-parts.ts';
-import { unknownAvailability } from '../decide/unreachable.ts';
+import { unknownAvailability } from '../decide/unreachable-member-messages.ts';
 import type { Facts } from '../facts/facts.ts';
 import { sentence } from '../facts/format-sentence.ts';
-import { countsAsUnavailable, hasBlockedPrimary } from '../facts/outage.ts';
+import { countsAsUnavailable, hasBlockedPrimary } from '../facts/outage-duration.ts';
 import { mayHaveServedUnseen } from '../facts/possibly-serving-members.ts';
-import { rejectionOf } from '../facts/rejected-writes.ts';
 import { isCatchingUp, isTakingOver } from '../facts/write-blockers.ts';
+import { rejectionOf } from '../facts/writes-rejected-condition.ts';
 import { lagMessage } from '../features/lag/decide.ts';
 
 /**
@@ -104,7 +104,7 @@ type Draft = {
  * Returns the Available condition. If the operator cannot log in to any member during an outage, the
  * condition keeps reporting that outage. Clients that wait for a lost majority can use up a server's
  * connections, so that the operator's login works only now and then. If each failed login restarted the
- * outage's timer, the operator would never begin the recovery (facts/outage.ts).
+ * outage's timer, the operator would never begin the recovery (facts/outage-duration.ts).
  */
 function availability(facts: Facts, { state }: Decision): Draft {
   const { primary, members, observed } = facts;

@@ -3,9 +3,9 @@
  */
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
-import type { Announcement } from '../../kubernetes/cluster.ts';
-import type { Crash } from '../../mysql/protocol/crashes.ts';
-import { readValue } from '../../mysql/protocol/published-values.ts';
+import type { Announcement } from '../../kubernetes/client-interface.ts';
+import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts';
+import type { Crash } from '../../mysql/agent-protocol/crash-history-codec.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { isServer, outOfMemory } from '../facts/pod-trouble.ts';

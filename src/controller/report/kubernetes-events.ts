@@ -1,18 +1,18 @@
 /** Derives the Kubernetes Events of a reconcile, by comparing the new status with the stored one. */
 
+import { remarksAfterPromotion } from '../../api/follower-promotion.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { conditionOf, isPromoted } from '../../api/mysql.ts';
-import { remarksAfterPromotion } from '../../api/promotion.ts';
 import { TRAITS } from '../../api/state-traits.ts';
-import type { Announcement } from '../../kubernetes/cluster.ts';
+import type { Announcement } from '../../kubernetes/client-interface.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
-import { hasBlockedPrimary } from '../facts/outage.ts';
+import { hasBlockedPrimary } from '../facts/outage-duration.ts';
 import { backupEvents, restoreEvents } from '../features/backup/report.ts';
-import { isBeingAccepted, whyHeld } from '../features/follow/decide-promotion-comparison.ts';
+import { isBeingAccepted, whyHeld } from '../features/follow/decide-promotion-wait-messages.ts';
 import { endedBlockerEvents } from '../features/lag/report.ts';
 import { crashEvents } from './crashes.ts';
-import { agentKillEvents } from './ended-sessions.ts';
+import { agentKillEvents } from './killed-session-events.ts';
 
 export function announcements(
   facts: Facts,

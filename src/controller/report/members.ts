@@ -1,13 +1,13 @@
 /** The status fields that describe the members: their states, which of them serve, and their volumes. */
 import type { MemberStatus, MysqlStatus } from '../../api/mysql.ts';
 import { podName } from '../../api/names.ts';
-import { isAsleep } from '../../api/sleep.ts';
+import { isAsleep } from '../../api/sleep-state-annotation.ts';
 import { millisOf } from '../../api/timestamp.ts';
-import { readValue } from '../../mysql/protocol/published-values.ts';
+import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { lagStatus } from '../features/lag/report.ts';
-import type { ResyncFragment, StatusFragment } from './status-fragment.ts';
+import type { ResyncFragment, StatusFragment } from './status-fragment-types.ts';
 
 /** The ONLINE members and the primary. While no member can be queried, the previous values are kept. */
 export const servingStatus: StatusFragment = (facts, { state }) => {

@@ -2,7 +2,7 @@
 
 import type { Mysql } from '../../api/mysql.ts';
 import { asFailure, type Failure } from '../../errors.ts';
-import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
+import { type Cluster, identityOf } from '../../kubernetes/client-interface.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
 import { announcements } from './kubernetes-events.ts';

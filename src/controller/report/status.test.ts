@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aCluster, type ClusterBuilder, gtids, ownGtids, secondsAgo } from '../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import { resyncStatus } from './resync.ts';
+import { resyncStatus } from './resync-status.ts';
 import { sameStatus, statusOf } from './status.ts';
 
 function reported(cluster: ClusterBuilder) {

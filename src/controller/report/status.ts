@@ -7,13 +7,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { dropsOf } from '../../api/drop-requests.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { bindingName, selectorLabels } from '../../api/names.ts';
-import { presentUsers } from '../../api/users.ts';
+import { presentUsers } from '../../api/spec-users.ts';
 import type { Failure } from '../../errors.ts';
-import { shorten } from '../../util/shorten.ts';
+import { shorten } from '../../util/truncate-text.ts';
 import type { Decision } from '../decide/decision.ts';
+import { isPlannedStart } from '../facts/detect-planned-start.ts';
 import type { Facts } from '../facts/facts.ts';
-import { initSqlStatus } from '../facts/init-sql.ts';
-import { isPlannedStart } from '../facts/planned-start.ts';
+import { initSqlStatus } from '../facts/init-sql-progress.ts';
 import { agentStatus } from '../features/agent/report.ts';
 import { backupStatus } from '../features/backup/report.ts';
 import { followStatus } from '../features/follow/report.ts';
@@ -22,10 +22,10 @@ import { sleepStatus } from '../features/sleep/report.ts';
 import { unloggedStatus } from '../features/unlogged/report.ts';
 import { conditions } from './conditions.ts';
 import { crashesStatus } from './crashes.ts';
+import { routingOf } from './failover-routing-status.ts';
 import { membersStatus, servingStatus } from './members.ts';
-import { resyncStatus } from './resync.ts';
-import { routingOf } from './routing.ts';
-import type { Fields, StatusFragment } from './status-fragment.ts';
+import { resyncStatus } from './resync-status.ts';
+import type { Fields, StatusFragment } from './status-fragment-types.ts';
 
 /** The fields that the scale subresource reads. */
 const scaleStatus: StatusFragment = ({ name, observed }) => ({

@@ -4,7 +4,7 @@
  * pods, so each of those makes the reconciler scan for unreconciled specs.
  */
 import { type MysqlRef, refOf } from '../../api/names.ts';
-import type { Cluster } from '../../kubernetes/cluster.ts';
+import type { Cluster } from '../../kubernetes/client-interface.ts';
 import type { ReconcileResult } from '../../runtime/server/reconcile-result.ts';
 import { unreconciledEdit } from './unreconciled-edits.ts';
 

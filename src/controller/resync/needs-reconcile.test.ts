@@ -10,7 +10,7 @@ import { aProtectedStage, STORE } from '../../../test/support/protected.ts';
 import { aConvergedStage, isWrite, REF, type Stage } from '../../../test/support/stage.ts';
 import { LABEL } from '../../api/names.ts';
 import { issue } from '../certificate-issuer.ts';
-import { resyncStatus } from '../report/resync.ts';
+import { resyncStatus } from '../report/resync-status.ts';
 
 const BACKUP = { store: STORE, schedule: '0 1 * * *', continuous: false };
 const FIRST_POD = { ...REF, name: 'db-0' };

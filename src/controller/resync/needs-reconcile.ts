@@ -1,20 +1,20 @@
 /**
  * Decides whether the resync triggers a reconcile of a Mysql, by comparing `status.resync` with the clock and
  * the live objects. A wrong result does little harm: a needless reconcile writes nothing, and every Mysql is
- * reconciled once an hour anyway (schedule.ts).
+ * reconciled once an hour anyway (hourly-reconcile-slots.ts).
  */
 import type { Mysql } from '../../api/mysql.ts';
-import type { ResyncStatus } from '../../api/resync.ts';
+import type { ResyncStatus } from '../../api/resync-status-types.ts';
 import { millisOf } from '../../api/timestamp.ts';
-import { legacyReasonToReconcile } from './legacy/converged.ts';
+import { type Workload, workloadOf } from './comparable-workload-values.ts';
+import { legacyReasonToReconcile } from './legacy/needs-reconcile-fallback.ts';
 import { unreconciledEdit } from './unreconciled-edits.ts';
-import { type Workload, workloadOf } from './workload.ts';
-import type { Summary } from './workload-summary.ts';
+import type { WorkloadSummary } from './workload-summary.ts';
 
 /** Returns why the Mysql needs a reconcile, or undefined if it needs none. */
 export function reasonToReconcile(
   mysql: Mysql,
-  summary: Summary | undefined,
+  summary: WorkloadSummary | undefined,
   now: Date,
   agentBuild?: string,
 ): string | undefined {

@@ -9,7 +9,7 @@ import { applyMysql } from '../../../test/support/hands.ts';
 import { aStage, signal } from '../../../test/support/stage.ts';
 import { API_VERSION, KIND } from '../../api/names.ts';
 import { serveCluster } from '../../dev/fakes/serve-cluster.ts';
-import { dispatchTenants } from '../tenants/dispatch.ts';
+import { dispatchTenants } from '../tenants/enqueue-changed-mysqls.ts';
 import { resync } from './resync.ts';
 
 test('the resync calls for the archive of each Mysql whose binary log is late, and of no other', async () => {

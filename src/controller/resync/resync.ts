@@ -11,16 +11,16 @@
 
 import { conditionOf, type Mysql } from '../../api/mysql.ts';
 import { LABEL, type MysqlRef, refKey, refOf } from '../../api/names.ts';
-import { isAsleep } from '../../api/sleep.ts';
+import { isAsleep } from '../../api/sleep-state-annotation.ts';
 import { asFailure, type Failure } from '../../errors.ts';
-import type { Cluster } from '../../kubernetes/cluster.ts';
+import type { Cluster } from '../../kubernetes/client-interface.ts';
 import type { Post } from '../../runtime/event/post.ts';
-import { TENANT_SCAN_SUBJECT } from '../../runtime/event/queue-job.ts';
+import { TENANT_SCAN_SUBJECT } from '../../runtime/event/queue-job-types.ts';
+import { VersionSurvey } from './detect-changed-objects.ts';
+import { hasTurn } from './hourly-reconcile-slots.ts';
 import { reasonToReconcile } from './needs-reconcile.ts';
-import { VersionSurvey } from './resource-versions.ts';
-import { hasTurn } from './schedule.ts';
 import { TenantSurvey } from './tenant-changes.ts';
-import { Summaries } from './workload-summary.ts';
+import { WorkloadSummaries } from './workload-summary.ts';
 
 export interface ResyncOptions {
   readonly cluster: Cluster;
@@ -69,7 +69,7 @@ const OPERATOR_LABELS = { [LABEL.app]: 'mysql', [LABEL.managedBy]: 'mysql-operat
 export async function resync(options: ResyncOptions, signal: AbortSignal): Promise<ResyncResult> {
   const { cluster, post, postToArchive, clock, period, concurrency, all, onUndelivered } = options;
   const now = clock();
-  const summaries = new Summaries();
+  const summaries = new WorkloadSummaries();
   const tally = { mysqls: 0, settled: 0, delivered: 0, undelivered: 0 };
   let failure: Failure | undefined;
   const [survey] = await Promise.all([

@@ -5,10 +5,10 @@
 import { fingerprintOf, type MysqlDatabase, mysqlOf, readyOf } from '../../api/database.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { refKey, refOf } from '../../api/names.ts';
-import { isAsleep } from '../../api/sleep.ts';
+import { isAsleep } from '../../api/sleep-state-annotation.ts';
 import { asFailure, type Failure } from '../../errors.ts';
-import type { Cluster } from '../../kubernetes/cluster.ts';
-import { byConsent, readDatabases } from '../../kubernetes/databases.ts';
+import type { Cluster } from '../../kubernetes/client-interface.ts';
+import { readDatabases, splitByAdmission } from '../../kubernetes/list-and-admit-mysql-databases.ts';
 
 export class TenantSurvey {
   readonly #cluster: Cluster;
@@ -41,7 +41,7 @@ export class TenantSurvey {
     if (this.#failure && mysql.spec.sharing?.namespaceSelector) return undefined;
     try {
       const candidates = this.#byMysql.get(refKey(refOf(mysql))) ?? [];
-      return (await byConsent(mysql, candidates, this.#cluster, signal)).admitted;
+      return (await splitByAdmission(mysql, candidates, this.#cluster, signal)).admitted;
     } catch (error) {
       this.#failure = asFailure(error);
       return undefined;

@@ -7,15 +7,15 @@
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import { agentImageOn } from '../../api/agent-image.ts';
 import { controllerOf, type Live } from '../../api/kubernetes-object.ts';
 import { LABEL, parsePodName, refKey, refOf } from '../../api/names.ts';
 import { isReady } from '../../api/pod-readiness.ts';
 import { finishedAtMs, terminationDeadlineMs } from '../../api/pod-termination.ts';
+import { agentImageOn } from '../../api/requested-agent-image.ts';
 import { upToDateRevisions } from '../../api/statefulset-revisions.ts';
 import { millisOf } from '../../api/timestamp.ts';
 
-export interface Summary {
+export interface WorkloadSummary {
   /** The UID of the StatefulSet's controlling owner, or undefined if no StatefulSet has been seen. */
   owner: string | undefined;
   /** The StatefulSet's replica count if all replicas are ready, and otherwise undefined. */
@@ -55,10 +55,10 @@ export interface Summary {
   poolers?: number;
 }
 
-export class Summaries {
-  readonly #byKey = new Map<string, Summary>();
+export class WorkloadSummaries {
+  readonly #byKey = new Map<string, WorkloadSummary>();
 
-  get(key: string): Summary | undefined {
+  get(key: string): WorkloadSummary | undefined {
     return this.#byKey.get(key);
   }
 
@@ -109,10 +109,10 @@ export class Summaries {
     summary.changedAt = Math.max(summary.changedAt, millisOf(ready?.lastTransitionTime));
   }
 
-  #summary(key: string): Summary {
+  #summary(key: string): WorkloadSummary {
     const known = this.#byKey.get(key);
     if (known) return known;
-    const fresh: Summary = {
+    const fresh: WorkloadSummary = {
       owner: undefined,
       convergedReplicas: undefined,
       upToDateRevisions: [],

@@ -1,8 +1,8 @@
 /** Applies the tenants' databases and accounts to the MySQL servers, as far as the Mysql's state allows. */
 import { readyOf } from '../../api/database.ts';
 import { TRAITS } from '../../api/state-traits.ts';
-import { dialectFor } from '../../mysql/dialect.ts';
-import type { Blocker } from '../../mysql/protocol/write-blocker.ts';
+import type { Blocker } from '../../mysql/agent-protocol/write-blocker-reasons.ts';
+import { dialectFor } from '../../mysql/dialect-for-version.ts';
 import type {
   ExtraSessionsToEnd,
   MayWrite,
@@ -10,11 +10,11 @@ import type {
   TenantProblem,
   Tenants,
   WantedTenants,
-} from '../../mysql/tenants/port.ts';
+} from '../../mysql/tenants/tenants-interface.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
+import { accountsLockOn, type MemberLock } from '../facts/locks-blocking-user-changes.ts';
 import { possiblyServing } from '../facts/possibly-serving-members.ts';
-import { accountsLockOn, type MemberLock } from '../facts/user-locks.ts';
 import type { Tenant } from './desired-state.ts';
 
 export interface ServerResult {

@@ -2,13 +2,13 @@
  * Detects changes to a MysqlDatabase's Secrets, by comparing their live versions with those in its status.
  */
 import type { MysqlDatabase } from '../../api/database.ts';
-import type { Cluster } from '../../kubernetes/cluster.ts';
+import type { Cluster } from '../../kubernetes/client-interface.ts';
 import {
   compareVersions,
   mergeVersions,
   type Versions,
   versionEntry,
-} from '../../kubernetes/observed-versions.ts';
+} from '../../kubernetes/track-unwatched-object-versions.ts';
 import { forEachConcurrently } from '../../util/for-each-concurrently.ts';
 
 /** The time limit for checking Secrets, which is half of a reconcile's deadline. */

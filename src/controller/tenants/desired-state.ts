@@ -13,12 +13,12 @@ import {
 } from '../../api/database.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { bindingName } from '../../api/names.ts';
-import { databasesOf, type GivenPassword } from '../../api/users.ts';
-import type { WantedUser } from '../../mysql/members.ts';
-import { dropRefusal } from '../../mysql/tenants/drop-refusal.ts';
-import type { TenantProblem, TenantRequest, WantedTenants } from '../../mysql/tenants/port.ts';
-import { DEFAULT_CONNECTIONS } from '../../mysql/tenants/quota-shares.ts';
-import { keyedDigest } from '../desired/digest.ts';
+import { databasesOf, type GivenPassword } from '../../api/spec-users.ts';
+import type { WantedUser } from '../../mysql/members-interface.ts';
+import { DEFAULT_CONNECTIONS } from '../../mysql/tenants/divide-connection-quota.ts';
+import { dropRefusal } from '../../mysql/tenants/drop-refusal-messages.ts';
+import type { TenantProblem, TenantRequest, WantedTenants } from '../../mysql/tenants/tenants-interface.ts';
+import { keyedDigest } from '../desired/detect-object-drift.ts';
 import { grantsOf } from '../desired/users.ts';
 
 export interface Tenant {

@@ -5,24 +5,28 @@
 import { fingerprintOf, type MysqlDatabase, mysqlOf, readyOf } from '../../api/database.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { refKey, refOf } from '../../api/names.ts';
-import { SECRET_KEY, SHARING_KEY, valueIn } from '../../api/secrets.ts';
+import { SECRET_KEY, SHARING_KEY, valueIn } from '../../api/secret-keys-and-values.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { type Failure, Retryable } from '../../errors.ts';
-import { identityOf } from '../../kubernetes/cluster.ts';
-import { byConsent, type Consent, readDatabases } from '../../kubernetes/databases.ts';
-import type { Tenants } from '../../mysql/tenants/port.ts';
-import { messageOf } from '../../util/message-of.ts';
+import { identityOf } from '../../kubernetes/client-interface.ts';
+import {
+  readDatabases,
+  splitByAdmission,
+  type TenantAdmission,
+} from '../../kubernetes/list-and-admit-mysql-databases.ts';
+import type { Tenants } from '../../mysql/tenants/tenants-interface.ts';
+import { messageOf } from '../../util/error-message.ts';
 import { apply } from '../apply/apply.ts';
 import type { Decision } from '../decide/decision.ts';
 import { updatedSecret } from '../desired/credentials-secret.ts';
-import { keyedDigest } from '../desired/digest.ts';
-import type { DesiredSettings } from '../desired/settings.ts';
+import { keyedDigest } from '../desired/detect-object-drift.ts';
+import type { DesiredSettings } from '../desired/operator-settings-types.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isTakingOver } from '../facts/write-blockers.ts';
-import { sendPasswords } from '../features/pooler/observe-passwords.ts';
+import { sendPasswords } from '../features/pooler/observe-and-send-passwords.ts';
 import { wakeForTenants } from '../features/sleep/decide-waking-for-tenants.ts';
 import type { Sources } from '../observe/observe.ts';
-import { readPasswords } from '../observe/passwords.ts';
+import { readPasswords } from '../observe/read-password-secrets.ts';
 import { afterFailure, applyOnServer, NO_CHANGES } from './apply-on-server.ts';
 import { withChangedSecrets } from './changed-secrets.ts';
 import { isPresent, type Tenant, tenantsOf, wantedTenants } from './desired-state.ts';
@@ -93,7 +97,7 @@ export async function reconcileTenants(
     const only = (one: MysqlDatabase) => refKey(mysqlOf(one)) === refKey(refOf(mysql));
     const candidates = await readDatabases(ports.cluster, { namespace, only }, signal);
     if (!candidates) return unknown;
-    const consent = await byConsent(mysql, candidates, ports.cluster, signal);
+    const consent = await splitByAdmission(mysql, candidates, ports.cluster, signal);
     // Continue even without MysqlDatabases if the server has tenants, because restored data may contain
     // accounts that no object requests.
     if (consent.admitted.length === 0 && !unchanged.status && !primary?.report?.hasTenants) return unchanged;
@@ -134,7 +138,7 @@ async function tenantKey(
 
 async function applyTenants(
   decided: Decided,
-  { admitted, refused }: Consent,
+  { admitted, refused }: TenantAdmission,
   key: string,
   ports: TenantPorts & { readonly tenants: Tenants },
   signal: AbortSignal,

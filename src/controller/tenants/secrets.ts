@@ -4,10 +4,10 @@ import { databaseName, type MysqlDatabase } from '../../api/database.ts';
 import { controllerOf, type Live, type Named } from '../../api/kubernetes-object.ts';
 import { API_VERSION, bindingName, DATABASE_KIND, FIELD_MANAGER, LABEL } from '../../api/names.ts';
 import { Permanent } from '../../errors.ts';
-import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
-import type { WantedUser } from '../../mysql/members.ts';
+import { type Cluster, identityOf } from '../../kubernetes/client-interface.ts';
+import type { WantedUser } from '../../mysql/members-interface.ts';
 import { binding, poolerServiceIn } from '../desired/connection-secret.ts';
-import { isSubsetOf } from '../desired/digest.ts';
+import { isSubsetOf } from '../desired/detect-object-drift.ts';
 import type { Observed } from '../observe/observed.ts';
 
 export function secretOf(

@@ -10,8 +10,8 @@ import {
 } from '../../api/database.ts';
 import { DATABASE_KIND, refKey } from '../../api/names.ts';
 import { timestamp } from '../../api/timestamp.ts';
-import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
-import type { TenantProblem } from '../../mysql/tenants/port.ts';
+import { type Cluster, identityOf } from '../../kubernetes/client-interface.ts';
+import type { TenantProblem } from '../../mysql/tenants/tenants-interface.ts';
 
 export type TenantReport = TenantProblem &
   Pick<MysqlDatabaseStatus, 'binding' | 'size' | 'secretsDigest' | 'observedVersions'>;

@@ -8,11 +8,11 @@ import { aStage, isWrite, REF, signal } from '../../../test/support/stage.ts';
 import { databaseName, fitsGrant, type MysqlDatabase, readyOf } from '../../api/database.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { API_VERSION, DATABASE_KIND, KIND } from '../../api/names.ts';
-import { textIn } from '../../api/secrets.ts';
+import { textIn } from '../../api/secret-keys-and-values.ts';
 import { modelledTenants } from '../../dev/fakes/mysql/index.ts';
 import type { ServerState, TenantStep } from '../../mysql/tenants/plan-types.ts';
 import { resync } from '../resync/resync.ts';
-import { dispatchTenants } from './dispatch.ts';
+import { dispatchTenants } from './enqueue-changed-mysqls.ts';
 
 const refAt = (path: string) => aDatabase(path).metadata;
 const aSecret = (path: string, password: string) => ({

@@ -1,19 +1,23 @@
 /** Writes the connection Secrets and the status of each of a Mysql's MysqlDatabases. */
 import { type DatabaseUser, type MysqlDatabase, readyOf } from '../../api/database.ts';
 import { bindingName } from '../../api/names.ts';
-import type { GivenPassword } from '../../api/users.ts';
+import type { GivenPassword } from '../../api/spec-users.ts';
 import { Permanent, Retryable } from '../../errors.ts';
-import { mergeVersions, type Versions, versionEntry } from '../../kubernetes/observed-versions.ts';
-import type { TenantOutcome, TenantProblem } from '../../mysql/tenants/port.ts';
+import {
+  mergeVersions,
+  type Versions,
+  versionEntry,
+} from '../../kubernetes/track-unwatched-object-versions.ts';
+import type { TenantOutcome, TenantProblem } from '../../mysql/tenants/tenants-interface.ts';
 import { forEachConcurrently } from '../../util/for-each-concurrently.ts';
-import { shorten } from '../../util/shorten.ts';
-import { keyedDigest } from '../desired/digest.ts';
+import { shorten } from '../../util/truncate-text.ts';
+import { keyedDigest } from '../desired/detect-object-drift.ts';
 import type { Sources } from '../observe/observe.ts';
 import type { Observed } from '../observe/observed.ts';
 import { liveVersions, recordedVersions } from './changed-secrets.ts';
+import { sizeStatus } from './database-size-status.ts';
 import { DROPPED, type Tenant } from './desired-state.ts';
 import { NAME_CONFLICT_MESSAGE, secretOf, writeSecrets } from './secrets.ts';
-import { sizeStatus } from './size.ts';
 import { notShared, type TenantReport, writeStatus } from './status.ts';
 
 export interface Publication {

@@ -3,8 +3,8 @@
  * written under a temporary name and then renamed, so that a crash cannot truncate it.
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { messageOf } from '../../util/message-of.ts';
-import type { EmbeddedCluster } from './cluster.ts';
+import { messageOf } from '../../util/error-message.ts';
+import type { EmbeddedCluster } from './embedded-cluster.ts';
 import { type Snapshot, Store } from './kubernetes/index.ts';
 import type { SavedVolume } from './mysql/index.ts';
 

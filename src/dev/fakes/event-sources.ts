@@ -9,7 +9,7 @@ import { eventHeaders } from '../../runtime/event/headers.ts';
 import { NOTIFICATION } from '../../runtime/event/route-to-mysql.ts';
 import { WATCHED } from '../../runtime/event/watched-kinds.ts';
 import type { ModelledAgents } from './agent/index.ts';
-import type { EmbeddedCluster } from './cluster.ts';
+import type { EmbeddedCluster } from './embedded-cluster.ts';
 import { Forwarder, type ForwarderOptions } from './knative/index.ts';
 
 export interface EventSourcesOptions extends Omit<ForwarderOptions, 'api' | 'resources'> {
@@ -66,7 +66,7 @@ export class EventSources {
   }
 }
 
-/** The headers that a real agent sends (src/agent/adapters/post-event.ts). */
+/** The headers that a real agent sends (src/agent/adapters/post-cloudevent.ts). */
 export const notificationHeaders = (namespace: string, cluster: string, id: string): Record<string, string> =>
   eventHeaders({
     type: NOTIFICATION,

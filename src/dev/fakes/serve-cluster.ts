@@ -4,7 +4,7 @@
  */
 import type { KubernetesClient } from '../../kubernetes/client.ts';
 import { clientOf } from './client.ts';
-import { EmbeddedCluster, type EmbeddedOptions } from './cluster.ts';
+import { EmbeddedCluster, type EmbeddedOptions } from './embedded-cluster.ts';
 import { type ApiServer, type ServerOptions, serveApi } from './kubernetes/index.ts';
 
 export interface ServedCluster extends AsyncDisposable {

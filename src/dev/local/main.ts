@@ -8,13 +8,13 @@ import { Permanent } from '../../errors.ts';
 import { KubernetesClient } from '../../kubernetes/client.ts';
 import { kubeconfigCredentials } from '../../kubernetes/credentials.ts';
 import { sender } from '../../kubernetes/request.ts';
-import { MysqlMembers } from '../../mysql/client/client.ts';
+import { MysqlMembers } from '../../mysql/client/members-client.ts';
 import { InvalidConfig, readConfig } from '../../runtime/config.ts';
-import { applyFile, startEmbedded } from './embedded.ts';
-import { whenInterrupted } from './interrupt.ts';
-import { introduction } from './introduction.ts';
 import { HELP, InvalidOption, parseOptions, type StartOptions } from './options.ts';
 import { Printer } from './output/printer.ts';
+import { applyFile, startEmbedded } from './start-embedded-operator.ts';
+import { introduction } from './startup-banner.ts';
+import { whenInterrupted } from './wait-for-interrupt.ts';
 
 const interrupted = whenInterrupted();
 // Exit quietly when standard output is closed, as in `npm start | head`.

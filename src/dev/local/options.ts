@@ -1,9 +1,9 @@
 /** Parses and validates the command line of `npm start`. */
 import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { messageOf } from '../../util/message-of.ts';
+import { messageOf } from '../../util/error-message.ts';
 import { samplePath } from '../paths.ts';
-import { USAGE } from './command-names.ts';
+import { USAGE } from './command-names-for-help.ts';
 import type { Format } from './output/printer.ts';
 
 const SAMPLE = samplePath('mysql-sample.yaml');

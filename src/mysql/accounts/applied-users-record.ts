@@ -6,8 +6,8 @@
  * digest of the users differed from its own, so the digest of the drop requests is stored separately.
  */
 
-import { OPERATOR_USER } from '../../api/accounts.ts';
-import type { SetUsersResult, WantedUsers } from '../members.ts';
+import { OPERATOR_USER } from '../../api/operator-account-names.ts';
+import type { SetUsersResult, WantedUsers } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { jsonIn } from '../sql/queryable.ts';
 

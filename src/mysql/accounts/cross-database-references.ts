@@ -2,8 +2,8 @@
  * Finds a definer's stored objects that use a database other than their own. The server searches their text
  * in its data dictionary, so no table is opened or locked, and no text leaves the server.
  */
-import type { Grant } from '../members.ts';
-import { serverError } from '../sql/failure.ts';
+import type { Grant } from '../members-interface.ts';
+import { serverError } from '../sql/classify-errors.ts';
 import type { Sql } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
 import { endangered, STORED_OBJECT_KINDS, type StoredObjects } from './definers.ts';

@@ -1,9 +1,9 @@
 /** Carries out or refuses the drops that spec.databases requests with `ensure: absent`. */
-import { fieldOf } from '../../api/users.ts';
-import type { Grant, SetUsersResult, WantedDatabase, WantedUsers } from '../members.ts';
+import { fieldOf } from '../../api/spec-users.ts';
+import type { Grant, SetUsersResult, WantedDatabase, WantedUsers } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
+import { DatabaseLocked, dropDatabase, hasDatabase } from './database-ddl.ts';
 import { dropIdOf, readIncarnations, writeIncarnation } from './database-incarnations.ts';
-import { DatabaseLocked, dropDatabase, hasDatabase } from './databases.ts';
 import type { TenantNameGuard } from './tenant-name-guard.ts';
 
 const POSSIBLY_OLD_REQUEST =

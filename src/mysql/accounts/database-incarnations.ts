@@ -5,10 +5,10 @@
  * `confirmDrop`.
  */
 import { hash } from 'node:crypto';
-import { OWNERS_SCHEMA } from '../../api/accounts.ts';
+import { OWNERS_SCHEMA } from '../../api/operator-account-names.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
-import { createIfMissing } from './databases.ts';
+import { createIfMissing } from './database-ddl.ts';
 import { isMissing, noneIfMissing } from './tenant-owners-table.ts';
 
 const TABLE = `${OWNERS_SCHEMA}.incarnations`;

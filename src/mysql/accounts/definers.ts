@@ -4,7 +4,7 @@
  */
 
 import { andMore } from '../../util/abbreviate-list.ts';
-import type { Grant } from '../members.ts';
+import type { Grant } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 
 /** The stored objects of one kind that one account has defined in one database. */

@@ -1,7 +1,7 @@
 /** Sets an account's privileges and its connection limit. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Grant } from '../members.ts';
-import { serverError } from '../sql/failure.ts';
+import type { Grant } from '../members-interface.ts';
+import { serverError } from '../sql/classify-errors.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { quoteName } from '../sql/quote.ts';
 

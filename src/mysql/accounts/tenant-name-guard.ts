@@ -3,7 +3,7 @@
  * the tenant would still have its password for the account and its access to the database.
  */
 
-import type { WantedUsers } from '../members.ts';
+import type { WantedUsers } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
 import {

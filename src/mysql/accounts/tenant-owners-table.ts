@@ -2,9 +2,9 @@
  * Reads and writes the owners table, which records the databases and accounts of tenants. Account attributes
  * would not do: a follower does not replicate them, and a user can set its own together with its password.
  */
-import { OWNERS_SCHEMA, OWNERS_TABLE } from '../../api/accounts.ts';
-import type { Grant } from '../members.ts';
-import { serverError } from '../sql/failure.ts';
+import { OWNERS_SCHEMA, OWNERS_TABLE } from '../../api/operator-account-names.ts';
+import type { Grant } from '../members-interface.ts';
+import { serverError } from '../sql/classify-errors.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { jsonIn, type Row } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';

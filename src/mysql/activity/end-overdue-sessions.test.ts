@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { type Activity, describeActivities } from './describe-session-activity.ts';
 import { endOverdue, killBlockersDuring, type ServerSessions } from './end-overdue-sessions.ts';
-import type { GraceWait, PlannedChange } from './grace-period.ts';
-import { type Activity, describeActivities } from './session-activity.ts';
+import type { GraceWait, PlannedChange } from './session-grace-period.ts';
 
 const activity = (id: number, kind: Activity['kind'], seconds: number, more: Partial<Activity> = {}) => ({
   id,

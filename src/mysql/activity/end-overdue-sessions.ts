@@ -3,6 +3,7 @@
  * read again first, because the reports behind the decision may be stale.
  */
 
+import { type Activity, describeActivities } from './describe-session-activity.ts';
 import {
   classifySessions,
   type GraceWait,
@@ -10,8 +11,7 @@ import {
   overdueBlockers,
   type PlannedChange,
   SHORT_WORK_SECONDS,
-} from './grace-period.ts';
-import { type Activity, describeActivities } from './session-activity.ts';
+} from './session-grace-period.ts';
 
 export interface ServerSessions {
   activities(): Promise<readonly Activity[]>;

@@ -15,7 +15,7 @@ import { scriptedServer } from '../../../test/support/scripted-server.ts';
 import { Retryable } from '../../errors.ts';
 import { EMPTY, formatGtidSet } from '../gtid.ts';
 import { Dump, type DumpResult, Purged } from './dump.ts';
-import { BOUNDARY_EVENTS, MAGIC } from './events.ts';
+import { BOUNDARY_EVENTS, MAGIC } from './event-format.ts';
 
 const END = Buffer.of(0xfe, 0, 0, 2, 0);
 const rotateTo = (file: string) => eventOf(BOUNDARY_EVENTS.rotate, Buffer.from(`\x04\0\0\0\0\0\0\0${file}`));

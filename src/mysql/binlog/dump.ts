@@ -1,13 +1,13 @@
 /** Streams the transactions of a member's binary log that are not in a given GTID set, as one binlog file. */
 
 import type { GtidSet } from '../gtid.ts';
+import { toFailure } from '../sql/classify-errors.ts';
 import type { Target } from '../sql/connect.ts';
-import { toFailure } from '../sql/failure.ts';
-import { BOUNDARY_EVENTS, isTransaction, MAGIC, typeOf, versionIn } from './events.ts';
+import { BOUNDARY_EVENTS, isTransaction, MAGIC, typeOf, versionIn } from './event-format.ts';
+import { Scanner } from './event-stream-filter.ts';
 import { lengthIn, type Transaction, transactionIn } from './gtid-event.ts';
 import { GtidSetBuilder } from './gtid-set-builder.ts';
 import { eventsOf } from './read-events.ts';
-import { Scanner } from './scanner.ts';
 import { type UnsafeTransaction, unsafeIn } from './unsafe-to-replay.ts';
 
 /** A summary of the binlog file that a dump has produced. */

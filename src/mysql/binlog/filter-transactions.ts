@@ -1,7 +1,7 @@
 /** Filters the transactions of a binlog file as it streams. */
-import { isTransaction, MAGIC } from './events.ts';
+import { isTransaction, MAGIC } from './event-format.ts';
+import { Scanner } from './event-stream-filter.ts';
 import { type Transaction, transactionIn } from './gtid-event.ts';
-import { Scanner } from './scanner.ts';
 import { type UnsafeTransaction, unsafeIn } from './unsafe-to-replay.ts';
 
 /**

@@ -1,5 +1,5 @@
 /** Parses the GTID event that starts a transaction, for its GTID, commit time, origin server and length. */
-import { BOUNDARY_EVENTS, HEADER, SERVER_ID_AT, typeOf } from './events.ts';
+import { BOUNDARY_EVENTS, HEADER, SERVER_ID_AT, typeOf } from './event-format.ts';
 
 export interface Transaction {
   /** The part of the GTID before the transaction number: `uuid` or `uuid:tag`. */

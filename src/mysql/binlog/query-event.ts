@@ -2,7 +2,7 @@
  * Parses a binlog query event, which holds a statement as text. The format is in MySQL's
  * libs/mysql/binlog/event/statement_events.h.
  */
-import { HEADER, LENGTH_AT } from './events.ts';
+import { HEADER, LENGTH_AT } from './event-format.ts';
 
 export interface Query {
   /** The session's default database, or an empty string if it had none. */

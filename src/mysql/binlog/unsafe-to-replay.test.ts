@@ -3,7 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { binlogOf, eventOf, queryOf, SOURCE } from '../../../test/support/binlog.ts';
 import { ALTERS } from '../../../test/support/unsafe-statements.ts';
-import { STATEMENT_EVENTS } from './events.ts';
+import { STATEMENT_EVENTS } from './event-format.ts';
 import { filterTransactions } from './filter-transactions.ts';
 import { lacksRows, type UnsafeTransaction } from './unsafe-to-replay.ts';
 

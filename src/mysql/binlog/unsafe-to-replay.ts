@@ -6,7 +6,7 @@
  */
 import { microTimestamp } from '../../api/timestamp.ts';
 import { tokensOf, unquoted } from '../sql/lexer.ts';
-import { STATEMENT_EVENTS, typeOf } from './events.ts';
+import { STATEMENT_EVENTS, typeOf } from './event-format.ts';
 import type { Transaction } from './gtid-event.ts';
 import { type Query, queryIn } from './query-event.ts';
 

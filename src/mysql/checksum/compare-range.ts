@@ -10,8 +10,8 @@ import type { Table } from '../sql/catalog.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
 import { executedOf } from './prepare-session.ts';
-import { type Range, ranges } from './ranges.ts';
 import { addSums, NO_ROWS, type Sum, sameSum, sumOf } from './row-checksum.ts';
+import { type Range, ranges } from './split-key-ranges.ts';
 
 export interface Server {
   readonly name: string;

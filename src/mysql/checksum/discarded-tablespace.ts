@@ -1,6 +1,6 @@
 /** Detects tables whose tablespace was discarded. Such a table has no rows, and reading it fails. */
 import { quoteTable, type TableName } from '../sql/catalog.ts';
-import { serverError } from '../sql/failure.ts';
+import { serverError } from '../sql/classify-errors.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
 

@@ -3,7 +3,7 @@
  * time needed to compare a small table.
  */
 import { describeTables, layoutOf, type Table, type TableName } from '../sql/catalog.ts';
-import { serverError } from '../sql/failure.ts';
+import { serverError } from '../sql/classify-errors.ts';
 import type { Queryable } from '../sql/queryable.ts';
 import { all } from './compare-range.ts';
 

@@ -1,5 +1,8 @@
-/** Sets up a session for computing table checksums, on top of the common settings in ../sql/preamble.ts. */
-import { serverError } from '../sql/failure.ts';
+/**
+ * Sets up a session for computing table checksums, on top of the common settings in
+ * ../sql/session-init-sql.ts.
+ */
+import { serverError } from '../sql/classify-errors.ts';
 import { lockTimeoutFor } from '../sql/lock-timeouts.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
 

@@ -7,7 +7,7 @@
 import { type Column, exactFloat, quoteTable, type Table } from '../sql/catalog.ts';
 import type { Queryable } from '../sql/queryable.ts';
 import { quoteName } from '../sql/quote.ts';
-import { type Range, ranges, WHOLE } from './ranges.ts';
+import { type Range, ranges, WHOLE } from './split-key-ranges.ts';
 
 export interface Sum {
   readonly rows: number;

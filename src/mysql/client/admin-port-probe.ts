@@ -3,13 +3,13 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { readValue } from '../agent-protocol/agent-published-values.ts';
 import {
   ANNOUNCE_PROBE,
   type HostAndPort,
   probeResult,
   requestProbe,
 } from '../group/admin-port-probe-sql.ts';
-import { readValue } from '../protocol/published-values.ts';
 import { readPublished } from '../report/agent-values.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 

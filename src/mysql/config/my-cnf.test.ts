@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { FIXED, initCnf, myCnf } from './my-cnf.ts';
-import { contradictions, optionLines, refusedConfig } from './options.ts';
+import { contradictions, optionLines, refusedConfig } from './validate-and-render-options.ts';
 
 const GROUP = 'aaaaaaaa-aaaa-5aaa-8aaa-aaaaaaaaaaaa';
 

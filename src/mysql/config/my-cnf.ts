@@ -6,8 +6,8 @@
  * a data directory.
  */
 
-import { storageSettingsLine } from '../protocol/storage.ts';
-import { type Config, optionLines } from './options.ts';
+import { storageSettingsLine } from '../agent-protocol/volume-settings-and-usage-codecs.ts';
+import { type Config, optionLines } from './validate-and-render-options.ts';
 
 /**
  * The variables that cannot change after a data directory is initialised (see each in the MySQL manual;
@@ -26,7 +26,7 @@ export const FIXED: readonly string[] = [
  * replays the log in a restore needs the same values as the members. Otherwise it could reject a statement,
  * or build a full-text index that lacks words.
  */
-const UNLOGGED: readonly string[] = [
+const NEEDED_FOR_REPLAY: readonly string[] = [
   'innodb_ft_enable_stopword',
   'innodb_ft_max_token_size',
   'innodb_ft_min_token_size',
@@ -72,7 +72,7 @@ function heapLimit(config: Config): string {
  * transactions of its own.
  */
 export const initCnf = (config: Config): string =>
-  ['[mysqld]', ...optionLines(config, [...FIXED, ...UNLOGGED]), ''].join('\n');
+  ['[mysqld]', ...optionLines(config, [...FIXED, ...NEEDED_FOR_REPLAY]), ''].join('\n');
 
 /** The variables that control binary log retention. binlog_space_limit exists only in Percona Server. */
 const RETENTION: readonly string[] = [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { optionLines, switchIn, unsafeEntries } from './options.ts';
+import { optionLines, switchIn, unsafeEntries } from './validate-and-render-options.ts';
 
 const isNamed = (key: string, value: unknown): boolean => unsafeEntries({ [key]: value }).length === 1;
 

@@ -93,7 +93,7 @@ export interface Dialect {
   readonly validatesOptions: boolean;
   /**
    * True if the version has member actions, which can keep a primary read-only across elections
-   * (../group/fence.ts).
+   * (../group/keep-primary-read-only.ts).
    */
   readonly hasMemberActions: boolean;
   /**

@@ -1,7 +1,7 @@
 /** Defines the SQL dialect of MySQL 8.1 to 8.4, from which those of 8.0 and 9.x are derived. */
 
-import { OPERATOR_USER, OWNERS_SCHEMA, OWNERS_TABLE } from '../../api/accounts.ts';
-import { SHORT_WORK_SECONDS } from '../activity/grace-period.ts';
+import { OPERATOR_USER, OWNERS_SCHEMA, OWNERS_TABLE } from '../../api/operator-account-names.ts';
+import { SHORT_WORK_SECONDS } from '../activity/session-grace-period.ts';
 import type { Dialect } from './dialect.ts';
 
 const LOG = 'performance_schema.error_log';

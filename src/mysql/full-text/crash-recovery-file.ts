@@ -6,7 +6,7 @@
  * misses a row that committed late. One tablespace id identifies the affected indexes, because each index has
  * tablespaces of its own, and their ids only grow.
  */
-import { json } from '../protocol/codec.ts';
+import { json } from '../agent-protocol/agent-value-codecs.ts';
 
 export const RECOVERY_FILE = 'full-text-recovery';
 

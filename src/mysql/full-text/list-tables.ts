@@ -2,7 +2,7 @@
  * Lists the tables with full-text indexes on the temporary mysqld of a restore Job. Only a shell script can
  * reach that server, so this file builds the SQL that the script runs, and parses its output.
  */
-import { fromHex } from '../protocol/hex.ts';
+import { fromHex } from '../agent-protocol/hex.ts';
 import type { TableName } from '../sql/catalog.ts';
 import { unescapedField } from '../sql/cli-escaping.ts';
 import { quoteText } from '../sql/quote.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hasSettingDependentColumn } from '../sql/create-table.ts';
+import { hasSettingDependentColumn } from '../sql/parse-show-create-table.ts';
 import { needsRebuild, rebuildingIndexes } from './rebuild.ts';
 
 const table = (engine: string, ...columns: string[]) =>

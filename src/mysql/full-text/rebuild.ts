@@ -4,7 +4,7 @@
  * reuse those ids.
  */
 import { quoteTable, type TableName } from '../sql/catalog.ts';
-import { engineOf, fullTextKeysOf } from '../sql/create-table.ts';
+import { engineOf, fullTextKeysOf } from '../sql/parse-show-create-table.ts';
 import { quoteBytes } from '../sql/quote.ts';
 import type { Stopwords } from './stopwords.ts';
 

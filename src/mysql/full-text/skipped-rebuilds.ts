@@ -1,6 +1,6 @@
 /** The file in which a restore records the tables whose full-text indexes it could not rebuild. */
-import { shorten } from '../../util/shorten.ts';
-import { fromHex, toHex } from '../protocol/hex.ts';
+import { shorten } from '../../util/truncate-text.ts';
+import { fromHex, toHex } from '../agent-protocol/hex.ts';
 import type { TableName } from '../sql/catalog.ts';
 import { redacted } from '../sql/redact.ts';
 

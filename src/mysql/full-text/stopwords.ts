@@ -2,7 +2,7 @@
  * Reads the stopword settings of a table's full-text indexes. InnoDB keeps the settings of the session that
  * created the table's first such index.
  */
-import { fromHex } from '../protocol/hex.ts';
+import { fromHex } from '../agent-protocol/hex.ts';
 
 export interface Stopwords {
   readonly isOn: boolean;

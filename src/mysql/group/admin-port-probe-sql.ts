@@ -4,7 +4,7 @@
  * The agent polls that lock, and only while it is held runs the expensive query for the sessions' variables.
  * A client that takes the lock causes nothing but that query.
  */
-import { OPERATOR_USER } from '../../api/accounts.ts';
+import { OPERATOR_USER } from '../../api/operator-account-names.ts';
 import { quoteText } from '../sql/quote.ts';
 
 export interface HostAndPort {

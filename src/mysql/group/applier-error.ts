@@ -5,9 +5,9 @@
  */
 
 import { contains, parseGtidSet } from '../gtid.ts';
-import type { ApplierError, MemberState, SuccessfulReport } from '../members.ts';
+import type { ApplierError, MemberState, SuccessfulReport } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
-import type { LastClone } from './clone.ts';
+import type { LastClone } from './clone-status-and-threshold.ts';
 
 /**
  * Returns a query for the last errors of replication workers and coordinators. A coordinator repeats its

@@ -4,8 +4,8 @@
  * a lost majority reports ONLINE while writes hang.
  */
 import { parseGtidSet } from '../gtid.ts';
-import type { MemberReport, Peer, SuccessfulReport } from '../members.ts';
-import { timelineOf, UNMARKED } from './timeline.ts';
+import type { MemberReport, Peer, SuccessfulReport } from '../members-interface.ts';
+import { timelineOf, UNMARKED } from './timeline-marker-gtids.ts';
 
 /** A group view that more than half of its members have confirmed in their reports. */
 export interface Group {

@@ -3,7 +3,7 @@
  * value 'standalone' in group_replication_group_seeds. A restart resets that variable, and each start of
  * replication overwrites it, so the marker cannot go stale.
  */
-import type { SuccessfulReport } from '../members.ts';
+import type { SuccessfulReport } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 
 /** An SQL condition that is true on a standalone member. scripts/lib/env.sh has a copy. */

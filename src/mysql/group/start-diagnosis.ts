@@ -4,11 +4,11 @@
  */
 
 import { ADMIN_PORT, SQL_PORT } from '../../api/names.ts';
-import type { StartFailures, SuccessfulReport } from '../members.ts';
+import type { StartFailures, SuccessfulReport } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { redactedEntry } from '../sql/redact.ts';
 import { PREEMPTIVE_GC } from './certification-gc.ts';
-import { lastFailedStart } from './failed-start.ts';
+import { lastFailedStart } from './record-failed-start.ts';
 
 /**
  * The beginning of the log message MY-013467. The group has admitted the member, but can neither clone it nor

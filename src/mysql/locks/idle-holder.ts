@@ -1,6 +1,6 @@
 /** Finds the idle session or the prepared XA transaction behind which statements queue on a server. */
-import { OPERATOR_USER } from '../../api/accounts.ts';
-import type { IdleHolder } from '../activity/lock-holders.ts';
+import { OPERATOR_USER } from '../../api/operator-account-names.ts';
+import type { IdleHolder } from '../activity/describe-lock-holders.ts';
 import { IS_CONFLICTING, LOCKED_OBJECT, WANTED_AND_HELD } from '../sessions/lock-waits.ts';
 import type { Sql } from '../sql/queryable.ts';
 import { IS_XA_LOCK } from './long-held.ts';

@@ -2,10 +2,10 @@
  * Finds the sessions and prepared XA transactions whose locks would block a change of databases or accounts,
  * so that the status can name them.
  */
-import { OPERATOR_USER } from '../../api/accounts.ts';
-import { ALL_ACCOUNTS, type HeldLock, LONG_HELD_SECONDS } from '../activity/lock-holders.ts';
+import { OPERATOR_USER } from '../../api/operator-account-names.ts';
+import { ALL_ACCOUNTS, type HeldLock, LONG_HELD_SECONDS } from '../activity/describe-lock-holders.ts';
 import { isClient } from '../sessions/filters.ts';
-import { noneIfRefused } from '../sql/failure.ts';
+import { noneIfRefused } from '../sql/classify-errors.ts';
 import { LOCK_TIMEOUT_SECONDS } from '../sql/lock-timeouts.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
 

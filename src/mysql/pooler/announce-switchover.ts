@@ -4,10 +4,10 @@
  * own session.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { POOLER_USER } from '../../api/accounts.ts';
-import { NEVER_WAIT_FOR_GROUP } from '../sql/preamble.ts';
+import { POOLER_USER } from '../../api/operator-account-names.ts';
 import type { Sql } from '../sql/queryable.ts';
-import { CHANGE_LOCK } from './primary-gate-procedure.ts';
+import { NEVER_WAIT_FOR_GROUP } from '../sql/session-init-sql.ts';
+import { CHANGE_LOCK } from './primary-check-procedure.ts';
 
 /**
  * How long to wait for the poolers to disconnect. It is short because all of a pooler's clients are blocked

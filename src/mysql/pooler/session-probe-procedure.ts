@@ -2,8 +2,8 @@
  * Defines the probe: the stored procedure with which the pooler detects session state that MySQL's session
  * trackers do not report (docs/adr/0044).
  */
-import { OPERATOR_USER } from '../../api/accounts.ts';
-import { PROBE } from './routines.ts';
+import { OPERATOR_USER } from '../../api/operator-account-names.ts';
+import { PROBE } from './procedure-names.ts';
 
 /**
  * MySQL's ER_TEMP_TABLE_PREVENTS_SWITCH_OUT_OF_RBR, raised if a session with a temporary table sets

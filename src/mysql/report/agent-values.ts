@@ -1,9 +1,9 @@
 /**
  * Reads the values that a member's agent publishes, which the server itself cannot report. The agent keeps
- * them in user variables of its own session (src/agent/tasks/publisher.ts).
+ * them in user variables of its own session (src/agent/tasks/publish-values-for-reconciler.ts).
  */
 
-import { readValue } from '../protocol/published-values.ts';
+import { readValue } from '../agent-protocol/agent-published-values.ts';
 import { IS_LOCAL_ACCOUNT } from '../sql/local-account.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { ddlCountIn, showDdlCounters } from './ddl-counters.ts';

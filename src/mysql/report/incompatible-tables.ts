@@ -4,9 +4,9 @@
  */
 
 import { andMore } from '../../util/abbreviate-list.ts';
-import type { SuccessfulReport } from '../members.ts';
-import { readValue } from '../protocol/published-values.ts';
-import type { FaultyTable } from '../protocol/tables.ts';
+import { readValue } from '../agent-protocol/agent-published-values.ts';
+import type { FaultyTable } from '../agent-protocol/table-check-codecs.ts';
+import type { SuccessfulReport } from '../members-interface.ts';
 import { shownName } from '../sql/quote.ts';
 
 export interface IncompatibleTables {

@@ -1,22 +1,22 @@
 /** Reads a member report, which is the member's own state and its view of the group, in one session. */
 
 import { parseSetUsers } from '../accounts/applied-users-record.ts';
-import { readSettings } from '../config/read-settings.ts';
-import { settingsDigest } from '../config/replay-settings.ts';
+import { settingsDigest } from '../config/read-binlog-replay-settings.ts';
+import { readSettings } from '../config/read-safety-settings.ts';
 import { applierReport } from '../group/applier-error.ts';
-import { harmlessFailure, type LastClone, lastClone } from '../group/clone.ts';
-import { IS_TAKING_OVER } from '../group/election.ts';
-import { isFenced } from '../group/fence.ts';
+import { harmlessFailure, type LastClone, lastClone } from '../group/clone-status-and-threshold.ts';
+import { IS_TAKING_OVER } from '../group/detect-unfinished-election.ts';
+import { isFenced } from '../group/keep-primary-read-only.ts';
 import { asGroupOfOne, IS_STANDALONE } from '../group/standalone.ts';
 import { diagnoseStart } from '../group/start-diagnosis.ts';
-import { JOIN_OR_LEAVE, START } from '../group/start-stop.ts';
-import type { MemberReport, MemberRole, MemberState, Peer, StartFailures } from '../members.ts';
+import { JOIN_OR_LEAVE, START } from '../group/start-stop-sql.ts';
+import type { MemberReport, MemberRole, MemberState, Peer, StartFailures } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
-import { NEVER_WAIT_FOR_GROUP } from '../sql/preamble.ts';
 import type { Row } from '../sql/queryable.ts';
+import { NEVER_WAIT_FOR_GROUP } from '../sql/session-init-sql.ts';
 import { readPublished } from './agent-values.ts';
-import { CONNECTION_COLUMNS, readConnections } from './connections.ts';
-import { readBlocker } from './write-blocker.ts';
+import { readBlocker } from './find-write-blocker.ts';
+import { CONNECTION_COLUMNS, readConnections } from './read-connection-limits.ts';
 
 export async function readReport(
   name: string,

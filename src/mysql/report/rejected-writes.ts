@@ -1,8 +1,8 @@
 /** Reads why Group Replication has rejected writes, from the values that the primary's agent publishes. */
 
-import type { SuccessfulReport } from '../members.ts';
-import { readValue } from '../protocol/published-values.ts';
-import type { Rejected } from '../protocol/tables.ts';
+import { readValue } from '../agent-protocol/agent-published-values.ts';
+import type { Rejected } from '../agent-protocol/table-check-codecs.ts';
+import type { SuccessfulReport } from '../members-interface.ts';
 import { describeFaultyTable } from './incompatible-tables.ts';
 
 export interface RejectedWrites extends Pick<Rejected, 'size'> {

@@ -4,7 +4,7 @@
  * evidence of unlogged writes because it fails.
  */
 import { SYSTEM_SCHEMAS } from '../sql/catalog.ts';
-import { serverError } from '../sql/failure.ts';
+import { serverError } from '../sql/classify-errors.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
 import type { EvidenceReading, readEvidence, StatementDigest } from './unlogged-writes.ts';
 

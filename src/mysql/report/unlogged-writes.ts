@@ -3,8 +3,8 @@
  * The statement digests of performance_schema count every statement that a client sends as text. They miss
  * prepared statements and routines, whose change of sql_log_bin is visible only while the session lasts.
  */
-import { OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
-import type { Marks, ServerEvidence, ServerIndicator } from '../protocol/unlogged-writes.ts';
+import { OPERATOR_USER, REPLICATION_USER } from '../../api/operator-account-names.ts';
+import type { Marks, ServerEvidence, ServerIndicator } from '../agent-protocol/unlogged-writes-codecs.ts';
 
 /**
  * The statement with which the operator turns off binary logging. Statement digests preserve the odd letter

@@ -1,8 +1,8 @@
 /** Reads how full a member's volume is, from the values that its agent publishes. */
 
-import type { MemberReport } from '../members.ts';
-import { readValue } from '../protocol/published-values.ts';
-import type { BinlogHoldReason, VolumeUsage } from '../protocol/storage.ts';
+import { readValue } from '../agent-protocol/agent-published-values.ts';
+import type { BinlogHoldReason, VolumeUsage } from '../agent-protocol/volume-settings-and-usage-codecs.ts';
+import type { MemberReport } from '../members-interface.ts';
 
 /**
  * The usage in percent from which a volume counts as nearly full. It is below the 85 at which the agent frees

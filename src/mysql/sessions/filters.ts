@@ -2,7 +2,12 @@
  * SQL that selects the kinds of sessions that the operator ends or protects. It reads performance_schema
  * where possible, because information_schema.PROCESSLIST needs free space on the volume.
  */
-import { METRICS_USER, OPERATOR_USER, POOLER_USER, REPLICATION_USER } from '../../api/accounts.ts';
+import {
+  METRICS_USER,
+  OPERATOR_USER,
+  POOLER_USER,
+  REPLICATION_USER,
+} from '../../api/operator-account-names.ts';
 import { IS_LOCAL_ACCOUNT } from '../sql/local-account.ts';
 
 /**

@@ -6,8 +6,8 @@
  * may lack the privileges for the guard: see `killTagged` and `lockWithDeadline`.
  */
 import { v84 } from '../dialects/v84.ts';
-import { START, STOP } from '../group/start-stop.ts';
-import { noneIfRefused, serverError } from '../sql/failure.ts';
+import { START, STOP } from '../group/start-stop-sql.ts';
+import { noneIfRefused, serverError } from '../sql/classify-errors.ts';
 import { IS_BINLOG_READER } from './filters.ts';
 
 export type UntypedRow = Readonly<Record<string, unknown>>;

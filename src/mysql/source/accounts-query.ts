@@ -2,7 +2,7 @@
  * Reads the accounts of a server from the grant tables, with SELECT alone. The server sends one short row for
  * each account, however many grants it has, and no password hash.
  */
-import { fromHex } from '../protocol/hex.ts';
+import { fromHex } from '../agent-protocol/hex.ts';
 import { PASSWORD_PLUGINS, USER_ACCOUNTS, USER_ROUTINES } from './cloud-providers.ts';
 
 const SCHEMA_PRIVILEGES =

@@ -9,7 +9,7 @@ import {
   OWNERS_SCHEMA,
   POOLER_USER,
   REPLICATION_USER,
-} from '../../api/accounts.ts';
+} from '../../api/operator-account-names.ts';
 import { SERVER_SCHEMAS } from '../sql/catalog.ts';
 
 export interface Provider {

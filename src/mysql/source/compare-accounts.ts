@@ -3,7 +3,7 @@
  */
 
 import { hash } from 'node:crypto';
-import type { Difference } from '../protocol/follower-difference.ts';
+import type { Difference } from '../agent-protocol/follower-difference-type.ts';
 import { type Account, type Accounts, ASPECTS, type Aspect, LOGIN_ASPECTS } from './accounts-query.ts';
 
 /**
@@ -26,8 +26,8 @@ const ASPECT_LABELS: Readonly<Record<Aspect | 'lock', string>> = {
 };
 
 /**
- * The account properties that an entry in spec.users overwrites (../accounts/users.ts). Grants are not among
- * them: an entry adds its own, but does not remove those that the source has revoked.
+ * The account properties that an entry in spec.users overwrites (../accounts/apply-users-and-databases.ts).
+ * Grants are not among them: an entry adds its own, but does not remove those that the source has revoked.
  */
 const PASSWORDS: ReadonlySet<Aspect | 'lock'> = new Set(['password', 'secondPassword']);
 

@@ -3,8 +3,8 @@
  * statement. Values are normalized first, so that equivalent spellings are equal.
  */
 
+import type { Difference } from '../agent-protocol/follower-difference-type.ts';
 import { RESERVED } from '../config/reserved-variables.ts';
-import type { Difference } from '../protocol/follower-difference.ts';
 
 /**
  * A server's global variables by name, as SHOW GLOBAL VARIABLES prints them. A variable that either server

@@ -1,8 +1,8 @@
 /** Opens TLS sessions to members and poolers, with pinned certificates and a limit on the size of replies. */
 
-import { OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
 import { adminPortOf } from '../../api/names.ts';
-import type { Access, Member } from '../members.ts';
+import { OPERATOR_USER, REPLICATION_USER } from '../../api/operator-account-names.ts';
+import type { Access, Member } from '../members-interface.ts';
 import { NO_TIMEOUT, Session, type SessionOptions } from './session.ts';
 
 export interface Target {

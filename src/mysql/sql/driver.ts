@@ -2,8 +2,8 @@
 import type { Socket } from 'node:net';
 import tls, { TLSSocket } from 'node:tls';
 import type { Connection, ConnectionOptions, QueryOptions, TypeCastField } from 'mysql2';
-import { Unproven } from './failure.ts';
-import { TLS_GROUPS } from './tls-groups.ts';
+import { Unproven } from './classify-errors.ts';
+import { TLS_GROUPS } from './tls-key-exchange-groups.ts';
 
 export interface DriverOptions extends Omit<ConnectionOptions, 'connectTimeout' | 'typeCast'> {
   /**

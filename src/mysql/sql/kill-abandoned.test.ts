@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { v84 } from '../dialects/v84.ts';
-import { setFence } from '../group/fence.ts';
-import { JOIN_OR_LEAVE, START, STOP } from '../group/start-stop.ts';
+import { setFence } from '../group/keep-primary-read-only.ts';
+import { JOIN_OR_LEAVE, START, STOP } from '../group/start-stop-sql.ts';
 import { mustFinish } from './kill-abandoned.ts';
 
 test('changes of a role or a setting, and long work, go on when nobody waits', () => {

@@ -3,9 +3,9 @@
  * does not stop a statement.
  */
 import { isQuote, tokensOf } from './lexer.ts';
-import { NEVER_WAIT_FOR_GROUP } from './preamble.ts';
 import type { Sql } from './queryable.ts';
 import { quoteText } from './quote.ts';
+import { NEVER_WAIT_FOR_GROUP } from './session-init-sql.ts';
 
 /**
  * The name of the connection attribute that holds a random id for each of the operator's sessions. After a

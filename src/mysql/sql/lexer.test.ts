@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Sql } from '../../plugin/dump/parse/masked-sql.ts';
-import { Splitter } from '../../plugin/dump/parse/split.ts';
+import { Sql } from '../../plugin/dump/parse/search-outside-quotes.ts';
+import { Splitter } from '../../plugin/dump/parse/split-statements.ts';
 import { endOfQuoted, QUOTED_NAME, QUOTED_TEXT, tokensOf, unquoted } from './lexer.ts';
 import { quoteName, quoteText } from './quote.ts';
 

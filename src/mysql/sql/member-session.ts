@@ -1,7 +1,7 @@
 /** Runs work in a time-limited session on a member, whose version and SQL dialect are detected first. */
 
 import { Retryable } from '../../errors.ts';
-import { dialectFor } from '../dialect.ts';
+import { dialectFor } from '../dialect-for-version.ts';
 import type { Dialect } from '../dialects/dialect.ts';
 import { connect, type Target } from './connect.ts';
 import { loadDriver } from './driver.ts';

@@ -6,7 +6,7 @@
  * Legacy (pods of ab5f151): Programs of that release take named locks only by their plain names, so the plain
  * name is locked as well as the secret one.
  */
-import { OPERATOR_USER } from '../../api/accounts.ts';
+import { OPERATOR_USER } from '../../api/operator-account-names.ts';
 import { IS_LOCAL_ACCOUNT } from './local-account.ts';
 
 const SECRET = `(SELECT MIN(HEX(authentication_string)) FROM mysql.user WHERE Host = '%' AND User = '${OPERATOR_USER}')`;

@@ -2,6 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { Disconnected } from '../../errors.ts';
+import { isTooManyConnections, serverError, Unproven } from './classify-errors.ts';
 import {
   type Done,
   Driver,
@@ -11,12 +12,11 @@ import {
   loadDriver,
   type Mysql2,
 } from './driver.ts';
-import { isTooManyConnections, serverError, Unproven } from './failure.ts';
 import { killTagged, mustFinish, TAG_ATTRIBUTE } from './kill-abandoned.ts';
-import { preambleFor, UNPRIVILEGED_PREAMBLE } from './preamble.ts';
+import { type AdminLogin, logInAtConnectionLimit } from './log-in-at-connection-limit.ts';
 import type { Queryable, Row, Rows, Sql } from './queryable.ts';
 import { redacted } from './redact.ts';
-import { type AdminLogin, logInAtConnectionLimit } from './too-many-connections.ts';
+import { preambleFor, UNPRIVILEGED_PREAMBLE } from './session-init-sql.ts';
 
 export interface SessionOptions extends DriverOptions {
   /** The default timeout of each statement, in milliseconds. */

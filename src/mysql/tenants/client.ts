@@ -1,21 +1,21 @@
 /** Implements the `Tenants` interface for real MySQL servers. */
 
 import { SQL_PORT } from '../../api/names.ts';
-import { ACCOUNTS_REPLY_LIMIT_BYTES } from '../accounts/users.ts';
-import type { Access, Member } from '../members.ts';
+import { ACCOUNTS_REPLY_LIMIT_BYTES } from '../accounts/apply-users-and-databases.ts';
+import type { Access, Member } from '../members-interface.ts';
+import { toFailure } from '../sql/classify-errors.ts';
 import { connectionDetailsOf, type Target } from '../sql/connect.ts';
-import { toFailure } from '../sql/failure.ts';
 import { type MemberSession, onMember } from '../sql/member-session.ts';
 import { getLock } from '../sql/named-lock.ts';
 import { quoteText } from '../sql/quote.ts';
+import { endStaleSessions } from './count-and-kill-sessions.ts';
 import { executeStep } from './execute-step.ts';
 import { awaitDiskSpace, hasStuckCommit } from './lock-and-space-checks.ts';
 import { planTenants } from './plan.ts';
-import type { Tenants } from './port.ts';
+import { readState } from './read-server-state.ts';
 import { runPlan, withoutClaims } from './run-plan.ts';
-import { endStaleSessions } from './sessions.ts';
-import { readState } from './state.ts';
 import { withTableStats } from './table-stats.ts';
+import type { Tenants } from './tenants-interface.ts';
 
 /**
  * The time that one reconcile may spend on tenants before it leaves the remaining MysqlDatabases to the next

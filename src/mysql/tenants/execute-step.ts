@@ -1,10 +1,10 @@
 /** Executes the steps of a tenant plan as SQL. Each step can safely be interrupted and repeated. */
 
+import { acceptsPassword, logIn } from '../accounts/check-login.ts';
+import { createIfMissing } from '../accounts/database-ddl.ts';
 import { writeIncarnation } from '../accounts/database-incarnations.ts';
-import { createIfMissing } from '../accounts/databases.ts';
 import { grantsWith, ignoreMissingGrant, schemaPattern, setGrants, setLimit } from '../accounts/grants.ts';
-import { acceptsPassword, logIn } from '../accounts/login.ts';
-import { setPassword } from '../accounts/password.ts';
+import { setPassword } from '../accounts/set-password.ts';
 import {
   type AccountRecord,
   type LiveAccount,
@@ -16,13 +16,13 @@ import {
   writeOwner,
   writeRecord,
 } from '../accounts/tenant-owners-table.ts';
-import { grantProbeIfProven } from '../pooler/grant-probe.ts';
+import { grantProbeIfProven } from '../pooler/grant-execute-on-probe.ts';
 import type { Target } from '../sql/connect.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
+import { endSessionsOf } from './count-and-kill-sessions.ts';
 import { dropUnlessInUse } from './lock-and-space-checks.ts';
 import type { TenantStep } from './plan-types.ts';
-import { endSessionsOf } from './sessions.ts';
 
 export interface StepContext {
   readonly session: MemberSession;

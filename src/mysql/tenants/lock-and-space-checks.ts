@@ -3,11 +3,11 @@
  * behind which other tenants would queue.
  */
 
-import { DatabaseLocked, dropDatabase } from '../accounts/databases.ts';
+import { DatabaseLocked, dropDatabase } from '../accounts/database-ddl.ts';
 import { OWNERS } from '../accounts/tenant-owners-table.ts';
-import { describeHolder, holderIn } from '../activity/lock-holders.ts';
+import { describeHolder, holderIn } from '../activity/describe-lock-holders.ts';
 import { readLastingLocks } from '../locks/long-held.ts';
-import { committing } from '../report/write-blocker.ts';
+import { committing } from '../report/find-write-blocker.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 
 /**

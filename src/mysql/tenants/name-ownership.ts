@@ -3,10 +3,10 @@
  * I/O.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { OWNERS_SCHEMA } from '../../api/accounts.ts';
+import { OWNERS_SCHEMA } from '../../api/operator-account-names.ts';
 import { type NameClaim, type Owner, ownerKey, ownersByKey } from '../accounts/tenant-owners-table.ts';
 import type { PlannedAccount, TenantStep } from './plan-types.ts';
-import type { TenantProblem, TenantRequest, WantedTenants } from './port.ts';
+import type { TenantProblem, TenantRequest, WantedTenants } from './tenants-interface.ts';
 
 export const SYSTEM_NAMES: Readonly<Record<Owner['kind'], RegExp>> = {
   database: new RegExp(

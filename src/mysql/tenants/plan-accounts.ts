@@ -2,7 +2,7 @@
  * Plans the steps for tenants' accounts, without I/O. Several MysqlDatabases of a namespace may list the same
  * user.
  */
-import { fieldOf } from '../../api/users.ts';
+import { fieldOf } from '../../api/spec-users.ts';
 import {
   describeObjects,
   endangered,
@@ -12,7 +12,8 @@ import {
   type StoredObjects,
 } from '../accounts/definers.ts';
 import { FORMER_OWNER, type Owner, ownerKey } from '../accounts/tenant-owners-table.ts';
-import type { Grant, WantedUser } from '../members.ts';
+import type { Grant, WantedUser } from '../members-interface.ts';
+import { ConnectionQuota } from './apply-connection-quota.ts';
 import { type NameOwnership, nameTaken, SYSTEM_NAMES } from './name-ownership.ts';
 import {
   type PlannedAccount,
@@ -21,8 +22,7 @@ import {
   stepsFor,
   type TenantStep,
 } from './plan-types.ts';
-import type { TenantProblem, TenantRequest } from './port.ts';
-import { ConnectionQuota } from './quota.ts';
+import type { TenantProblem, TenantRequest } from './tenants-interface.ts';
 
 type Part = Partial<RequestPlan>;
 

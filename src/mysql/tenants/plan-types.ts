@@ -1,8 +1,8 @@
 /** The input and output types of the tenant planner: the server's state, and the steps of a plan. */
 import type { StoredObjects } from '../accounts/definers.ts';
 import type { Owner, ServerAccount } from '../accounts/tenant-owners-table.ts';
-import type { WantedUser } from '../members.ts';
-import type { TenantOutcome } from './port.ts';
+import type { WantedUser } from '../members-interface.ts';
+import type { TenantOutcome } from './tenants-interface.ts';
 
 export interface PlannedAccount extends ServerAccount {
   /**

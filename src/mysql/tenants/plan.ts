@@ -2,7 +2,7 @@
 
 import { dropIdOf } from '../accounts/database-incarnations.ts';
 import { type Owner, ownerKey, ownersByKey } from '../accounts/tenant-owners-table.ts';
-import { dropRefusal } from './drop-refusal.ts';
+import { dropRefusal } from './drop-refusal-messages.ts';
 import { NameOwnership, nameTaken, SYSTEM_NAMES } from './name-ownership.ts';
 import { AccountPlanner } from './plan-accounts.ts';
 import {
@@ -12,7 +12,7 @@ import {
   type TenantPlan,
   type TenantStep,
 } from './plan-types.ts';
-import type { TenantProblem, TenantRequest, WantedTenants } from './port.ts';
+import type { TenantProblem, TenantRequest, WantedTenants } from './tenants-interface.ts';
 
 class Planner {
   readonly #wanted: WantedTenants;
@@ -41,7 +41,7 @@ class Planner {
       .map(({ database: name, namespace }): Owner => ({ kind: 'database', name, namespace }));
     const transfers = [...ownersByKey(handedOver).values()].flatMap((owner) => {
       const steps = this.#names.own(owner);
-      return steps.length > 0 ? [...this.#markIfSuccessor(owner.name), ...steps] : [];
+      return steps.length > 0 ? [...this.#raiseIncarnationIfReused(owner.name), ...steps] : [];
     });
     const stale = this.#revoke(
       (database, namespace) => this.#names.ownerOf('database', database)?.namespace !== namespace,
@@ -153,7 +153,7 @@ class Planner {
    * Legacy (data of 7254da1): That release recorded no incarnation when it dropped a tenant's database, so
    * the drop is counted when the name is taken again.
    */
-  #markIfSuccessor(name: string): TenantStep[] {
+  #raiseIncarnationIfReused(name: string): TenantStep[] {
     const key = ownerKey('database', name);
     const row = this.#rows.get(key);
     if (!row || (row.namespace && this.#databases.has(key))) return [];
@@ -189,11 +189,11 @@ class Planner {
     const row = this.#rows.get(key);
     const isNewlyHandedOver = !row?.claim && this.#wanted.handOver.some(({ database }) => database === name);
     return [
-      ...(row?.namespace ? [] : this.#markIfSuccessor(name)),
+      ...(row?.namespace ? [] : this.#raiseIncarnationIfReused(name)),
       ...this.#names.own(owner),
       ...this.#names.claim(owner),
       ...stepsFor('createDatabase', this.#databases.has(key) ? [] : [{ name }]),
-      ...(row?.namespace && !isNewlyHandedOver ? this.#markIfSuccessor(name) : []),
+      ...(row?.namespace && !isNewlyHandedOver ? this.#raiseIncarnationIfReused(name) : []),
     ];
   }
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { planTenants } from './plan.ts';
 import type { ServerState, TenantStep } from './plan-types.ts';
-import type { TenantRequest } from './port.ts';
 import { runPlan } from './run-plan.ts';
+import type { TenantRequest } from './tenants-interface.ts';
 
 const aRequest = (database: string, name = database, digest = 'new'): TenantRequest => ({
   id: database,

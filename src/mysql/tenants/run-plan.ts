@@ -1,10 +1,10 @@
 /** Executes a tenant plan, in such a way that one request's failure does not hold up the others. */
-import { shorten } from '../../util/shorten.ts';
-import { TRANSIENT_ERRORS } from '../accounts/users.ts';
-import { serverError } from '../sql/failure.ts';
+import { shorten } from '../../util/truncate-text.ts';
+import { TRANSIENT_ERRORS } from '../accounts/apply-users-and-databases.ts';
+import { serverError } from '../sql/classify-errors.ts';
 import { InUse } from './lock-and-space-checks.ts';
 import type { RequestPlan, TenantPlan, TenantStep } from './plan-types.ts';
-import type { TenantOutcome, TenantProblem, TenantsResult } from './port.ts';
+import type { TenantOutcome, TenantProblem, TenantsResult } from './tenants-interface.ts';
 
 /**
  * Returns the plan without its `claim` steps, which record which MysqlDatabase may drop each database and

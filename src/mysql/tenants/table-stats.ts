@@ -3,9 +3,9 @@
  * tenant's table, so none waits for a tenant's locks.
  */
 import { describeMissingFromBackups, isMissingFromBackups } from '../report/tables-not-backed-up.ts';
-import { serverError } from '../sql/failure.ts';
+import { serverError } from '../sql/classify-errors.ts';
 import type { Sql } from '../sql/queryable.ts';
-import type { TenantOutcome, TenantRequest } from './port.ts';
+import type { TenantOutcome, TenantRequest } from './tenants-interface.ts';
 
 const SELECT = 'SELECT /*+ MAX_EXECUTION_TIME(1000) */';
 const SIZES = `${SELECT} database_name AS db, SUM(clustered_index_size + sum_of_other_index_sizes) * @@innodb_page_size AS bytes

@@ -4,7 +4,7 @@
  */
 import { spawn } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
-import { inUtf8 } from './locale.ts';
+import { inUtf8 } from './force-utf8-locale.ts';
 
 /** An error that the user can fix. The plugin prints its message without a stack trace. */
 export class CommandError extends Error {

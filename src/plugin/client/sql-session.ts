@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline';
 import { conditionOf, type Mysql } from '../../api/mysql.ts';
 import { OUT_OF_DIGESTS } from '../../mysql/checksum/prepare-session.ts';
 import { unescapedField } from '../../mysql/sql/cli-escaping.ts';
-import { CLIENT_PREAMBLE } from '../../mysql/sql/preamble.ts';
+import { CLIENT_PREAMBLE } from '../../mysql/sql/session-init-sql.ts';
 import { CommandError, type Kubectl, type PodProcess } from './kubectl.ts';
 
 /**

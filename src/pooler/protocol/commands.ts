@@ -1,7 +1,7 @@
 /** Parses and builds the payloads of MySQL commands, as far as the pooler needs them. */
 import { int, ProtocolError, Reader, raw } from './bytes.ts';
 import { CLIENT, COM } from './constants.ts';
-import type { Shape } from './response.ts';
+import type { Shape } from './response-stream-parser.ts';
 
 /**
  * The kind of response to expect for each command that the pooler forwards. The commands for replication and

@@ -17,8 +17,16 @@ import {
   parseGreeting,
   parseLogin,
 } from './handshake.ts';
-import { okPayload, parseEof, parseError, parseOk, parseRow, plainOk, SqlError } from './replies.ts';
-import { Response, type Shape } from './response.ts';
+import {
+  okPayload,
+  parseEof,
+  parseError,
+  parseOk,
+  parseRow,
+  plainOk,
+  SqlError,
+} from './ok-error-and-row-packets.ts';
+import { Response, type Shape } from './response-stream-parser.ts';
 
 const RUNS = { numRuns: 1_000 };
 const bytes = (maxLength: number, minLength = 0) =>

@@ -4,13 +4,11 @@
  */
 import type { PinReason } from '../../api/pooler-report.ts';
 import { STATUS, TRACKED } from '../protocol/constants.ts';
-import type { Change, Ending, Ok, SqlError } from '../protocol/replies.ts';
-import type { Listener } from '../protocol/response.ts';
-import { Diagnostics, type Outcome } from './diagnostics.ts';
-import type { StatementTexts } from './statement-texts.ts';
-import type { Traits } from './statement-traits.ts';
-import { type Statement, Statements } from './statements.ts';
-import { TransactionState } from './transaction.ts';
+import type { Change, Ending, Ok, SqlError } from '../protocol/ok-error-and-row-packets.ts';
+import type { Listener } from '../protocol/response-stream-parser.ts';
+import type { Traits } from './classify-statement.ts';
+import type { StatementTexts } from './prepared-sql-store.ts';
+import { type Statement, Statements } from './prepared-statements.ts';
 import {
   ALWAYS_CARRIED,
   type Context,
@@ -18,7 +16,9 @@ import {
   controlsTransactions,
   differing,
   inOrder,
-} from './variables.ts';
+} from './restorable-variables.ts';
+import { Diagnostics, type Outcome } from './track-warnings-and-row-counts.ts';
+import { TransactionState } from './transaction.ts';
 
 /**
  * The session_track_* settings that the client would have on a direct connection. The pooler tracks more, and

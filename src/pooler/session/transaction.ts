@@ -3,8 +3,8 @@
  * the transaction tracker.
  */
 import { STATUS, TRACKED } from '../protocol/constants.ts';
-import type { Ending } from '../protocol/replies.ts';
-import type { Traits } from './statement-traits.ts';
+import type { Ending } from '../protocol/ok-error-and-row-packets.ts';
+import type { Traits } from './classify-statement.ts';
 
 export class TransactionState {
   /** The server status flags after the last statement that succeeded. */

@@ -1,8 +1,8 @@
 /** Reads the event from an HTTP request: a CloudEvent 1.0 in binary or structured mode, but not a batch. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { CloudEvent, HTTP } from 'cloudevents';
+import { messageOf } from '../../util/error-message.ts';
 import { isRecord } from '../../util/is-record.ts';
-import { messageOf } from '../../util/message-of.ts';
 import type { ReceivedEvent } from './route-to-mysql.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** Posts a CloudEvent about one Mysql to the reconciler or the archiver, and retries transient failures. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { type MysqlRef, refKey } from '../../api/names.ts';
-import { messageOf } from '../../util/message-of.ts';
+import { messageOf } from '../../util/error-message.ts';
 import { connectionPool, type HttpRequest, send } from '../http/send.ts';
 import { eventHeaders } from './headers.ts';
 import type { NOTIFICATION, RESYNC } from './route-to-mysql.ts';

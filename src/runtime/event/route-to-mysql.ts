@@ -16,7 +16,7 @@ import {
   parsePodName,
   refKey,
 } from '../../api/names.ts';
-import { type QueueJob, reconcileJob, TENANT_SCAN_SUBJECT } from './queue-job.ts';
+import { type QueueJob, reconcileJob, TENANT_SCAN_SUBJECT } from './queue-job-types.ts';
 import { WATCHED } from './watched-kinds.ts';
 
 /** The CloudEvent attributes that the operator uses. They come from the sender, and are not validated yet. */

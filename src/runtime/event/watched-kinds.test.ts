@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { owned } from '../../controller/desired/owned.ts';
+import { owned } from '../../controller/desired/owned-objects-table.ts';
 import { concernOf } from './route-to-mysql.ts';
 import { WATCHED } from './watched-kinds.ts';
 

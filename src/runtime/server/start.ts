@@ -8,14 +8,14 @@ import type { Logger } from 'pino';
 import type { MysqlRef } from '../../api/names.ts';
 import { Permanent } from '../../errors.ts';
 import { withTimeout } from '../../util/with-timeout.ts';
-import { type QueueJob, reconcileJob, type ScanJob } from '../event/queue-job.ts';
-import { type AppOptions, createApp } from './app.ts';
-import { Queue } from './queue.ts';
-import { logged } from './reconcile-log.ts';
+import { type QueueJob, reconcileJob, type ScanJob } from '../event/queue-job-types.ts';
+import { type AppOptions, createApp } from './cloudevent-http-handler.ts';
+import type { Later } from './injectable-timer.ts';
+import { withDeadlineAndLog } from './reconcile-deadline-and-log.ts';
+import { Queue } from './reconcile-queue.ts';
 import type { ReconcileResult } from './reconcile-result.ts';
-import type { RequeuePolicy } from './requeue.ts';
-import type { Later } from './timer.ts';
-import type { WorkerLimits } from './workers.ts';
+import type { RequeuePolicy } from './requeue-backoff.ts';
+import type { WorkerLimits } from './share-workers-among-namespaces.ts';
 
 export interface ServerOptions
   extends RequeuePolicy,
@@ -71,7 +71,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   const { log, port, host, reconcile, scan = async () => SCAN_IGNORED } = options;
   const run = (job: QueueJob, signal: AbortSignal): Promise<ReconcileResult> =>
     job.kind === 'reconcile' ? reconcile(job.ref, signal) : scan(job, signal);
-  const queue = new Queue({ ...options, run: logged(run, log, options.reconcileDeadline) });
+  const queue = new Queue({ ...options, run: withDeadlineAndLog(run, log, options.reconcileDeadline) });
   const server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS });
   const unanswered = new Set<ServerResponse>();
   let closing = false;

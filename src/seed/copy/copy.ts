@@ -3,18 +3,13 @@
  * copied separately.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { NoSnapshot, startSnapshot } from '../../mysql/checksum/snapshot.ts';
+import { NoSnapshot, startSnapshot } from '../../mysql/checksum/start-consistent-snapshot.ts';
 import { SERVER_SCHEMAS, shownTable } from '../../mysql/sql/catalog.ts';
-import { hasFullText } from '../../mysql/sql/create-table.ts';
+import { hasFullText } from '../../mysql/sql/parse-show-create-table.ts';
 import { shownName } from '../../mysql/sql/quote.ts';
 import { andMore } from '../../util/abbreviate-list.ts';
-import { createObjects } from './create-objects.ts';
-import { Ddl } from './ddl.ts';
-import { CopyFailed, changedDuringCopy, during } from './failure.ts';
-import { buildIndexes, postponeIndexes } from './indexes.ts';
-import { copyRows, type InexactColumn } from './rows.ts';
-import { type Servers, Sessions } from './sessions.ts';
-import { readStoredObjects } from './stored-objects.ts';
+import { CopyFailed, changedDuringCopy, during } from './copy-errors.ts';
+import { copyRows, type InexactColumn } from './copy-rows-in-parallel.ts';
 import {
   assertSameColumns,
   assertSameNames,
@@ -24,7 +19,12 @@ import {
   exactFloatDefaults,
   raiseCounters,
   readDefinitions,
-} from './tables.ts';
+} from './copy-table-definitions.ts';
+import { createObjects } from './create-stored-objects.ts';
+import { type Servers, Sessions } from './manage-connections.ts';
+import { buildIndexes, postponeIndexes } from './postpone-secondary-indexes.ts';
+import { readStoredObjects } from './read-stored-objects.ts';
+import { Ddl } from './run-ddl.ts';
 import { type Prove, prove } from './verify-range.ts';
 
 export interface CopyRequest extends Servers {

@@ -5,7 +5,7 @@
 
 import type { Column, Table } from '../../mysql/sql/catalog.ts';
 import { quoteName } from '../../mysql/sql/quote.ts';
-import type { MakeRecoder } from './load-file.ts';
+import type { MakeRecoder } from './encode-load-data-input.ts';
 
 export const isUtf8Text = ({ type, charset = '', generated }: Column): boolean =>
   /char$|text$/.test(type) && charset.startsWith('utf8') && !generated;

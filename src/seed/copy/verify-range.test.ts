@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { WHOLE } from '../../mysql/checksum/ranges.ts';
+import { WHOLE } from '../../mysql/checksum/split-key-ranges.ts';
 import type { Column, Table } from '../../mysql/sql/catalog.ts';
 import { prove } from './verify-range.ts';
 

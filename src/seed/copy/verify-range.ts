@@ -2,8 +2,8 @@
  * Verifies a copied key range against the source's snapshot by checksums, and finds the columns that differ.
  */
 
-import type { Range } from '../../mysql/checksum/ranges.ts';
 import { sameSum, sumOf } from '../../mysql/checksum/row-checksum.ts';
+import type { Range } from '../../mysql/checksum/split-key-ranges.ts';
 import type { Column, Table } from '../../mysql/sql/catalog.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 
@@ -25,7 +25,7 @@ export type Prove = (
  * Returns the ENUM and SET columns that must also be compared as text. MySQL prints a character beyond U+FFFF
  * in their definitions as `?`, and their normal checksum covers only the numeric values.
  */
-const membersAsText = ({ columns }: Table): Column[] =>
+const enumsAndSetsAsText = ({ columns }: Table): Column[] =>
   columns
     .filter(({ type, definition }) => (type === 'enum' || type === 'set') && definition.includes('?'))
     .map((column) => ({ ...column, type: 'varchar' }));
@@ -47,7 +47,7 @@ export const prove: Prove = async ({ source, target }, table, range, named) => {
     return names;
   };
   const exact = table.columns.filter((column) => !mayBeInexact(column));
-  const doubtful = [...table.columns.filter(mayBeInexact), ...membersAsText(table)].filter(
+  const doubtful = [...table.columns.filter(mayBeInexact), ...enumsAndSetsAsText(table)].filter(
     ({ name }) => !named?.has(name),
   );
   if (!(await differs([...exact, ...doubtful]))) return { kind: 'proven', inexact: [] };

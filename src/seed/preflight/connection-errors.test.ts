@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'node:test';
-import { versionInGreeting } from './greeting.ts';
 import { checkSource } from './preflight.ts';
+import { versionInGreeting } from './read-handshake-version.ts';
 
 /** The greeting of Debian 12's MariaDB, which has no TLS by default. */
 const MARIADB = Buffer.from(

@@ -1,7 +1,7 @@
 /**
  * The messages for a source that cannot be checked, because it is unreachable or is not a supported MySQL.
  */
-import { CLIENT_ERROR, errorNumberOf } from '../../mysql/source/client-error.ts';
+import { CLIENT_ERROR, errorNumberOf } from '../../mysql/source/client-error-numbers.ts';
 
 export interface SourceLogin {
   readonly host: string;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { providerOf } from '../../mysql/source/cloud-providers.ts';
-import type { OwnServer, PreflightFacts, SourceFacts } from './checks/facts.ts';
-import { parseGrants } from './checks/grants.ts';
+import type { OwnServer, PreflightFacts, SourceFacts } from './checks/input-types.ts';
+import { parseGrants } from './checks/parse-show-grants.ts';
 import { preflightOf } from './preflight.ts';
 import { MAX_REFUSAL_BYTES } from './refusal-message.ts';
 

@@ -5,16 +5,16 @@
 
 import { prepareSession } from '../../mysql/checksum/prepare-session.ts';
 import { excludedSchemasOf } from '../../mysql/source/cloud-providers.ts';
-import { canBeSource } from '../../mysql/source/versions.ts';
+import { canBeSource } from '../../mysql/source/version-compatibility.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
-import { shorten } from '../../util/shorten.ts';
-import { findingsOf } from './checks/checks.ts';
-import { type OwnServer, type PreflightFacts, type Variables, valueIn } from './checks/facts.ts';
+import { shorten } from '../../util/truncate-text.ts';
+import { findingsOf } from './checks/all-checks.ts';
 import type { Finding } from './checks/finding.ts';
+import { type OwnServer, type PreflightFacts, type Variables, valueIn } from './checks/input-types.ts';
 import { canClone } from './checks/version.ts';
 import { noConnection, otherProduct, type SourceLogin } from './connection-errors.ts';
-import { readGreeting } from './greeting.ts';
-import { readVariables } from './read-server.ts';
+import { readGreeting } from './read-handshake-version.ts';
+import { readVariables } from './read-server-settings.ts';
 import { describeError, readSource } from './read-source.ts';
 import { refusalOf } from './refusal-message.ts';
 

@@ -2,7 +2,7 @@
 
 import type { Provider } from '../../mysql/source/cloud-providers.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
-import { textRows } from './read-server.ts';
+import { textRows } from './read-server-settings.ts';
 
 /**
  * A query for the omitted accounts: anonymous ones, and those named `root` or `mysql`. It skips the root and

@@ -3,7 +3,7 @@
  * that the preflight checks.
  */
 
-import type { Difference } from '../../mysql/protocol/follower-difference.ts';
+import type { Difference } from '../../mysql/agent-protocol/follower-difference-type.ts';
 import { ACCOUNTS_QUERY, parseAccounts } from '../../mysql/source/accounts-query.ts';
 import {
   excludedSchemasOf,
@@ -13,15 +13,13 @@ import {
   USER_ACCOUNTS,
 } from '../../mysql/source/cloud-providers.ts';
 import { differingAccounts } from '../../mysql/source/compare-accounts.ts';
-import { logStatusOf, releaseOf } from '../../mysql/source/versions.ts';
-import { serverError } from '../../mysql/sql/failure.ts';
+import { logStatusOf, releaseOf } from '../../mysql/source/version-compatibility.ts';
+import { serverError } from '../../mysql/sql/classify-errors.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
-import { messageOf } from '../../util/message-of.ts';
-import { type Reading, type SourceFacts, type Variables, valueIn } from './checks/facts.ts';
-import { parseGrants } from './checks/grants.ts';
-import { readLeftOut } from './read-omitted-objects.ts';
-import { hasPlugin, hasRows, readClocks, readSettings, textRows } from './read-server.ts';
+import { messageOf } from '../../util/error-message.ts';
+import { type Reading, type SourceFacts, type Variables, valueIn } from './checks/input-types.ts';
+import { parseGrants } from './checks/parse-show-grants.ts';
 import {
   readDataBytes,
   readHeartbeats,
@@ -29,7 +27,9 @@ import {
   readOtherEngines,
   readStaleViews,
   readTablesIn,
-} from './read-tables.ts';
+} from './find-problem-tables.ts';
+import { readLeftOut } from './read-omitted-objects.ts';
+import { hasPlugin, hasRows, readSettings, readTimeZoneSamples, textRows } from './read-server-settings.ts';
 
 export function describeError(error: unknown): string {
   const code = serverError(error);
@@ -106,7 +106,7 @@ export async function readSource(db: Queryable, variables: Variables): Promise<S
     ),
     filtersLog: await attempt(readLogFilters(db, version)),
     rdsRetentionHours: known?.id === 'rds' ? await attempt(readRdsRetention(db)) : { value: undefined },
-    clocks: await attempt(readClocks(db)),
+    clocks: await attempt(readTimeZoneSamples(db)),
     nativeAccounts: await attempt(readNativeAccounts(db)),
     shutOut: await attempt(readLoginDifferences(db, variables)),
     settings: await attempt(readSettings(db)),

@@ -2,7 +2,7 @@
 import { globSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
-import { writeScripts } from './scripts.ts';
+import { writeScripts } from './pack-pod-scripts.ts';
 
 export const FUNCTIONS = ['reconcile', 'archive', 'resync'] as const;
 export type FunctionName = (typeof FUNCTIONS)[number];

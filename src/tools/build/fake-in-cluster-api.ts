@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Api, handlerFor, type ServerOptions } from '../../dev/fakes/kubernetes/index.ts';
-import { selfSigned } from './self-signed.ts';
+import { selfSigned } from './self-signed-certificate.ts';
 
 export interface PodApi extends AsyncDisposable {
   /** The environment variables that point a process at this API server. */

@@ -4,9 +4,9 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { command } from '../command.ts';
+import { command } from '../script-cli-runner.ts';
 import { MAX_BUNDLE_BYTES } from './bundle-size-limits.ts';
-import { makePrograms } from './programs.ts';
+import { makePrograms } from './bundle-with-code-caches.ts';
 
 const HELP = `npm run build
 

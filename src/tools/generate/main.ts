@@ -6,13 +6,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { compile, type JSONSchema } from 'json-schema-to-typescript';
 import { parse } from 'yaml';
-import { command } from '../command.ts';
+import { command } from '../script-cli-runner.ts';
 import { reference, type SchemaNode } from './crd-reference-page.ts';
 import { dashboard } from './dashboard.ts';
-import { environment } from './environment-page.ts';
-import { legacyTable } from './legacy-table.ts';
+import { environment } from './environment-variables-page.ts';
+import { legacyTable } from './legacy-code-page.ts';
 import { metrics } from './metrics-page.ts';
-import { states } from './states-page.ts';
+import { states } from './states-and-conditions-page.ts';
 
 const HELP = `npm run generate -- [options]
 

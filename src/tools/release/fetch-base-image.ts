@@ -7,8 +7,8 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import project from '../../../package.json' with { type: 'json' };
-import { Misused } from '../command.ts';
-import type { Architecture, Platform } from './image.ts';
+import { Misused } from '../script-cli-runner.ts';
+import type { Architecture, Platform } from './build-multi-arch-image.ts';
 
 /**
  * Downloads the base image and Node for one architecture into `work`. `base` is an image name in skopeo's

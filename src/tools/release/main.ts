@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import project from '../../../package.json' with { type: 'json' };
-import { command, type Values } from '../command.ts';
+import { command, type Values } from '../script-cli-runner.ts';
+import { type Architecture, BASE } from './build-multi-arch-image.ts';
+import { release } from './build-release-files.ts';
 import { fetchPlatform } from './fetch-base-image.ts';
-import { type Architecture, BASE } from './image.ts';
-import { release } from './release.ts';
 
 const HELP = `npm run release -- [options]
 

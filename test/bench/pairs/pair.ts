@@ -1,5 +1,5 @@
 /** One fault, or two that overlap: how they are drawn from a seed, and how they are written for `--pair`. */
-import { Misused } from '../../../src/tools/command.ts';
+import { Misused } from '../../../src/tools/script-cli-runner.ts';
 import { Random } from '../../support/random.ts';
 
 /** Members at the start of each round. */

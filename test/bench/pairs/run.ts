@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { reachesArchive } from '../../../src/controller/features/backup/desired-unscheduled-backup.ts';
+import { reachesArchive } from '../../../src/controller/features/backup/desired-automatic-backup-triggers.ts';
 import { contains, parseGtidSet } from '../../../src/mysql/gtid.ts';
-import { Misused } from '../../../src/tools/command.ts';
+import { Misused } from '../../../src/tools/script-cli-runner.ts';
 import { archiverStatusOf } from '../../e2e/support/archive.ts';
 import { type E2eTest, saveLogs } from '../../e2e/support/e2e.ts';
 import { kubectl, pollCluster } from '../../e2e/support/kubectl.ts';

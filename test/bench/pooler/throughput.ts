@@ -1,8 +1,8 @@
 /** sysbench's oltp_read_write with TLS, through the pooler and directly. It runs on the first node. */
 import { join } from 'node:path';
 import { certificateName } from '../../../src/api/names.ts';
-import { serverConnectionsOfPod } from '../../../src/api/pooler.ts';
-import { textIn } from '../../../src/api/secrets.ts';
+import { serverConnectionsOfPod } from '../../../src/api/pooler-sizing.ts';
+import { textIn } from '../../../src/api/secret-keys-and-values.ts';
 import type { E2eTest } from '../../e2e/support/e2e.ts';
 import { onNode } from '../../e2e/support/tools.ts';
 import { spreadOf } from '../../support/spread.ts';

@@ -1,6 +1,6 @@
 /** spec.networkPolicy in a namespace that denies everything else. The cluster must enforce policies. */
 import assert from 'node:assert/strict';
-import { textIn } from '../../../src/api/secrets.ts';
+import { textIn } from '../../../src/api/secret-keys-and-values.ts';
 import { STANDBY_USER } from '../../mysqld/support/standby.ts';
 import { missing } from '../../support/requires.ts';
 import { e2eTest, freshNamespace } from '../support/e2e.ts';

@@ -1,6 +1,6 @@
 /** MysqlDatabases with the real event source and RBAC. */
 import assert from 'node:assert/strict';
-import { textIn } from '../../../src/api/secrets.ts';
+import { textIn } from '../../../src/api/secret-keys-and-values.ts';
 import { e2eTest, freshNamespace } from '../support/e2e.ts';
 import { kubectl, pollCluster } from '../support/kubectl.ts';
 import { ADAPTER, NAMESPACE } from '../support/names.ts';

@@ -1,6 +1,6 @@
 /** A namespace's objects are created again on their old volumes. `--rounds N` tries more orders, by SEED. */
 import assert from 'node:assert/strict';
-import { textIn } from '../../../src/api/secrets.ts';
+import { textIn } from '../../../src/api/secret-keys-and-values.ts';
 import { aDatabase } from '../../support/databases.ts';
 import { SEED } from '../../support/random.ts';
 import { asRestored, type Item, inOrder, isBackedUp } from '../../support/velero.ts';

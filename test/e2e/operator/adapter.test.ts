@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
+import { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';
 import { Forwarder } from '../../../src/dev/fakes/knative/index.ts';
 import { serveApi } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { kubeconfigCredentials } from '../../../src/kubernetes/credentials.ts';

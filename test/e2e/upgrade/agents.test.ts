@@ -1,6 +1,6 @@
 /** An upgrade of the operator replaces the agents of running members, and no client notices. */
 import assert from 'node:assert/strict';
-import { agentContainerOf } from '../../../src/api/agent-container.ts';
+import { agentContainerOf } from '../../../src/api/find-agent-container.ts';
 import { conditionOf } from '../../../src/api/mysql.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { kubectl, pollCluster } from '../support/kubectl.ts';

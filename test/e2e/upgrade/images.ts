@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { localImage, PROCESS } from '../../../src/tools/build/image-layers.ts';
-import { archiveOf, file, type Image, imageOf, layerOf } from '../../../src/tools/build/oci.ts';
+import { archiveOf, file, type Image, imageOf, layerOf } from '../../../src/tools/build/oci-image-archive.ts';
 import { loadCommand, ROOT, WORK, writeOverlay } from '../support/operator.ts';
 
 export interface Variant {

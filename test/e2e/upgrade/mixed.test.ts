@@ -1,6 +1,6 @@
 /** Groups in which some pods are of the released build, with its agent beside the server, and others of this one. */
 import assert from 'node:assert/strict';
-import { agentContainerOf } from '../../../src/api/agent-container.ts';
+import { agentContainerOf } from '../../../src/api/find-agent-container.ts';
 import { STANDBY_USER } from '../../mysqld/support/standby.ts';
 import { FIRST_RELEASE_OF } from '../../support/release.ts';
 import { sleepersOn, untilState, WRITE } from '../faults/sleepers.ts';

@@ -1,9 +1,9 @@
 /** What keeps old requests, changed accounts and greedy tenants from doing harm, on a real server. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { keyedDigest } from '../../../src/controller/desired/digest.ts';
+import { keyedDigest } from '../../../src/controller/desired/detect-object-drift.ts';
 import { readStoredObjects } from '../../../src/mysql/accounts/definers.ts';
-import { matchesHash } from '../../../src/mysql/accounts/password-hash.ts';
+import { matchesHash } from '../../../src/mysql/accounts/verify-password-hash.ts';
 import { eventuallyPasses } from '../../support/eventually.ts';
 import { type Pod, sqlAs } from '../support/pod.ts';
 import { live, noTenants, withTenants } from '../support/tenants.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { readyOf } from '../../../src/api/database.ts';
 import { conditionOf } from '../../../src/api/mysql.ts';
-import { textIn } from '../../../src/api/secrets.ts';
+import { textIn } from '../../../src/api/secret-keys-and-values.ts';
 import { aDatabase, aNamespace } from '../../support/databases.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { connectAs, sqlAs } from '../support/pod.ts';

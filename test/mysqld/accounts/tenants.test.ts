@@ -4,7 +4,7 @@ import { describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
 import type { MysqlDatabase } from '../../../src/api/database.ts';
 import { modelledTenants } from '../../../src/dev/fakes/mysql/index.ts';
-import type { Tenants, TenantsResult } from '../../../src/mysql/tenants/port.ts';
+import type { Tenants, TenantsResult } from '../../../src/mysql/tenants/tenants-interface.ts';
 import { Random, SEED } from '../../support/random.ts';
 import { ACCESS } from '../support/group.ts';
 import { type Pod, sqlAs } from '../support/pod.ts';

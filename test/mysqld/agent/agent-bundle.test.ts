@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { firstTimeline } from '../../../src/mysql/group/timeline.ts';
+import { firstTimeline } from '../../../src/mysql/group/timeline-marker-gtids.ts';
 import { bundles } from '../support/bundles.ts';
 import { mountInitSql, publishes, restart, select, signal, writable } from '../support/defaults.ts';
 import { ACCESS, Machine, membersOf } from '../support/group.ts';

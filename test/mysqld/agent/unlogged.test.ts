@@ -1,9 +1,9 @@
 /** Writes that bypass the binary log, from the server to the status. Each test goes on from the one before it. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { OPERATOR_USER } from '../../../src/api/accounts.ts';
 import { ANNOTATION } from '../../../src/api/names.ts';
-import { readValue } from '../../../src/mysql/protocol/published-values.ts';
+import { OPERATOR_USER } from '../../../src/api/operator-account-names.ts';
+import { readValue } from '../../../src/mysql/agent-protocol/agent-published-values.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { ACCESS, Machine, membersOf } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';

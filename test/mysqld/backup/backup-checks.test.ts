@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { after, before, describe, test } from 'node:test';
 import { issue } from '../../../src/controller/certificate-issuer.ts';
-import type { TlsKeyPair } from '../../../src/controller/desired/tls-key-pair.ts';
+import type { TlsKeyPair } from '../../../src/controller/desired/validate-tls-key-pair.ts';
 import { eventually } from '../../support/eventually.ts';
 import { scriptedServer } from '../../support/scripted-server.ts';
 import { answers, Machine } from '../support/group.ts';

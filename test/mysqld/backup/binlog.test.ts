@@ -11,7 +11,7 @@ import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { Retryable } from '../../../src/errors.ts';
 import { Dump, type DumpResult, Purged } from '../../../src/mysql/binlog/dump.ts';
-import { hasViewChange } from '../../../src/mysql/binlog/events.ts';
+import { hasViewChange } from '../../../src/mysql/binlog/event-format.ts';
 import { filterTransactions } from '../../../src/mysql/binlog/filter-transactions.ts';
 import type { Transaction } from '../../../src/mysql/binlog/gtid-event.ts';
 import {

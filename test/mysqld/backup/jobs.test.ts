@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { cp, mkdir, readdir, readFile, rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { withoutMarkers } from '../../../src/mysql/group/timeline.ts';
+import { withoutMarkers } from '../../../src/mysql/group/timeline-marker-gtids.ts';
 import { count } from '../../../src/mysql/gtid.ts';
 import { eventually } from '../../support/eventually.ts';
 import { Cgroup, noCgroup } from '../support/cgroup.ts';

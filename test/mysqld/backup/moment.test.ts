@@ -12,7 +12,12 @@ import { readFrom } from '../../../src/backup/archiver/start-server.ts';
 import { serveStore } from '../../../src/dev/fakes/store/index.ts';
 import { filterTransactions } from '../../../src/mysql/binlog/filter-transactions.ts';
 import type { Transaction } from '../../../src/mysql/binlog/gtid-event.ts';
-import { newTimeline, timelineOf, timeOf, withoutMarkers } from '../../../src/mysql/group/timeline.ts';
+import {
+  newTimeline,
+  timelineOf,
+  timeOf,
+  withoutMarkers,
+} from '../../../src/mysql/group/timeline-marker-gtids.ts';
 import { contains, EMPTY, formatGtidSet, has, parseGtidSet } from '../../../src/mysql/gtid.ts';
 import { eventually } from '../../support/eventually.ts';
 import { Bucket, CONFIG, type Requested } from '../support/bucket.ts';

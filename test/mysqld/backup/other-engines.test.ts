@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { serveStore } from '../../../src/dev/fakes/store/index.ts';
-import { newTimeline } from '../../../src/mysql/group/timeline.ts';
+import { newTimeline } from '../../../src/mysql/group/timeline-marker-gtids.ts';
 import { EMPTY, formatGtidSet } from '../../../src/mysql/gtid.ts';
 import { quoteName } from '../../../src/mysql/sql/quote.ts';
 import { Bucket, type Requested } from '../support/bucket.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { verifyJob } from '../../../src/controller/features/backup/desired-cronjobs.ts';
 import { serveStore } from '../../../src/dev/fakes/store/index.ts';
-import { newTimeline } from '../../../src/mysql/group/timeline.ts';
+import { newTimeline } from '../../../src/mysql/group/timeline-marker-gtids.ts';
 import { EMPTY, formatGtidSet } from '../../../src/mysql/gtid.ts';
 import { aMysql } from '../../support/settings.ts';
 import { Bucket } from '../support/bucket.ts';

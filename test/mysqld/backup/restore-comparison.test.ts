@@ -8,7 +8,7 @@ import { liveChecksums } from '../../../src/backup/compare/live-checksums.ts';
 import { parseTerminationMessage } from '../../../src/backup/status/termination-message.ts';
 import { verifyJob } from '../../../src/controller/features/backup/desired-cronjobs.ts';
 import { serveStore } from '../../../src/dev/fakes/store/index.ts';
-import { newTimeline } from '../../../src/mysql/group/timeline.ts';
+import { newTimeline } from '../../../src/mysql/group/timeline-marker-gtids.ts';
 import { EMPTY, formatGtidSet } from '../../../src/mysql/gtid.ts';
 import { inSession } from '../../../src/mysql/sql/session.ts';
 import { eventually } from '../../support/eventually.ts';

@@ -6,7 +6,7 @@ import { after, before, describe, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { newSecret } from '../../../src/controller/desired/credentials-secret.ts';
 import { requestedUsers } from '../../../src/controller/desired/users.ts';
-import type { Mount } from '../../../src/dev/fakes/processes/mount.ts';
+import type { Mount } from '../../../src/dev/fakes/processes/atomic-config-mount.ts';
 import { eventually } from '../../support/eventually.ts';
 import { aMysql } from '../../support/settings.ts';
 import { executedOn } from '../support/content.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { readValue } from '../../../src/mysql/protocol/published-values.ts';
+import { readValue } from '../../../src/mysql/agent-protocol/agent-published-values.ts';
 import { eventually } from '../../support/eventually.ts';
 import { AGENT_MIB, AGENT_SHARE, Cgroup, noCgroup } from '../support/cgroup.ts';
 import { bootstrap, joinGroup, select } from '../support/defaults.ts';

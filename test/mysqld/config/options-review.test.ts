@@ -5,9 +5,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { unsafeEntries } from '../../../src/mysql/config/options.ts';
 import { RESERVED } from '../../../src/mysql/config/reserved-variables.ts';
 import { currentName, DURABLE, isUnsafe, unsafeByName } from '../../../src/mysql/config/unsafe-settings.ts';
+import { unsafeEntries } from '../../../src/mysql/config/validate-and-render-options.ts';
 import { INSTALLED, noMysqld, without } from '../support/installation.ts';
 
 const FAMILIES =

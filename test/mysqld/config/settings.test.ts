@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { idleSettings } from '../../../src/controller/features/sleep/desired-idle-settings.ts';
 import { storageSettings } from '../../../src/mysql/config/my-cnf.ts';
-import type { SuccessfulReport } from '../../../src/mysql/members.ts';
+import type { SuccessfulReport } from '../../../src/mysql/members-interface.ts';
 import { eventually } from '../../support/eventually.ts';
 import { aMysql } from '../../support/settings.ts';
 import { configure, outcomeOf } from '../support/config.ts';

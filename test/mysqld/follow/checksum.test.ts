@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { verdictOf } from '../../../src/agent/adapters/unlogged/member-comparison.ts';
-import { compareServers } from '../../../src/mysql/checksum/compare.ts';
+import { verdictOf } from '../../../src/agent/adapters/unlogged/compare-member-data.ts';
 import { catchUp } from '../../../src/mysql/checksum/compare-range.ts';
+import { compareServers } from '../../../src/mysql/checksum/compare-tables.ts';
 import { executedOf, prepareSession } from '../../../src/mysql/checksum/prepare-session.ts';
-import { ranges } from '../../../src/mysql/checksum/ranges.ts';
 import { addSums, NO_ROWS, sumOf, sumOfTable } from '../../../src/mysql/checksum/row-checksum.ts';
-import { startSnapshot } from '../../../src/mysql/checksum/snapshot.ts';
+import { ranges } from '../../../src/mysql/checksum/split-key-ranges.ts';
+import { startSnapshot } from '../../../src/mysql/checksum/start-consistent-snapshot.ts';
 import { count, parseGtidSet, subtract } from '../../../src/mysql/gtid.ts';
 import { describeTable } from '../../../src/mysql/sql/catalog.ts';
 import type { Queryable } from '../../../src/mysql/sql/queryable.ts';

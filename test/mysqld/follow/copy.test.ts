@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { compareVersions } from '../../../src/mysql/dialect.ts';
+import { compareVersions } from '../../../src/mysql/dialect-for-version.ts';
 import { prove } from '../../../src/seed/copy/verify-range.ts';
 import { eventuallyPasses } from '../../support/eventually.ts';
 import fc from '../../support/property.ts';

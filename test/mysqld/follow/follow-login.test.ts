@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { sourcePort } from '../../../src/agent/adapters/follow/source.ts';
+import { sourcePort } from '../../../src/agent/adapters/follow/query-source.ts';
 import { sourceLogin } from '../../../src/agent/adapters/follow/source-login.ts';
 import { noFollower } from '../support/follower.ts';
 import { MOVER, Outside, PRIVILEGES } from '../support/outside.ts';

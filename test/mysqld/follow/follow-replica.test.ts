@@ -1,9 +1,9 @@
 /** What the agent reads of a source that is a replica itself. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sourcePort } from '../../../src/agent/adapters/follow/source.ts';
+import { sourcePort } from '../../../src/agent/adapters/follow/query-source.ts';
 import { sourceLogin } from '../../../src/agent/adapters/follow/source-login.ts';
-import { writeStateOf } from '../../../src/agent/tasks/follow/source-checks.ts';
+import { writeStateOf } from '../../../src/agent/tasks/follow/source-identity-and-write-checks.ts';
 import { eventually } from '../../support/eventually.ts';
 import { noFollower } from '../support/follower.ts';
 import { MOVER, Outside } from '../support/outside.ts';

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { AGENT_CONTAINER } from '../../../src/api/names.ts';
-import { showsJoinDeadlock } from '../../../src/mysql/dialect.ts';
-import { CHANNEL_LOCK, FOR_CHANNEL } from '../../../src/mysql/group/follower-channel.ts';
-import { readActivities } from '../../../src/mysql/sessions/server-sessions.ts';
+import { showsJoinDeadlock } from '../../../src/mysql/dialect-for-version.ts';
+import { CHANNEL_LOCK, FOR_CHANNEL } from '../../../src/mysql/group/pause-follower-channel.ts';
+import { readActivities } from '../../../src/mysql/sessions/switchover-blockers.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { aFollower, type Follower, noFollower } from '../support/follower.ts';
 import { INSTALLED } from '../support/installation.ts';

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { USER_ACCOUNTS } from '../../../src/mysql/source/cloud-providers.ts';
 import { Session } from '../../../src/mysql/sql/session.ts';
-import type { OwnServer } from '../../../src/seed/preflight/checks/facts.ts';
+import type { OwnServer } from '../../../src/seed/preflight/checks/input-types.ts';
+import { readOwnServer } from '../../../src/seed/preflight/predict-member-settings.ts';
 import { checkSource } from '../../../src/seed/preflight/preflight.ts';
-import { readOwnServer } from '../../../src/seed/preflight/read-member-settings.ts';
 import { atLeast, INSTALLED, noMysqld, without } from '../support/installation.ts';
 import { CREATE_MOVER, MOVER, Outside } from '../support/outside.ts';
 

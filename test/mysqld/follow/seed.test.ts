@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { ACCOUNTS_QUERY, parseAccounts } from '../../../src/mysql/source/accounts-query.ts';
 import { differingAccounts } from '../../../src/mysql/source/compare-accounts.ts';
-import { withPrivateServer } from '../../../src/private-server/server.ts';
+import { withPrivateServer } from '../../../src/private-server/control-temporary-mysqld.ts';
 import { eventually } from '../../support/eventually.ts';
 import { noFollower } from '../support/follower.ts';
 import { answers, Machine } from '../support/group.ts';

@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
-import { REPLICATION_KEY } from '../../../src/mysql/protocol/replica-lag.ts';
+import { REPLICATION_KEY } from '../../../src/mysql/agent-protocol/replica-lag-codecs.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { ACCESS, answers, Machine } from '../support/group.ts';
 import { finds } from '../support/group-of-two.ts';

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { ANNOTATION } from '../../../src/api/names.ts';
-import type { Config } from '../../../src/mysql/config/options.ts';
+import type { Config } from '../../../src/mysql/config/validate-and-render-options.ts';
 import { eventually } from '../../support/eventually.ts';
 import { writable } from '../support/defaults.ts';
 import { ACCESS, answers, killWhileJoining, Machine, membersOf, stateOf } from '../support/group.ts';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { conditionOf } from '../../../src/api/mysql.ts';
-import { MysqlMembers } from '../../../src/mysql/client/client.ts';
-import { newTimeline } from '../../../src/mysql/group/timeline.ts';
+import { MysqlMembers } from '../../../src/mysql/client/members-client.ts';
+import { newTimeline } from '../../../src/mysql/group/timeline-marker-gtids.ts';
 import { EMPTY } from '../../../src/mysql/gtid.ts';
 import { eventually } from '../../support/eventually.ts';
 import { signal } from '../../support/stage.ts';

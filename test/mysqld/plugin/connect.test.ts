@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { inUtf8 } from '../../../src/plugin/client/locale.ts';
+import { inUtf8 } from '../../../src/plugin/client/force-utf8-locale.ts';
 import { eventually } from '../../support/eventually.ts';
 import { temporaryFolder } from '../../support/folder.ts';
 import { exits, runPlugin } from '../../support/plugin.ts';

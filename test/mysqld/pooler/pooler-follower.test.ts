@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createConnection } from 'mysql2/promise';
-import { GATE, PROBE } from '../../../src/mysql/pooler/routines.ts';
+import { GATE, PROBE } from '../../../src/mysql/pooler/procedure-names.ts';
 import { eventually } from '../../support/eventually.ts';
 import { PRIVILEGES } from '../support/outside.ts';
 import { applyPooled, noPooler, poolerSays } from '../support/pooled.ts';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { packet } from '../../../src/pooler/protocol/bytes.ts';
-import { selfSigned } from '../../../src/tools/build/self-signed.ts';
+import { selfSigned } from '../../../src/tools/build/self-signed-certificate.ts';
 import { PAIR } from '../../support/pair.ts';
 import fc from '../../support/property.ts';
 import { INSTALLED, noMysqld, without } from '../support/installation.ts';

@@ -8,7 +8,7 @@ import { after, afterEach, before, describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
 import { HEADER_BYTES } from '../../../src/pooler/protocol/constants.ts';
 import { parseGreeting } from '../../../src/pooler/protocol/handshake.ts';
-import type { PoolerSettings } from '../../../src/pooler/settings.ts';
+import type { PoolerSettings } from '../../../src/pooler/settings-from-env.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import { Bench, HOST, TLS, until, value } from '../support/pooler-bench.ts';
 import { Client, COM } from './differential/client.ts';

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
-import { POOLER_USER } from '../../../src/api/accounts.ts';
-import type { PoolerSetup } from '../../../src/mysql/members.ts';
+import { POOLER_USER } from '../../../src/api/operator-account-names.ts';
+import type { PoolerSetup } from '../../../src/mysql/members-interface.ts';
 import { announceChange } from '../../../src/mysql/pooler/announce-switchover.ts';
-import { setUpPooler } from '../../../src/mysql/pooler/install.ts';
-import { readSetup } from '../../../src/mysql/pooler/read-setup.ts';
-import { GATE, PROBE } from '../../../src/mysql/pooler/routines.ts';
+import { setUpPooler } from '../../../src/mysql/pooler/install-procedures-and-account.ts';
+import { GATE, PROBE } from '../../../src/mysql/pooler/procedure-names.ts';
+import { readSetup } from '../../../src/mysql/pooler/read-installation-state.ts';
 import { readEvidence } from '../../../src/mysql/report/unlogged-writes.ts';
 import { connect as open } from '../../../src/mysql/sql/connect.ts';
 import { type MemberSession, onMember } from '../../../src/mysql/sql/member-session.ts';

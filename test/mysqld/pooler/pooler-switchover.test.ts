@@ -5,7 +5,7 @@ import { after, afterEach, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { type Connection, type ConnectionOptions, createConnection } from 'mysql2/promise';
-import { GATE, PROBE } from '../../../src/mysql/pooler/routines.ts';
+import { GATE, PROBE } from '../../../src/mysql/pooler/procedure-names.ts';
 import { aDatabase } from '../../support/databases.ts';
 import { eventually } from '../../support/eventually.ts';
 import { INSTALLED } from '../support/installation.ts';

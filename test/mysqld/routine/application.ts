@@ -1,7 +1,7 @@
 /** An application that holds every kind of lock, and notices when the operator gets in its way. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Connection } from 'mysql2/promise';
-import { messageOf } from '../../../src/util/message-of.ts';
+import { messageOf } from '../../../src/util/error-message.ts';
 import { eventually } from '../../support/eventually.ts';
 import type { Installation } from './installation.ts';
 

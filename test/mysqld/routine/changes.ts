@@ -1,6 +1,6 @@
 /** The routine changes. Each waits until it has taken effect, and can be made again in any order. */
 import assert from 'node:assert/strict';
-import { passwordKey } from '../../../src/api/secrets.ts';
+import { passwordKey } from '../../../src/api/secret-keys-and-values.ts';
 import { objectsAt } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { runNow } from '../../support/hands.ts';

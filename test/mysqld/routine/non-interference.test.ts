@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { LABEL } from '../../../src/api/names.ts';
 import { textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
-import { messageOf } from '../../../src/util/message-of.ts';
+import { messageOf } from '../../../src/util/error-message.ts';
 import { eventually } from '../../support/eventually.ts';
 import { Random, SEED } from '../../support/random.ts';
 import { RELEASED } from '../../support/release.ts';

@@ -8,7 +8,7 @@ import type { ArchiverPorts } from '../../../src/backup/archiver/run.ts';
 import { readFrom } from '../../../src/backup/archiver/start-server.ts';
 import { fromStored } from '../../../src/backup/repository/chunk-encoding.ts';
 import { contains, type GtidSet, parseGtidSet } from '../../../src/mysql/gtid.ts';
-import type { Member } from '../../../src/mysql/members.ts';
+import type { Member } from '../../../src/mysql/members-interface.ts';
 import { ArchiveStage } from '../../support/archive-stage.ts';
 import { eventually } from '../../support/eventually.ts';
 import { aStage } from '../../support/stage.ts';

@@ -1,6 +1,6 @@
 /** What servers hold. */
 import assert from 'node:assert/strict';
-import { withoutMarkers } from '../../../src/mysql/group/timeline.ts';
+import { withoutMarkers } from '../../../src/mysql/group/timeline-marker-gtids.ts';
 import { contains, formatGtidSet, type GtidSet, parseGtidSet } from '../../../src/mysql/gtid.ts';
 import { eventually } from '../../support/eventually.ts';
 import type { Pod } from './pod.ts';

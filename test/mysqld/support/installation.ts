@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { installationIn } from '../../../src/dev/fakes/processes/index.ts';
-import { compareVersions } from '../../../src/mysql/dialect.ts';
+import { compareVersions } from '../../../src/mysql/dialect-for-version.ts';
 import { missing } from '../../support/requires.ts';
 import { withCachedInitialize } from './cached-initialize.ts';
 

@@ -6,7 +6,7 @@ import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { JobSpec } from 'kubernetes-types/batch/v1.d.ts';
 import type { Container } from 'kubernetes-types/core/v1.d.ts';
-import { JOB_SERVER_CONTAINER } from '../../../src/controller/desired/job-step.ts';
+import { JOB_SERVER_CONTAINER } from '../../../src/controller/desired/job-step-types.ts';
 import { type Program, programPath } from '../../../src/dev/paths.ts';
 import type { Pod } from './pod.ts';
 

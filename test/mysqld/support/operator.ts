@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import type { MysqlSpec, MysqlStatus } from '../../../src/api/mysql.ts';
 import { API_VERSION, configMapName, KIND, LABEL, podName } from '../../../src/api/names.ts';
-import type { Ports } from '../../../src/controller/ports.ts';
 import { reconcile } from '../../../src/controller/reconcile.ts';
+import type { Ports } from '../../../src/controller/reconcile-dependencies.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
-import { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
+import { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';
 import { handlerFor, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { KubernetesClient } from '../../../src/kubernetes/client.ts';
-import { MysqlMembers } from '../../../src/mysql/client/client.ts';
-import type { Member, Members } from '../../../src/mysql/members.ts';
+import { MysqlMembers } from '../../../src/mysql/client/members-client.ts';
+import type { Member, Members } from '../../../src/mysql/members-interface.ts';
 import { eventually } from '../../support/eventually.ts';
 import { applyMysql } from '../../support/hands.ts';
 import { sendTo } from '../../support/in-process.ts';

@@ -4,11 +4,11 @@ import { writeFile } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { type Connection, type ConnectionOptions, createConnection } from 'mysql2/promise';
-import { POOLER_USER } from '../../../src/api/accounts.ts';
-import { CREATE_GATE } from '../../../src/mysql/pooler/primary-gate-procedure.ts';
-import { POOLER_GRANTS } from '../../../src/mysql/pooler/routines.ts';
+import { POOLER_USER } from '../../../src/api/operator-account-names.ts';
+import { CREATE_GATE } from '../../../src/mysql/pooler/primary-check-procedure.ts';
+import { POOLER_GRANTS } from '../../../src/mysql/pooler/procedure-names.ts';
 import type { Pooler } from '../../../src/pooler/pooler.ts';
-import type { PoolerSettings } from '../../../src/pooler/settings.ts';
+import type { PoolerSettings } from '../../../src/pooler/settings-from-env.ts';
 import { eventually } from '../../support/eventually.ts';
 import { PooledServer } from './pooler.ts';
 

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { OPERATOR_USER, OWNERS_SCHEMA } from '../../../src/api/accounts.ts';
-import { PAIR_KEY } from '../../../src/api/secrets.ts';
-import { PROBE } from '../../../src/mysql/pooler/routines.ts';
+import { OPERATOR_USER, OWNERS_SCHEMA } from '../../../src/api/operator-account-names.ts';
+import { PAIR_KEY } from '../../../src/api/secret-keys-and-values.ts';
+import { PROBE } from '../../../src/mysql/pooler/procedure-names.ts';
 import { CREATE_PROBE } from '../../../src/mysql/pooler/session-probe-procedure.ts';
 import { type Pooler, startPooler } from '../../../src/pooler/pooler.ts';
-import type { PoolerSettings } from '../../../src/pooler/settings.ts';
+import type { PoolerSettings } from '../../../src/pooler/settings-from-env.ts';
 import { PAIR } from '../../support/pair.ts';
 import { INSTALLED } from './installation.ts';
 import { Outside } from './outside.ts';

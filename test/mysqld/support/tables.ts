@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { SuccessfulReport } from '../../../src/mysql/members.ts';
-import { readValue } from '../../../src/mysql/protocol/published-values.ts';
-import { tableDigest } from '../../../src/mysql/report/table-digest.ts';
+import { readValue } from '../../../src/mysql/agent-protocol/agent-published-values.ts';
+import type { SuccessfulReport } from '../../../src/mysql/members-interface.ts';
+import { tableDigest } from '../../../src/mysql/report/table-definitions-digest.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ACCESS, answers, type Machine, membersOf } from './group.ts';
 import { type Operator, operatorOf } from './operator.ts';

@@ -9,7 +9,7 @@ import { newSecret } from '../../../src/controller/desired/credentials-secret.ts
 import { requestedUsers } from '../../../src/controller/desired/users.ts';
 import { tenantsOf, wantedTenants } from '../../../src/controller/tenants/desired-state.ts';
 import { mysqlTenants } from '../../../src/mysql/tenants/client.ts';
-import type { MayWrite, Tenants } from '../../../src/mysql/tenants/port.ts';
+import type { MayWrite, Tenants } from '../../../src/mysql/tenants/tenants-interface.ts';
 import { aDatabase } from '../../support/databases.ts';
 import { eventually } from '../../support/eventually.ts';
 import { aMysql } from '../../support/settings.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { conditionOf } from '../../../src/api/mysql.ts';
-import { canOpen, seriesOf } from '../../../src/mysql/upgrade.ts';
+import { canOpen, seriesOf } from '../../../src/mysql/upgrade-paths.ts';
 import { eventually } from '../../support/eventually.ts';
 import { missing } from '../../support/requires.ts';
 import { REF, signal } from '../../support/stage.ts';

@@ -1,7 +1,7 @@
 /** The Mysql is created as a follower of a server outside. The client writes to that server too, for as long as it takes writes. */
 import { ANNOTATION, LOST_SOURCE } from '../../../src/api/names.ts';
 import type { ExternalSource, Server } from '../../../src/dev/fakes/mysql/index.ts';
-import { hasPromotion, isFollowerGroup } from '../../../src/mysql/group/follower-identity.ts';
+import { hasPromotion, isFollowerGroup } from '../../../src/mysql/group/follower-group-uuids.ts';
 import { inWords, type Write } from './client.ts';
 import { Broken, type Run } from './run.ts';
 import { clockTime, conditionIn, mysqlIn, SECOND, serversIn, statusInWords } from './site.ts';

@@ -1,7 +1,7 @@
 /** A sample of the pairs, and tests of their oracles. `npm run plans -- --only pair` runs all. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { promotionSource } from '../../../src/mysql/group/follower-identity.ts';
+import { promotionSource } from '../../../src/mysql/group/follower-group-uuids.ts';
 import { Random, SEED } from '../../support/random.ts';
 import { DB } from '../scenarios/workloads.ts';
 import { FEATURES } from './features.ts';

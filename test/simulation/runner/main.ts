@@ -1,6 +1,6 @@
 /** `npm run plans`: all scenarios on all cores, or one of them with its trace. */
 import { availableParallelism } from 'node:os';
-import { command, Misused, type Values, wholeNumber } from '../../../src/tools/command.ts';
+import { command, Misused, type Values, wholeNumber } from '../../../src/tools/script-cli-runner.ts';
 import { takeCheckpoint } from '../../support/checkpoint.ts';
 import { PAIRS, pairs } from '../pairs/scenarios.ts';
 import { KINDS } from '../scenarios/kinds.ts';

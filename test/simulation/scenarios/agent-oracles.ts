@@ -3,11 +3,11 @@ import type { Mysql } from '../../../src/api/mysql.ts';
 import { ANNOTATION, API_VERSION, KIND, type MysqlRef, refKey } from '../../../src/api/names.ts';
 import { idleSettings } from '../../../src/controller/features/sleep/desired-idle-settings.ts';
 import type { Buckets } from '../../../src/dev/fakes/backup/index.ts';
-import type { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
+import type { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';
 import { at, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
 import type { Server } from '../../../src/dev/fakes/mysql/index.ts';
+import { idleSettingsLine } from '../../../src/mysql/agent-protocol/idle-detection-codecs.ts';
 import type { GtidSet } from '../../../src/mysql/gtid.ts';
-import { idleSettingsLine } from '../../../src/mysql/protocol/idle.ts';
 
 type Report = (violation: string) => void;
 

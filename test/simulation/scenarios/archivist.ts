@@ -3,10 +3,10 @@
 import type { MysqlRef } from '../../../src/api/names.ts';
 import { archive } from '../../../src/backup/archiver/run.ts';
 import type { Store } from '../../../src/backup/store/store.ts';
-import { archiveOn } from '../../../src/dev/fakes/archive.ts';
-import type { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
+import { archiveOn } from '../../../src/dev/fakes/archiver-binlog-source.ts';
+import type { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';
 import type { VirtualTime } from '../../../src/dev/fakes/time/virtual-time.ts';
-import type { Cluster } from '../../../src/kubernetes/cluster.ts';
+import type { Cluster } from '../../../src/kubernetes/client-interface.ts';
 import { type Around, interceptCluster, interceptMembers } from './calls.ts';
 
 /** One thing that a run asks of the API server, a member, the store or the other function. */

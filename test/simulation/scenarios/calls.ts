@@ -1,6 +1,6 @@
 /** Interceptors before the `Cluster` port and the `Members` port. The function around a call may delay it, fail it or replace it. */
-import type { Cluster, Identity, Kind, KubernetesObject } from '../../../src/kubernetes/cluster.ts';
-import type { Member, Members } from '../../../src/mysql/members.ts';
+import type { Cluster, Identity, Kind, KubernetesObject } from '../../../src/kubernetes/client-interface.ts';
+import type { Member, Members } from '../../../src/mysql/members-interface.ts';
 
 export interface Call {
   readonly port: 'cluster' | 'members';

@@ -1,19 +1,19 @@
 /** One process of the function: the real HTTP app, queue and reconciles, on virtual time. It can be killed at any moment. */
 
 import type { MysqlRef } from '../../../src/api/names.ts';
-import type { DesiredSettings } from '../../../src/controller/desired/settings.ts';
+import type { DesiredSettings } from '../../../src/controller/desired/operator-settings-types.ts';
 import type { QueryDoorbell } from '../../../src/controller/features/sleep/observe-doorbells.ts';
 import { ObjectCache } from '../../../src/controller/observe/object-cache.ts';
 import { reconcile } from '../../../src/controller/reconcile.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import type { VirtualTime } from '../../../src/dev/fakes/time/virtual-time.ts';
-import type { Cluster } from '../../../src/kubernetes/cluster.ts';
-import type { Members } from '../../../src/mysql/members.ts';
-import { keyOfJob, type QueueJob, subjectOfJob } from '../../../src/runtime/event/queue-job.ts';
+import type { Cluster } from '../../../src/kubernetes/client-interface.ts';
+import type { Members } from '../../../src/mysql/members-interface.ts';
+import { keyOfJob, type QueueJob, subjectOfJob } from '../../../src/runtime/event/queue-job-types.ts';
 import { createLog } from '../../../src/runtime/log.ts';
-import { createApp } from '../../../src/runtime/server/app.ts';
-import { Queue } from '../../../src/runtime/server/queue.ts';
-import { logged } from '../../../src/runtime/server/reconcile-log.ts';
+import { createApp } from '../../../src/runtime/server/cloudevent-http-handler.ts';
+import { withDeadlineAndLog } from '../../../src/runtime/server/reconcile-deadline-and-log.ts';
+import { Queue } from '../../../src/runtime/server/reconcile-queue.ts';
 import type { ReconcileResult as ServedResult } from '../../../src/runtime/server/reconcile-result.ts';
 import { exchange } from '../../support/in-process.ts';
 import { samePair } from '../../support/pair.ts';
@@ -84,7 +84,11 @@ export class Instance {
       maxRequeues: options.requeues ? MAX_REQUEUES : 0,
       later,
       // The scenarios have no tenants, so a scan runs as the reconcile of a Mysql that does not exist.
-      run: logged((job, signal) => this.#reconcile(subjectOfJob(job), signal), log, RECONCILE_DEADLINE),
+      run: withDeadlineAndLog(
+        (job, signal) => this.#reconcile(subjectOfJob(job), signal),
+        log,
+        RECONCILE_DEADLINE,
+      ),
     });
     this.#app = createApp({ queue, log, replyBudget: REPLY_BUDGET, later });
   }

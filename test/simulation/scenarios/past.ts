@@ -2,7 +2,7 @@
 
 import { Api, type Change, handlerFor, Store, type Stored } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { KubernetesClient } from '../../../src/kubernetes/client.ts';
-import type { Cluster } from '../../../src/kubernetes/cluster.ts';
+import type { Cluster } from '../../../src/kubernetes/client-interface.ts';
 import { sendTo } from '../../support/in-process.ts';
 
 export class Past {

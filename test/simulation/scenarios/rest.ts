@@ -1,7 +1,7 @@
 /** A world at rest, saved. Many scenarios begin from it: to make its Mysqls again for each scenario would take longer than the scenario. */
 
 import type { Buckets } from '../../../src/dev/fakes/backup/index.ts';
-import type { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
+import type { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';
 import type { Snapshot } from '../../../src/dev/fakes/kubernetes/index.ts';
 import type { SavedVolume } from '../../../src/dev/fakes/mysql/index.ts';
 

@@ -13,11 +13,11 @@ import {
   podName,
   refKey,
 } from '../../../src/api/names.ts';
-import type { DesiredSettings } from '../../../src/controller/desired/settings.ts';
+import type { DesiredSettings } from '../../../src/controller/desired/operator-settings-types.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import { resync } from '../../../src/controller/resync/resync.ts';
 import type { AgentContainer, AgentStep } from '../../../src/dev/fakes/agent/index.ts';
-import { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
+import { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';
 import { EventSources, notificationHeaders } from '../../../src/dev/fakes/event-sources.ts';
 import {
   earliest,
@@ -31,7 +31,7 @@ import {
 import type { Server } from '../../../src/dev/fakes/mysql/index.ts';
 import { VirtualTime } from '../../../src/dev/fakes/time/virtual-time.ts';
 import { KubernetesClient } from '../../../src/kubernetes/client.ts';
-import type { Cluster } from '../../../src/kubernetes/cluster.ts';
+import type { Cluster } from '../../../src/kubernetes/client-interface.ts';
 import { NOTIFICATION, RESYNC } from '../../../src/runtime/event/route-to-mysql.ts';
 import { withCachedReads } from '../../support/cached-reads.ts';
 import { applyMysql, deleteObject, editObject, primaryOf, runNow } from '../../support/hands.ts';

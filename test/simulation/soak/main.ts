@@ -1,5 +1,5 @@
 /** `npm run soak`. */
-import { command, Misused, type Values, wholeNumber } from '../../../src/tools/command.ts';
+import { command, Misused, type Values, wholeNumber } from '../../../src/tools/script-cli-runner.ts';
 import { type SoakReport, soak } from './soak.ts';
 
 const HELP = `npm run soak -- [options]

@@ -2,7 +2,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { Permanent, Retryable } from '../../../src/errors.ts';
 import type { EndSessionsResult } from '../../../src/mysql/activity/end-overdue-sessions.ts';
-import type { MemberReport, Members } from '../../../src/mysql/members.ts';
+import type { MemberReport, Members } from '../../../src/mysql/members-interface.ts';
 
 type Verb = keyof Members;
 

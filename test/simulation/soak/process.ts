@@ -2,7 +2,7 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import type { Members } from '../../../src/mysql/members.ts';
+import type { Members } from '../../../src/mysql/members-interface.ts';
 import { nodeOptions } from '../../support/node-options.ts';
 import type { Measured } from './function.ts';
 import { answer, type Call } from './members.ts';

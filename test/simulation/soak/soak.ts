@@ -5,7 +5,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { API_VERSION, KIND, type MysqlRef, refKey } from '../../../src/api/names.ts';
 import { groupName } from '../../../src/controller/desired/credentials-secret.ts';
-import type { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
+import type { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';
 import { EventSources } from '../../../src/dev/fakes/event-sources.ts';
 import type { AdapterRequest } from '../../../src/dev/fakes/knative/index.ts';
 import { at, type Interception, type JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';

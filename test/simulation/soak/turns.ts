@@ -2,7 +2,7 @@
 
 import { ANNOTATION, API_VERSION, KIND, LABEL, type MysqlRef, podName } from '../../../src/api/names.ts';
 import { groupName } from '../../../src/controller/desired/credentials-secret.ts';
-import type { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
+import type { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';
 import { at, type JsonObject, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
 import type { Server } from '../../../src/dev/fakes/mysql/index.ts';
 import { annotateMysql, applyMysql, deleteObject, editObject, primaryOf } from '../../support/hands.ts';

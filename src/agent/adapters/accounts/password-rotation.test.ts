@@ -3,9 +3,9 @@ import { utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryFolder } from '../../../../test/support/folder.ts';
-import { LocalServer } from '../local-server.ts';
+import { LocalServer } from '../local-sessions-and-status.ts';
 import { Tools } from '../run-mysql-tools.ts';
-import { settingsFrom } from '../settings.ts';
+import { settingsFrom } from '../settings-from-env.ts';
 import { rotationPort } from './password-rotation.ts';
 
 test('a server counts as having the Secret only when it has started since the last change', () => {

@@ -4,11 +4,11 @@
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { SECRET_KEY, USER_ROOT_KEY } from '../../../api/secrets.ts';
+import { SECRET_KEY, USER_ROOT_KEY } from '../../../api/secret-keys-and-values.ts';
 import type { RotationPort } from '../../tasks/accounts/password-rotation.ts';
 import { readText } from '../files.ts';
-import type { PodContext } from '../pod-context.ts';
 import { digestOf } from '../secret-digest.ts';
+import type { PodContext } from '../shared-dependencies.ts';
 
 const KEYS = [SECRET_KEY.operator, SECRET_KEY.replication, SECRET_KEY.root, USER_ROOT_KEY];
 

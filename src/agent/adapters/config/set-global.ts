@@ -1,9 +1,9 @@
 /** Runs SET GLOBAL and classifies the server's response. */
-import { serverError } from '../../../mysql/sql/failure.ts';
+import { serverError } from '../../../mysql/sql/classify-errors.ts';
 import type { Sql } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
-import { messageOf } from '../../../util/message-of.ts';
-import type { Assignments, SetResult } from '../../tasks/config/port.ts';
+import { messageOf } from '../../../util/error-message.ts';
+import type { Assignments, SetResult } from '../../tasks/config/io-interface.ts';
 
 const WRONG_TYPE = 1232;
 const UNKNOWN_VARIABLE = 1193;

@@ -1,22 +1,22 @@
 /** Creates, starts, stops and inspects a follower's replication channel. */
 import { join } from 'node:path';
-import { showsJoinDeadlock } from '../../../mysql/dialect.ts';
+import { showsJoinDeadlock } from '../../../mysql/dialect-for-version.ts';
 import {
   CHANNEL_LOCK,
   CHANNEL_NAME,
   FOR_CHANNEL,
   ignoreMissingChannel,
-} from '../../../mysql/group/follower-channel.ts';
+} from '../../../mysql/group/pause-follower-channel.ts';
 import { parseGtidSet } from '../../../mysql/gtid.ts';
-import { serverError } from '../../../mysql/sql/failure.ts';
+import { serverError } from '../../../mysql/sql/classify-errors.ts';
 import { getLock, RELEASE_LOCKS } from '../../../mysql/sql/named-lock.ts';
 import type { Sql } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
-import type { ChannelPort, ChannelStatus, Login, StartResult } from '../../tasks/follow/port.ts';
+import type { ChannelPort, ChannelStatus, Login, StartResult } from '../../tasks/follow/io-interface.ts';
 import { readLine } from '../files.ts';
-import type { PodContext } from '../pod-context.ts';
-import { readApplier, readStuckAt } from './applier.ts';
-import { IS_PRIMARY } from './queries.ts';
+import type { PodContext } from '../shared-dependencies.ts';
+import { readApplier, readStuckAt } from './read-applier-workers.ts';
+import { IS_PRIMARY } from './shared-queries.ts';
 
 /**
  * The timeout of a follower's statements on its own server. It is long because a replication thread stops

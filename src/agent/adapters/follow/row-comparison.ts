@@ -1,16 +1,16 @@
 /** Compares the rows of a follower with those of its source, in one session on each. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { compareServers, type TableOutcome } from '../../../mysql/checksum/compare.ts';
+import { compareServers, type TableOutcome } from '../../../mysql/checksum/compare-tables.ts';
 import { keepOutOfDigests } from '../../../mysql/checksum/prepare-session.ts';
 import { ddlCountIn, showDdlCounters } from '../../../mysql/report/ddl-counters.ts';
 import { excludedSchemasOf, PROVIDER_ID, providerOf } from '../../../mysql/source/cloud-providers.ts';
 import { SYSTEM_SCHEMAS, shownTable } from '../../../mysql/sql/catalog.ts';
-import { serverError } from '../../../mysql/sql/failure.ts';
+import { serverError } from '../../../mysql/sql/classify-errors.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
 import { inSession } from '../../../mysql/sql/session.ts';
-import type { Finding, RowsPort, RowsRequest } from '../../tasks/follow/port.ts';
-import type { PodContext } from '../pod-context.ts';
+import type { Finding, RowsPort, RowsRequest } from '../../tasks/follow/io-interface.ts';
+import type { PodContext } from '../shared-dependencies.ts';
 import type { SourceLogin } from './source-login.ts';
 
 /**

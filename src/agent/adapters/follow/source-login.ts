@@ -1,7 +1,7 @@
 /** Builds the connection options with which the agent logs in to a follower's source. */
 import type { SslOptions } from 'mysql2';
 import type { SessionOptions } from '../../../mysql/sql/session.ts';
-import type { Connection } from '../../tasks/follow/port.ts';
+import type { Connection } from '../../tasks/follow/io-interface.ts';
 
 /**
  * The timeout of the login and of each statement. A hung server still accepts connections, so a connect

@@ -4,18 +4,18 @@
  * Legacy (data of ab5f151): A follower that was seeded by that release has unlocked tenant accounts, so the
  * agent lifts super_read_only for one unlogged statement that locks them.
  */
-import { followerGroupIn, promotionSource } from '../../../mysql/group/follower-identity.ts';
+import { followerGroupIn, promotionSource } from '../../../mysql/group/follower-group-uuids.ts';
 import { OWN_LOG_OFF } from '../../../mysql/report/unlogged-writes.ts';
 import { USER_SESSIONS } from '../../../mysql/sessions/filters.ts';
 import { killSession } from '../../../mysql/sessions/kill.ts';
-import { lockTenants, readTenants } from '../../../mysql/source/tenant-accounts.ts';
+import { lockTenants, readTenants } from '../../../mysql/source/lock-copied-tenant-accounts.ts';
 import { lockTimeoutFor } from '../../../mysql/sql/lock-timeouts.ts';
-import { CLIENT_PREAMBLE } from '../../../mysql/sql/preamble.ts';
+import { CLIENT_PREAMBLE } from '../../../mysql/sql/session-init-sql.ts';
 import type { TenantsPort } from '../../tasks/legacy/lock-tenants.ts';
 import { BACKUP_LOCKS } from '../accounts/password-rotation.ts';
 import { onlyIf } from '../conditional-sql.ts';
 import { readLine } from '../files.ts';
-import type { PodContext } from '../pod-context.ts';
+import type { PodContext } from '../shared-dependencies.ts';
 
 const isFollowing = (group: string): string =>
   `NOT GTID_SUBSET('${promotionSource(group)}:1', @@global.gtid_executed)`;

@@ -6,11 +6,11 @@
  */
 import { PREEMPTIVE_GC, PREEMPTIVE_GC_QUERY } from '../../../mysql/group/certification-gc.ts';
 import { IS_STANDALONE } from '../../../mysql/group/standalone.ts';
-import type { AwaitingRestartPort } from '../../tasks/legacy/awaiting-restart.ts';
-import type { TransactionLimitPort } from '../../tasks/legacy/transaction-limit.ts';
-import { SHARED_OPTION_FILE } from '../config/port.ts';
+import type { TransactionLimitPort } from '../../tasks/legacy/lower-transaction-size-limit.ts';
+import type { AwaitingRestartPort } from '../../tasks/legacy/report-settings-awaiting-restart.ts';
+import { SHARED_OPTION_FILE } from '../config/option-files-and-variables.ts';
 import { readLine } from '../files.ts';
-import type { PodContext } from '../pod-context.ts';
+import type { PodContext } from '../shared-dependencies.ts';
 
 const LIMIT = 'group_replication_transaction_size_limit';
 const CACHE = 'group_replication_message_cache_size';

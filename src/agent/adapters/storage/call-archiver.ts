@@ -2,8 +2,8 @@
 import type { ArchivePort, ArchiveTiming } from '../../tasks/storage/call-archiver.ts';
 import { ARCHIVE_TIMING } from '../../tasks/storage/call-archiver.ts';
 import { readLine } from '../files.ts';
-import type { PodContext } from '../pod-context.ts';
-import { post } from '../post-event.ts';
+import { post } from '../post-cloudevent.ts';
+import type { PodContext } from '../shared-dependencies.ts';
 
 const ACCEPTED = 202;
 

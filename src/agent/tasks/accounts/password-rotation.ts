@@ -3,9 +3,9 @@
  * this, because each start applies the current Secret.
  */
 
-import { messageOf } from '../../../util/message-of.ts';
-import { Background } from '../background.ts';
-import { type Context, doubled, type Remembered, type Task, type Tick } from '../task.ts';
+import { messageOf } from '../../../util/error-message.ts';
+import { Background } from '../background-runner.ts';
+import { type Context, doubled, type Remembered, type Task, type Tick } from '../task-types.ts';
 
 export interface RotationPort {
   /** Returns a digest of the system accounts' passwords in the mounted Secret. */

@@ -1,6 +1,6 @@
 /** Sets the running server's system variables to the values that a dry run of mysqld has computed. */
-import { Disconnected } from '../task.ts';
-import type { Assignments, ConfigPort, DryRun, SetResult } from './port.ts';
+import { Disconnected } from '../task-types.ts';
+import type { Assignments, ConfigPort, DryRun, SetResult } from './io-interface.ts';
 
 /** The lines of an option file, grouped by the variable that they set. */
 export type Lines = ReadonlyMap<string, readonly string[]>;

@@ -2,9 +2,9 @@
  * Builds the published state of a follower's channel. Each change wakes the reconciler, so short outages are
  * omitted and the lag is rounded.
  */
-import type { Channel } from '../../../mysql/protocol/follower-channel.ts';
-import type { Context } from '../task.ts';
-import type { LagTracker } from './lag.ts';
+import type { Channel } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import type { Context } from '../task-types.ts';
+import type { LagTracker } from './measure-lag.ts';
 
 /** The reason why the replication channel is not running. */
 export interface ChannelProblem {

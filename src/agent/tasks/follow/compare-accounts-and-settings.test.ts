@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { accountsOf } from '../../../../test/support/accounts.ts';
 import { SECONDARY } from '../../../../test/support/agent.ts';
 import { FollowerRun } from '../../../../test/support/follower.ts';
-import type { SourceSetup } from './port.ts';
+import type { SourceSetup } from './io-interface.ts';
 
 const SCHEDULER_OFF = { settings: new Map([['event_scheduler', 'OFF']]) };
 

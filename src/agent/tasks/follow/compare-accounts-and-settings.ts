@@ -2,15 +2,16 @@
  * Compares the parts of the source that replication does not copy: its accounts, its settings, and which of
  * its scheduled events are enabled.
  */
-import type { FollowSettings } from '../../../mysql/config/follow-settings.ts';
-import { MAX_DIFFERING_ACCOUNTS } from '../../../mysql/protocol/follower-channel.ts';
-import type { Difference } from '../../../mysql/protocol/follower-difference.ts';
+
+import { MAX_DIFFERING_ACCOUNTS } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import type { Difference } from '../../../mysql/agent-protocol/follower-difference-type.ts';
+import type { FollowSettings } from '../../../mysql/config/follow-settings-codec.ts';
 import { differingAccounts } from '../../../mysql/source/compare-accounts.ts';
 import { differingSettings } from '../../../mysql/source/compare-settings.ts';
-import { isSchedulerOn, planEvents } from '../../../mysql/source/scheduled-events.ts';
-import { messageOf } from '../../../util/message-of.ts';
-import { type Context, Disconnected, type Remembered } from '../task.ts';
-import type { Connection, FollowPort, SourceSetup, SourceStatus } from './port.ts';
+import { isSchedulerOn, planEvents } from '../../../mysql/source/events-to-enable-at-promotion.ts';
+import { messageOf } from '../../../util/error-message.ts';
+import { type Context, Disconnected, type Remembered } from '../task-types.ts';
+import type { Connection, FollowPort, SourceSetup, SourceStatus } from './io-interface.ts';
 
 /**
  * The interval between reads of the source, as a multiple of `Context.repeat`. By default it is one minute.

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FollowerRun } from '../../../../test/support/follower.ts';
-import { followerGroupName } from '../../../mysql/group/follower-identity.ts';
+import { followerGroupName } from '../../../mysql/group/follower-group-uuids.ts';
 import { EMPTY, parseGtidSet } from '../../../mysql/gtid.ts';
 
 async function asked(mode: 'promote' | 'force' = 'promote'): Promise<FollowerRun> {

@@ -1,16 +1,17 @@
 /**
- * Promotes a follower. A single transaction is the commit point (src/mysql/group/follower-identity.ts).
+ * Promotes a follower. A single transaction is the commit point (src/mysql/group/follower-group-uuids.ts).
  * Before it, any primary keeps replicating from the source. After it no member does, and the reconciler
  * completes any steps that the agent could not.
  */
+
+import type { Channel } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
 import { formatGtidSet, subtract } from '../../../mysql/gtid.ts';
-import type { Channel } from '../../../mysql/protocol/follower-channel.ts';
-import type { Context } from '../task.ts';
-import { type Connection, type FollowPort, SourceError, type SourceStatus } from './port.ts';
-import { QuiescenceCheck } from './quiescence.ts';
-import { hasUnapplied } from './relay-log.ts';
-import { writeStateOf } from './source-checks.ts';
-import type { Workers } from './worker-count.ts';
+import type { Context } from '../task-types.ts';
+import { QuiescenceCheck } from './detect-source-writes-stopped.ts';
+import { type Connection, type FollowPort, SourceError, type SourceStatus } from './io-interface.ts';
+import { hasUnapplied } from './relay-log-policy.ts';
+import { writeStateOf } from './source-identity-and-write-checks.ts';
+import type { Workers } from './start-with-one-worker.ts';
 
 export class Promotion {
   readonly #context: Context;

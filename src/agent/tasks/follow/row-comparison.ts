@@ -3,11 +3,11 @@
  * that differed.
  */
 import type { TableName } from '../../../mysql/sql/catalog.ts';
-import { messageOf } from '../../../util/message-of.ts';
-import type { Result } from '../background.ts';
-import { ComparisonScheduler } from '../comparison-scheduler.ts';
-import type { Context } from '../task.ts';
-import type { Connection, Finding, RowsPort } from './port.ts';
+import { messageOf } from '../../../util/error-message.ts';
+import type { Result } from '../background-runner.ts';
+import { ComparisonScheduler } from '../row-comparison-scheduler.ts';
+import type { Context } from '../task-types.ts';
+import type { Connection, Finding, RowsPort } from './io-interface.ts';
 
 /**
  * How long the result of comparing all rows with the source stays valid. Replication keeps equal tables

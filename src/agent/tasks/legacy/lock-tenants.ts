@@ -5,8 +5,8 @@
  * Legacy (data of ab5f151): The seed of that release left the tenants' accounts unlocked on a follower, so
  * the agent locks them until the promotion.
  */
-import { Background } from '../background.ts';
-import type { Context, Task } from '../task.ts';
+import { Background } from '../background-runner.ts';
+import type { Context, Task } from '../task-types.ts';
 
 /**
  * The operations on the tenants' accounts. `group` is the follower's group name. After the promotion, these

@@ -3,9 +3,9 @@
  * so an idle Mysql does not wake it. Any member also calls it early when it will soon have to purge logs.
  * Success means that all of the group's transactions are archived, so it holds for a secondary's logs too.
  */
-import { ARCHIVE_LATE_MS } from '../../../mysql/protocol/archive-delay.ts';
-import { Background, type Result } from '../background.ts';
-import { type Context, doubled, isPrimary, type Task, type Tick } from '../task.ts';
+import { ARCHIVE_LATE_MS } from '../../../mysql/agent-protocol/archive-delay-threshold.ts';
+import { Background, type Result } from '../background-runner.ts';
+import { type Context, doubled, isPrimary, type Task, type Tick } from '../task-types.ts';
 import type { ArchiveProgress } from './archive-progress.ts';
 
 type ArchiverResponse = 'archived' | 'working';

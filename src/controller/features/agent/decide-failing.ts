@@ -3,7 +3,7 @@
  * serving, and its pod is not replaced for that reason.
  */
 
-import type { Conclusion, Rule } from '../../decide/conclusion.ts';
+import type { Conclusion, Rule } from '../../decide/rule-types.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 

@@ -3,19 +3,19 @@
  * server restarts, so this rollout has no state of its own and runs alongside the state that the rules
  * choose.
  */
-import { agentContainerOf } from '../../../api/agent-container.ts';
-import { type AgentReplacement, agentStatusOf } from '../../../api/agent-image.ts';
+import { agentContainerOf } from '../../../api/find-agent-container.ts';
 import { ANNOTATION } from '../../../api/names.ts';
+import { type AgentReplacement, agentStatusOf } from '../../../api/requested-agent-image.ts';
 import { timestamp } from '../../../api/timestamp.ts';
-import { identityOf } from '../../../kubernetes/cluster.ts';
+import { identityOf } from '../../../kubernetes/client-interface.ts';
 import type { Action } from '../../actions/action.ts';
-import type { Conclusion } from '../../decide/conclusion.ts';
 import { names } from '../../decide/message-parts.ts';
 import {
   needsUnreadyReaders,
   publishesUnready,
   publishUnready,
-} from '../../decide/read-service-readiness.ts';
+} from '../../decide/publish-not-ready-addresses.ts';
+import type { Conclusion } from '../../decide/rule-types.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 import { cannotCompare } from '../follow/facts-promotion-comparison.ts';

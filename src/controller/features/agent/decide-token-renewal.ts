@@ -5,11 +5,11 @@
 import { withGeneration } from '../../../api/applied-generation.ts';
 import { ANNOTATION } from '../../../api/names.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
-import { identityOf } from '../../../kubernetes/cluster.ts';
-import { readValue } from '../../../mysql/protocol/published-values.ts';
-import { refusedWith } from '../../../mysql/protocol/routing.ts';
+import { identityOf } from '../../../kubernetes/client-interface.ts';
+import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
+import { refusedWith } from '../../../mysql/agent-protocol/role-label-error-message.ts';
 import type { Action } from '../../actions/action.ts';
-import { isSubsetOf, withDigest } from '../../desired/digest.ts';
+import { isSubsetOf, withDigest } from '../../desired/detect-object-drift.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { agentToken } from './desired-rbac.ts';
 

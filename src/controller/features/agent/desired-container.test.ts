@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aMysql } from '../../../../test/support/settings.ts';
-import { agentContainerOf } from '../../../api/agent-container.ts';
+import { agentContainerOf } from '../../../api/find-agent-container.ts';
 import type { MysqlSpec } from '../../../api/mysql.ts';
 import { AGENT_CONTAINER } from '../../../api/names.ts';
-import { memoryLimitOf } from '../../desired/member-resources.ts';
 import { podTemplate } from '../../desired/pod-template.ts';
 import { podTemplateConflicts } from '../../desired/pod-template-conflicts.ts';
+import { memoryLimitOf } from '../../desired/split-member-resources.ts';
 
 const podOf = (spec: Partial<MysqlSpec>) => podTemplate(aMysql(spec), 'operator:1').spec ?? assert.fail();
 

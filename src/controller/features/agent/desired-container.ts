@@ -5,8 +5,8 @@
 import type { Container } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../../api/mysql.ts';
 import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME } from '../../../api/names.ts';
-import { memberResources } from '../../desired/member-resources.ts';
 import { restricted } from '../../desired/pod-security.ts';
+import { memberResources } from '../../desired/split-member-resources.ts';
 
 /** Node.js flags that save memory at the cost of speed, because the agent is mostly idle. */
 export const AGENT_NODE_FLAGS: readonly string[] = [

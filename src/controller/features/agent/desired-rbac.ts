@@ -8,8 +8,8 @@ import type { Role, RoleBinding } from 'kubernetes-types/rbac/v1.d.ts';
 import type { Named } from '../../../api/kubernetes-object.ts';
 import type { Mysql } from '../../../api/mysql.ts';
 import { agentName, GROUP, PLURAL, podName } from '../../../api/names.ts';
-import { ownedMetadata } from '../../desired/owner.ts';
-import type { Membership } from '../../desired/settings.ts';
+import type { Membership } from '../../desired/operator-settings-types.ts';
+import { ownedMetadata } from '../../desired/owner-references.ts';
 
 const RBAC = 'rbac.authorization.k8s.io';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME, ANNOTATION, SERVER_CONTAINER } from '../../../api/names.ts';
-import type { SuccessfulReport } from '../../../mysql/members.ts';
+import type { SuccessfulReport } from '../../../mysql/members-interface.ts';
 import { agentOf } from './facts.ts';
 
 const NOW = new Date('2026-01-02T12:00:00Z');

@@ -3,16 +3,16 @@
  * its MySQL server.
  */
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
-import { agentContainerOf } from '../../../api/agent-container.ts';
+import { agentContainerOf } from '../../../api/find-agent-container.ts';
+import { SERVER_CONTAINER } from '../../../api/names.ts';
 import {
   type AgentReplacement,
   agentImageOn,
   agentStatusOf,
   replacementOn,
-} from '../../../api/agent-image.ts';
-import { SERVER_CONTAINER } from '../../../api/names.ts';
+} from '../../../api/requested-agent-image.ts';
 import { millisOf } from '../../../api/timestamp.ts';
-import type { SuccessfulReport } from '../../../mysql/members.ts';
+import type { SuccessfulReport } from '../../../mysql/members-interface.ts';
 import { STARTING_REASONS } from '../../facts/pod-trouble.ts';
 
 export interface MemberAgent {

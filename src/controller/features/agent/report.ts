@@ -1,5 +1,5 @@
 /** Reports in the status which image the agents should run. */
-import type { ResyncFragment, StatusFragment } from '../../report/status-fragment.ts';
+import type { ResyncFragment, StatusFragment } from '../../report/status-fragment-types.ts';
 
 export const agentStatus: StatusFragment = ({ agentRelease }) => ({ agent: agentRelease.record });
 

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { aCluster, settings } from '../../../../test/support/cluster.ts';
 import { aRun } from '../../../../test/support/jobs.ts';
 import { ANNOTATION } from '../../../api/names.ts';
-import type { Live } from '../../../kubernetes/cluster.ts';
+import type { Live } from '../../../kubernetes/client-interface.ts';
 import { decide } from '../../decide/decide.ts';
 import { factsOf } from '../../facts/facts.ts';
 import type { Observed } from '../../observe/observed.ts';

@@ -6,7 +6,7 @@
 
 import { ANNOTATION, claimName, restoreName } from '../../../api/names.ts';
 import type { Action } from '../../actions/action.ts';
-import type { Conclusion, Rule } from '../../decide/conclusion.ts';
+import type { Conclusion, Rule } from '../../decide/rule-types.ts';
 import { sentence } from '../../facts/format-sentence.ts';
 import { inSteps } from '../../facts/join-progress.ts';
 import { restoredClaim, restoredFrom, restoreJob } from './desired-restore.ts';

@@ -8,12 +8,12 @@ import type { Volume } from 'kubernetes-types/core/v1.d.ts';
 import type { Named } from '../../../api/kubernetes-object.ts';
 import { type Mysql, type MysqlSpec, scratchClassOf } from '../../../api/mysql.ts';
 import { backupName, verifyName } from '../../../api/names.ts';
-import { NOT_BACKED_UP } from '../../../api/velero.ts';
-import { jobTemplate } from '../../desired/job.ts';
-import type { JobKind, Step } from '../../desired/job-step.ts';
+import { NOT_BACKED_UP } from '../../../api/velero-labels.ts';
+import type { JobKind, Step } from '../../desired/job-step-types.ts';
+import { jobTemplate } from '../../desired/job-template.ts';
 import { withTrust } from '../../desired/job-tls-trust.ts';
-import { ownedMetadata, withCommonMetadata } from '../../desired/owner.ts';
-import type { PodDefaults } from '../../desired/settings.ts';
+import type { PodDefaults } from '../../desired/operator-settings-types.ts';
+import { ownedMetadata, withCommonMetadata } from '../../desired/owner-references.ts';
 import { withinSpec } from '../../desired/volume-size.ts';
 
 type Backup = NonNullable<MysqlSpec['backup']>;

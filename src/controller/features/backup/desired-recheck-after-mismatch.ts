@@ -6,8 +6,8 @@
 import type { Mysql, MysqlStatus } from '../../../api/mysql.ts';
 import { verifyName } from '../../../api/names.ts';
 import { millisOf } from '../../../api/timestamp.ts';
-import { digest } from '../../desired/digest.ts';
-import { type LastSuccessfulBackup, startedAt } from './desired-deadline.ts';
+import { digest } from '../../desired/detect-object-drift.ts';
+import { type LastSuccessfulBackup, startedAt } from './desired-next-backup-deadline.ts';
 
 export type BackupStatus = NonNullable<MysqlStatus['backup']>;
 

@@ -7,14 +7,14 @@ import type { EnvVar, PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.t
 import type { Named } from '../../../api/kubernetes-object.ts';
 import type { Mysql, MysqlSpec } from '../../../api/mysql.ts';
 import { ANNOTATION, claimName, LABEL, restoreName } from '../../../api/names.ts';
-import { NOT_BACKED_UP } from '../../../api/velero.ts';
+import { NOT_BACKED_UP } from '../../../api/velero-labels.ts';
 import { LISTING_QUERY } from '../../../mysql/full-text/list-tables.ts';
 import { groupNameOf } from '../../desired/credentials-secret.ts';
-import { digest } from '../../desired/digest.ts';
-import { type JobInput, jobTemplate } from '../../desired/job.ts';
-import type { Step } from '../../desired/job-step.ts';
-import { ownedMetadata } from '../../desired/owner.ts';
-import type { PodDefaults } from '../../desired/settings.ts';
+import { digest } from '../../desired/detect-object-drift.ts';
+import type { Step } from '../../desired/job-step-types.ts';
+import { type JobInput, jobTemplate } from '../../desired/job-template.ts';
+import type { PodDefaults } from '../../desired/operator-settings-types.ts';
+import { ownedMetadata } from '../../desired/owner-references.ts';
 import { claimTemplate } from '../../desired/statefulset.ts';
 import { followParts, sourceLine } from '../follow/desired.ts';
 
@@ -145,7 +145,7 @@ function seed(mysql: Mysql, follow: NonNullable<MysqlSpec['follow']>): Work {
   return {
     steps: [{ name: 'seed', of: 'operator', run: 'seed.cjs', withServer: true, growsWithTables: true, env }],
     // If the follower is created with `promote` already set, pass the backup store. The Job then first checks
-    // that the bucket has no newer data from an earlier promotion (src/seed/earlier-promotion-check.ts).
+    // that the bucket has no newer data from an earlier promotion (src/seed/check-bucket-for-newer-data.ts).
     store: follow.promote ? mysql.spec.backup?.store : undefined,
     encryptionSecret: undefined,
     mounted: followParts(mysql.spec),

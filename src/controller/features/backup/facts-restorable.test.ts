@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster } from '../../../../test/support/cluster.ts';
 import { obstacleToRestore } from './facts-restorable.ts';
-import { withVersion } from './legacy/facts-version.ts';
+import { withVersion } from './legacy/facts-infer-mysql-version.ts';
 
 const good = { name: 'last', time: '2026-01-01T00:00:00Z', bytes: 1, seconds: 1 };
 const archiverStatusOf = (logBytes: number, backup = 'last') => ({

@@ -5,13 +5,13 @@
 import { specSize } from '../../../api/mysql.ts';
 import type { ProtectionReason } from '../../../api/reasons.ts';
 import type { ArchiverStatus } from '../../../backup/status/archiver-status.ts';
-import { restoreVolume } from '../../../backup/status/binlog-growth.ts';
-import { compareVersions } from '../../../mysql/dialect.ts';
-import { seriesOf, upgradeObstacle } from '../../../mysql/upgrade.ts';
+import { restoreCapacityBytes } from '../../../backup/status/backup-due-by-binlog-growth.ts';
+import { compareVersions } from '../../../mysql/dialect-for-version.ts';
+import { seriesOf, upgradeObstacle } from '../../../mysql/upgrade-paths.ts';
 import type { Observed } from '../../observe/observed.ts';
-import type { LastSuccessfulBackup } from './desired-deadline.ts';
-import { outdatedBy } from './desired-outdated-backup.ts';
-import { settingsStatus } from './facts-replay-settings.ts';
+import { outdatedBy } from './desired-detect-outdated-backup.ts';
+import type { LastSuccessfulBackup } from './desired-next-backup-deadline.ts';
+import { settingsStatus } from './facts-binlog-replay-settings.ts';
 
 export type Backup = NonNullable<LastSuccessfulBackup>;
 
@@ -61,7 +61,7 @@ export function obstacleToRestore(
     };
   const recovery =
     archiverStatus?.recovery?.backup === name ? archiverStatus.recovery : { dataBytes, logBytes: 0 };
-  const volume = restoreVolume(mysql);
+  const volume = restoreCapacityBytes(mysql);
   if (recovery.dataBytes + recovery.logBytes <= volume) return undefined;
   const size = `spec.storage.size (${specSize(mysql)})`;
   return {

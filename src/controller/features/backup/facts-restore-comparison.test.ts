@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { aCluster, secondsAgo } from '../../../../test/support/cluster.ts';
 import { aRun } from '../../../../test/support/jobs.ts';
 import type { MysqlSpec } from '../../../api/mysql.ts';
-import { destinationDigest } from '../../desired/job.ts';
+import { destinationDigest } from '../../desired/job-template.ts';
 import { factsOf } from '../../facts/facts.ts';
 import { idleSettings } from '../sleep/desired-idle-settings.ts';
 import { keptAwakeBy } from '../sleep/facts.ts';

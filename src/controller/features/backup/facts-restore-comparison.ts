@@ -5,17 +5,17 @@
 import type { Mysql } from '../../../api/mysql.ts';
 import { verifyName } from '../../../api/names.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
-import { describeDifference } from '../../../backup/status/row-comparison.ts';
+import { describeDifference } from '../../../backup/status/row-comparison-result.ts';
+import type { JobRun } from '../../facts/finished-job-outcomes.ts';
 import { sentence } from '../../facts/format-sentence.ts';
-import type { JobRun } from '../../facts/job-runs.ts';
-import type { LastSuccessfulBackup } from './desired-deadline.ts';
+import { usesCurrentDestination } from './desired-automatic-backup-triggers.ts';
+import type { LastSuccessfulBackup } from './desired-next-backup-deadline.ts';
 import {
   type BackupStatus,
   differsAfter,
   recheckName,
   verificationDue,
 } from './desired-recheck-after-mismatch.ts';
-import { usesCurrentDestination } from './desired-unscheduled-backup.ts';
 
 export function withComparison(mysql: Mysql, status: BackupStatus, run: JobRun): BackupStatus {
   const next = withResult(status, run);

@@ -6,10 +6,10 @@
 import { controllerOf } from '../../../api/kubernetes-object.ts';
 import { ANNOTATION } from '../../../api/names.ts';
 import { containerStatusesOf } from '../../../api/pod-termination.ts';
-import { type Identity, identityOf } from '../../../kubernetes/cluster.ts';
-import { runOf } from '../../facts/job-runs.ts';
+import { type Identity, identityOf } from '../../../kubernetes/client-interface.ts';
+import { runOf } from '../../facts/finished-job-outcomes.ts';
 import type { PendingJob } from '../../facts/pending-jobs.ts';
-import { hasNode } from '../../observe/idle-jobs.ts';
+import { hasNode } from '../../observe/find-stalled-jobs.ts';
 import { mayRestore } from '../../observe/jobs.ts';
 import type { Observed } from '../../observe/observed.ts';
 import { ADOPT_CONTAINER, isScriptedSeed, restoredFrom, restoreId } from './desired-restore.ts';

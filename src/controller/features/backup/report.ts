@@ -3,11 +3,11 @@
 import { conditionOf, mayBeProtected } from '../../../api/mysql.ts';
 import type { ProtectionReason, State } from '../../../api/reasons.ts';
 import { millisOf } from '../../../api/timestamp.ts';
-import type { Announcement } from '../../../kubernetes/cluster.ts';
+import type { Announcement } from '../../../kubernetes/client-interface.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { runOf } from '../../facts/job-runs.ts';
-import type { ResyncFragment, StatusFragment } from '../../report/status-fragment.ts';
-import { reasonOf } from './facts-protection.ts';
+import { runOf } from '../../facts/finished-job-outcomes.ts';
+import type { ResyncFragment, StatusFragment } from '../../report/status-fragment-types.ts';
+import { reasonOf } from './facts-protected-condition.ts';
 
 export const backupStatus: StatusFragment = ({ protection, pendingJobs }) => ({
   backup: protection.status,

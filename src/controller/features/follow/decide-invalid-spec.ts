@@ -1,7 +1,7 @@
 /** Validates a follower's spec. It rejects settings that would silently lose transactions of the source. */
 
-import { isFromVelero } from '../../../api/velero.ts';
-import { optionLines } from '../../../mysql/config/options.ts';
+import { isFromVelero } from '../../../api/velero-labels.ts';
+import { optionLines } from '../../../mysql/config/validate-and-render-options.ts';
 import type { Facts } from '../../facts/facts.ts';
 
 /**

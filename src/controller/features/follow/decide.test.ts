@@ -3,9 +3,14 @@ import { describe, test } from 'node:test';
 import { aCluster, gtids, settings } from '../../../../test/support/cluster.ts';
 import { conditionOf, type MysqlSpec, type MysqlStatus } from '../../../api/mysql.ts';
 import { ANNOTATION } from '../../../api/names.ts';
-import { followerGroupName, promotionSource } from '../../../mysql/group/follower-identity.ts';
-import type { SuccessfulReport } from '../../../mysql/members.ts';
-import { type Comparison, comparison, IDLE, listed } from '../../../mysql/protocol/promotion-comparison.ts';
+import {
+  type Comparison,
+  comparison,
+  IDLE,
+  listed,
+} from '../../../mysql/agent-protocol/promotion-comparison-codec.ts';
+import { followerGroupName, promotionSource } from '../../../mysql/group/follower-group-uuids.ts';
+import type { SuccessfulReport } from '../../../mysql/members-interface.ts';
 import { decide } from '../../decide/decide.ts';
 import { factsOf } from '../../facts/facts.ts';
 import { announcements } from '../../report/kubernetes-events.ts';

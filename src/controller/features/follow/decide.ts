@@ -2,20 +2,21 @@
  * The rule for the states of a follower. The primary's agent runs the replication channel and the promotion,
  * and notifies the reconciler when either changes.
  */
+
+import { isSourceDeclaredLost, isToBePromoted } from '../../../api/follower-promotion.ts';
 import { conditionOf, isPromoted, type MysqlSpec } from '../../../api/mysql.ts';
 import { ANNOTATION, LOST_SOURCE } from '../../../api/names.ts';
-import { isSourceDeclaredLost, isToBePromoted } from '../../../api/promotion.ts';
-import { identityOf } from '../../../kubernetes/cluster.ts';
-import { REPLICAS_KEY } from '../../../mysql/config/follow-settings.ts';
-import type { Channel } from '../../../mysql/protocol/follower-channel.ts';
-import { readValue } from '../../../mysql/protocol/published-values.ts';
+import { identityOf } from '../../../kubernetes/client-interface.ts';
+import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
+import type { Channel } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import { REPLICAS_KEY } from '../../../mysql/config/follow-settings-codec.ts';
 import { incompatibleTables } from '../../../mysql/report/incompatible-tables.ts';
 import type { Action } from '../../actions/action.ts';
-import type { Conclusion, Rule } from '../../decide/conclusion.ts';
-import { digest } from '../../desired/digest.ts';
+import type { Conclusion, Rule } from '../../decide/rule-types.ts';
+import { digest } from '../../desired/detect-object-drift.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { whyBroken } from './decide-broken-replication.ts';
-import { remarkOnComparison, waitForComparison } from './decide-promotion-comparison.ts';
+import { remarkOnComparison, waitForComparison } from './decide-promotion-wait-messages.ts';
+import { whyBroken } from './decide-replication-error-messages.ts';
 import { followKeys } from './desired.ts';
 import { cannotCompare } from './facts-promotion-comparison.ts';
 

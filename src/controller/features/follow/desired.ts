@@ -3,14 +3,18 @@
  * pods read the source's Secrets and connect to the source; the reconciler never does.
  */
 import type { Volume, VolumeMount } from 'kubernetes-types/core/v1.d.ts';
+import {
+  acceptedDifferences,
+  isSourceDeclaredLost,
+  isToBePromoted,
+} from '../../../api/follower-promotion.ts';
 import { isPromoted, type Mysql, type MysqlSpec } from '../../../api/mysql.ts';
 import { NOT_COMPARED } from '../../../api/names.ts';
-import { acceptedDifferences, isSourceDeclaredLost, isToBePromoted } from '../../../api/promotion.ts';
 import {
   type FollowSettings,
   formatFollowSettings,
   type PromotionRequest,
-} from '../../../mysql/config/follow-settings.ts';
+} from '../../../mysql/config/follow-settings-codec.ts';
 
 type Follow = NonNullable<MysqlSpec['follow']>;
 

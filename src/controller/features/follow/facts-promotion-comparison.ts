@@ -2,17 +2,18 @@
  * Derives the status of the comparison between a follower and its source, which must succeed before a
  * promotion.
  */
-import type { Mysql } from '../../../api/mysql.ts';
-import { NOT_COMPARED } from '../../../api/names.ts';
+
 import {
   acceptedDifferences,
   type ComparisonState,
   isSourceDeclaredLost,
   type ReportedComparison,
-} from '../../../api/promotion.ts';
+} from '../../../api/follower-promotion.ts';
+import type { Mysql } from '../../../api/mysql.ts';
+import { NOT_COMPARED } from '../../../api/names.ts';
 import { timestamp } from '../../../api/timestamp.ts';
-import type { Comparison } from '../../../mysql/protocol/promotion-comparison.ts';
-import { readValue } from '../../../mysql/protocol/published-values.ts';
+import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
+import type { Comparison } from '../../../mysql/agent-protocol/promotion-comparison-codec.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 
 export type ComparisonStatus = ReportedComparison & { readonly state: ComparisonState };

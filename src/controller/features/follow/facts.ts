@@ -2,12 +2,13 @@
  * Determines whether a Mysql follows another server, and the state of that replication. The data is
  * authoritative: a follower counts as promoted once a member has the transaction that marks the promotion.
  */
+
+import type { Recovery } from '../../../api/follower-promotion.ts';
 import { isPromoted, type Mysql, type MysqlStatus } from '../../../api/mysql.ts';
-import type { Recovery } from '../../../api/promotion.ts';
 import { timestamp } from '../../../api/timestamp.ts';
-import { hasPromotion, isFollowerGroup } from '../../../mysql/group/follower-identity.ts';
-import type { Channel } from '../../../mysql/protocol/follower-channel.ts';
-import { readValue } from '../../../mysql/protocol/published-values.ts';
+import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
+import type { Channel } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import { hasPromotion, isFollowerGroup } from '../../../mysql/group/follower-group-uuids.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 import type { Observed } from '../../observe/observed.ts';
 import {

@@ -1,5 +1,5 @@
 /** Reports a follower's progress in the status. */
-import type { StatusFragment } from '../../report/status-fragment.ts';
+import type { StatusFragment } from '../../report/status-fragment-types.ts';
 import { followProgress } from './facts.ts';
 
 export const followStatus: StatusFragment = ({ follow, observed }) => followProgress(follow, observed);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, type ClusterBuilder, gtids, NOW, settings } from '../../../../test/support/cluster.ts';
 import { LABEL } from '../../../api/names.ts';
-import type { MemberReport } from '../../../mysql/members.ts';
+import type { MemberReport } from '../../../mysql/members-interface.ts';
 import { decide } from '../../decide/decide.ts';
 import { factsOf } from '../../facts/facts.ts';
 import { statusOf } from '../../report/status.ts';

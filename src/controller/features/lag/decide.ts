@@ -3,10 +3,14 @@
  * names them.
  */
 
-import { DEFAULT_REPLICATION } from '../../../mysql/protocol/replica-lag.ts';
-import type { Rule } from '../../decide/conclusion.ts';
+import { DEFAULT_REPLICATION } from '../../../mysql/agent-protocol/replica-lag-codecs.ts';
 import { names } from '../../decide/message-parts.ts';
-import { isUnready, needsUnreadyReaders, publishesUnready } from '../../decide/read-service-readiness.ts';
+import {
+  isUnready,
+  needsUnreadyReaders,
+  publishesUnready,
+} from '../../decide/publish-not-ready-addresses.ts';
+import type { Rule } from '../../decide/rule-types.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 import { isTakingOver } from '../../facts/write-blockers.ts';

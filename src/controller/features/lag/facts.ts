@@ -3,10 +3,10 @@
  * because only the agent observes the member continuously.
  */
 import type { MemberStatus } from '../../../api/mysql.ts';
+import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
+import type { Lag } from '../../../mysql/agent-protocol/replica-lag-codecs.ts';
 import { count, parseGtidSet, subtract } from '../../../mysql/gtid.ts';
-import type { Peer, SuccessfulReport } from '../../../mysql/members.ts';
-import { readValue } from '../../../mysql/protocol/published-values.ts';
-import type { Lag } from '../../../mysql/protocol/replica-lag.ts';
+import type { Peer, SuccessfulReport } from '../../../mysql/members-interface.ts';
 
 /** Returns the number of transactions that a member has received but not yet applied. */
 export const backlogOf = ({ received, executed }: SuccessfulReport): number =>

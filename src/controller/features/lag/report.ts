@@ -4,9 +4,9 @@
  */
 import type { MemberStatus } from '../../../api/mysql.ts';
 import { millisOf } from '../../../api/timestamp.ts';
-import type { Announcement } from '../../../kubernetes/cluster.ts';
-import { readValue } from '../../../mysql/protocol/published-values.ts';
-import type { EndedBlockers } from '../../../mysql/protocol/replica-lag.ts';
+import type { Announcement } from '../../../kubernetes/client-interface.ts';
+import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
+import type { EndedBlockers } from '../../../mysql/agent-protocol/replica-lag-codecs.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 

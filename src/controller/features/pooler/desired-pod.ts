@@ -13,14 +13,14 @@ import {
   SQL_PORT,
   secretName,
 } from '../../../api/names.ts';
-import { poolerReplicas } from '../../../api/pooler.ts';
-import { PAIR_KEY, POOLER_KEY } from '../../../api/secrets.ts';
+import { poolerReplicas } from '../../../api/pooler-sizing.ts';
+import { PAIR_KEY, POOLER_KEY } from '../../../api/secret-keys-and-values.ts';
 import { inheritedLabels } from '../../desired/job-placement.ts';
-import { NATIVE_SIDECARS } from '../../desired/native-sidecars.ts';
+import type { PodDefaults } from '../../desired/operator-settings-types.ts';
 import { podSecurity, restricted } from '../../desired/pod-security.ts';
 import { NODE, placement, withoutOperatorKeys } from '../../desired/pod-template.ts';
-import type { PodDefaults } from '../../desired/settings.ts';
-import { nodeFlagsWithin, poolerResources } from './desired-resources.ts';
+import { NATIVE_SIDECARS } from '../../desired/service-mesh-annotations.ts';
+import { nodeFlagsWithin, poolerResources } from './desired-cpu-and-memory.ts';
 
 const GRACE_SECONDS = 300;
 

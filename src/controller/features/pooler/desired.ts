@@ -5,10 +5,10 @@ import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1.d.ts';
 import type { Live, Named } from '../../../api/kubernetes-object.ts';
 import type { Mysql } from '../../../api/mysql.ts';
 import { poolerName, poolerSelector } from '../../../api/names.ts';
-import { poolerReplicas, serverConnectionsOfPod } from '../../../api/pooler.ts';
-import { ownedByDeployment, ownedMetadata } from '../../desired/owner.ts';
+import { poolerReplicas, serverConnectionsOfPod } from '../../../api/pooler-sizing.ts';
+import type { DesiredSettings, PodDefaults } from '../../desired/operator-settings-types.ts';
+import { ownedByDeployment, ownedMetadata } from '../../desired/owner-references.ts';
 import { service } from '../../desired/services.ts';
-import type { DesiredSettings, PodDefaults } from '../../desired/settings.ts';
 import { poolerPod } from './desired-pod.ts';
 
 /**

@@ -5,18 +5,18 @@
 import { conditionOf, type MysqlStatus } from '../../../api/mysql.ts';
 import { poolerName } from '../../../api/names.ts';
 import { isReady } from '../../../api/pod-readiness.ts';
-import { poolerReplicas } from '../../../api/pooler.ts';
+import { poolerReplicas } from '../../../api/pooler-sizing.ts';
 import type { PoolerReason } from '../../../api/reasons.ts';
-import { certificateIn, PAIR_KEY, textIn } from '../../../api/secrets.ts';
+import { certificateIn, PAIR_KEY, textIn } from '../../../api/secret-keys-and-values.ts';
 import { millisOf } from '../../../api/timestamp.ts';
-import type { PoolerRequest } from '../../../mysql/members.ts';
-import { foreignPoolerObject } from '../../desired/owned.ts';
-import { isOurs } from '../../desired/owner.ts';
+import type { PoolerRequest } from '../../../mysql/members-interface.ts';
+import { foreignPoolerObject } from '../../desired/owned-objects-table.ts';
+import { isOurs } from '../../desired/owner-references.ts';
 import { whyNotReady } from '../../facts/pod-trouble.ts';
 import type { Observed } from '../../observe/observed.ts';
 import { unusedImageWarning } from './desired.ts';
 import { serverConnectionsOf } from './desired-pod.ts';
-import { type PoolerServer, setupNeedOf } from './facts-setup.ts';
+import { type PoolerServer, setupNeedOf } from './facts-account-setup.ts';
 
 interface Verdict {
   /** The status of the PoolerReady condition. Undefined means Unknown. */

@@ -3,13 +3,13 @@ import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { conditionOf, type Mysql } from '../../../api/mysql.ts';
 import { poolerSelector, SQL_PORT } from '../../../api/names.ts';
 import { isReady } from '../../../api/pod-readiness.ts';
-import type { Cluster, Live } from '../../../kubernetes/cluster.ts';
+import type { Cluster, Live } from '../../../kubernetes/client-interface.ts';
 import {
   logInThrough,
   type PoolerLogin,
   type UserCredentials,
-} from '../../../mysql/accounts/pooler-login.ts';
-import type { Access, MemberReport } from '../../../mysql/members.ts';
+} from '../../../mysql/accounts/log-in-through-pooler.ts';
+import type { Access, MemberReport } from '../../../mysql/members-interface.ts';
 
 /**
  * Tests a login through one pooler pod.

@@ -1,8 +1,8 @@
 /** Reports the pooler in the status. */
 import { conditionOf } from '../../../api/mysql.ts';
-import { poolerReplicas } from '../../../api/pooler.ts';
-import { isAsleep } from '../../../api/sleep.ts';
-import type { ResyncFragment, StatusFragment } from '../../report/status-fragment.ts';
+import { poolerReplicas } from '../../../api/pooler-sizing.ts';
+import { isAsleep } from '../../../api/sleep-state-annotation.ts';
+import type { ResyncFragment, StatusFragment } from '../../report/status-fragment-types.ts';
 
 export const poolerStatus: StatusFragment = ({ pooler }) => ({ pooler: pooler.status });
 

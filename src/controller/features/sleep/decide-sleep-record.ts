@@ -3,12 +3,12 @@
  * wakes. It also decides which objects must not be updated during that time.
  */
 import { ANNOTATION } from '../../../api/names.ts';
-import type { SleepRecord } from '../../../api/sleep.ts';
-import { identityOf } from '../../../kubernetes/cluster.ts';
+import type { SleepRecord } from '../../../api/sleep-state-annotation.ts';
+import { identityOf } from '../../../kubernetes/client-interface.ts';
 import type { Action } from '../../actions/action.ts';
 import type { ObjectChange } from '../../desired/object-change.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { route } from './decide-routes.ts';
+import { route } from './decide-service-selectors.ts';
 import { isWaking } from './facts.ts';
 
 /**

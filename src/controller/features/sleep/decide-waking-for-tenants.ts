@@ -6,7 +6,7 @@
 import { isReady } from '../../../api/pod-readiness.ts';
 import { timestamp } from '../../../api/timestamp.ts';
 import type { Action } from '../../actions/action.ts';
-import type { Rule } from '../../decide/conclusion.ts';
+import type { Rule } from '../../decide/rule-types.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { writeSleepRecord } from './decide-sleep-record.ts';
 import { causeToWake, isWaking } from './facts.ts';

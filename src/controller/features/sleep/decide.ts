@@ -4,14 +4,14 @@
  * bootstrap the group.
  */
 import { isReady } from '../../../api/pod-readiness.ts';
-import type { SleepRecord } from '../../../api/sleep.ts';
+import type { SleepRecord } from '../../../api/sleep-state-annotation.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import { contains, parseGtidSet } from '../../../mysql/gtid.ts';
-import type { Conclusion, Rule } from '../../decide/conclusion.ts';
+import { resumeWrites, shutdownStep } from '../../decide/archive-before-shutdown.ts';
 import { names } from '../../decide/message-parts.ts';
-import { resumeWrites, shutdownStep } from '../../decide/shutdown.ts';
+import type { Conclusion, Rule } from '../../decide/rule-types.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { route } from './decide-routes.ts';
+import { route } from './decide-service-selectors.ts';
 import { writeSleepRecord } from './decide-sleep-record.ts';
 import { causeToWake, isWaking, keptAwakeBy } from './facts.ts';
 
@@ -80,7 +80,7 @@ export const fallingAsleep: Rule = (facts) => {
   if (route(facts).length > 0) return step(routing, routedAt ? writeSleepRecord(facts, unrouted) : []);
   if (!routedAt) return step(routing, writeSleepRecord(facts, { ...record, routedAt: at.toISOString() }));
   if (at.getTime() - millisOf(routedAt) < ROUTE_LAG_MS) return step(routing);
-  if (!facts.observed.mysql.status?.shutdown && !isArchived(facts, record))
+  if (!facts.observed.mysql.status?.shutdown && !hasArchiveCaughtUp(facts, record))
     return step('Waiting until the last writes are archived.');
   const { waitsFor, ...last } = shutdownStep(facts);
   if (waitsFor) return { ...step(`Waiting until ${waitsFor}.`), ...last };
@@ -99,7 +99,7 @@ export const fallingAsleep: Rule = (facts) => {
  * shows that the archiver works, so the primary will be read-only only briefly while its last writes are
  * archived.
  */
-const isArchived = ({ archive, primary }: Facts, { since }: SleepRecord): boolean =>
+const hasArchiveCaughtUp = ({ archive, primary }: Facts, { since }: SleepRecord): boolean =>
   !archive ||
   millisOf(archive.archiverStatus?.at) > millisOf(since) ||
   (primary !== undefined &&

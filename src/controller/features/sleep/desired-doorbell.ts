@@ -16,13 +16,13 @@ import {
   SQL_PORT,
   selectorLabels,
 } from '../../../api/names.ts';
-import type { SleepRecord } from '../../../api/sleep.ts';
+import type { SleepRecord } from '../../../api/sleep-state-annotation.ts';
 import { inheritedAnnotations, listOf } from '../../desired/job-placement.ts';
-import { ownedByDeployment, ownedMetadata } from '../../desired/owner.ts';
+import { quotaLimits } from '../../desired/limits-for-resource-quota.ts';
+import type { DesiredSettings } from '../../desired/operator-settings-types.ts';
+import { ownedByDeployment, ownedMetadata } from '../../desired/owner-references.ts';
 import { podSecurity, restricted } from '../../desired/pod-security.ts';
 import { placement, withoutOperatorKeys } from '../../desired/pod-template.ts';
-import { quotaLimits } from '../../desired/quota-limits.ts';
-import type { DesiredSettings } from '../../desired/settings.ts';
 
 export const hasDoorbell = ({ spec }: Mysql): boolean => spec.sleep !== undefined && spec.size > 0;
 

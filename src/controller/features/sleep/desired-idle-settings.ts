@@ -1,9 +1,14 @@
 /** Builds the settings by which the agent decides that its member is idle. */
 
-import { METRICS_USER, OPERATOR_USER, POOLER_USER, REPLICATION_USER } from '../../../api/accounts.ts';
 import type { MysqlSpec } from '../../../api/mysql.ts';
+import {
+  METRICS_USER,
+  OPERATOR_USER,
+  POOLER_USER,
+  REPLICATION_USER,
+} from '../../../api/operator-account-names.ts';
 import { durationOf } from '../../../api/timestamp.ts';
-import { idleSettingsLine } from '../../../mysql/protocol/idle.ts';
+import { idleSettingsLine } from '../../../mysql/agent-protocol/idle-detection-codecs.ts';
 
 /** Returns the agent's settings line with the idle time and the ignored users, or '' without spec.sleep. */
 export function idleSettings({ sleep, pooler }: MysqlSpec): string {

@@ -5,10 +5,10 @@
 
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { DOORBELL_PORT, LABEL } from '../../../api/names.ts';
-import type { DoorbellStatus, SleepRecord } from '../../../api/sleep.ts';
-import type { Live } from '../../../kubernetes/cluster.ts';
-import type { MemberReport } from '../../../mysql/members.ts';
-import { readValue } from '../../../mysql/protocol/published-values.ts';
+import type { DoorbellStatus, SleepRecord } from '../../../api/sleep-state-annotation.ts';
+import type { Live } from '../../../kubernetes/client-interface.ts';
+import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
+import type { MemberReport } from '../../../mysql/members-interface.ts';
 import { queryPod } from '../../observe/pod-http-request.ts';
 
 /**

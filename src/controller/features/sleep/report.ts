@@ -1,5 +1,5 @@
 /** Reports the phase of sleep, or the reasons to stay awake, in the status. */
-import type { ResyncFragment, StatusFragment } from '../../report/status-fragment.ts';
+import type { ResyncFragment, StatusFragment } from '../../report/status-fragment-types.ts';
 import { sleepProgress } from './facts.ts';
 
 export const sleepStatus: StatusFragment = (facts, { state }) => ({ sleep: sleepProgress(facts, state) });

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aCluster, type ClusterBuilder, settings, steps, uuidOf } from '../../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../../api/names.ts';
-import type { SuccessfulReport } from '../../../mysql/members.ts';
 import {
   type AgentEvidence,
   type ComparisonVerdict,
   comparisonRequest,
-} from '../../../mysql/protocol/unlogged-writes.ts';
+} from '../../../mysql/agent-protocol/unlogged-writes-codecs.ts';
+import type { SuccessfulReport } from '../../../mysql/members-interface.ts';
 import { decide } from '../../decide/decide.ts';
 import { configDigest } from '../../desired/config-digest.ts';
 import { factsOf } from '../../facts/facts.ts';

@@ -3,17 +3,17 @@
  * serve different rows, so planned changes of the primary wait until the members are known to agree.
  */
 import { ANNOTATION } from '../../../api/names.ts';
-import { readValue } from '../../../mysql/protocol/published-values.ts';
-import { type Conclusion, firstOf, type Rule } from '../../decide/conclusion.ts';
-import { configuring } from '../../decide/configuring.ts';
+import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
+import { configuring } from '../../decide/await-config-change.ts';
 import { joining } from '../../decide/joining.ts';
 import { names } from '../../decide/message-parts.ts';
 import { notWritable, storageDegraded } from '../../decide/not-writable.ts';
 import { rollingOut } from '../../decide/rolling-out.ts';
-import { haltingRollout } from '../../decide/sidecars.ts';
+import { type Conclusion, firstOf, type Rule } from '../../decide/rule-types.ts';
 import { rebuildAdvice } from '../../decide/tables-differ.ts';
+import { haltingRollout } from '../../decide/unready-sidecars.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { canCloneFrom } from '../../facts/rebuilds.ts';
+import { canCloneFrom } from '../../facts/rebuild-eligibility.ts';
 import { following } from '../follow/decide.ts';
 import { NO_AGENT } from './facts-comparison.ts';
 import { evidenceOn, type Indicator, type IndicatorKind } from './facts-new-evidence.ts';

@@ -1,14 +1,14 @@
 /** Tracks the comparison of the members' rows that follows evidence of unlogged writes. */
 
-import { readValue } from '../../../mysql/protocol/published-values.ts';
+import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
 import {
   type ComparisonRequest,
   type ComparisonVerdict,
   comparisonRequest,
   type TablesProgress,
-} from '../../../mysql/protocol/unlogged-writes.ts';
+} from '../../../mysql/agent-protocol/unlogged-writes-codecs.ts';
 import { andMore } from '../../../util/abbreviate-list.ts';
-import { digest } from '../../desired/digest.ts';
+import { digest } from '../../desired/detect-object-drift.ts';
 import { copyOf, isReplaced } from '../../facts/differing-tables.ts';
 import { isResponding, type MemberView, type RespondingMember } from '../../facts/member-view.ts';
 import type { Observed } from '../../observe/observed.ts';

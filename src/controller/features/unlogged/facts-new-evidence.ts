@@ -4,12 +4,12 @@
  * recurs, and the status stores the last token that was handled.
  */
 import type { MysqlStatus } from '../../../api/mysql.ts';
-import { readValue } from '../../../mysql/protocol/published-values.ts';
+import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
 import {
   SERVER_INDICATORS,
   type ServerEvidence,
   type ServerIndicator,
-} from '../../../mysql/protocol/unlogged-writes.ts';
+} from '../../../mysql/agent-protocol/unlogged-writes-codecs.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 
 export type UnloggedStatus = NonNullable<MysqlStatus['unloggedWrites']>;

@@ -4,10 +4,13 @@
  * such write.
  */
 import { timestamp } from '../../../api/timestamp.ts';
-import { type ComparisonRequest, comparisonRequest } from '../../../mysql/protocol/unlogged-writes.ts';
+import {
+  type ComparisonRequest,
+  comparisonRequest,
+} from '../../../mysql/agent-protocol/unlogged-writes-codecs.ts';
 import type { MemberView } from '../../facts/member-view.ts';
-import type { Protection } from '../backup/facts-protection.ts';
-import { bypassedBefore } from './desired-outdated-backup.ts';
+import type { Protection } from '../backup/facts-protected-condition.ts';
+import { bypassedBefore } from './desired-detect-outdated-backup.ts';
 import {
   comparerOf,
   comparisonOf,

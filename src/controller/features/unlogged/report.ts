@@ -1,5 +1,5 @@
 /** Reports evidence of unlogged writes in the status. */
-import type { ResyncFragment, StatusFragment } from '../../report/status-fragment.ts';
+import type { ResyncFragment, StatusFragment } from '../../report/status-fragment-types.ts';
 
 export const unloggedStatus: StatusFragment = ({ unlogged }) => ({ unloggedWrites: unlogged.status });
 

@@ -5,11 +5,11 @@
 import type { Api, SidecarState } from '../kubernetes/index.ts';
 import type { GroupModel, Server } from '../mysql/index.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
-import { mountsOf } from './mounts.ts';
-import { respondsLocally } from './ports/agent-session.ts';
-import type { AgentPod, Mounts, Sinks } from './ports/pod.ts';
+import { AT_REST_AFTER_MS, nextTickAt, TICKS_TO_REACT } from './main-loop-schedule.ts';
+import type { AgentPod, Mounts, Sinks } from './ports/agent-pod-interface.ts';
+import { respondsLocally } from './ports/member-status-session.ts';
 import { AgentProcess, type AgentStep } from './process.ts';
-import { AT_REST_AFTER_MS, nextTickAt, TICKS_TO_REACT } from './tick-schedule.ts';
+import { mountsOf } from './read-mounted-config.ts';
 
 /** Callbacks with which a test observes the agents and injects faults. */
 export interface AgentHooks {

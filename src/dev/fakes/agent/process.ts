@@ -3,12 +3,13 @@
  * MySQL, files and Kubernetes through interfaces called ports, and a test can kill the process before or
  * after any call to one.
  */
-import { ticking } from '../../../agent/tasks/loop.ts';
-import { Publisher } from '../../../agent/tasks/publisher.ts';
-import { type Clock, type Context, Disconnected, type Tick } from '../../../agent/tasks/task.ts';
-import { sessionPort } from './ports/agent-session.ts';
-import type { AgentPod } from './ports/pod.ts';
-import { agentTasksOf } from './tasks.ts';
+
+import { Publisher } from '../../../agent/tasks/publish-values-for-reconciler.ts';
+import { ticking } from '../../../agent/tasks/run-loop-iteration.ts';
+import { type Clock, type Context, Disconnected, type Tick } from '../../../agent/tasks/task-types.ts';
+import type { AgentPod } from './ports/agent-pod-interface.ts';
+import { sessionPort } from './ports/member-status-session.ts';
+import { agentTasksOf } from './task-list.ts';
 
 /**
  * The moment just before or after an agent calls out to MySQL, a file or Kubernetes. A test may kill the

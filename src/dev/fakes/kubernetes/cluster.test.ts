@@ -1,10 +1,10 @@
 /** The cluster without any MySQL: pods with and without a runtime. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { type Json, textAt } from './api/json.ts';
-import { isReady, nameOf, objectsAt, uidOf } from './api/objects.ts';
+import { type Json, textAt } from './api/json-helpers.ts';
+import { isReady, nameOf, objectsAt, uidOf } from './api/object-accessors.ts';
 import { KubernetesCluster } from './cluster.ts';
-import type { Runtime } from './controllers/runtime.ts';
+import type { Runtime } from './controllers/container-runtime-interface.ts';
 
 const aPod = (spec: Record<string, Json> = {}) => ({
   apiVersion: 'v1',

@@ -4,17 +4,17 @@
  * (`settle`).
  */
 
-import { Api, type ApiOptions } from './api/api.ts';
-import { type JsonObject, textAt } from './api/json.ts';
+import { Api, type ApiOptions } from './api/api-verbs.ts';
+import { type JsonObject, textAt } from './api/json-helpers.ts';
 import { ownerUids } from './api/store.ts';
+import type { Runtime } from './controllers/container-runtime-interface.ts';
 import { CronJobController } from './controllers/cron-job.ts';
 import { DeploymentController } from './controllers/deployment.ts';
 import { JobController } from './controllers/job.ts';
 import { Kubelet } from './controllers/kubelet.ts';
-import type { Runtime } from './controllers/runtime.ts';
 import { StatefulSetController } from './controllers/statefulset.ts';
 import { earliest } from './controllers/work-queue.ts';
-import { parseManifest } from './manifest.ts';
+import { parseManifest } from './parse-manifest.ts';
 
 export interface KubernetesOptions extends ApiOptions {
   /** Runs the pods. Without a runtime, a pod is ready as soon as it is on its node. */

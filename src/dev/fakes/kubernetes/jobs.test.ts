@@ -4,11 +4,11 @@
  */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { type JsonObject, textAt } from './api/json.ts';
-import { nameOf, objectsAt } from './api/objects.ts';
+import { type JsonObject, textAt } from './api/json-helpers.ts';
+import { nameOf, objectsAt } from './api/object-accessors.ts';
 import { KubernetesCluster } from './cluster.ts';
-import type { Environments } from './controllers/environment.ts';
-import type { ContainerExit, Runtime } from './controllers/runtime.ts';
+import type { ContainerExit, Runtime } from './controllers/container-runtime-interface.ts';
+import type { Environments } from './controllers/resolve-container-env.ts';
 
 const START = Date.parse('2026-01-01T00:00:00Z');
 

@@ -2,14 +2,14 @@
  * Simulates distributed recovery, in which a joining server gets the group's data from binary logs or by a
  * clone.
  */
-import { dialectFor } from '../../../mysql/dialect.ts';
+import { dialectFor } from '../../../mysql/dialect-for-version.ts';
 import { NO_DONOR } from '../../../mysql/group/start-diagnosis.ts';
 import { count, EMPTY, isEmpty, subtract } from '../../../mysql/gtid.ts';
-import { seriesOf } from '../../../mysql/upgrade.ts';
+import { seriesOf } from '../../../mysql/upgrade-paths.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 import { isDonor, receiveFrom, type Views } from './group-views.ts';
 import type { Server } from './server.ts';
-import type { Times } from './times.ts';
+import type { Times } from './simulated-delays.ts';
 
 export interface RecoveryOptions {
   readonly time: VirtualTime;

@@ -4,12 +4,12 @@
  * Without a majority, the view stays unchanged until the survivors time out.
  */
 
-import { compareVersions } from '../../../mysql/dialect.ts';
+import { compareVersions } from '../../../mysql/dialect-for-version.ts';
 import { describeApplierError } from '../../../mysql/group/applier-error.ts';
-import type { ApplierError } from '../../../mysql/members.ts';
+import type { ApplierError } from '../../../mysql/members-interface.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 import type { Server, View } from './server.ts';
-import type { Times } from './times.ts';
+import type { Times } from './simulated-delays.ts';
 
 export interface ViewsOptions {
   readonly time: VirtualTime;

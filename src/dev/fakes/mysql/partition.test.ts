@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { GroupModel } from './model.ts';
+import { GroupModel } from './group-replication-model.ts';
 
 const GROUP = 'aaaaaaaa-0000-4000-8000-000000000000';
 

@@ -2,12 +2,12 @@
  * One modelled mysqld: its volume, which outlives the process, and the state in its memory, which does not.
  */
 
+import type { Texts } from '../../../mysql/agent-protocol/agent-published-values.ts';
+import type { Marks, ServerEvidence } from '../../../mysql/agent-protocol/unlogged-writes-codecs.ts';
 import { EMPTY, formatGtidSet, type GtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
-import type { ApplierError, MemberRole, MemberState, Peer } from '../../../mysql/members.ts';
-import type { Texts } from '../../../mysql/protocol/published-values.ts';
-import type { Marks, ServerEvidence } from '../../../mysql/protocol/unlogged-writes.ts';
+import type { ApplierError, MemberRole, MemberState, Peer } from '../../../mysql/members-interface.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
-import { Sessions } from './sessions.ts';
+import { Sessions } from './client-session-state.ts';
 
 /**
  * The row that each transaction wrote, by GTID. After a data loss or a restore, the same GTID can have

@@ -2,9 +2,9 @@
  * Adapts the operator's real MySQL client to members that run as local processes. These share one address and
  * host name, and differ only by their ports.
  */
-import { MysqlMembers } from '../../../mysql/client/client.ts';
-import type { Member, MemberReport, Members } from '../../../mysql/members.ts';
-import { LOOPBACK_HOST, type PortRegistry, type Ports } from './ports.ts';
+import { MysqlMembers } from '../../../mysql/client/members-client.ts';
+import type { Member, MemberReport, Members } from '../../../mysql/members-interface.ts';
+import { LOOPBACK_HOST, type PortRegistry, type Ports } from './allocate-tcp-ports.ts';
 
 export function membersHere(book: PortRegistry): Members {
   const ports = new WeakMap<Member, Ports>();

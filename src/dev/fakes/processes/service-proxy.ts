@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import { type Api, endpointsOf } from '../kubernetes/index.ts';
-import { LOOPBACK_HOST, type PortRegistry } from './ports.ts';
+import { LOOPBACK_HOST, type PortRegistry } from './allocate-tcp-ports.ts';
 
 export interface ServicePort extends AsyncDisposable {
   readonly port: number;

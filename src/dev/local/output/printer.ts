@@ -3,12 +3,12 @@ import { styleText } from 'node:util';
 import type { Condition } from '../../../api/mysql.ts';
 import { type MysqlRef, refKey } from '../../../api/names.ts';
 import type { ReconcileResult } from '../../../controller/result.ts';
-import { TENANT_SCAN_SUBJECT } from '../../../runtime/event/queue-job.ts';
+import { TENANT_SCAN_SUBJECT } from '../../../runtime/event/queue-job-types.ts';
 import { WATCHED } from '../../../runtime/event/watched-kinds.ts';
 import { createLog } from '../../../runtime/log.ts';
 import type { ForwardedEvent } from '../../fakes/knative/index.ts';
-import type { Write } from './api-writes.ts';
-import type { StepEnd } from './job-steps.ts';
+import type { Write } from './describe-api-writes.ts';
+import type { StepEnd } from './describe-job-outcomes.ts';
 
 /**
  * What `npm start` prints. `summary` has the changes of state and the failures. `verbose` adds every event,

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import type { Mysql } from '../../../api/mysql.ts';
 import { API_VERSION, backupName, KIND, type MysqlRef } from '../../../api/names.ts';
-import type { EmbeddedCluster } from '../../fakes/cluster.ts';
+import type { EmbeddedCluster } from '../../fakes/embedded-cluster.ts';
 import { type JsonObject, textAt } from '../../fakes/kubernetes/index.ts';
 import { applyCommand, samplePath } from '../../paths.ts';
 

@@ -8,14 +8,14 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { Mysql } from '../../../api/mysql.ts';
 import { API_VERSION, KIND, refKey } from '../../../api/names.ts';
-import type { Members } from '../../../mysql/members.ts';
-import type { EmbeddedCluster } from '../../fakes/cluster.ts';
+import type { Members } from '../../../mysql/members-interface.ts';
+import type { EmbeddedCluster } from '../../fakes/embedded-cluster.ts';
 import { conditionOf, isLocalRequest, textAt } from '../../fakes/kubernetes/index.ts';
 import type { Printer, Row } from '../output/printer.ts';
 import { buttonActions, type Connect } from './button-actions.ts';
-import { type Lag, lagOf } from './lag.ts';
-import { type CompletedRequest, followRequests } from './reconciler-requests.ts';
-import { IDLE_WINDOW_MS, ScaleToZeroEstimate } from './scale-to-zero.ts';
+import { IDLE_WINDOW_MS, ScaleToZeroEstimate } from './estimate-reconciler-idle-time.ts';
+import { type Lag, lagOf } from './measure-replica-lag.ts';
+import { type CompletedRequest, followRequests } from './observe-reconciler-requests.ts';
 
 export interface PageOptions {
   readonly cluster: EmbeddedCluster;

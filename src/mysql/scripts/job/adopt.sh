@@ -42,7 +42,8 @@ if [ "$ADOPT" = finish ]; then
   exit 0
 fi
 
-# new_mark GTID_SET: Sets `mark` to the GTID that begins a new timeline (src/mysql/group/timeline.ts).
+# new_mark GTID_SET: Sets `mark` to the GTID that begins a new timeline
+# (src/mysql/group/timeline-marker-gtids.ts).
 new_mark() {
   local source number newest=0 random
   # This GTID must sort after all earlier ones. Its UUID is of version 7, which begins with the milliseconds
@@ -73,8 +74,9 @@ check_copy
 # the same GTIDs belong to other transactions.
 own "SELECT REPLACE(@@gtid_executed, '\n', '')"; new_mark "$answer"
 own "SET GLOBAL super_read_only = OFF; SET GTID_NEXT = '$mark'; BEGIN; COMMIT"
-# Lock the tenants' accounts until the reconciler has set them (src/mysql/source/tenant-accounts.ts). Also
-# overwrite the group name in their records, because a Mysql restored under its old name has the same one.
+# Lock the tenants' accounts until the reconciler has set them
+# (src/mysql/source/lock-copied-tenant-accounts.ts). Also overwrite the group name in their records, because a
+# Mysql restored under its old name has the same one.
 own "SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA='mysql_operator' AND TABLE_NAME='owners'"
 [ -z "$answer" ] || own "UPDATE mysql.user JOIN mysql_operator.owners ON kind='user' AND User=name AND Host='%'
 SET account_locked='Y',account=JSON_SET(account,'$.group','copy'),

@@ -42,8 +42,8 @@ fi
 (umask 077; lines '[client]' "user = $(quoted "$user")" "password = $(quoted "$password")" >"$RUN/donor.cnf")
 fixed=$(fixed_variables)
 
-# Overrides the donor's global settings that could truncate a result (src/mysql/sql/preamble.ts). The clone
-# account may set only variables that need no privilege.
+# Overrides the donor's global settings that could truncate a result (src/mysql/sql/session-init-sql.ts). The
+# clone account may set only variables that need no privilege.
 preamble="SET sql_select_limit = 18446744073709551615, sql_big_selects = ON, max_execution_time = 0, sql_mode = '', long_query_time = 31536000"
 
 # --- Functions for one donor, given by `host` and `port`. On failure, they set `trouble` to the reason.

@@ -14,7 +14,7 @@ UNFINISHED='#clone/#status_fix'
 . "$SCRIPTS/replay.sh"
 . "$SCRIPTS/checks.sh"
 # The variables that affect the result of a statement, but that the binary log does not record
-# (src/mysql/config/replay-settings.ts).
+# (src/mysql/config/read-binlog-replay-settings.ts).
 REPLAY_VARIABLES=(automatic_sp_privileges block_encryption_mode default_storage_engine default_week_format div_precision_increment
   innodb_default_row_format innodb_ft_enable_stopword innodb_ft_max_token_size innodb_ft_min_token_size innodb_ft_server_stopword_table
   innodb_ft_user_stopword_table ngram_token_size partial_revokes)

@@ -29,7 +29,7 @@ TERMINATION_LOG=${TERMINATION_LOG:-/dev/termination-log}
 # An SQL condition that is true if the member runs without a group (src/mysql/group/standalone.ts).
 IS_STANDALONE="@@global.group_replication_group_seeds <=> 'standalone'"
 # Prints the group name if this Mysql was created with spec.follow, and otherwise nothing
-# (src/mysql/group/follower-identity.ts).
+# (src/mysql/group/follower-group-uuids.ts).
 follower_group() {
   [[ ! $(<"$CONFIG/my.cnf") =~ group_name\ =\ ([0-9a-f]{8}-[0-9a-f]{4}-8[0-9a-f-]{21}) ]] || echo "${BASH_REMATCH[1]}"
 }

@@ -63,7 +63,7 @@ version_options() {
 }
 
 # --- Data directories of other versions (MySQL manual, Upgrade Paths and Downgrade Paths).
-# src/mysql/upgrade.ts applies the same rules to images.
+# src/mysql/upgrade-paths.ts applies the same rules to images.
 
 # True if the data directory is from MySQL 5.7, and 8.0 has not upgraded it yet.
 holds_57_data() { [ -e "$DATA/mysql/user.frm" ]; }
@@ -156,8 +156,8 @@ resume_replay() {
 }
 end_replay() { echo "STOP $(replica_word) FOR CHANNEL 'restore'"; }
 
-# --- Fencing (src/mysql/group/fence.ts). If this member action is disabled, an elected primary stays
-# read-only.
+# --- Fencing (src/mysql/group/keep-primary-read-only.ts). If this member action is disabled, an elected
+# primary stays read-only.
 FENCE_ACTION=mysql_disable_super_read_only_if_primary
 # Prints an SQL condition that is true if the group is fenced.
 is_fenced() {

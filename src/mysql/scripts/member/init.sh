@@ -28,7 +28,7 @@ else
   rm -rf "$DATA.new"
   make_data "$DATA.new"
 fi
-# This marker makes the agent run spec.initSql (src/agent/adapters/init-sql/port.ts).
+# This marker makes the agent run spec.initSql (src/agent/adapters/init-sql/run-files-and-record-progress.ts).
 [ -z "${INIT_SQL_KIND:-}" ] || : >"$DATA.new/init-sql-due"
 # Without auto.cnf, each server generates its own server_uuid at its first start.
 rm -f "$DATA.new/auto.cnf"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The container's preStop hook. It requests that the agent hand over the primary role
-# (src/agent/tasks/handover.ts), and waits for that as long as the agent is alive.
+# (src/agent/tasks/switchover-before-stop.ts), and waits for that as long as the agent is alive.
 set -u
 . "${BASH_SOURCE%/*}/env.sh"
 # The agent counts as dead if its state file is older than this many seconds.

@@ -8,18 +8,18 @@ import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import type { Mysql } from '../../../api/mysql.ts';
-import { compareVersions } from '../../../mysql/dialect.ts';
+import { compareVersions } from '../../../mysql/dialect-for-version.ts';
 import { quoteTable, SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { lockTimeoutFor } from '../../../mysql/sql/lock-timeouts.ts';
-import { NO_LIMITS, NO_SLOW_LOG } from '../../../mysql/sql/preamble.ts';
+import { NO_LIMITS, NO_SLOW_LOG } from '../../../mysql/sql/session-init-sql.ts';
 import { CommandError, type Kubectl, type PodProcess } from '../../client/kubectl.ts';
 import { formatBytes, withProgress } from '../../client/progress.ts';
 import { LOGIN_OPTIONS, primaryOf, SqlSession, toBinary, toText } from '../../client/sql-session.ts';
 import { asCommandError } from '../parse/open-input.ts';
 import { replacedTable, type Tablespaces, tablespacesOf } from './detect-renames.ts';
-import { type ExportedTable, inexactColumns, needsOwnRows, tablesOf } from './lossy-columns.ts';
-import { type RowOptions, refusalOf, rowOptionsOf } from './options.ts';
-import { cutAtRows, ROW_CLIENT, WITHOUT_ROWS, withRows } from './rows.ts';
+import { type ExportedTable, inexactColumns, isLossyInMysqldump, tablesOf } from './lossy-columns.ts';
+import { type RowOptions, refusalOf, rowOptionsOf } from './parse-mysqldump-options.ts';
+import { cutAtRows, ROW_CLIENT, WITHOUT_ROWS, withRows } from './write-exact-inserts.ts';
 
 export interface Selection {
   readonly database: string | undefined;
@@ -76,7 +76,7 @@ class Export {
     const tables = all.filter((table) => !options.ignored.includes(toText(`${table.schema}.${table.name}`)));
     this.inexact = await inexactColumns(this.#session, tables, options);
     const tablespaces = tables.length > 0 ? await tablespacesOf(this.#session) : undefined;
-    if (options.foreign.length > 0 || !tables.some(needsOwnRows)) yield* this.#mysqldump(userOptions);
+    if (options.foreign.length > 0 || !tables.some(isLossyInMysqldump)) yield* this.#mysqldump(userOptions);
     else {
       const dumpWithoutRows = await buffer(this.#mysqldump([...userOptions, WITHOUT_ROWS]));
       if (JSON.stringify(await tablesOf(this.#session, database, names)) !== JSON.stringify(all))

@@ -4,7 +4,7 @@ import { type Column, listColumns, quoteTable, type TableName } from '../../../m
 import { quoteName } from '../../../mysql/sql/quote.ts';
 import { CommandError } from '../../client/kubectl.ts';
 import { type SqlSession, toBinary, toText } from '../../client/sql-session.ts';
-import type { RowOptions } from './options.ts';
+import type { RowOptions } from './parse-mysqldump-options.ts';
 
 /** A table with its columns. The names are binary strings (latin1), like all results of a SqlSession. */
 export type ExportedTable = TableName & { readonly columns: readonly Column[] };
@@ -31,7 +31,7 @@ export const losesBytes = ({ name, charset }: Column): string =>
  * True if the plugin must write the table's rows itself, because mysqldump could change values: it rounds a
  * FLOAT to six digits, and converts text to UTF-8.
  */
-export const needsOwnRows = ({ columns }: ExportedTable): boolean =>
+export const isLossyInMysqldump = ({ columns }: ExportedTable): boolean =>
   columns.some((column) => !column.generated && (column.type === 'float' || mayLoseBytes(column)));
 
 interface Loss {

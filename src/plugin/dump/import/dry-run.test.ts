@@ -6,12 +6,12 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { dumpFixture } from '../../../../test/support/plugin.ts';
-import { DumpReader } from '../parse/read.ts';
+import { DumpReader } from '../parse/classify-statements.ts';
+import { ImportMessages } from './collect-messages.ts';
 import { DryRun } from './dry-run.ts';
-import { ImportMessages } from './messages.ts';
-import { LateKeys } from './primary-keys.ts';
+import { LateKeys } from './find-keys-added-after-rows.ts';
 import { Rewriter } from './rewrite.ts';
-import { TrialRun } from './trial-run.ts';
+import { TrialRun } from './validate-on-server.ts';
 
 const SERVER = {
   accounts: ['root@localhost'],

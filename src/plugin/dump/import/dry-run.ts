@@ -6,18 +6,18 @@
 import { withTimeout } from '../../../util/with-timeout.ts';
 import { CommandError } from '../../client/kubectl.ts';
 import { formatBytes } from '../../client/progress.ts';
-import { pattern } from '../parse/masked-sql.ts';
-import type { Statement } from '../parse/read.ts';
-import { longValueBytes } from '../parse/rows.ts';
-import { DumpLineError } from '../parse/split.ts';
-import { Catalog, type ServerObjects } from './catalog.ts';
+import type { Statement } from '../parse/classify-statements.ts';
+import { pattern } from '../parse/search-outside-quotes.ts';
+import { longValueBytes } from '../parse/split-long-inserts.ts';
+import { DumpLineError } from '../parse/split-statements.ts';
+import { missingFeatures, type ServerFeatures } from './check-server-features.ts';
+import type { ImportMessages } from './collect-messages.ts';
 import { ADVICE, LIMIT_ADVICE, PACKET_ADVICE } from './error-advice.ts';
-import type { ImportMessages } from './messages.ts';
-import { missingFeatures, type ServerFeatures } from './missing-features.ts';
 import { isSystemSchema, type Rewriter } from './rewrite.ts';
-import { programKind } from './stored-programs.ts';
-import type { ServerError, TrialRun } from './trial-run.ts';
+import { programKind } from './rewrite-stored-programs.ts';
+import { Catalog, type ServerObjects } from './track-schema-objects.ts';
 import { refusalsOf } from './unsupported-statements.ts';
+import type { ServerError, TrialRun } from './validate-on-server.ts';
 
 export interface DryRunServer extends ServerObjects, ServerFeatures {
   /** The server's max_allowed_packet in bytes, which limits the length of a statement. */

@@ -5,16 +5,16 @@ import { quoteName } from '../../../mysql/sql/quote.ts';
 import { CommandError, type Kubectl } from '../../client/kubectl.ts';
 import { counted, formatBytes, withProgress } from '../../client/progress.ts';
 import { primaryOf, SqlSession, toBinary, USER_SQL_OPTION } from '../../client/sql-session.ts';
+import { DumpReader, type Statement } from '../parse/classify-statements.ts';
 import { asCommandError, type DumpInput, openDumpInput } from '../parse/open-input.ts';
-import { DumpReader, type Statement } from '../parse/read.ts';
+import { ImportMessages } from './collect-messages.ts';
 import { DryRun } from './dry-run.ts';
 import { KEY_ADVICE } from './error-advice.ts';
+import { LateKeys } from './find-keys-added-after-rows.ts';
 import { describeTarget, type ImportTarget } from './inspect-server.ts';
-import { Loader } from './load.ts';
-import { ImportMessages } from './messages.ts';
-import { LateKeys } from './primary-keys.ts';
 import { type Destination, isSystemSchema, Rewriter, refuseUnreadable } from './rewrite.ts';
-import { TrialRun } from './trial-run.ts';
+import { Loader } from './send-statements.ts';
+import { TrialRun } from './validate-on-server.ts';
 
 /**
  * The session settings of an import. The last one allows foreign keys that refer to part of a key. MySQL 8.4

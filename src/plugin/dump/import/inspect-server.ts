@@ -1,9 +1,9 @@
 /** Reads the accounts, objects and limits of the server into which a dump is to be imported. */
 
 import type { SqlSession } from '../../client/sql-session.ts';
-import { type AccountPrivileges, readAccountPrivileges } from './account-privileges.ts';
-import type { Constraint } from './constraints.ts';
 import type { DryRunServer } from './dry-run.ts';
+import { type AccountPrivileges, readAccountPrivileges } from './read-account-privileges.ts';
+import type { Constraint } from './rewrite-constraints.ts';
 
 export interface ImportTarget extends DryRunServer {
   /** The accounts that exist on the server, each as `user@host`. */

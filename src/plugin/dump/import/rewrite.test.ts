@@ -6,9 +6,9 @@ import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { dumpFixture } from '../../../../test/support/plugin.ts';
 import fc from '../../../../test/support/property.ts';
-import { DumpReader } from '../parse/read.ts';
-import { ImportMessages } from './messages.ts';
-import { LateKeys } from './primary-keys.ts';
+import { DumpReader } from '../parse/classify-statements.ts';
+import { ImportMessages } from './collect-messages.ts';
+import { LateKeys } from './find-keys-added-after-rows.ts';
 import { Rewriter } from './rewrite.ts';
 
 const DESTINATION = {

@@ -9,25 +9,30 @@ import {
   OWNERS_SCHEMA,
   POOLER_USER,
   REPLICATION_USER,
-} from '../../../api/accounts.ts';
+} from '../../../api/operator-account-names.ts';
 import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
 import { toText } from '../../client/sql-session.ts';
-import { NAME, pattern, type Sql } from '../parse/masked-sql.ts';
-import { ACCOUNT, ALTER_DATABASE, type Statement, tableOf } from '../parse/read.ts';
-import { inBatches } from '../parse/rows.ts';
-import { errorAtLine, type Piece, TOOL_WARNING } from '../parse/split.ts';
-import { withItems } from '../parse/table.ts';
-import { type Constraint, ConstraintNames, withMysqlConstraints } from './constraints.ts';
-import { accountName, type DefinerContext, Definers } from './definers.ts';
-import { GeneratedColumns } from './generated-columns.ts';
-import type { ImportMessages } from './messages.ts';
-import type { LateKeys } from './primary-keys.ts';
-import { withSafeSettings } from './set-statements.ts';
-import { withMysqlProgram } from './stored-programs.ts';
-import { type ReportChange, withInnoDb, withMysqlCollations, withMysqlColumns } from './table-definitions.ts';
-import { targetsOf, UNKNOWN_DATABASE } from './target-databases.ts';
+import { ACCOUNT, ALTER_DATABASE, type Statement, tableOf } from '../parse/classify-statements.ts';
+import { withItems } from '../parse/create-table.ts';
+import { NAME, pattern, type Sql } from '../parse/search-outside-quotes.ts';
+import { inBatches } from '../parse/split-long-inserts.ts';
+import { errorAtLine, type Piece, TOOL_WARNING } from '../parse/split-statements.ts';
+import type { ImportMessages } from './collect-messages.ts';
+import { GeneratedColumns } from './drop-generated-column-values.ts';
+import type { LateKeys } from './find-keys-added-after-rows.ts';
+import { targetsOf, UNKNOWN_DATABASE } from './find-written-databases.ts';
+import { type Constraint, ConstraintNames, withMysqlConstraints } from './rewrite-constraints.ts';
+import { accountName, type DefinerContext, Definers } from './rewrite-definers.ts';
+import { withMysqlProgram } from './rewrite-stored-programs.ts';
+import {
+  type ReportChange,
+  withInnoDb,
+  withMysqlCollations,
+  withMysqlColumns,
+} from './rewrite-table-definitions.ts';
+import { withSafeSettings } from './sanitize-set-statements.ts';
 import { refusalsOf } from './unsupported-statements.ts';
 
 export interface Destination extends DefinerContext {

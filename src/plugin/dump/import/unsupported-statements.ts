@@ -5,8 +5,8 @@
  */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
-import { NAME, pattern } from '../parse/masked-sql.ts';
-import type { Statement } from '../parse/read.ts';
+import type { Statement } from '../parse/classify-statements.ts';
+import { NAME, pattern } from '../parse/search-outside-quotes.ts';
 
 interface Refusal {
   readonly kind: Statement['kind'];

@@ -1,7 +1,7 @@
 /** Splits a statement into tokens, for analysis that a regular expression cannot do. */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
-import { IDENTIFIER, type Sql } from './masked-sql.ts';
+import { IDENTIFIER, type Sql } from './search-outside-quotes.ts';
 
 export interface Token {
   /** The token's text in upper case, with quoted content replaced by `_`. */

@@ -2,8 +2,9 @@
  * Checks that the source keeps its binary log for as long as the copy takes. Otherwise replication would fail
  * only after the copy, which would be wasted.
  */
-import { type SourceFacts, type Variables, valueIn } from './facts.ts';
+
 import { type Check, type Finding, judge, obstacle, warning } from './finding.ts';
+import { type SourceFacts, type Variables, valueIn } from './input-types.ts';
 
 const HOUR_SECONDS = 3_600;
 const DAY_SECONDS = 24 * HOUR_SECONDS;

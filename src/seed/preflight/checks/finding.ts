@@ -4,7 +4,7 @@
  */
 
 import { andMore } from '../../../util/abbreviate-list.ts';
-import type { PreflightFacts, Reading } from './facts.ts';
+import type { PreflightFacts, Reading } from './input-types.ts';
 
 export interface Finding {
   readonly kind: 'obstacle' | 'warning';

@@ -2,14 +2,14 @@
 
 import { excludedSchemasOf } from '../../../mysql/source/cloud-providers.ts';
 import { shownName } from '../../../mysql/sql/quote.ts';
-import { type SourceFacts, valueIn } from './facts.ts';
 import { type Check, type Finding, naming, obstacle, warning } from './finding.ts';
-import { includes, isGrantedOn } from './grants.ts';
+import { type SourceFacts, valueIn } from './input-types.ts';
+import { includes, isGrantedOn } from './parse-show-grants.ts';
 
 const ON_SCHEMAS = ['SELECT', 'SHOW VIEW', 'TRIGGER', 'EVENT', 'LOCK TABLES'];
 const PRIVILEGES = [...ON_SCHEMAS, 'REPLICATION SLAVE', 'REPLICATION CLIENT'];
 /** The privileges without which the server silently hides objects instead of returning an error. */
-const REVEALING = ['SELECT', 'TRIGGER', 'EVENT'];
+const VISIBILITY_PRIVILEGES = ['SELECT', 'TRIGGER', 'EVENT'];
 const MAX_PASSWORD_BYTES = 32;
 
 /**
@@ -55,7 +55,7 @@ export const checkRevokes: Check = ({ source, user }) => {
   const excluded = excludedSchemasOf(valueIn(source.provider));
   const schemas = [...source.grants.revoked]
     .filter(([schema]) => !excluded.includes(schema))
-    .filter(([, revoked]) => REVEALING.some((privilege) => includes(revoked, privilege)))
+    .filter(([, revoked]) => VISIBILITY_PRIVILEGES.some((privilege) => includes(revoked, privilege)))
     .map(([schema]) => shownName(schema));
   return naming(schemas, (list) =>
     obstacle(`${user} may not read all of ${list}: grant what was revoked there`),

@@ -1,5 +1,5 @@
 /** Checks that the follower's settings give the source's data and DDL the same meaning. */
-import { REPLAY_VARIABLES } from '../../../mysql/config/replay-settings.ts';
+import { REPLAY_VARIABLES } from '../../../mysql/config/read-binlog-replay-settings.ts';
 import { differingSettings } from '../../../mysql/source/compare-settings.ts';
 import { type Check, judge, obstacle, warning } from './finding.ts';
 
@@ -23,11 +23,11 @@ export const checkPartialRevokes: Check = ({ source, own }) =>
  * The exceptions from the check that source and follower agree on the variables that affect replicated DDL.
  * Other checks cover the first two, and the third affects only accounts, which are not replicated.
  */
-const HARMLESS = ['partial_revokes', 'default_storage_engine', 'automatic_sp_privileges'];
+const UNCOMPARED_VARIABLES = ['partial_revokes', 'default_storage_engine', 'automatic_sp_privileges'];
 
 export const checkReplayVariables: Check = ({ source, own }) => {
   const wanted = [...REPLAY_VARIABLES.keys()]
-    .filter((name) => !HARMLESS.includes(name))
+    .filter((name) => !UNCOMPARED_VARIABLES.includes(name))
     .flatMap((name) => {
       const theirs = source.variables.get(name) ?? '';
       const ours = own.variables.get(name) ?? '';

@@ -1,8 +1,8 @@
 /** Checks whether the MySQL versions of source and follower allow replication and cloning. */
-import { canCloneFrom, canReplicateFrom } from '../../../mysql/source/versions.ts';
-import { type PreflightFacts, valueIn } from './facts.ts';
+import { canCloneFrom, canReplicateFrom } from '../../../mysql/source/version-compatibility.ts';
 import { type Check, judge, obstacle, warning } from './finding.ts';
-import { includes } from './grants.ts';
+import { type PreflightFacts, valueIn } from './input-types.ts';
+import { includes } from './parse-show-grants.ts';
 
 export const checkVersion: Check = ({ source, own }) =>
   canReplicateFrom(source.version, own.version)

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { localSystemLayer, OWN_ARCHITECTURE, PROCESS } from '../../../../src/tools/build/image-layers.ts';
-import { archiveOf, file, imageOf, layerOf } from '../../../../src/tools/build/oci.ts';
+import { archiveOf, file, imageOf, layerOf } from '../../../../src/tools/build/oci-image-archive.ts';
 
 /** `folder`: a copy of the example. Returns the path of the archive. */
 export async function exampleImage(folder: string, tag: string): Promise<string> {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { conditionOf, type MysqlSpec } from '../../../../src/api/mysql.ts';
 import { ANNOTATION, API_VERSION, KIND } from '../../../../src/api/names.ts';
-import { textIn } from '../../../../src/api/secrets.ts';
+import { textIn } from '../../../../src/api/secret-keys-and-values.ts';
 import { aNamespace } from '../../../support/databases.ts';
 import { eventually } from '../../../support/eventually.ts';
 import type { Random } from '../../../support/random.ts';

@@ -1,6 +1,6 @@
 /** The teams' tables, triggers and views: who makes them, and that they keep working. */
 import type { MysqlDatabase } from '../../../../src/api/database.ts';
-import { textIn } from '../../../../src/api/secrets.ts';
+import { textIn } from '../../../../src/api/secret-keys-and-values.ts';
 import { sqlAs } from '../pod.ts';
 import { secretOf } from './passwords.ts';
 import type { Platform } from './platform.ts';

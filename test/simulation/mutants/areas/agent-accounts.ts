@@ -6,10 +6,10 @@ const ROTATION = {
   killers: ['src/agent/tasks/accounts/password-rotation.test.ts'],
 };
 const PEERS = {
-  file: 'src/agent/tasks/legacy/peer-settings.ts',
-  killers: ['src/agent/tasks/legacy/peer-settings.test.ts'],
+  file: 'src/agent/tasks/legacy/align-peer-zones-and-settings.ts',
+  killers: ['src/agent/tasks/legacy/align-peer-zones-and-settings.test.ts'],
 };
-const EVENTS_TEST = 'src/agent/tasks/events/scheduled-events.test.ts';
+const EVENTS_TEST = 'src/agent/tasks/events/keep-scheduled-events-on-primary.test.ts';
 
 export const agentAccounts: readonly Guard[] = [
   {
@@ -59,15 +59,15 @@ export const agentAccounts: readonly Guard[] = [
   {
     name: 'shutdown-for-zone',
     against: 'a server whose default zone is SYSTEM is shut down',
-    file: 'src/agent/tasks/time-zones.ts',
+    file: 'src/agent/tasks/check-time-zones-loaded.ts',
     find: ' && port.isDefaultDeferred()',
     replace: '',
-    killers: ['src/agent/tasks/time-zones.test.ts'],
+    killers: ['src/agent/tasks/check-time-zones-loaded.test.ts'],
   },
   {
     name: 'event-over',
     against: 'a new primary repeats a one-time event',
-    file: 'src/agent/tasks/events/enable-on-primary.ts',
+    file: 'src/agent/tasks/events/enable-scheduled-events-on-primary.ts',
     find: " || (status === 'replicated' && isOver)",
     replace: '',
     killers: [EVENTS_TEST],
@@ -75,7 +75,7 @@ export const agentAccounts: readonly Guard[] = [
   {
     name: 'event-unchanged',
     against: 'the agent enables an event that a user has just disabled',
-    file: 'src/agent/adapters/events/primary-events.ts',
+    file: 'src/agent/adapters/events/alter-scheduled-events-on-primary.ts',
     find: 'SELECT 1 UNION SELECT COUNT(*)',
     replace: 'SELECT COUNT(*)',
     killers: ['test/mysqld/agent/events.test.ts'],

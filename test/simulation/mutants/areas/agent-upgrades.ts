@@ -90,7 +90,7 @@ export const agentUpgrades: readonly Guard[] = [
   {
     name: 'agent-unchecked-config',
     against: 'a server is restarted for the lack of its agent, with a configuration that nobody has checked',
-    file: 'src/controller/facts/member-config.ts',
+    file: 'src/controller/facts/member-config-state.ts',
     find: 'awaitsAgent ||',
     replace: '',
     killers: AGENTS,
@@ -98,7 +98,7 @@ export const agentUpgrades: readonly Guard[] = [
   {
     name: 'agent-halts-rollout',
     against: 'a rolling update leaves every member without an agent',
-    file: 'src/controller/decide/sidecars.ts',
+    file: 'src/controller/decide/unready-sidecars.ts',
     find: 'const replaced = staying.filter(({ outdated }) => !outdated);',
     replace: 'const replaced = staying.filter(({ outdated, agent }) => !outdated && !agent);',
     killers: AGENTS,
@@ -106,7 +106,7 @@ export const agentUpgrades: readonly Guard[] = [
   {
     name: 'agent-unprotected',
     against: 'Protected stays True although nobody calls the archiver',
-    file: 'src/controller/features/backup/facts-missing-writes.ts',
+    file: 'src/controller/features/backup/facts-writes-not-backed-up.ts',
     find: 'if (archive?.isUnattended)',
     replace: 'if (false)',
     killers: AGENTS,

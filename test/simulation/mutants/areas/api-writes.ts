@@ -47,11 +47,11 @@ export const apiWrites: readonly Guard[] = [
   {
     name: 'owner',
     against: 'objects of somebody else are overwritten',
-    file: 'src/controller/desired/owner.ts',
+    file: 'src/controller/desired/owner-references.ts',
     find: 'if (controller) return controller.uid === mysql.metadata.uid;',
     replace: 'if (controller) return true;',
     killers: [
-      'src/controller/desired/owner.test.ts',
+      'src/controller/desired/owner-references.test.ts',
       'src/controller/reconcile.test.ts',
       'src/controller/decide/name-conflict.test.ts',
     ],
@@ -59,11 +59,11 @@ export const apiWrites: readonly Guard[] = [
   {
     name: 'owner-label',
     against: 'any object without an owner counts as ours',
-    file: 'src/controller/desired/owner.ts',
+    file: 'src/controller/desired/owner-references.ts',
     find: 'return object.metadata?.labels?.[LABEL.cluster] === mysql.metadata.name;',
     replace: 'return true;',
     killers: [
-      'src/controller/desired/owner.test.ts',
+      'src/controller/desired/owner-references.test.ts',
       'src/controller/reconcile.test.ts',
       'src/controller/decide/name-conflict.test.ts',
     ],

@@ -1,11 +1,14 @@
 /** Guards: lagging members, and the sessions that an agent ends for its applier. */
 import type { Guard } from './guard.ts';
 
-const TASK = { file: 'src/agent/tasks/applier/task.ts', killers: ['src/agent/tasks/applier/task.test.ts'] };
-const BLOCKERS = { ...TASK, file: 'src/agent/tasks/applier/blockers.ts' };
+const TASK = {
+  file: 'src/agent/tasks/applier/monitor-lag-and-unblock.ts',
+  killers: ['src/agent/tasks/applier/monitor-lag-and-unblock.test.ts'],
+};
+const BLOCKERS = { ...TASK, file: 'src/agent/tasks/applier/kill-blocking-sessions.ts' };
 const READERS = {
-  file: 'src/agent/tasks/applier/stale-readers.ts',
-  killers: ['src/agent/tasks/applier/stale-readers.test.ts'],
+  file: 'src/agent/tasks/applier/disconnect-stale-readers.ts',
+  killers: ['src/agent/tasks/applier/disconnect-stale-readers.test.ts'],
 };
 
 export const applier: readonly Guard[] = [

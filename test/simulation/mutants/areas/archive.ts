@@ -5,7 +5,7 @@ export const archive: readonly Guard[] = [
   {
     name: 'fork-asked-again',
     against: 'two functions at once seem to be a fork, and the archive begins anew',
-    file: 'src/backup/archiver/detect-rollback.ts',
+    file: 'src/backup/archiver/detect-volume-rollback.ts',
     find: 'const now = await rereadSources();',
     replace: 'const now = { known, members };',
     killers: ['src/backup/archiver/run.test.ts'],
@@ -14,7 +14,7 @@ export const archive: readonly Guard[] = [
     name: 'fork-by-set',
     against:
       'old volumes are back, and the archive waits for transactions that will never come, or mixes them with others',
-    file: 'src/backup/archiver/detect-rollback.ts',
+    file: 'src/backup/archiver/detect-volume-rollback.ts',
     find: 'if (!contains(now.known, archived)) return true;',
     replace: '',
     killers: ['src/backup/archiver/run.test.ts'],
@@ -31,7 +31,7 @@ export const archive: readonly Guard[] = [
   {
     name: 'fork-by-time',
     against: 'old volumes are back, the same GTIDs stand for other transactions, and a restore mixes the two',
-    file: 'src/backup/archiver/detect-rollback.ts',
+    file: 'src/backup/archiver/detect-volume-rollback.ts',
     find: 'return committedAt !== undefined && committedAt !== end.committedAt;',
     replace: 'return false;',
     killers: ['src/backup/archiver/run.test.ts'],

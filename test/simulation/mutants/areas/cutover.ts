@@ -1,7 +1,7 @@
 /** Guards: when a follower's source counts as still, and what besides rows is compared. */
 import type { Guard } from './guard.ts';
 
-const QUIESCENCE = ['src/agent/tasks/follow/quiescence.test.ts'];
+const QUIESCENCE = ['src/agent/tasks/follow/detect-source-writes-stopped.test.ts'];
 const DETAILS = ['src/agent/tasks/follow/compare-accounts-and-settings.test.ts'];
 const ACCOUNTS = ['src/mysql/source/compare-accounts.test.ts'];
 
@@ -9,15 +9,15 @@ export const cutover: readonly Guard[] = [
   {
     name: 'cutover-rows-are-no-heartbeat',
     against: 'rows pass for a heartbeat, and a follower is promoted while its source takes writes',
-    file: 'src/agent/adapters/follow/binlog-writes.ts',
+    file: 'src/agent/adapters/follow/detect-writes-in-binlog.ts',
     find: 'events.every(isBoundaryEvent) && ',
     replace: '',
-    killers: ['src/agent/adapters/follow/binlog-writes.test.ts'],
+    killers: ['src/agent/adapters/follow/detect-writes-in-binlog.test.ts'],
   },
   {
     name: 'cutover-stated-time',
     against: 'a pause of the writers of a writable source passes for their end',
-    file: 'src/agent/tasks/follow/quiescence.ts',
+    file: 'src/agent/tasks/follow/detect-source-writes-stopped.ts',
     find: ' && provenMs >= 1_000 * seconds',
     replace: '',
     killers: QUIESCENCE,
@@ -41,7 +41,7 @@ export const cutover: readonly Guard[] = [
   {
     name: 'cutover-scheduler-off',
     against: 'a promotion starts an event that never ran on the source, and it empties a table',
-    file: 'src/mysql/source/scheduled-events.ts',
+    file: 'src/mysql/source/events-to-enable-at-promotion.ts',
     find: '!isSchedulerOn(theirs) && isSchedulerOn(ours)',
     replace: 'false',
     killers: DETAILS,

@@ -6,7 +6,7 @@ export const healing: readonly Guard[] = [
   {
     name: 'heal-keeps-unlogged',
     against: 'a clone erases the only copy of unlogged rows',
-    file: 'src/controller/facts/rebuilds.ts',
+    file: 'src/controller/facts/rebuild-eligibility.ts',
     find: 'if (mayHoldUnlogged(view, facts))',
     replace: 'if (false)',
     killers: RULE,
@@ -14,7 +14,7 @@ export const healing: readonly Guard[] = [
   {
     name: 'heal-reads-signs',
     against: 'a member is cloned before its signs of unlogged writes are known',
-    file: 'src/controller/facts/rebuilds.ts',
+    file: 'src/controller/facts/rebuild-eligibility.ts',
     find: "typeof unlogged !== 'object' || !readValue(agent, 'unlogged')",
     replace: 'false',
     killers: RULE,
@@ -22,7 +22,7 @@ export const healing: readonly Guard[] = [
   {
     name: 'heal-keeps-surplus',
     against: 'a clone erases a row that the primary never had',
-    file: 'src/controller/facts/rebuilds.ts',
+    file: 'src/controller/facts/rebuild-eligibility.ts',
     find: 'if (showsExtraData(error))',
     replace: 'if (false)',
     killers: RULE,
@@ -30,7 +30,7 @@ export const healing: readonly Guard[] = [
   {
     name: 'heal-keeps-transactions',
     against: 'a clone erases transactions that the primary has not applied',
-    file: 'src/controller/facts/rebuilds.ts',
+    file: 'src/controller/facts/rebuild-eligibility.ts',
     find: 'view.transactions))',
     replace: "parseGtidSet('')))",
     killers: RULE,
@@ -38,7 +38,7 @@ export const healing: readonly Guard[] = [
   {
     name: 'heal-only-data',
     against: 'a lock timeout costs a copy of the data',
-    file: 'src/controller/facts/rebuilds.ts',
+    file: 'src/controller/facts/rebuild-eligibility.ts',
     find: ' || isResourceError(error)',
     replace: '',
     killers: RULE,
@@ -46,7 +46,7 @@ export const healing: readonly Guard[] = [
   {
     name: 'heal-sound-donor',
     against: 'a copy is dropped for a donor whose volume fails',
-    file: 'src/controller/facts/rebuilds.ts',
+    file: 'src/controller/facts/rebuild-eligibility.ts',
     find: "primary?.blocker === 'DiskError'",
     replace: 'false',
     killers: RULE,
@@ -54,7 +54,7 @@ export const healing: readonly Guard[] = [
   {
     name: 'heal-backs-off',
     against: 'a cause that no clone cures leads to one clone after another',
-    file: 'src/controller/facts/rebuilds.ts',
+    file: 'src/controller/facts/rebuild-eligibility.ts',
     find: 'at.getTime() < due',
     replace: 'false',
     killers: RULE,
@@ -62,7 +62,7 @@ export const healing: readonly Guard[] = [
   {
     name: 'clone-needs-volume',
     against: 'a clone drops the data on a volume that takes no writes',
-    file: 'src/controller/facts/rebuilds.ts',
+    file: 'src/controller/facts/rebuild-eligibility.ts',
     find: 'if (view.blocker)',
     replace: 'if (false)',
     killers: RULE,
@@ -70,7 +70,7 @@ export const healing: readonly Guard[] = [
   {
     name: 'clone-needs-room',
     against: 'a clone drops the data, and the new data does not fit',
-    file: 'src/controller/facts/rebuilds.ts',
+    file: 'src/controller/facts/rebuild-eligibility.ts',
     find: 'if (lacksRoom(view, primary))',
     replace: 'if (false)',
     killers: RULE,
@@ -110,7 +110,7 @@ export const healing: readonly Guard[] = [
   {
     name: 'stuck-stays-out',
     against: 'failing joins keep pausing the writes',
-    file: 'src/controller/decide/non-disruptive.ts',
+    file: 'src/controller/decide/non-disruptive-steps.ts',
     find: '!isStuckApplying(report) &&',
     replace: '',
     killers: RULE,
@@ -126,10 +126,10 @@ export const healing: readonly Guard[] = [
   {
     name: 'memory-conversion-sign',
     against: 'members differ in silence after a MEMORY table became InnoDB',
-    file: 'src/agent/tasks/unlogged/evidence.ts',
+    file: 'src/agent/tasks/unlogged/collect-evidence.ts',
     find: 'mayBeConverted(before, start, tables)',
     replace: 'false',
-    killers: ['src/agent/tasks/unlogged/evidence.test.ts'],
+    killers: ['src/agent/tasks/unlogged/collect-evidence.test.ts'],
   },
   {
     name: 'redact-unknown-wording',

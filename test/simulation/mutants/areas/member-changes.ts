@@ -5,16 +5,19 @@ export const memberChanges: readonly Guard[] = [
   {
     name: 'errant-kept-out',
     against: 'a member with transactions of its own joins',
-    file: 'src/controller/decide/non-disruptive.ts',
+    file: 'src/controller/decide/non-disruptive-steps.ts',
     find: '!isErrant(view)',
     replace: 'true',
-    killers: ['src/controller/decide/errant.test.ts', 'src/controller/decide/non-disruptive.test.ts'],
+    killers: [
+      'src/controller/decide/errant-transactions.test.ts',
+      'src/controller/decide/non-disruptive-steps.test.ts',
+    ],
   },
   {
     name: 'refused-rests',
     against:
       'a member that the group refuses every time is told to join for ever, and the function never sleeps',
-    file: 'src/controller/decide/non-disruptive.ts',
+    file: 'src/controller/decide/non-disruptive-steps.ts',
     find: '      !mustWait(report) &&\n',
     replace: '',
     killers: ['src/controller/decide/joining.test.ts'],
@@ -22,15 +25,15 @@ export const memberChanges: readonly Guard[] = [
   {
     name: 'listed-incarnation',
     against: 'a restarted member is told to join while the group still lists it from before',
-    file: 'src/controller/decide/non-disruptive.ts',
+    file: 'src/controller/decide/non-disruptive-steps.ts',
     find: '      !view.listed &&\n',
     replace: '',
-    killers: ['src/controller/decide/non-disruptive.test.ts', 'src/controller/decide/joining.test.ts'],
+    killers: ['src/controller/decide/non-disruptive-steps.test.ts', 'src/controller/decide/joining.test.ts'],
   },
   {
     name: 'one-clone-at-a-time',
     against: 'a member is told to join by a clone while another one clones, and the donor refuses it',
-    file: 'src/controller/decide/non-disruptive.ts',
+    file: 'src/controller/decide/non-disruptive-steps.ts',
     find: ' || isCloneUnderWay(facts)',
     replace: '',
     killers: ['src/controller/decide/clones.test.ts'],
@@ -94,10 +97,10 @@ export const memberChanges: readonly Guard[] = [
   {
     name: 'refused-config',
     against: 'a serving member is restarted with settings that mysqld refuses',
-    file: 'src/controller/decide/configuring.ts',
+    file: 'src/controller/decide/await-config-change.ts',
     find: '!facts.group || behind.length === 0',
     replace: 'true',
-    killers: ['src/controller/decide/configuring.test.ts'],
+    killers: ['src/controller/decide/await-config-change.test.ts'],
   },
   {
     name: 'outdated-first',

@@ -4,7 +4,7 @@ import type { Guard } from './guard.ts';
 const GROUP = [
   'src/mysql/group/quorum.test.ts',
   'src/controller/facts/member-view.test.ts',
-  'src/controller/decide/non-disruptive.test.ts',
+  'src/controller/decide/non-disruptive-steps.test.ts',
 ];
 
 export const membership: readonly Guard[] = [
@@ -35,10 +35,10 @@ export const membership: readonly Guard[] = [
   {
     name: 'blind-labels',
     against: 'the Services lose their members when nobody answers us',
-    file: 'src/controller/decide/non-disruptive.ts',
+    file: 'src/controller/decide/non-disruptive-steps.ts',
     find: 'return view.report && !up ? NONE : undefined;',
     replace: 'return up ? undefined : NONE;',
-    killers: ['src/controller/decide/non-disruptive.test.ts'],
+    killers: ['src/controller/decide/non-disruptive-steps.test.ts'],
   },
   {
     name: 'live-membership',
@@ -63,7 +63,7 @@ export const membership: readonly Guard[] = [
   {
     name: 'kept-volumes',
     against: 'a StatefulSet that is created again leaves out members whose volumes hold the last writes',
-    file: 'src/controller/facts/membership.ts',
+    file: 'src/controller/facts/member-count.ts',
     find: 'sizeBeforeStop ?? Math.max(size, Math.min(withVolumes, MAX_MEMBERS))',
     replace: 'sizeBeforeStop ?? size',
     killers: ['src/controller/decide/membership.test.ts'],

@@ -57,7 +57,7 @@ export const pointInTime: readonly Guard[] = [
   {
     name: 'newest-history',
     against: 'a loss was accepted, and a restore to a moment after it brings back what was declared lost',
-    file: 'src/backup/restore/archive-reader.ts',
+    file: 'src/backup/restore/binlog-archive-reader.ts',
     find: 'timeline > own && timeOf(timeline) <= until',
     replace: 'timeline < own && timeOf(timeline) > until',
     killers: ['src/backup/restore/point-in-time.test.ts'],
@@ -65,7 +65,7 @@ export const pointInTime: readonly Guard[] = [
   {
     name: 'log-of-a-copy-that-was-behind',
     against: 'a copy of a member that was hours behind leads nowhere, although its log is there',
-    file: 'src/backup/restore/archive-reader.ts',
+    file: 'src/backup/restore/binlog-archive-reader.ts',
     find: "if (chain.end.is === 'gap' && chain.reached === undefined)",
     replace: 'if (false)',
     killers: ['src/backup/restore/point-in-time.test.ts'],
@@ -74,7 +74,7 @@ export const pointInTime: readonly Guard[] = [
     name: 'unlogged-settings',
     against: 'a replayed log makes other data than the members have, or cannot be replayed',
     file: 'src/mysql/config/my-cnf.ts',
-    find: '[...FIXED, ...UNLOGGED]',
+    find: '[...FIXED, ...NEEDED_FOR_REPLAY]',
     replace: 'FIXED',
     killers: ['src/mysql/config/my-cnf.test.ts'],
   },
@@ -90,7 +90,7 @@ export const pointInTime: readonly Guard[] = [
   {
     name: 'full-text-rebuilt',
     against: 'searches miss rows after a restore',
-    file: 'src/backup/restore/full-text.ts',
+    file: 'src/backup/restore/prepare-full-text-rebuild.ts',
     find: 'attempts >= MAX_ATTEMPTS',
     replace: 'true',
     killers: ['test/mysqld/backup/full-text.test.ts'],
@@ -99,10 +99,10 @@ export const pointInTime: readonly Guard[] = [
   {
     name: 'full-text-index-kept',
     against: 'a restore skips a table after dropping its full-text index',
-    file: 'src/backup/restore/full-text-script.ts',
+    file: 'src/backup/restore/full-text-rebuild-sql.ts',
     find: '.map(orAbort)',
     replace: '.map(orSkip)',
-    killers: ['src/backup/restore/full-text.test.ts'],
+    killers: ['src/backup/restore/prepare-full-text-rebuild.test.ts'],
   },
   {
     name: 'full-text-stopwords',
@@ -124,10 +124,10 @@ export const pointInTime: readonly Guard[] = [
   {
     name: 'settings-changed-back',
     against: 'Protected is True although part of the log was written with other settings',
-    file: 'src/controller/features/backup/desired-settings-changed.ts',
+    file: 'src/controller/features/backup/desired-backup-after-settings-change.ts',
     find: '!differs && !isLater',
     replace: '!differs',
-    killers: ['src/controller/features/backup/facts-replay-settings.test.ts'],
+    killers: ['src/controller/features/backup/facts-binlog-replay-settings.test.ts'],
   },
   {
     name: 'memory-tables-only',
@@ -158,9 +158,9 @@ export const pointInTime: readonly Guard[] = [
   {
     name: 'left-out-told',
     against: 'a Mysql is Protected by a backup that lacks the rows of a table',
-    file: 'src/controller/features/backup/facts-protection.ts',
+    file: 'src/controller/features/backup/facts-protected-condition.ts',
     find: 'if (good.tablesLeftOut)',
     replace: 'if (false)',
-    killers: ['src/controller/features/backup/facts-protection.test.ts'],
+    killers: ['src/controller/features/backup/facts-protected-condition.test.ts'],
   },
 ];

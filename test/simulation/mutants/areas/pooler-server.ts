@@ -8,7 +8,7 @@ export const poolerServer: readonly Guard[] = [
   {
     name: 'probe-proof',
     against: 'a pooler trusts a probe that cannot inspect sessions',
-    file: 'src/mysql/pooler/install.ts',
+    file: 'src/mysql/pooler/install-procedures-and-account.ts',
     find: "if (without !== '')",
     replace: 'if (without === undefined)',
     killers: ON_SERVER,
@@ -17,7 +17,7 @@ export const poolerServer: readonly Guard[] = [
   {
     name: 'probe-grant-differing',
     against: 'a GRANT to an account that only the primary has stops the other members',
-    file: 'src/controller/features/pooler/facts-setup.ts',
+    file: 'src/controller/features/pooler/facts-account-setup.ts',
     find: 'mayDiffer ? [] : setup.ungranted',
     replace: 'setup.ungranted',
     killers: RECONCILES,
@@ -25,7 +25,7 @@ export const poolerServer: readonly Guard[] = [
   {
     name: 'pooler-refusal',
     against: 'a setup that the server refuses is tried for ever',
-    file: 'src/controller/features/pooler/facts-setup.ts',
+    file: 'src/controller/features/pooler/facts-account-setup.ts',
     find: 'setup.refusal?.requestId === id',
     replace: "setup.refusal?.requestId === ''",
     killers: RECONCILES,
@@ -42,9 +42,9 @@ export const poolerServer: readonly Guard[] = [
   {
     name: 'stop-announced',
     against: 'the gate of a single member opens again just before its shutdown',
-    file: 'src/agent/tasks/handover.ts',
+    file: 'src/agent/tasks/switchover-before-stop.ts',
     find: 'await announcement;',
     replace: 'void announcement;',
-    killers: ['src/agent/tasks/handover.test.ts'],
+    killers: ['src/agent/tasks/switchover-before-stop.test.ts'],
   },
 ];

@@ -41,7 +41,7 @@ export const pooler: readonly Guard[] = [
   {
     name: 'pooler-role',
     against: "the next client gets the last one's role",
-    file: 'src/pooler/lease.ts',
+    file: 'src/pooler/connection-lease.ts',
     find: "'SET ROLE NONE'",
     replace: "'DO 0'",
     killers: LOGINS,
@@ -52,7 +52,7 @@ export const pooler: readonly Guard[] = [
   {
     name: 'pooler-require-ssl',
     against: 'an account that requires TLS gets in without',
-    file: 'src/pooler/client.ts',
+    file: 'src/pooler/client-connection.ts',
     find: 'if (!this.#handshake.hasTls) await',
     replace: 'if (!this.#handshake) await',
     killers: LOGINS,
@@ -61,7 +61,7 @@ export const pooler: readonly Guard[] = [
   {
     name: 'pooler-abandoned',
     against: 'the statements of clients that have left exceed the cap',
-    file: 'src/pooler/lease.ts',
+    file: 'src/pooler/connection-lease.ts',
     find: 'this.#pool.gate.hasSession ? undefined : ABANDONED_TIMEOUT_MS',
     replace: '0',
     killers: POOL,

@@ -48,7 +48,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-on-claims',
     against: 'used values are forgotten with the Mysql',
-    file: 'src/controller/decide/annotation-requests.ts',
+    file: 'src/controller/decide/complete-annotation-requests.ts',
     find: 'if (!used) return [];',
     replace: 'return [];',
     killers: STAGE,
@@ -56,7 +56,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-at-rest',
     against: 'a loss is accepted ahead of its outage',
-    file: 'src/controller/decide/annotation-requests.ts',
+    file: 'src/controller/decide/complete-annotation-requests.ts',
     find: 'group || isAtRest',
     replace: 'group',
     killers: STAGE,
@@ -72,7 +72,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-one-outage',
     against: 'members are given up in a later outage',
-    file: 'src/controller/facts/expired-requests.ts',
+    file: 'src/controller/facts/expired-annotation-requests.ts',
     find: '[isAnotherOutage, ',
     replace: '[',
     killers: FACTS,
@@ -80,7 +80,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-source-back',
     against: 'a promotion is forced although the source has returned',
-    file: 'src/controller/facts/expired-requests.ts',
+    file: 'src/controller/facts/expired-annotation-requests.ts',
     find: ', isSourceBack]',
     replace: ']',
     killers: FACTS,
@@ -88,7 +88,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-one-promotion',
     against: 'a later promotion is not compared',
-    file: 'src/controller/facts/expired-requests.ts',
+    file: 'src/controller/facts/expired-annotation-requests.ts',
     find: '[isPromotionCancelled]',
     replace: '[]',
     killers: FACTS,
@@ -96,7 +96,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-one-volume',
     against: 'a rebuild erases a later volume',
-    file: 'src/controller/facts/expired-requests.ts',
+    file: 'src/controller/facts/expired-annotation-requests.ts',
     find: '[isAnotherVolume, ',
     replace: '[',
     killers: FACTS,
@@ -104,7 +104,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-one-clone',
     against: 'a rebuild erases what was written after its clone',
-    file: 'src/controller/facts/expired-requests.ts',
+    file: 'src/controller/facts/expired-annotation-requests.ts',
     find: ', isErrantAgain]',
     replace: ']',
     killers: FACTS,

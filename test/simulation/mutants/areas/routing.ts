@@ -5,7 +5,7 @@ export const routing: readonly Guard[] = [
   {
     name: 'stale-primary',
     against: 'a primary without a majority takes the label',
-    file: 'src/agent/adapters/routing.ts',
+    file: 'src/agent/adapters/role-label-requests.ts',
     find: `\${CONSISTENT_READ} \${ONLINE_MEMBERS}`,
     replace: `\${ONLINE_MEMBERS}`,
     killers: ['test/mysqld/group/routing.test.ts'],
@@ -14,18 +14,18 @@ export const routing: readonly Guard[] = [
   {
     name: 'late-claim',
     against: 'a late patch of an earlier primary takes the label back',
-    file: 'src/agent/tasks/role-labels.ts',
+    file: 'src/agent/tasks/patch-role-labels.ts',
     find: '{ [ANNOTATION.routedBy]: claimant.stamp() }',
     replace: '{}',
-    killers: ['src/agent/tasks/routing.test.ts'],
+    killers: ['src/agent/tasks/relabel-pods-on-election.test.ts'],
   },
   {
     name: 'bootstrapped-claim',
     against: 'a new agent moves the labels to a primary that was bootstrapped while no agent ran',
-    file: 'src/agent/tasks/role-labels.ts',
+    file: 'src/agent/tasks/patch-role-labels.ts',
     find: "if (view.group !== claimant.group) return 'declined';",
     replace: '',
-    killers: ['src/agent/tasks/routing.test.ts'],
+    killers: ['src/agent/tasks/relabel-pods-on-election.test.ts'],
   },
   {
     name: 'token-renewed-again',

@@ -2,7 +2,7 @@
 import type { Guard } from './guard.ts';
 
 const RULE = {
-  file: 'src/mysql/activity/grace-period.ts',
+  file: 'src/mysql/activity/session-grace-period.ts',
   killers: ['src/mysql/activity/end-overdue-sessions.test.ts'],
 };
 const ENDING = { ...RULE, file: 'src/mysql/activity/end-overdue-sessions.ts' };
@@ -90,9 +90,9 @@ export const sessions: readonly Guard[] = [
   {
     name: 'sessions-drain-limit',
     against: 'a terminating primary waits beyond the timeout of its hook',
-    file: 'src/agent/tasks/handover.ts',
+    file: 'src/agent/tasks/switchover-before-stop.ts',
     find: 'isFinal: waited >= MAX_WAIT_BEFORE_STOP_SECONDS',
     replace: 'isFinal: false',
-    killers: ['src/agent/tasks/handover.test.ts'],
+    killers: ['src/agent/tasks/switchover-before-stop.test.ts'],
   },
 ];

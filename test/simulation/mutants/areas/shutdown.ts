@@ -7,7 +7,7 @@ export const shutdown: readonly Guard[] = [
   {
     name: 'shutdown-read-only',
     against: 'a write follows the last comparison with the bucket',
-    file: 'src/controller/decide/shutdown.ts',
+    file: 'src/controller/decide/archive-before-shutdown.ts',
     find: 'return primary.report?.superReadOnly &&',
     replace: 'return primary.report &&',
     killers: STOPPED,
@@ -15,7 +15,7 @@ export const shutdown: readonly Guard[] = [
   {
     name: 'shutdown-running-writes',
     against: 'a write that was running commits after the last comparison with the bucket',
-    file: 'src/controller/decide/shutdown.ts',
+    file: 'src/controller/decide/archive-before-shutdown.ts',
     find: '!primary.report.becomingReadOnly',
     replace: 'true',
     killers: ['src/controller/decide/hibernation.test.ts'],
@@ -23,7 +23,7 @@ export const shutdown: readonly Guard[] = [
   {
     name: 'shutdown-recorded-first',
     against: 'the members stop, and the status has an older GTID set as their last one',
-    file: 'src/controller/decide/shutdown.ts',
+    file: 'src/controller/decide/archive-before-shutdown.ts',
     find: '!live || live.executed !== executed',
     replace: '!live',
     killers: ['src/controller/decide/hibernation.test.ts'],
@@ -39,7 +39,7 @@ export const shutdown: readonly Guard[] = [
   {
     name: 'stopped-writes-missing',
     against: 'a hibernated Mysql is Protected although the bucket lacks writes',
-    file: 'src/controller/features/backup/facts-missing-writes.ts',
+    file: 'src/controller/features/backup/facts-writes-not-backed-up.ts',
     find: '!contains(transactions, written.transactions)',
     replace: 'false',
     killers: STOPPED,
@@ -48,7 +48,7 @@ export const shutdown: readonly Guard[] = [
   {
     name: 'stopped-unknown',
     against: 'a hibernated Mysql is Protected although nobody has seen its last writes',
-    file: 'src/controller/features/backup/facts-missing-writes.ts',
+    file: 'src/controller/features/backup/facts-writes-not-backed-up.ts',
     find: 'if (written.isComplete) return',
     replace: 'if (true) return',
     killers: STOPPED,
@@ -56,7 +56,7 @@ export const shutdown: readonly Guard[] = [
   {
     name: 'backup-during-sleep',
     against: 'a Mysql that sleeps every night is never backed up',
-    file: 'src/controller/features/backup/desired-deadline.ts',
+    file: 'src/controller/features/backup/desired-next-backup-deadline.ts',
     find: 'return contains(parseGtidSet(held), parseGtidSet(written));',
     replace: 'return true;',
     killers: STOPPED,

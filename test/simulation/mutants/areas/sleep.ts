@@ -47,7 +47,7 @@ export const sleep: readonly Guard[] = [
   {
     name: 'wake-old-template',
     against: 'a bad image that was set during sleep hits all members at once',
-    file: 'src/controller/decide/non-disruptive.ts',
+    file: 'src/controller/decide/non-disruptive-steps.ts',
     find: '!isHeldBack(facts, change) &&',
     replace: "(change.kind !== 'Service' || !isHeldBack(facts, change)) &&",
     killers: SLEEP,

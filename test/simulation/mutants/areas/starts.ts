@@ -5,10 +5,10 @@ export const starts: readonly Guard[] = [
   {
     name: 'start-is-running',
     against: 'a member is made writable alone while its group is starting',
-    file: 'src/mysql/client/client.ts',
+    file: 'src/mysql/client/members-client.ts',
     find: '(await isStarting(session)) || ',
     replace: '',
-    killers: ['src/mysql/group/failed-start.test.ts'],
+    killers: ['src/mysql/group/record-failed-start.test.ts'],
   },
   {
     name: 'growth-backs-off',
@@ -21,10 +21,10 @@ export const starts: readonly Guard[] = [
   {
     name: 'growth-relay-log',
     against: 'a member serves alone without the writes that its group has received',
-    file: 'src/controller/decide/standalone-to-group.ts',
+    file: 'src/controller/decide/standalone-to-group-retries.ts',
     find: '!hasAppliedAll(bootstrapMember)',
     replace: 'false',
-    killers: ['src/controller/decide/standalone-to-group.test.ts'],
+    killers: ['src/controller/decide/standalone-to-group-retries.test.ts'],
   },
   {
     name: 'growth-is-over',
@@ -53,25 +53,25 @@ export const starts: readonly Guard[] = [
   {
     name: 'only-for-a-donor',
     against: 'an image whose members cannot join is rolled out to the others',
-    file: 'src/controller/decide/missing-donor.ts',
+    file: 'src/controller/decide/upgrade-clone-donor.ts',
     find: 'needsClone(view.trouble) &&',
     replace: '',
-    killers: ['src/controller/decide/missing-donor.test.ts'],
+    killers: ['src/controller/decide/upgrade-clone-donor.test.ts'],
   },
   {
     name: 'only-across-series',
     against: 'a clone that fails for any reason lets a rolling update go on without its member',
-    file: 'src/controller/decide/missing-donor.ts',
+    file: 'src/controller/decide/upgrade-clone-donor.ts',
     find: '!online.some((donor) => canCloneFrom(donor, view))',
     replace: 'true',
-    killers: ['src/controller/decide/missing-donor.test.ts'],
+    killers: ['src/controller/decide/upgrade-clone-donor.test.ts'],
   },
   {
     name: 'not-while-catching-up',
     against: 'a rolling update deletes a pod while another member recovers from the binary logs',
-    file: 'src/controller/decide/missing-donor.ts',
+    file: 'src/controller/decide/upgrade-clone-donor.ts',
     find: '!view.listed && ',
     replace: '',
-    killers: ['src/controller/decide/missing-donor.test.ts'],
+    killers: ['src/controller/decide/upgrade-clone-donor.test.ts'],
   },
 ];

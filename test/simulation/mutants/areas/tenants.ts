@@ -43,7 +43,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'tenant-unlisted',
     against: 'all accounts are locked because the objects may not be listed',
-    file: 'src/kubernetes/databases.ts',
+    file: 'src/kubernetes/list-and-admit-mysql-databases.ts',
     find: 'error.code === 404)) return undefined',
     replace: 'error.code === 404)) return []',
     killers: MODELLED,
@@ -103,7 +103,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'spec-drops-once',
     against: 'an entry drops a later user of its name',
-    file: 'src/mysql/accounts/users.ts',
+    file: 'src/mysql/accounts/apply-users-and-databases.ts',
     find: 'id && id !== before?.drops?.[field]',
     replace: 'id',
     killers: GUARDS,
@@ -145,7 +145,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'tenant-keeps-share',
     against: "a new user or a raised limit takes a working account's connections",
-    file: 'src/mysql/tenants/quota-shares.ts',
+    file: 'src/mysql/tenants/divide-connection-quota.ts',
     find: 'raise(working, heldShare);',
     replace: '',
     killers: MODELLED,
@@ -213,7 +213,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'spec-earlier-drops',
     against: 'a revert repeats a drop of an earlier release',
-    file: 'src/mysql/accounts/users.ts',
+    file: 'src/mysql/accounts/apply-users-and-databases.ts',
     find: 'await drops.recordEarlierDrops(before);',
     replace: '',
     killers: GUARDS,

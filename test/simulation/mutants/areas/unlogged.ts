@@ -71,10 +71,10 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'marks-on-volume',
     against: 'a restart hides a load that the operator has not seen',
-    file: 'src/agent/tasks/unlogged/evidence.ts',
+    file: 'src/agent/tasks/unlogged/collect-evidence.ts',
     find: 'await port.loadMarks()',
     replace: '{}',
-    killers: ['src/agent/tasks/unlogged/evidence.test.ts'],
+    killers: ['src/agent/tasks/unlogged/collect-evidence.test.ts'],
   },
   {
     name: 'keeps-written-member',
@@ -87,7 +87,7 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'backup-after-unlogged',
     against: 'no backup follows writes that the archive lacks',
-    file: 'src/controller/features/backup/desired-outdated-backup.ts',
+    file: 'src/controller/features/backup/desired-detect-outdated-backup.ts',
     find: 'unsafeSetting, unloggedSession, ',
     replace: 'unsafeSetting, ',
     killers: RECONCILE,
@@ -95,9 +95,9 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'donor-with-rows',
     against: 'a backup copies a member that lacks the rows',
-    file: 'src/backup/full/donors.ts',
+    file: 'src/backup/full/choose-donors.ts',
     find: 'mayDiffer ? [primary] : online',
     replace: 'online',
-    killers: ['src/backup/full/donors.test.ts'],
+    killers: ['src/backup/full/choose-donors.test.ts'],
   },
 ];

@@ -21,15 +21,15 @@ export const unsafe: readonly Guard[] = [
   {
     name: 'unsafe-by-set',
     against: 'a backup that ran during a conversion counts as having its rows',
-    file: 'src/backup/status/unsafe-transactions.ts',
+    file: 'src/backup/status/unsafe-transaction-since-backup.ts',
     find: 'contains(held, parseGtidSet(unsafe.gtid))',
     replace: 'millisOf(time) > millisOf(unsafe.committedAt)',
-    killers: ['src/backup/status/unsafe-transactions.test.ts'],
+    killers: ['src/backup/status/unsafe-transaction-since-backup.test.ts'],
   },
   {
     name: 'unsafe-refused',
     against: 'a restore replays a conversion of an empty table, and reports success',
-    file: 'src/backup/restore/unsafe-transactions.ts',
+    file: 'src/backup/restore/handle-unsafe-transactions.ts',
     find: 'if (!lacking) return',
     replace: 'if (true) return',
     killers: ['src/backup/restore/point-in-time.test.ts'],
@@ -41,7 +41,7 @@ export const unsafe: readonly Guard[] = [
     file: 'src/plugin/dump/import/rewrite.ts',
     find: 'if (chosen) refuseOthers(statement, chosen);',
     replace: '',
-    killers: ['src/plugin/dump/import/target-databases.test.ts'],
+    killers: ['src/plugin/dump/import/find-written-databases.test.ts'],
   },
   {
     name: 'import-checked',
@@ -64,7 +64,7 @@ export const unsafe: readonly Guard[] = [
   {
     name: 'import-check-harmless',
     against: 'the check of a dump calls a stored function that writes',
-    file: 'src/plugin/dump/import/trial-run.ts',
+    file: 'src/plugin/dump/import/validate-on-server.ts',
     find: '!item.is(MAY_WRITE) &&',
     replace: '',
     killers: ['src/plugin/dump/import/dry-run.test.ts'],
@@ -72,7 +72,7 @@ export const unsafe: readonly Guard[] = [
   {
     name: 'import-values-kept',
     against: 'an import leaves out the values of a column that is no longer generated',
-    file: 'src/plugin/dump/import/generated-columns.ts',
+    file: 'src/plugin/dump/import/drop-generated-column-values.ts',
     find: 'this.#tables.clear();',
     replace: 'return;',
     killers: ['src/plugin/dump/import/dry-run.test.ts'],
@@ -80,9 +80,9 @@ export const unsafe: readonly Guard[] = [
   {
     name: 'import-not-as-root',
     against: "an import lets a team's view run as root",
-    file: 'src/plugin/dump/import/definers.ts',
+    file: 'src/plugin/dump/import/rewrite-definers.ts',
     find: ' && !tenantOwnerAccounts && !rights?.isAdministrator(known)',
     replace: '',
-    killers: ['src/plugin/dump/import/definers.test.ts'],
+    killers: ['src/plugin/dump/import/rewrite-definers.test.ts'],
   },
 ];

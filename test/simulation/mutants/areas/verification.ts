@@ -61,7 +61,7 @@ export const verification: readonly Guard[] = [
   {
     name: 'difference-unprotects',
     against: 'a restore differs from the live data, and the Mysql does not say so',
-    file: 'src/controller/features/backup/facts-protection.ts',
+    file: 'src/controller/features/backup/facts-protected-condition.ts',
     find: "if (difference) return fails('RestoreDiffers', difference);",
     replace: '',
     killers: STATUS,
@@ -69,7 +69,7 @@ export const verification: readonly Guard[] = [
   {
     name: 'uncompared-is-unknown',
     against: 'no verification compares the rows, and the Mysql stays Protected',
-    file: 'src/controller/features/backup/facts-protection.ts',
+    file: 'src/controller/features/backup/facts-protected-condition.ts',
     find: 'if (doubt) return',
     replace: 'if (doubt && !good) return',
     killers: STATUS,
@@ -101,15 +101,15 @@ export const verification: readonly Guard[] = [
   {
     name: 'only-scratch-is-emptied',
     against: 'a restore removes its work from the volume of a member',
-    file: 'src/controller/desired/job-cleanup.ts',
+    file: 'src/controller/desired/job-scratch-volume-cleanup.ts',
     find: 'if (!data.ephemeral) return steps;',
     replace: '',
-    killers: ['src/controller/desired/job-cleanup.test.ts'],
+    killers: ['src/controller/desired/job-scratch-volume-cleanup.test.ts'],
   },
   {
     name: 'lost-restore-waits',
     against: 'a second restore writes to a volume that a pod on a lost node may still have',
-    file: 'src/controller/decide/non-disruptive.ts',
+    file: 'src/controller/decide/non-disruptive-steps.ts',
     find: "kind === 'backup' || kind === 'verify'",
     replace: 'kind',
     killers: ['src/controller/reconcile.lost-node.test.ts'],

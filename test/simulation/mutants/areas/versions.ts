@@ -37,10 +37,10 @@ export const versions: readonly Guard[] = [
   {
     name: 'stack-of-the-group',
     against: 'an upgrade from before 8.0.27 stands at its first member',
-    file: 'src/mysql/client/client.ts',
+    file: 'src/mysql/client/members-client.ts',
     find: '? group.stack',
     replace: `? 'MYSQL'`,
-    killers: ['src/mysql/client/client.test.ts'],
+    killers: ['src/mysql/client/members-client.test.ts'],
   },
   {
     name: 'newer-view',

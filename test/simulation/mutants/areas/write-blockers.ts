@@ -21,7 +21,7 @@ export const writeBlockers: readonly Guard[] = [
   {
     name: 'blocked-is-no-outage',
     against: 'a group with a blocked primary is stopped at its first doubtful answer',
-    file: 'src/controller/facts/outage.ts',
+    file: 'src/controller/facts/outage-duration.ts',
     find: "!hasBlockedPrimary(conditionOf(status, 'Available')?.reason) &&",
     replace: '',
     killers: ['src/controller/decide/not-writable.test.ts'],
@@ -29,9 +29,9 @@ export const writeBlockers: readonly Guard[] = [
   {
     name: 'blocker-outlives-agent',
     against: 'a new agent withdraws a blocker that lasts',
-    file: 'src/agent/tasks/write-blockers.ts',
+    file: 'src/agent/tasks/report-write-blockers.ts',
     find: 'memory.set(lasting);',
     replace: '',
-    killers: ['src/agent/tasks/write-blockers.test.ts'],
+    killers: ['src/agent/tasks/report-write-blockers.test.ts'],
   },
 ];

@@ -1,8 +1,8 @@
 /** Connects the agent's task for `spec.initSql` to a simulated server. */
 
-import { type InitSqlPort, OVERALL_ENTRY } from '../../../../agent/tasks/init-sql/port.ts';
-import { connected } from './agent-session.ts';
-import type { AgentPod } from './pod.ts';
+import { type InitSqlPort, OVERALL_ENTRY } from '../../../../agent/tasks/init-sql/io-interface.ts';
+import type { AgentPod } from './agent-pod-interface.ts';
+import { connected } from './member-status-session.ts';
 
 const noSql = (): Promise<never> => Promise.reject(new Error('a modelled server runs no SQL'));
 

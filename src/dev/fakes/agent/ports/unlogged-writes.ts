@@ -1,10 +1,10 @@
 /** Lets the agent find evidence of unlogged writes on a simulated server, and compare the members' tables. */
 
-import type { EvidencePort } from '../../../../agent/tasks/unlogged/evidence.ts';
-import type { MemberComparisonPort } from '../../../../agent/tasks/unlogged/member-comparison.ts';
+import type { EvidencePort } from '../../../../agent/tasks/unlogged/collect-evidence.ts';
+import type { MemberComparisonPort } from '../../../../agent/tasks/unlogged/compare-member-data.ts';
 import { formatGtidSet } from '../../../../mysql/gtid.ts';
-import { connected } from './agent-session.ts';
-import type { AgentPod } from './pod.ts';
+import type { AgentPod } from './agent-pod-interface.ts';
+import { connected } from './member-status-session.ts';
 
 export const evidencePort = (pod: AgentPod): EvidencePort => ({
   memoryTables: async () => [],

@@ -3,15 +3,15 @@
  * their CRD's schema.
  */
 
-import { builtInDefaults } from './defaults.ts';
+import { builtInDefaults } from './built-in-defaults.ts';
+import { applyDefaults, prune } from './crd-defaults-and-pruning.ts';
 import { dropEmpties } from './drop-empty-fields.ts';
-import { copy, type JsonObject, textAt } from './json.ts';
+import { copy, type JsonObject, textAt } from './json-helpers.ts';
 import { apiVersionOf, type Kind } from './kinds.ts';
-import { metadataFaults, pruneMetadata } from './metadata.ts';
-import { applyDefaults, prune } from './schema.ts';
 import { invalid, StatusError } from './status-error.ts';
-import { validate } from './validate.ts';
 import { builtInFaults } from './validate-built-in.ts';
+import { validate } from './validate-custom-resource.ts';
+import { metadataFaults, pruneMetadata } from './validate-metadata.ts';
 
 /**
  * Removes unknown fields from `object`, fills in its defaults and validates it, all in place. `onDropped`

@@ -4,8 +4,8 @@
  */
 import { type CelInput, CelScalar, celEnv, celFunc, celMethod, isCelError, parse, plan } from '@bufbuild/cel';
 import { quantity } from '../../../../kubernetes/quantity.ts';
-import { isObject, type Json, typeOf } from './json.ts';
-import { propertyOf, type Rule, type Schema } from './schema.ts';
+import { propertyOf, type Rule, type Schema } from './crd-defaults-and-pruning.ts';
+import { isObject, type Json, typeOf } from './json-helpers.ts';
 import type { FieldError } from './status-error.ts';
 
 /**

@@ -2,9 +2,9 @@
  * Implements deletion and garbage collection. An object that must wait for finalizers or the kubelet first
  * gets a deletionTimestamp. When it is removed, the objects that it owned are deleted too.
  */
-import { at, type JsonObject, metadataOf, textAt } from './json.ts';
+import { at, type JsonObject, metadataOf, textAt } from './json-helpers.ts';
 import { customKinds, type Kind, resourceKey } from './kinds.ts';
-import { isTerminating, timestamp, uidOf } from './objects.ts';
+import { isTerminating, timestamp, uidOf } from './object-accessors.ts';
 import { ownerUids, type Store, type Stored } from './store.ts';
 
 export interface DeleteOptions {

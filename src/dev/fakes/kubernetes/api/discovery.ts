@@ -2,7 +2,7 @@
  * Builds the discovery documents of API groups, versions and resources, which kubectl requests before any
  * command.
  */
-import type { JsonObject } from './json.ts';
+import type { JsonObject } from './json-helpers.ts';
 import { apiVersionOf, type Kind } from './kinds.ts';
 
 const VERBS = ['create', 'delete', 'deletecollection', 'get', 'list', 'patch', 'update', 'watch'];

@@ -2,7 +2,7 @@
  * Drops empty values from the spec of a workload or pod. A real API server was observed to do so, because its
  * Go types omit empty fields. Custom resources keep their empty values.
  */
-import { isObject, type Json, type JsonObject } from './json.ts';
+import { isObject, type Json, type JsonObject } from './json-helpers.ts';
 import type { Kind } from './kinds.ts';
 
 /**

@@ -2,7 +2,7 @@
  * Converts Events between core/v1 and events.k8s.io/v1, which have different names for the same fields. All
  * Events are stored as core/v1.
  */
-import { at, type JsonObject } from './json.ts';
+import { at, type JsonObject } from './json-helpers.ts';
 import type { Kind } from './kinds.ts';
 
 const isNew = ({ kind, group }: Kind): boolean => kind === 'Event' && group === 'events.k8s.io';

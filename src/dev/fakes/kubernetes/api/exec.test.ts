@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, test } from 'node:test';
 import { WebSocket } from 'ws';
-import { Api } from './api.ts';
+import { Api } from './api-verbs.ts';
 import type { ExecRequest, ExecRun } from './exec.ts';
 import { serveApi } from './server.ts';
 

@@ -2,8 +2,9 @@
  * Tracks an object's field managers and the fields that each owns. They are stored separately from the
  * object, and sent to clients as managedFields.
  */
-import { type FieldSet, fromFieldsV1, type Path, toFieldsV1 } from './field-sets.ts';
-import { isObject, type Json, type JsonObject, same, textAt } from './json.ts';
+
+import { isObject, type Json, type JsonObject, same, textAt } from './json-helpers.ts';
+import { type FieldSet, fromFieldsV1, type Path, toFieldsV1 } from './managed-field-paths.ts';
 
 export interface Manager {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** Writes a JSON response in the form that the Kubernetes API server uses. */
 import type { ServerResponse } from 'node:http';
-import type { JsonObject } from './json.ts';
+import type { JsonObject } from './json-helpers.ts';
 
 export function send(
   response: ServerResponse,

@@ -2,8 +2,9 @@
  * Describes the kinds that the fake API server serves: the built-in ones that the operator and its users
  * need, and those of CustomResourceDefinitions.
  */
-import { at, isObject, type Json, type JsonObject, textAt } from './json.ts';
-import type { Schema } from './schema.ts';
+
+import type { Schema } from './crd-defaults-and-pruning.ts';
+import { at, isObject, type Json, type JsonObject, textAt } from './json-helpers.ts';
 
 export interface Kind {
   readonly group: string;

@@ -2,9 +2,10 @@
  * Builds the OpenAPI documents that kubectl needs for `kubectl explain`, and to detect that the server
  * validates fields.
  */
-import type { Json, JsonObject } from './json.ts';
+
+import type { Schema } from './crd-defaults-and-pruning.ts';
+import type { Json, JsonObject } from './json-helpers.ts';
 import { apiVersionOf, type Kind } from './kinds.ts';
-import type { Schema } from './schema.ts';
 
 /**
  * A protobuf OpenAPI v2 document that contains only `swagger: "2.0"`. kubectl validates the items of a List

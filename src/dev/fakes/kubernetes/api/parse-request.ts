@@ -1,10 +1,10 @@
 /** Parses the query, headers and body of a request to the fake API server. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { parse as parseYaml } from 'yaml';
-import { messageOf } from '../../../../util/message-of.ts';
-import type { PatchType, WriteOptions } from './api.ts';
+import { messageOf } from '../../../../util/error-message.ts';
+import type { PatchType, WriteOptions } from './api-verbs.ts';
 import type { DeleteOptions } from './deletion.ts';
-import { isObject, type Json, type JsonObject, textAt } from './json.ts';
+import { isObject, type Json, type JsonObject, textAt } from './json-helpers.ts';
 import type { Kind } from './kinds.ts';
 import { fromProtobuf, PROTOBUF } from './protobuf.ts';
 import { fieldSelector, labelSelector, type Selector } from './selectors.ts';

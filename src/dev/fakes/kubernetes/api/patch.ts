@@ -3,8 +3,8 @@
  * last for built-in kinds.
  */
 import fastJsonPatch, { type Operation } from 'fast-json-patch';
-import { copy, isObject, type Json, type JsonObject, same } from './json.ts';
-import { itemKey, type Shape } from './list-types.ts';
+import { copy, isObject, type Json, type JsonObject, same } from './json-helpers.ts';
+import { itemKey, type Shape } from './list-merge-strategies.ts';
 import { StatusError } from './status-error.ts';
 
 /**

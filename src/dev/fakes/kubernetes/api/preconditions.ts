@@ -2,7 +2,7 @@
  * Checks the preconditions of a write: any name, UID or resourceVersion in the request must match the live
  * object.
  */
-import { type JsonObject, metadataOf, textAt } from './json.ts';
+import { type JsonObject, metadataOf, textAt } from './json-helpers.ts';
 import type { Kind } from './kinds.ts';
 import { conflict, invalid, StatusError } from './status-error.ts';
 import type { Stored } from './store.ts';

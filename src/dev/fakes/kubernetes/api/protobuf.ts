@@ -3,7 +3,7 @@
  * No encoder is needed, because kubectl accepts JSON responses.
  */
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
-import { isObject, type Json, type JsonObject } from './json.ts';
+import { isObject, type Json, type JsonObject } from './json-helpers.ts';
 import { MESSAGES } from './protobuf-messages.ts';
 import { StatusError } from './status-error.ts';
 

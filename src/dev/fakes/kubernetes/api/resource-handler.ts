@@ -3,20 +3,20 @@
  * with JSON, a Table or a watch stream.
  */
 import type { ServerResponse } from 'node:http';
-import type { Api, WriteOptions } from './api.ts';
+import type { Api, WriteOptions } from './api-verbs.ts';
 import { defaultPropagation } from './deletion.ts';
 import { toManagedFields } from './field-managers.ts';
-import { isObject, type JsonObject, metadataOf, textAt } from './json.ts';
+import { isObject, type JsonObject, metadataOf, textAt } from './json-helpers.ts';
 import { send } from './json-response.ts';
 import { apiVersionOf, type Kind } from './kinds.ts';
-import { listPage, type Page } from './list.ts';
-import { objectsAt } from './objects.ts';
+import { toTable } from './kubectl-table.ts';
+import { objectsAt } from './object-accessors.ts';
+import { listPage, type Page } from './paginate-list.ts';
 import type { ParsedRequest } from './parse-request.ts';
-import type { Route } from './route.ts';
+import type { Route } from './parse-resource-path.ts';
 import { toScale, withScale } from './scale.ts';
 import { everything } from './selectors.ts';
 import { StatusError } from './status-error.ts';
-import { toTable } from './table.ts';
 import { bookmark, type WatchEvent, watch } from './watch.ts';
 
 export interface ResourceHandlerOptions {

@@ -1,7 +1,7 @@
 /**
  * Implements the scale subresource, which presents the replica count of any scalable kind as a Scale object.
  */
-import { at, copy, isObject, type Json, type JsonObject, metadataOf, textAt } from './json.ts';
+import { at, copy, isObject, type Json, type JsonObject, metadataOf, textAt } from './json-helpers.ts';
 import type { Kind } from './kinds.ts';
 import { StatusError } from './status-error.ts';
 

@@ -1,5 +1,5 @@
 /** Parses the label selectors and field selectors of a request's query. */
-import { at, type Json, type JsonObject, textAt } from './json.ts';
+import { at, type Json, type JsonObject, textAt } from './json-helpers.ts';
 import type { Kind } from './kinds.ts';
 import { StatusError } from './status-error.ts';
 

@@ -10,17 +10,17 @@ import {
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { messageOf } from '../../../../util/message-of.ts';
-import type { Api } from './api.ts';
+import { messageOf } from '../../../../util/error-message.ts';
+import type { Api } from './api-verbs.ts';
 import { coreVersions, group, groupList, resourceList, version } from './discovery.ts';
 import { type Exec, serveExec } from './exec.ts';
-import type { JsonObject } from './json.ts';
+import type { JsonObject } from './json-helpers.ts';
 import { send } from './json-response.ts';
 import { document, EMPTY_V2, index } from './openapi.ts';
 import { isLocalRequest } from './origin-check.ts';
 import { ParsedRequest } from './parse-request.ts';
+import { parseRoute } from './parse-resource-path.ts';
 import { ResourceHandler, type ResourceHandlerOptions } from './resource-handler.ts';
-import { parseRoute } from './route.ts';
 import { StatusError } from './status-error.ts';
 
 export interface ServerOptions extends ResourceHandlerOptions {

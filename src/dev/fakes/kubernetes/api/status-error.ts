@@ -1,7 +1,7 @@
 /**
  * Defines the fake API server's errors, with the same codes, reasons, messages and details as in Kubernetes.
  */
-import type { Json, JsonObject } from './json.ts';
+import type { Json, JsonObject } from './json-helpers.ts';
 
 export type Reason =
   | 'BadRequest'

@@ -5,7 +5,7 @@
  */
 
 import type { Managers } from './field-managers.ts';
-import { type JsonObject, textAt } from './json.ts';
+import { type JsonObject, textAt } from './json-helpers.ts';
 import { StatusError } from './status-error.ts';
 
 export interface Stored {

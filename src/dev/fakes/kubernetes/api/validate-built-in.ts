@@ -4,7 +4,7 @@
  */
 import { quantity } from '../../../../kubernetes/quantity.ts';
 import { scheduleFault } from './cron-schedule.ts';
-import { at, isObject, type Json, type JsonObject, same, textAt } from './json.ts';
+import { at, isObject, type Json, type JsonObject, same, textAt } from './json-helpers.ts';
 import type { Kind } from './kinds.ts';
 import { type FieldError, StatusError } from './status-error.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Api } from './api.ts';
-import { textAt } from './json.ts';
-import { listPage } from './list.ts';
+import { Api } from './api-verbs.ts';
+import { textAt } from './json-helpers.ts';
+import { listPage } from './paginate-list.ts';
 import { everything } from './selectors.ts';
 import { Store } from './store.ts';
 import { watch } from './watch.ts';

@@ -2,10 +2,10 @@
  * Implements watches. A client first gets the existing objects or the changes since a resource version, and
  * then every new change.
  */
-import type { Api } from './api.ts';
+import type { Api } from './api-verbs.ts';
 import { presented } from './event-conversion.ts';
 import { toManagedFields } from './field-managers.ts';
-import { type JsonObject, metadataOf } from './json.ts';
+import { type JsonObject, metadataOf } from './json-helpers.ts';
 import { apiVersionOf, type Kind, resourceKey } from './kinds.ts';
 import { labelSelector, type Selector } from './selectors.ts';
 import { StatusError } from './status-error.ts';

@@ -2,13 +2,13 @@
  * The fake CronJob controller, which starts Jobs on schedule and removes old ones. It is level-triggered,
  * like the real controller.
  */
-import type { Api } from '../api/api.ts';
+import type { Api } from '../api/api-verbs.ts';
 import { scheduleOf } from '../api/cron-schedule.ts';
-import { at, isObject, type JsonObject, same, textAt } from '../api/json.ts';
+import { at, isObject, type JsonObject, same, textAt } from '../api/json-helpers.ts';
 import type { Kind } from '../api/kinds.ts';
-import { isTerminating, nameOf, namespaceOf, objectsAt, timestamp, uidOf } from '../api/objects.ts';
+import { isTerminating, nameOf, namespaceOf, objectsAt, timestamp, uidOf } from '../api/object-accessors.ts';
 import { endOf } from './job-status.ts';
-import { controllerOf, fromTemplate, reference } from './owner.ts';
+import { controllerOf, fromTemplate, reference } from './owner-references.ts';
 import { recordEvent } from './record-event.ts';
 import { WorkQueue } from './work-queue.ts';
 

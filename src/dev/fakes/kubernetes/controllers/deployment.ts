@@ -3,10 +3,10 @@
  * replacements are ready. There are no ReplicaSets, so a Deployment owns its pods directly.
  */
 import { hash } from 'node:crypto';
-import type { Api } from '../api/api.ts';
-import { at, type JsonObject, same } from '../api/json.ts';
-import { isReady, isTerminating, nameOf, uidOf } from '../api/objects.ts';
-import { controllerOf, fromTemplate } from './owner.ts';
+import type { Api } from '../api/api-verbs.ts';
+import { at, type JsonObject, same } from '../api/json-helpers.ts';
+import { isReady, isTerminating, nameOf, uidOf } from '../api/object-accessors.ts';
+import { controllerOf, fromTemplate } from './owner-references.ts';
 import { revisionOf } from './statefulset-pods-and-claims.ts';
 import { WorkQueue } from './work-queue.ts';
 

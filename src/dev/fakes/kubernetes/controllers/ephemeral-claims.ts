@@ -1,10 +1,10 @@
 /**
  * Creates the claims of generic ephemeral volumes. Such a claim is owned by its pod and is deleted with it.
  */
-import type { Api } from '../api/api.ts';
-import { at, type JsonObject, textAt } from '../api/json.ts';
-import { nameOf, namespaceOf, objectsAt, uidOf } from '../api/objects.ts';
-import { controllerOf, fromTemplate } from './owner.ts';
+import type { Api } from '../api/api-verbs.ts';
+import { at, type JsonObject, textAt } from '../api/json-helpers.ts';
+import { nameOf, namespaceOf, objectsAt, uidOf } from '../api/object-accessors.ts';
+import { controllerOf, fromTemplate } from './owner-references.ts';
 
 const MANAGER = { manager: 'kube-controller-manager' };
 

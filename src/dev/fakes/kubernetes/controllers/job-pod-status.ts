@@ -3,9 +3,9 @@
  * then all other containers at once. A failed container fails the pod and is not restarted (restartPolicy
  * Never).
  */
-import { type JsonObject, textAt } from '../api/json.ts';
-import { objectsAt, timestamp } from '../api/objects.ts';
-import type { ContainerExit } from './runtime.ts';
+import { type JsonObject, textAt } from '../api/json-helpers.ts';
+import { objectsAt, timestamp } from '../api/object-accessors.ts';
+import type { ContainerExit } from './container-runtime-interface.ts';
 
 export type Phase = 'Pending' | 'Running' | 'Succeeded' | 'Failed';
 

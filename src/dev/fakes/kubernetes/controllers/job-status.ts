@@ -1,6 +1,14 @@
 /** Computes a Job's status and conditions from its pods. */
-import { at, isObject, type JsonObject, textAt } from '../api/json.ts';
-import { conditionOf, isReady, isTerminating, objectsAt, textsAt, timestamp, uidOf } from '../api/objects.ts';
+import { at, isObject, type JsonObject, textAt } from '../api/json-helpers.ts';
+import {
+  conditionOf,
+  isReady,
+  isTerminating,
+  objectsAt,
+  textsAt,
+  timestamp,
+  uidOf,
+} from '../api/object-accessors.ts';
 import { hasEnded, phaseOf } from './pod-status.ts';
 
 /** The finalizer that keeps a Job's pod, even a deleted one, until the Job controller has counted it. */

@@ -3,10 +3,11 @@
  * supports neither indexed nor suspended Jobs, and of podFailurePolicy only Ignore with onPodConditions. It
  * is level-triggered: after each change, it compares the live objects with the spec.
  */
-import type { Api } from '../api/api.ts';
-import { at, type JsonObject, metadataOf, same, textAt } from '../api/json.ts';
+import type { Api } from '../api/api-verbs.ts';
+import { at, type JsonObject, metadataOf, same, textAt } from '../api/json-helpers.ts';
 import type { Kind } from '../api/kinds.ts';
-import { isTerminating, nameOf, namespaceOf, textsAt, uidOf } from '../api/objects.ts';
+import { isTerminating, nameOf, namespaceOf, textsAt, uidOf } from '../api/object-accessors.ts';
+import { quotaExceeded } from './check-pod-quota.ts';
 import {
   deadlineOf,
   endOf,
@@ -19,8 +20,7 @@ import {
   TRACKING_FINALIZER,
   tallyOf,
 } from './job-status.ts';
-import { controllerOf, fromTemplate } from './owner.ts';
-import { quotaExceeded } from './quota.ts';
+import { controllerOf, fromTemplate } from './owner-references.ts';
 import { recordEvent } from './record-event.ts';
 import { WorkQueue } from './work-queue.ts';
 

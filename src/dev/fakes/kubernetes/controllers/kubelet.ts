@@ -2,13 +2,13 @@
  * The fake cluster's only node. It binds volume claims, assigns pod IP addresses, starts containers through
  * the runtime, writes pod statuses, and terminates deleted pods gracefully.
  */
-import type { Api } from '../api/api.ts';
-import { at, type JsonObject, same, textAt } from '../api/json.ts';
+import type { Api } from '../api/api-verbs.ts';
+import { at, type JsonObject, same, textAt } from '../api/json-helpers.ts';
 import type { Kind } from '../api/kinds.ts';
-import { isTerminating, nameOf, namespaceOf, objectsAt, uidOf } from '../api/objects.ts';
-import { environmentsOf } from './environment.ts';
+import { isTerminating, nameOf, namespaceOf, objectsAt, uidOf } from '../api/object-accessors.ts';
+import type { ContainerExit, Running, Runtime } from './container-runtime-interface.ts';
 import { claimNameOf, makeEphemeralClaims, mayUse } from './ephemeral-claims.ts';
-import { filesOf, missingConfigMap, mountFailure } from './mounts.ts';
+import { filesOf, missingConfigMap, mountFailure } from './mounted-files.ts';
 import {
   hasEnded,
   lacksImage,
@@ -18,8 +18,8 @@ import {
   usesDefaultScheduler,
 } from './pod-status.ts';
 import { recordEvent } from './record-event.ts';
-import type { ContainerExit, Running, Runtime } from './runtime.ts';
-import { syncSidecars } from './sidecars.ts';
+import { environmentsOf } from './resolve-container-env.ts';
+import { syncSidecars } from './sync-sidecars.ts';
 import { WorkQueue } from './work-queue.ts';
 
 const MANAGER = { manager: 'kubelet' };

@@ -1,10 +1,10 @@
 /** Builds a pod's status from its scheduling state and the states of its containers. */
-import { at, type Json, type JsonObject, textAt } from '../api/json.ts';
-import { conditionOf, objectsAt, timestamp } from '../api/objects.ts';
-import { imageTrouble } from './images.ts';
+import { at, type Json, type JsonObject, textAt } from '../api/json-helpers.ts';
+import { conditionOf, objectsAt, timestamp } from '../api/object-accessors.ts';
+import type { ContainerExit } from './container-runtime-interface.ts';
+import { imageTrouble } from './image-failures.ts';
 import { progressOf } from './job-pod-status.ts';
-import type { ContainerExit } from './runtime.ts';
-import { CRASHING, CREATING, failedWith } from './sidecars.ts';
+import { CRASHING, CREATING, failedWith } from './sync-sidecars.ts';
 
 export type PodStartState =
   | { readonly is: 'unschedulable'; readonly why: string }

@@ -2,10 +2,10 @@
  * Records Kubernetes Events for the fake controllers. Repeating a message about the same object increments
  * the existing Event's count.
  */
-import type { Api } from '../api/api.ts';
-import { type JsonObject, textAt } from '../api/json.ts';
-import { nameOf, namespaceOf, timestamp, uidOf } from '../api/objects.ts';
-import { reference } from './owner.ts';
+import type { Api } from '../api/api-verbs.ts';
+import { type JsonObject, textAt } from '../api/json-helpers.ts';
+import { nameOf, namespaceOf, timestamp, uidOf } from '../api/object-accessors.ts';
+import { reference } from './owner-references.ts';
 
 export interface EventDetails {
   readonly manager: string;

@@ -1,8 +1,8 @@
 /** Builds the pods and volume claims of a StatefulSet as the real controller does. */
 import { hash } from 'node:crypto';
-import { at, copy, isObject, type Json, type JsonObject, same, sorted, textAt } from '../api/json.ts';
-import { nameOf, objectsAt, uidOf } from '../api/objects.ts';
-import { controlledBy, reference } from './owner.ts';
+import { at, copy, isObject, type Json, type JsonObject, same, sorted, textAt } from '../api/json-helpers.ts';
+import { nameOf, objectsAt, uidOf } from '../api/object-accessors.ts';
+import { controlledBy, reference } from './owner-references.ts';
 
 /** Returns the revision name for a workload's pod template. The same template always gives the same name. */
 export function revisionOf(set: JsonObject): string {

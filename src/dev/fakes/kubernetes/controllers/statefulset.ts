@@ -3,11 +3,11 @@
  * uses: Parallel, OnDelete, retention policies and revisions. It is level-triggered: after each change, it
  * compares the live objects with the spec.
  */
-import type { Api } from '../api/api.ts';
-import { at, type JsonObject, metadataOf, same, textAt } from '../api/json.ts';
+import type { Api } from '../api/api-verbs.ts';
+import { at, type JsonObject, metadataOf, same, textAt } from '../api/json-helpers.ts';
 import type { Kind } from '../api/kinds.ts';
-import { isReady, isTerminating, nameOf, namespaceOf, objectsAt, uidOf } from '../api/objects.ts';
-import { quotaExceeded } from './quota.ts';
+import { isReady, isTerminating, nameOf, namespaceOf, objectsAt, uidOf } from '../api/object-accessors.ts';
+import { quotaExceeded } from './check-pod-quota.ts';
 import { recordEvent } from './record-event.ts';
 import { claimsFor, podFor, revisionOf, revisionOfPod, withOwners } from './statefulset-pods-and-claims.ts';
 import { WorkQueue } from './work-queue.ts';

@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Sql } from '../../../mysql/sql/queryable.ts';
+import type { LogPosition } from '../../tasks/follow/io-interface.ts';
+import { readLogSince } from './detect-writes-in-binlog.ts';
+
+const EMPTY = ['Gtid', 'Query BEGIN', 'Query COMMIT'];
+
+/** Each event has 100 bytes, and the log ends at `end`. */
+async function hasWrites(
+  events: readonly string[],
+  from: LogPosition | undefined,
+  end = 100 * events.length,
+) {
+  const rows = events.map((event, index) => {
+    const [Event_type, Info] = event.split(' ');
+    return { Event_type, Info, End_log_pos: String(100 * (index + 1)) };
+  });
+  const status = [{ File: 'binlog.2', Position: String(end) }];
+  const sql = { rows: async (statement: string) => (statement === 'STATUS' ? status : rows) };
+  return (await readLogSince(sql as unknown as Sql, 'STATUS', from)).hasWrites;
+}
+const START = { file: 'binlog.2', offset: 0 };
+
+test('only empty transactions are no writes', async () => {
+  assert.equal(await hasWrites([], START), false);
+  assert.equal(await hasWrites([...EMPTY, ...EMPTY], START), false);
+  assert.equal(await hasWrites([...EMPTY, 'Gtid', 'Query TRUNCATE'], START), true);
+  assert.equal(await hasWrites(['Gtid', 'Query BEGIN', 'Table_map', 'Write_rows', 'Xid'], START), true);
+});
+
+test('what was not read counts as writes', async () => {
+  assert.equal(await hasWrites(EMPTY, undefined), true);
+  assert.equal(await hasWrites(EMPTY, { file: 'binlog.1', offset: 300 }), true);
+  assert.equal(await hasWrites(EMPTY, START, 400), true);
+});

@@ -1,0 +1,203 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { DOWN, OFFLINE, PRIMARY, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
+import { follow } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import { DEFAULT_REPLICATION } from '../../../mysql/agent-protocol/replica-lag-codecs.ts';
+import { watchingApplier } from './monitor-lag-and-unblock.ts';
+import { type Arrival, stillWaiting } from './track-backlog-age.ts';
+
+function aMember(settings = {}, lock = {}) {
+  const server = { applied: 0, received: 0, weight: 50, isFollower: false, holders: [] as number[] };
+  const killed: number[] = [];
+  const spared = new Set<number>();
+  const run = new TaskRun((context) =>
+    watchingApplier(context, {
+      settings: () => ({ ...DEFAULT_REPLICATION, ...settings }),
+      isFollower: () => server.isFollower,
+      backlog: async () => ({ applied: server.applied, pending: server.received - server.applied }),
+      blockers: async () =>
+        server.holders.map((holder) => ({ waiter: 1, holder, user: 'app', object: 'table a.t', ...lock })),
+      kill: async (id) => !spared.has(id) && killed.push(id) > 0,
+      weight: async () => server.weight,
+      async setWeight(weight) {
+        server.weight = weight;
+      },
+    }),
+  );
+  /** Simulates one transaction per second, with the applier at most `behind` transactions behind. */
+  async function writes(seconds: number, behind: number, status = SECONDARY) {
+    for (let left = seconds; left > 0; left -= 1) {
+      server.received += 1;
+      server.applied = Math.max(server.applied, server.received - behind);
+      await run.ticks(1, status);
+    }
+  }
+  return { server, killed, spared, run, writes, lag: () => run.publisher.published('lag') };
+}
+const STUCK = 1e6;
+
+describe('the lag', () => {
+  test('is no news while a busy applier keeps up', async () => {
+    const { writes, lag, run, server } = aMember();
+    await writes(200, 3);
+    assert.deepEqual([lag(), run.publisher.changeCount, server.weight], [{ seconds: 0 }, 0, 50]);
+  });
+
+  test('passes the bound on time, also across a new agent and a slow server', async () => {
+    const { writes, lag, run } = aMember();
+    await writes(40, STUCK);
+    run.restart();
+    await writes(3, STUCK, DOWN);
+    await writes(18, STUCK);
+    assert.deepEqual(lag(), { seconds: 60 });
+    await writes(1, STUCK);
+    assert.deepEqual(lag(), { seconds: 60, isLagging: true });
+  });
+
+  test('does not flap around the bound, and ends after 30 s within half of it', async () => {
+    const { writes, lag, run } = aMember();
+    await writes(70, STUCK);
+    for (const behind of [55, 65, 40, 65, 40]) {
+      await writes(40, behind);
+      assert.equal(lag()?.isLagging, true);
+    }
+    await writes(29, 0);
+    assert.deepEqual(lag(), { seconds: 0, isLagging: true });
+    const { changeCount } = run.publisher;
+    await writes(1, 0);
+    assert.deepEqual([lag(), run.publisher.changeCount], [{ seconds: 0 }, changeCount + 1]);
+  });
+
+  test('has no bound at 0, and is forgotten outside the group', async () => {
+    const { writes, lag } = aMember({ maxLagSeconds: 0 });
+    await writes(130, STUCK);
+    assert.deepEqual(lag(), { seconds: 120 });
+    await writes(1, STUCK, OFFLINE);
+    assert.equal(lag(), undefined);
+  });
+
+  test('of hours takes little memory, and is never understated', () => {
+    let waiting: readonly Arrival[] = [];
+    for (let at = 1; at <= 10_000; at += 1) waiting = stillWaiting(waiting, { applied: 0, pending: at }, at);
+    assert.ok(waiting.length <= 256);
+    for (const applied of [0, 777, 5_000, 9_990]) {
+      const [{ at } = assert.fail()] = stillWaiting(waiting, { applied, pending: 10_000 - applied }, 10_001);
+      assert.ok(at <= applied + 1 && at > applied - 100, `${at} for ${applied}`);
+    }
+  });
+});
+
+describe('a session that blocks the applier', () => {
+  test('is ended once, after the grace period; the next one gets only a second', async () => {
+    const { writes, server, killed, run } = aMember();
+    server.holders = [7];
+    await writes(30, STUCK);
+    assert.deepEqual(killed, []);
+    await writes(3, STUCK);
+    assert.deepEqual(killed, [7]);
+    assert.equal(
+      run.publisher.published('ended_blockers')?.ended[0]?.sessions,
+      'session 7 of app (a lock on table a.t)',
+    );
+    server.holders = [8, 9];
+    await writes(1, STUCK);
+    server.holders = [9];
+    await writes(1, STUCK);
+    assert.deepEqual(killed, [7, 9]);
+  });
+
+  test('is ended later if it had to be spared, as on a full volume', async () => {
+    const { writes, server, killed, spared } = aMember();
+    server.holders = [7];
+    spared.add(7);
+    await writes(40, STUCK);
+    spared.clear();
+    await writes(2, STUCK);
+    assert.deepEqual(killed, [7]);
+  });
+
+  for (const [when, channel, ended] of [
+    ['is ended once the channel is behind by the grace period', 'running 30 - - -', [7]],
+    ['is ended at the cutover', 'running 0 - applying -', [7]],
+    ['stays while a promotion waits for its source', 'running 10 - writable -', []],
+  ] as const)
+    test(`of a follower ${when}`, async () => {
+      const { writes, server, killed, run } = aMember();
+      server.holders = [7];
+      server.isFollower = true;
+      run.publisher.publish('follow', follow.read(channel));
+      await writes(7, 0, PRIMARY);
+      assert.deepEqual(killed, ended);
+    });
+
+  test('is spared if it is the next attempt of a clone, also by a new agent, but not after an election', async () => {
+    const { writes, server, killed, run } = aMember({}, { isClone: true });
+    server.holders = [7, 8];
+    await writes(40, STUCK);
+    run.restart();
+    server.holders = [9];
+    await writes(100, STUCK);
+    assert.deepEqual(killed, [7, 8]);
+    await writes(1, STUCK, PRIMARY);
+    assert.deepEqual(killed, [7, 8, 9]);
+  });
+
+  test('of a follower is named for as long as it holds up the channel', async () => {
+    const { writes, server, run, lag } = aMember({ applierGracePeriodSeconds: 600 });
+    server.holders = [7];
+    server.isFollower = true;
+    run.publisher.publish('follow', follow.read('running 30 - - -'));
+    await writes(7, 0, PRIMARY);
+    assert.match(lag()?.blockedBy ?? '', /^session 7 of app/);
+    server.holders = [];
+    await writes(1, 0, PRIMARY);
+    assert.equal(lag(), undefined);
+  });
+
+  test('is named while a long grace period lets it stay', async () => {
+    const { writes, server, lag } = aMember({ applierGracePeriodSeconds: 600 });
+    server.holders = [7];
+    await writes(70, STUCK);
+    assert.match(lag()?.blockedBy ?? '', /^session 7 of app/);
+  });
+
+  for (const [name, status] of Object.entries({ '8.0': { ...PRIMARY, isTakingOver: true }, '5.7': PRIMARY }))
+    test(`is ended at once on an elected primary of ${name}`, async () => {
+      const { writes, server, killed } = aMember();
+      server.holders = [7];
+      await writes(2, STUCK);
+      await writes(1, STUCK, status);
+      assert.deepEqual(killed, [7]);
+    });
+
+  test('on a serving primary is ended only for the channel of a follower, after the grace period', async () => {
+    const { writes, server, killed } = aMember();
+    server.holders = [7];
+    await writes(60, 5, PRIMARY);
+    server.isFollower = true;
+    await writes(30, 5, PRIMARY);
+    assert.deepEqual(killed, []);
+    await writes(1, 5, PRIMARY);
+    assert.deepEqual(killed, [7]);
+  });
+});
+
+describe('the weight', () => {
+  test("falls with the lag, and returns to the user's, also across a new agent", async () => {
+    const { writes, server, run } = aMember();
+    await writes(6, STUCK);
+    assert.equal(server.weight, 25);
+    server.weight = 90;
+    await writes(5, STUCK);
+    assert.equal(server.weight, 30);
+    run.restart();
+    await writes(6, 0);
+    assert.equal(server.weight, 90);
+  });
+
+  test('stays while an election may be near', async () => {
+    const { writes, server } = aMember();
+    await writes(20, STUCK, { ...SECONDARY, unreachable: 1 });
+    assert.equal(server.weight, 50);
+  });
+});

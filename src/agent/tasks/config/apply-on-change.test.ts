@@ -1,0 +1,186 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { DOWN, PRIMARY, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
+import { writeValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
+import { applyingConfig } from './apply-on-change.ts';
+import type { Assignments, ConfigPort, SetResult, SpecConfig } from './io-interface.ts';
+
+const DEFAULTS = {
+  back_log: '80',
+  default_time_zone: '',
+  innodb_buffer_pool_size: '100',
+  innodb_page_size: '16384',
+  max_connections: '151',
+  replica_parallel_workers: '4',
+  thread_cache_size: '9',
+  wait_timeout: '28800',
+};
+
+const specOf = (digest: string, entries: readonly string[], pods = 'pods'): SpecConfig => ({
+  stamp: { digest, pods },
+  entries,
+});
+
+function aMember(...entries: string[]) {
+  const member = {
+    wanted: specOf('old', entries),
+    kept: specOf('old', entries),
+    /** The variables that SET GLOBAL has changed. */
+    globals: {} as Assignments,
+    answer: (_: Assignments): SetResult | Promise<SetResult> => ({ is: 'set' }),
+    starts: 1,
+    dryRuns: 0,
+    isCrowded: false,
+    raisedTo: [] as number[],
+    said: () => writeValue('config', run.publisher.published('config')),
+    async change(lines: string[], pods?: string): Promise<string> {
+      member.wanted = specOf('new', lines, pods);
+      await run.ticks(10, PRIMARY);
+      return member.said();
+    },
+  };
+  const port: ConfigPort = {
+    wanted: () => member.wanted,
+    kept: () => member.kept,
+    keep: (config) => void Object.assign(member, { kept: config }),
+    async dryRun(lines) {
+      member.dryRuns += 1;
+      const set = Object.fromEntries(lines.map((line) => line.split(' = ')));
+      const options = new Map(Object.entries(DEFAULTS).map(([name, value]) => [name, set[name] ?? value]));
+      return { lines, options, errors: [], warnings: [] };
+    },
+    respell: async (lines) => lines,
+    validate: async () => undefined,
+    memoryLimit: async () => 1_000,
+    serverStart: async () => String(member.starts),
+    isInstalled: async (name) => name.includes('.'),
+    async setGlobal(assignments) {
+      const result = await member.answer(assignments);
+      if (result.is === 'set') member.globals = { ...member.globals, ...assignments };
+      return result;
+    },
+    isOutOfConnections: async () => member.isCrowded,
+    raiseMaxConnections: async (limit) => void member.raisedTo.push(limit),
+  };
+  const run = new TaskRun((context) => {
+    const task = applyingConfig(context, port);
+    // Ignore the task's errors, as the agent's loop does.
+    return async (tick) => task(tick)?.catch(() => undefined);
+  });
+  return { member, run };
+}
+
+test('a member without spec.config starts no dry run, and its first report is no news', async () => {
+  const { member, run } = aMember();
+  await run.ticks(5, DOWN);
+  assert.equal(member.said(), '');
+  await run.ticks(20, PRIMARY);
+  assert.deepEqual([member.said(), member.dryRuns, run.publisher.changeCount], ['old applied', 0, 0]);
+});
+
+test('a change is set once and kept, and a removed entry gets its default', async () => {
+  const { member, run } = aMember('wait_timeout = 7', 'back_log = 9');
+  const lines = ['back_log = 9', 'default_time_zone = +01:00', 'validate_password.length = 12'];
+  assert.equal(await member.change(lines), 'new applied');
+  await run.ticks(60, PRIMARY);
+  assert.deepEqual(member.globals, {
+    time_zone: '+01:00',
+    'validate_password.length': '12',
+    wait_timeout: undefined,
+  });
+  assert.deepEqual([member.kept, member.dryRuns], [specOf('new', lines), 2]);
+});
+
+for (const [line, said] of Object.entries({
+  'time_zone = UTC': 'new refused unknown variable time_zone',
+  'innodb_page_size = 8192': 'new refused innodb_page_size is fixed at initialization',
+  'replica_parallel_workers = 2': 'new restart for replica_parallel_workers',
+  'innodb_buffer_pool_size = 751': 'new restart for innodb_buffer_pool_size',
+  'maximum_wait_timeout = 9': 'new restart for wait_timeout',
+}))
+  test(`"${line}" reaches neither the server nor its next start`, async () => {
+    const { member } = aMember();
+    assert.equal(await member.change([line]), said);
+    assert.deepEqual([member.globals, member.kept.entries], [{}, []]);
+  });
+
+test('a change that is meant for other pods waits for them', async () => {
+  const { member } = aMember();
+  assert.equal(
+    await member.change(['wait_timeout = 7'], 'larger'),
+    'new restart for another image or memory limit',
+  );
+  assert.deepEqual(member.globals, {});
+});
+
+test('of a change with static variables, only the dynamic ones are kept', async () => {
+  const { member } = aMember('back_log = 9', 'thread_cache_size = 3');
+  member.answer = (set) => ({ is: 'back_log' in set ? 'static' : 'set' });
+  assert.equal(
+    await member.change(['back_log = 33', 'wait_timeout = 7']),
+    'new restart for thread_cache_size back_log',
+  );
+  assert.deepEqual(member.kept, specOf('-', ['back_log = 9', 'wait_timeout = 7', 'thread_cache_size = 3']));
+});
+
+test('a value that the server refuses takes the others back, and a new agent says the same at once', async () => {
+  const { member, run } = aMember('wait_timeout = 7');
+  member.answer = (set) => (set.time_zone ? { is: 'refused', why: 'unknown zone' } : { is: 'set' });
+  const said = await member.change(['default_time_zone = Mars', 'wait_timeout = 8']);
+  assert.equal(said, 'new refused default_time_zone: unknown zone');
+  assert.deepEqual([member.globals.wait_timeout, member.kept.entries], ['7', ['wait_timeout = 7']]);
+  run.restart();
+  await run.ticks(1, PRIMARY);
+  assert.equal(member.said(), said);
+});
+
+test('a new agent takes back what the one before it had set of a change that is withdrawn', async () => {
+  const { member, run } = aMember();
+  member.answer = (set) => ('wait_timeout' in set ? new Promise(() => undefined) : { is: 'set' });
+  await member.change(['max_connections = 9', 'wait_timeout = 7']);
+  assert.deepEqual(member.globals, { max_connections: '9' });
+  run.restart();
+  member.answer = () => ({ is: 'set' });
+  member.wanted = member.kept;
+  await run.ticks(10, PRIMARY);
+  assert.deepEqual(member.globals, { max_connections: undefined, wait_timeout: undefined });
+});
+
+test('a server that restarts amid a change gets it again', async () => {
+  const { member, run } = aMember();
+  member.answer = () => {
+    member.answer = () => ({ is: 'set' });
+    member.starts += 1;
+    return { is: 'set' };
+  };
+  member.wanted = specOf('new', ['wait_timeout = 7']);
+  await run.ticks(3, PRIMARY);
+  assert.equal(member.said(), 'old applied');
+  member.globals = {};
+  await run.ticks(10, PRIMARY);
+  assert.deepEqual([member.said(), member.globals], ['new applied', { wait_timeout: '7' }]);
+});
+
+test('a server that stays busy for minutes is left to the rollout', async () => {
+  const { member, run } = aMember();
+  member.answer = () => ({ is: 'busy' });
+  await member.change(['wait_timeout = 7']);
+  await run.ticks(480, PRIMARY);
+  assert.equal(member.said(), 'old applied');
+  await run.ticks(60, PRIMARY);
+  assert.equal(member.said(), 'new restart');
+});
+
+test('a primary without a free connection gets a changed max_connections first', async () => {
+  const { member, run } = aMember('max_connections = 40');
+  member.isCrowded = true;
+  await run.ticks(5, PRIMARY);
+  member.wanted = { stamp: undefined, entries: ['max_connections = 60'] };
+  await run.ticks(5, SECONDARY);
+  member.isCrowded = false;
+  await run.ticks(5, PRIMARY);
+  assert.deepEqual(member.raisedTo, []);
+  member.isCrowded = true;
+  await run.ticks(5, PRIMARY);
+  assert.deepEqual(member.raisedTo, [60]);
+});

@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { OFFLINE, PRIMARY, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
+import { managingEvents } from './keep-scheduled-events-on-primary.ts';
+import type { EventsPort, PrimaryEvents, ScheduledEvent } from './scheduled-events-interface.ts';
+
+const anEvent = (name: string, status: ScheduledEvent['status'], isOver = false): ScheduledEvent => ({
+  fingerprint: name,
+  name,
+  status,
+  isOver,
+  charset: 'utf8mb4',
+  collation: 'utf8mb4_bin',
+});
+
+/** Creates a member with these events. With `hasRecord`, all of them are recorded as enabled. */
+function aMember(events: readonly ScheduledEvent[], hasRecord = true) {
+  const member = { hasRecord, isReadOnly: false, refused: '', summaries: 0, writes: [] as string[] };
+  const named = (isEnabled: boolean) =>
+    events.filter(({ status }) => (status === 'enabled') === isEnabled).map(({ name }) => name);
+  const on = (server: string): PrimaryEvents => ({
+    hasRecord: async () => member.hasRecord,
+    createRecord: async () => void member.writes.push(`${server}: create`),
+    updateRecord: async () => named(false),
+    find: async (fingerprint) => events.find((event) => event.fingerprint === fingerprint),
+    async alter({ name }, action) {
+      member.writes.push(`${server}: ${action} ${name}`);
+      if (name === member.refused) throw new Error('Lock wait timeout exceeded');
+      return 'altered';
+    },
+  });
+  const port: EventsPort = {
+    isSupported: () => true,
+    async summary() {
+      member.summaries += 1;
+      return { count: events.length, checksum: 'same', isReadOnly: member.isReadOnly };
+    },
+    hasEnabled: async () => named(true).length > 0,
+    enabled: async () => named(true),
+    own: () => on('own'),
+    primary: async () => on('primary'),
+  };
+  return Object.assign(member, { run: new TaskRun((context) => managingEvents(context, port)) });
+}
+
+test('a new primary enables the recorded events once, when a run of the former one is no longer due', async () => {
+  const { run, writes } = aMember([anEvent('a', 'replicated')]);
+  await run.ticks(1, PRIMARY);
+  assert.deepEqual(writes, []);
+  await run.ticks(30, PRIMARY);
+  assert.deepEqual(writes, ['own: ENABLE a']);
+});
+
+test('an event that has completed, or may have, is disabled', async () => {
+  const { run, writes } = aMember([anEvent('done', 'disabled'), anEvent('due', 'replicated', true)]);
+  await run.ticks(5, PRIMARY);
+  assert.deepEqual(writes, ['own: DISABLE done', 'own: DISABLE due']);
+});
+
+test('the record is created only for an enabled event', async () => {
+  const off = aMember([anEvent('a', 'disabled')], false);
+  const on = aMember([anEvent('a', 'enabled')], false);
+  for (const { run } of [off, on]) await run.ticks(5, PRIMARY);
+  assert.deepEqual([off.writes, on.writes], [[], ['own: create']]);
+});
+
+test('a primary enables nothing while it is read-only, nor after it has lost its role', async () => {
+  const member = aMember([anEvent('a', 'replicated')]);
+  member.isReadOnly = true;
+  await member.run.ticks(10, PRIMARY);
+  member.isReadOnly = false;
+  await member.run.ticks(1, PRIMARY);
+  await member.run.ticks(10, OFFLINE);
+  assert.deepEqual(member.writes, []);
+});
+
+test('an event that cannot be altered holds up no other, and is tried less and less often', async () => {
+  const member = aMember([anEvent('a', 'replicated'), anEvent('b', 'replicated')]);
+  member.refused = 'a';
+  await member.run.ticks(5, PRIMARY);
+  assert.deepEqual(member.writes, ['own: ENABLE a', 'own: ENABLE b']);
+  await member.run.ticks(60, PRIMARY);
+  assert.equal(member.writes.filter((write) => write === 'own: ENABLE a').length, 3);
+});
+
+test('a secondary hands its enabled copies to the primary, also when its agent is replaced meanwhile', async () => {
+  const { run, writes } = aMember([anEvent('a', 'enabled')], false);
+  await run.ticks(3, SECONDARY);
+  run.restart();
+  await run.ticks(30, SECONDARY);
+  assert.deepEqual(writes, ['primary: create', 'primary: ENABLE a']);
+});
+
+test('many events are read only in full ticks', async () => {
+  const member = aMember(Array.from({ length: 21 }, (_, index) => anEvent(`e${index}`, 'enabled')));
+  await member.run.ticks(20, PRIMARY);
+  assert.equal(member.summaries, 4);
+});

@@ -1,0 +1,116 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { PRIMARY } from '../../../../test/support/agent.ts';
+import { FollowerRun } from '../../../../test/support/follower.ts';
+import { REPLICAS_KEY } from '../../../mysql/config/follow-settings-codec.ts';
+import type { ApplierStatus } from './io-interface.ts';
+
+const stateOf = ({ channel, publisher }: FollowerRun): string =>
+  `${channel?.isApplying ? channel.workers : 'stopped'}${publisher.published('holds_joins') ? ', held' : ''}`;
+
+function applierSays({ port }: FollowerRun, changes: Partial<ApplierStatus>): void {
+  const { applier } = port.channel;
+  port.channel.applier = async () => ({ ...(await applier()), ...changes });
+}
+
+async function lagging(): Promise<FollowerRun> {
+  const run = await FollowerRun.following();
+  run.config[REPLICAS_KEY] = '1';
+  run.channels.setFaults({ isBlocked: true });
+  run.source.write('row');
+  return run;
+}
+
+async function parallel(): Promise<FollowerRun> {
+  const run = await lagging();
+  await run.seconds(30);
+  assert.equal(stateOf(run), '4, held');
+  return run;
+}
+
+test('a channel that lags holds joins, then gets several workers, and keeps them and its relay log', async () => {
+  const run = await lagging();
+  const { channel } = run;
+  await run.seconds(15);
+  assert.equal(stateOf(run), '1, held');
+  await run.seconds(15);
+  run.channels.setFaults({ isBlocked: false });
+  run.restart();
+  await run.seconds(30);
+  assert.deepEqual([stateOf(run), run.server.rows], ['4, held', ['row']]);
+  assert.equal(run.channel, channel);
+});
+
+type Changes = Record<string, (run: FollowerRun) => unknown>;
+const RISKS: Changes = {
+  'a pod is outside the group': ({ config }) => Object.assign(config, { [REPLICAS_KEY]: '3' }),
+  'the operator is of an earlier release': ({ config }) => delete config[REPLICAS_KEY],
+  'a member is not ONLINE': (run) => applierSays(run, { online: 0 }),
+  'there is a full-text index': ({ port }) =>
+    Object.assign(port.member, { hasFullTextIndex: async () => true }),
+};
+const OTHER_REASONS: Changes = {
+  'it keeps up': ({ channels }) => channels.setFaults({ isBlocked: false }),
+  'a deadlock would not show': ({ port }) => Object.assign(port.channel, { showsDeadlock: () => false }),
+  'the user has set the number': ({ port }) => Object.assign(port.channel, { needsOneWorker: () => false }),
+  'the server has no more': ({ port }) => port.channel.setWorkers(1),
+  'one transaction is the cause': (run) => applierSays(run, { isInLongTransaction: true }),
+};
+
+for (const [reason, change] of Object.entries({ ...RISKS, ...OTHER_REASONS }))
+  test(`it keeps one worker when ${reason}`, async () => {
+    const run = await lagging();
+    await change(run);
+    await run.seconds(60);
+    assert.equal(stateOf(run), '1');
+  });
+
+for (const [reason, change] of Object.entries(RISKS))
+  test(`it goes back to one worker when ${reason}, also without its source`, async () => {
+    const run = await parallel();
+    run.source.set({ isAway: true });
+    change(run);
+    await run.seconds(6);
+    assert.deepEqual([stateOf(run), await run.port.channel.workers()], ['1', 4]);
+  });
+
+test('an unreachable member is noticed in the same tick, and the operator is told', async () => {
+  const run = await parallel();
+  const { changeCount } = run.publisher;
+  applierSays(run, { online: 0 });
+  await run.ticks(1, { ...PRIMARY, unreachable: 1 });
+  assert.equal(stateOf(run), '1');
+  assert.ok(run.publisher.changeCount > changeCount);
+});
+
+test('a member that leaves while the one worker stops calls the change off', async () => {
+  const run = await lagging();
+  run.port.channel.stopApplier = async () => applierSays(run, { online: 0 });
+  await run.seconds(30);
+  assert.deepEqual(
+    run.logged.filter((line) => line.startsWith('applying')),
+    ['applying with one worker'],
+  );
+});
+
+test('joins wait for a long transaction and for the stop, which the next agent completes', async () => {
+  const run = await parallel();
+  applierSays(run, { online: 0, isInLongTransaction: true });
+  await run.seconds(20);
+  assert.equal(stateOf(run), '4, held');
+  run.killAfter(run.port.channel, 'stopApplier');
+  applierSays(run, { isInLongTransaction: false });
+  await run.seconds(20);
+  assert.equal(stateOf(run), 'stopped, held');
+  run.restart();
+  await run.seconds(3);
+  assert.equal(stateOf(run), '1');
+});
+
+test('a promoted member holds no joins', async () => {
+  const run = await parallel();
+  run.channels.setFaults({ isBlocked: false });
+  run.ask('force');
+  await run.seconds(5);
+  assert.deepEqual([run.isPromoted, stateOf(run)], [true, 'stopped']);
+});

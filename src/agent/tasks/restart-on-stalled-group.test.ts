@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { PRIMARY, STANDALONE, TaskRun } from '../../../test/support/agent.ts';
+import { killingIfStalled } from './restart-on-stalled-group.ts';
+import type { Status } from './task-types.ts';
+
+const ALONE = { ...PRIMARY, total: 1 };
+
+async function killsIn(ticks: number, status: Status, isHalted: (check: number) => boolean) {
+  let checks = 0;
+  let kills = 0;
+  const port = { isHalted: async () => isHalted(++checks), killServer: async () => void kills++ };
+  await new TaskRun((context) => killingIfStalled(context, port)).ticks(ticks, status);
+  return kills;
+}
+
+test('a server that is alone in a halted group is killed at the fourth check', async () => {
+  assert.deepEqual([await killsIn(15, ALONE, () => true), await killsIn(16, ALONE, () => true)], [0, 1]);
+});
+
+test('a server is not killed when its group agrees now and then, has other members or does not exist', async () => {
+  assert.equal(await killsIn(100, ALONE, (check) => check % 4 !== 0), 0);
+  assert.equal(await killsIn(100, PRIMARY, () => true), 0);
+  assert.equal(await killsIn(100, STANDALONE, () => true), 0);
+});

@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { PRIMARY, TaskRun } from '../../../test/support/agent.ts';
+import { ticking } from './run-loop-iteration.ts';
+import { Disconnected, type Task } from './task-types.ts';
+
+test('statements that hang in every tick do not keep the later tasks from the server', async () => {
+  const ran: string[] = [];
+  let isOpen = false;
+  const run: TaskRun = new TaskRun((context) => {
+    const asking =
+      (name: string, hangs: boolean): Task =>
+      () => {
+        if (!isOpen) throw new Disconnected('the session was closed');
+        ran.push(name);
+        if (!hangs) return;
+        run.time.advance(run.time.now + 2_000);
+        isOpen = false;
+        throw new Disconnected('no answer');
+      };
+    async function status() {
+      isOpen = true;
+      return PRIMARY;
+    }
+    const tasks = { a: asking('a', true), b: asking('b', true), publish: asking('publish', false) };
+    const tick = ticking(context, { status }, tasks);
+    return async () => void (await tick());
+  });
+  await run.ticks(6, PRIMARY);
+  assert.equal(ran.join(), 'a,b,publish,a,b,publish');
+});

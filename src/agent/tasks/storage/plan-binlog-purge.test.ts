@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type Obstacles, type PurgeInput, planPurge, wantedBefore } from './plan-binlog-purge.ts';
+import { volumeOf } from './volume-measurement-types.ts';
+
+const LOGS = [1, 2, 3, 4, 5].map((number) => ({ number, size: 100 }));
+const NONE: Obstacles = { hasRetention: false, isPurging: false, hasJoiner: false };
+
+/**
+ * Creates an input in which three of five logs exceed the share. With 100 bytes free, purging one of them is
+ * urgent.
+ */
+const anInput = (free: number, changes: Partial<PurgeInput> = {}): PurgeInput => ({
+  volume: volumeOf({ size: 1_000, free }, LOGS, 1_000),
+  settings: { binlogPercent: 25, purge: 'default' },
+  newestBefore: 0,
+  archivedBefore: undefined,
+  canClone: true,
+  ...changes,
+});
+function planOf(input: PurgeInput, obstacles: Partial<Obstacles> = {}) {
+  const { count, held } = planPurge(input, { ...NONE, ...obstacles });
+  return held ? [count, held] : [count];
+}
+
+test('logs beyond the share go, but never the open one', () => {
+  assert.deepEqual(planOf(anInput(400)), [3]);
+  assert.deepEqual(planOf(anInput(400, { settings: { binlogPercent: 50, purge: 'default' } })), [0]);
+  assert.deepEqual(planOf(anInput(400, { settings: { binlogPercent: 1, purge: 'default' } })), [4]);
+});
+
+test('logs within the share go when the volume lacks room, and fast writes get more room', () => {
+  assert.deepEqual(planOf(anInput(140, { settings: { binlogPercent: 80, purge: 'default' } })), [1]);
+  assert.deepEqual(planOf(anInput(400, { newestBefore: 3 })), [4]);
+});
+
+test('logs that the archive needs stay until the volume is about to be full', () => {
+  assert.deepEqual(planOf(anInput(400, { archivedBefore: 0 })), [0, 'archive']);
+  assert.deepEqual(planOf(anInput(400, { archivedBefore: 3 })), [2, 'archive']);
+  assert.deepEqual(planOf(anInput(400, { archivedBefore: 5 })), [3]);
+  assert.deepEqual(planOf(anInput(100, { archivedBefore: 0 })), [1, 'archive']);
+});
+
+test('a server that cannot clone, or has a joiner, gives up only the logs that it must', () => {
+  assert.deepEqual(planOf(anInput(400, { canClone: false })), [0, 'version']);
+  assert.deepEqual(planOf(anInput(100, { canClone: false })), [1, 'version']);
+  assert.deepEqual(planOf(anInput(400), { hasJoiner: true }), [0, 'recovery']);
+  assert.deepEqual(planOf(anInput(100), { hasJoiner: true }), [1, 'recovery']);
+});
+
+test('a retention of the user’s holds also on a full volume, unless the user has set a share too', () => {
+  const policy = (purge: 'never' | 'always') => anInput(0, { settings: { binlogPercent: 25, purge } });
+  assert.deepEqual(planOf(policy('never')), [0, 'retention']);
+  assert.deepEqual(planOf(anInput(0), { hasRetention: true }), [0, 'retention']);
+  assert.deepEqual(planOf(policy('always'), { hasRetention: true }), [3]);
+});
+
+test('no purge is sent while another one waits, or the server does not answer', () => {
+  assert.deepEqual(planOf(anInput(0), { isPurging: true }), [0, 'refused']);
+  assert.deepEqual(planPurge(anInput(0), undefined), { count: 0, urgent: 0, held: 'refused' });
+});
+
+test('the archiver is wanted when half the share waits for it', () => {
+  const settings = { binlogPercent: 70, purge: 'default' } as const;
+  const wanted = (archivedBefore?: number) => wantedBefore(anInput(400, { settings, archivedBefore }));
+  assert.deepEqual([wanted(2), wanted(3), wanted(5), wanted()], [5, 0, 0, 0]);
+});
+
+test('in a larger file system the claim is the volume, and one that tells no size is not full', () => {
+  const of = (size: number, free: number) => Object.values(volumeOf({ size, free }, [], 1_000)).slice(0, 3);
+  assert.deepEqual(of(1_100, 7), [1_100, 7, false]);
+  assert.deepEqual(of(1_101, 7), [1_000, 7, true]);
+  assert.deepEqual(of(0, 0), [1_000, 1_000, true]);
+});

@@ -1,0 +1,118 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { PRIMARY, SECONDARY, STANDALONE, TaskRun } from '../../../../test/support/agent.ts';
+import { watchingTables } from './report-digest-and-incompatible-tables.ts';
+import { TableFindings } from './scan-findings.ts';
+
+async function aScannedMember(status = PRIMARY) {
+  const server = {
+    executed: 'a:1',
+    ddlCount: 0,
+    isDdlRunning: false,
+    digest: 'A',
+    faults: 0,
+    scans: 0,
+    duringScan: (): unknown => undefined,
+  };
+  const run = new TaskRun((context) =>
+    watchingTables(
+      context,
+      {
+        counters: async () => ({ ...server, logWrittenAt: undefined }),
+        async scan() {
+          const { executed, digest, faults } = server;
+          server.scans += 1;
+          server.duringScan();
+          return {
+            executedBefore: executed,
+            executedAfter: server.executed,
+            definitions: { count: 1, digest, databases: undefined },
+            incompatible: { count: faults, tables: [] },
+            isIncompatible: () => false,
+            isLocked: false,
+            duration: 10,
+          };
+        },
+      },
+      new TableFindings(),
+    ),
+  );
+  const digest = () => {
+    const value = run.publisher.published('table_digest');
+    return value && `${value.digest} covers ${value.covers} within ${value.within}`;
+  };
+  await run.ticks(5, status);
+  return { server, run, digest, faults: () => run.publisher.published('incompatible_tables')?.count };
+}
+
+test('without DDL one scan covers all later transactions, and they are no news', async () => {
+  const { server, run, digest } = await aScannedMember();
+  server.executed = 'a:1-9';
+  await run.ticks(100, PRIMARY);
+  assert.deepEqual([digest(), server.scans, run.publisher.changeCount], ['A covers a:1-9 within a:1', 1, 1]);
+});
+
+test('DDL stops the digest from covering more and withdraws the list, until it has ended and is scanned', async () => {
+  const { server, run, digest, faults } = await aScannedMember();
+  Object.assign(server, { executed: 'a:1-2', ddlCount: 1, isDdlRunning: true });
+  await run.ticks(50, PRIMARY);
+  assert.deepEqual([digest(), faults(), server.scans], ['A covers a:1 within a:1', undefined, 1]);
+  Object.assign(server, { executed: 'a:1-3', isDdlRunning: false, digest: 'B', faults: 1 });
+  await run.ticks(2, PRIMARY);
+  assert.deepEqual([digest(), faults(), run.publisher.changeCount], ['B covers a:1-3 within a:1-3', 1, 2]);
+});
+
+test('a scan that DDL has overlapped is not published', async () => {
+  const { server, run, digest } = await aScannedMember();
+  Object.assign(server, { ddlCount: 1, digest: 'half' });
+  server.duringScan = () => Object.assign(server, { ddlCount: 2, digest: 'B', executed: 'a:1-3' });
+  await run.ticks(3, PRIMARY);
+  assert.deepEqual([digest(), server.scans], ['A covers a:1 within a:1', 2]);
+  await run.ticks(2, PRIMARY);
+  assert.equal(digest(), 'B covers a:1-3 within a:1-3');
+});
+
+test('under DDL without a pause, a result counts when two scans agree', async () => {
+  const { server, run, digest } = await aScannedMember();
+  const busy = async (ticks: number) => {
+    for (let left = ticks; left > 0; left -= 1) {
+      server.ddlCount += 1;
+      await run.ticks(1, PRIMARY);
+    }
+    return [digest(), server.scans];
+  };
+  Object.assign(server, { digest: 'B', executed: 'a:1-2' });
+  assert.deepEqual(await busy(20), [undefined, 2]);
+  assert.deepEqual(await busy(15), ['B covers a:1-2 within a:1-2', 3]);
+});
+
+test('a scan that fails withdraws the results, and is tried ever more rarely', async () => {
+  const { server, run, digest } = await aScannedMember();
+  Object.assign(server, { ddlCount: 1, scans: 0, duringScan: () => assert.fail('no room') });
+  await run.ticks(100, PRIMARY);
+  assert.deepEqual([digest(), server.scans], [undefined, 4]);
+});
+
+test('a new session or a new agent scans again, but not on a full volume', async () => {
+  const { server, run, digest } = await aScannedMember();
+  await run.ticks(1, { ...PRIMARY, connection: 2 });
+  assert.equal(digest(), undefined);
+  run.restart();
+  run.publisher.publish('blocker', 'DiskFull');
+  await run.ticks(20, PRIMARY);
+  assert.deepEqual([digest(), server.scans], [undefined, 1]);
+  run.publisher.publish('blocker', 'none');
+  await run.ticks(3, PRIMARY);
+  assert.equal(digest(), 'A covers a:1 within a:1');
+});
+
+test('each kind of member publishes what the operator can use', async () => {
+  const namesOn = async (status: typeof PRIMARY) => {
+    const { run } = await aScannedMember(status);
+    const names = ['table_digest', 'incompatible_tables', 'ddl_count'] as const;
+    return names.filter((name) => run.publisher.published(name) !== undefined);
+  };
+  assert.deepEqual(await namesOn(SECONDARY), ['table_digest']);
+  assert.deepEqual(await namesOn(STANDALONE), ['incompatible_tables', 'ddl_count']);
+  assert.deepEqual(await namesOn({ ...PRIMARY, version: '5.7.44' }), ['incompatible_tables']);
+});

@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { afterFirstStart } from './wait-for-first-mysqld-start.ts';
+
+/** Returns how many milliseconds the agent waits before it loads its tasks. */
+async function waitOf({ hasPredecessor = false, socketAt = Infinity, signalAt = Infinity }) {
+  let now = 0;
+  const ending = new AbortController();
+  const sleep = async (duration: number) => {
+    now += duration;
+    if (now >= signalAt) ending.abort();
+  };
+  const port = { hasPredecessor: () => hasPredecessor, hasSocket: () => now >= socketAt };
+  await afterFirstStart({ now: () => now, sleep }, port, ending.signal);
+  return now;
+}
+
+test('the first agent of a pod waits for its server, but not for long', async () => {
+  assert.deepEqual([await waitOf({ socketAt: 2_000 }), await waitOf({})], [2_400, 5_000]);
+});
+
+test('an agent that comes after its server, or replaces another, does not wait', async () => {
+  assert.deepEqual([await waitOf({ socketAt: 0 }), await waitOf({ hasPredecessor: true })], [0, 0]);
+});
+
+test('a signal ends the wait', async () => {
+  assert.equal(await waitOf({ signalAt: 300 }), 300);
+});

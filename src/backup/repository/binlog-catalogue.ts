@@ -1,0 +1,185 @@
+/** Lists, reads and prunes the archived binlog segments of one Mysql in the bucket. */
+import type { MysqlRef } from '../../api/names.ts';
+import { type Store, type StoredObject, StoreError } from '../store/store.ts';
+import { INDEX, logFolderOf, nameAt } from './binlog-object-names.ts';
+import { readDocument } from './download-json-document.ts';
+import { mapConcurrently } from './map-concurrently.ts';
+import { formatIndex, parseIndex, type Segment } from './segment-index.ts';
+
+/**
+ * The number of concurrent requests when reading indexes or deleting segments. There may be thousands: one
+ * segment a minute is 1,440 a day.
+ */
+const CONCURRENCY = 16;
+const HOUR_MS = 3_600_000;
+/**
+ * The size limit of the JSON index file that describes a binlog segment. It suffices for GTID sets with 4,000
+ * server UUIDs.
+ */
+const MAX_INDEX_BYTES = 256 * 1024;
+const MAX_TIMELINES = 10_000;
+/**
+ * The maximum number of objects that one pruning deletes, since it holds their keys in memory. This is about
+ * a month of log, and the next pruning deletes the rest.
+ */
+const MAX_PRUNED_OBJECTS = 120_000;
+
+/** The binlog archive of one Mysql in a store. Methods that access the store throw StoreError. */
+export class LogCatalogue {
+  readonly #store: Store;
+  readonly #folder: string;
+
+  constructor(store: Store, cluster: MysqlRef) {
+    this.#store = store;
+    this.#folder = logFolderOf(cluster);
+  }
+
+  key({ history: timeline, name, encryption }: Pick<Segment, 'history' | 'name' | 'encryption'>): string {
+    return `${this.#folder}${timeline}/${name}.binlog.zst${encryption ? '.enc' : ''}`;
+  }
+
+  /**
+   * Returns the newest segment of a timeline. `around` estimates when it was written: a good estimate takes
+   * one list request, and a bad one a listing of the whole timeline. Throws Permanent if the index is
+   * damaged.
+   */
+  async newest(timeline: string, around: Date, signal: AbortSignal): Promise<Segment | undefined> {
+    for (const from of [new Date(around.getTime() - HOUR_MS), new Date(0)]) {
+      let last: string | undefined;
+      for await (const name of this.#names(timeline, from, signal)) last = name;
+      if (last) return this.#read(timeline, last, signal);
+    }
+    return undefined;
+  }
+
+  /**
+   * Yields the segments whose upload began at `from` or later, sorted by name. Throws Permanent if an index
+   * is damaged.
+   */
+  segments(timeline: string, from: Date, signal: AbortSignal): AsyncIterable<Segment> {
+    return mapConcurrently(this.#names(timeline, from, signal), CONCURRENCY, (name) =>
+      this.#read(timeline, name, signal),
+    );
+  }
+
+  /**
+   * Returns the UUIDs of all timelines (histories of transactions) that have a folder in the binlog archive,
+   * oldest first.
+   */
+  async timelines(signal: AbortSignal): Promise<readonly string[]> {
+    const found: string[] = [];
+    for (let after: string | undefined = ''; after !== undefined; ) {
+      const list = this.#listAfter(after, found.length, signal);
+      after = undefined;
+      for await (const { key } of list) {
+        const [timeline = ''] = key.slice(this.#folder.length).split('/');
+        found.push(timeline);
+        after = `${this.#folder}${timeline}/~`;
+        break;
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Writes the JSON index file of an uploaded binlog segment. Readers ignore a segment until its index
+   * exists.
+   */
+  async complete(segment: Segment, signal: AbortSignal): Promise<void> {
+    await this.#store.put(
+      this.#index(segment.history, segment.name),
+      Buffer.from(formatIndex(segment)),
+      signal,
+    );
+  }
+
+  /**
+   * Deletes the segments and interrupted uploads that began before `before`. Segments of `keptTimelines`
+   * stay. The newest segment also stays at any age, because it records what has been archived.
+   */
+  async prune(before: Date, signal: AbortSignal, keptTimelines: readonly string[] = []): Promise<void> {
+    const { old, newest } = await this.#begunBefore(nameAt(before), keptTimelines, signal);
+    const toDelete = old.filter((key) => stemOf(key) !== newest);
+    // Delete the indexes first, so that an interruption leaves no index without its segment.
+    for (const keys of [toDelete.filter(isIndex), toDelete.filter((key) => !isIndex(key))])
+      await Array.fromAsync(mapConcurrently(keys, CONCURRENCY, (key) => this.#store.delete(key, signal)));
+    // Ignore a failure: listing multipart uploads needs a separate permission, which many policies omit.
+    await this.#store.sweep(this.#folder, before, signal).catch(() => undefined);
+  }
+
+  /**
+   * Lists the candidates for pruning. `old` has the keys of the objects whose names, which begin with a
+   * timestamp, sort before `limit`. `newest` is the last complete segment seen, which the caller must keep.
+   * Keys are listed oldest first, so the rest of a timeline's folder is skipped at the first segment that is
+   * to stay.
+   */
+  async #begunBefore(limit: string, keptTimelines: readonly string[], signal: AbortSignal) {
+    const old: string[] = [];
+    let newest = '';
+    let skipped = 0;
+    for (let after: string | undefined = ''; after !== undefined; ) {
+      const list = this.#listAfter(after, skipped, signal);
+      skipped += 1;
+      after = undefined;
+      for await (const { key } of list) {
+        const [timeline = '', name = ''] = key.slice(this.#folder.length).split('/');
+        const isKept = keptTimelines.includes(timeline);
+        if (isIndex(key) && !isKept) newest = stemOf(key);
+        if (name < limit && !isKept) {
+          // Exceed the limit by one key if needed, because an index must not outlive its segment, which is
+          // listed just before it.
+          const isIndexOfLast = old.length === MAX_PRUNED_OBJECTS && stemOf(key) === stemOf(old.at(-1) ?? '');
+          if (old.length < MAX_PRUNED_OBJECTS || isIndexOfLast) old.push(key);
+        } else if (isIndex(key)) {
+          after = `${this.#folder}${timeline}/~`;
+          break;
+        }
+      }
+    }
+    return { old, newest };
+  }
+
+  /**
+   * Lists the objects after the key `after`. `timelines` counts the timelines listed so far and is limited,
+   * because a store that ignores `after` would return the first one for ever.
+   */
+  #listAfter(after: string, timelines: number, signal: AbortSignal): AsyncIterable<StoredObject> {
+    if (timelines <= MAX_TIMELINES) return this.#list(this.#folder, signal, after);
+    throw new StoreError(
+      'refused',
+      `the store lists more than ${MAX_TIMELINES} timelines in ${this.#folder}: move old ones elsewhere, after which their backups restore no later point in time`,
+    );
+  }
+
+  async *#names(timeline: string, from: Date, signal: AbortSignal): AsyncGenerator<string> {
+    const folder = `${this.#folder}${timeline}/`;
+    for await (const { key } of this.#list(folder, signal, folder + nameAt(from))) {
+      if (isIndex(key)) yield key.slice(folder.length, -INDEX.length);
+    }
+  }
+
+  /**
+   * Lists a folder of the archive. Keys that are nested deeper than timeline/object are skipped, because they
+   * belong to a Mysql whose prefix is inside this folder.
+   */
+  async *#list(folder: string, signal: AbortSignal, after: string): AsyncGenerator<StoredObject> {
+    for await (const object of this.#store.list(folder, signal, after)) {
+      if (object.key.slice(this.#folder.length).split('/').length <= 2) yield object;
+    }
+  }
+
+  #index(timeline: string, name: string): string {
+    return `${this.#folder}${timeline}/${name}${INDEX}`;
+  }
+
+  async #read(timeline: string, name: string, signal: AbortSignal): Promise<Segment> {
+    return parseIndex(
+      name,
+      await readDocument(this.#store, this.#index(timeline, name), MAX_INDEX_BYTES, signal),
+    );
+  }
+}
+
+const isIndex = (key: string): boolean => key.endsWith(INDEX);
+/** Returns a key without its extensions, which is the same for a segment and its index. */
+const stemOf = (key: string): string => key.replace(/\.[^/]*$/, '');

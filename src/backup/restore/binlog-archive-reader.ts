@@ -1,0 +1,120 @@
+/** Finds and downloads the archived binlog segments that a restore needs. */
+
+import { timestamp } from '../../api/timestamp.ts';
+import { Permanent } from '../../errors.ts';
+import { timelineOf, timeOf } from '../../mysql/group/timeline-marker-gtids.ts';
+import { parseGtidSet } from '../../mysql/gtid.ts';
+import type { Job } from '../job/context-and-shared-paths.ts';
+import { LogCatalogue } from '../repository/binlog-catalogue.ts';
+import { fromStored } from '../repository/chunk-encoding.ts';
+import { decryptingKey, type Key } from '../repository/encryption.ts';
+import type { Manifest } from '../repository/manifest.ts';
+import { LOG_OVERLAP_MS } from '../repository/prune.ts';
+import type { Segment } from '../repository/segment-index.ts';
+import { type Cutoff, isAfterCutoff } from './cutoff.ts';
+import { type Chain, chainFrom } from './segment-chain.ts';
+import { orUnusable, type Unusables } from './unusable-error.ts';
+
+type Chunks = AsyncIterable<Uint8Array>;
+
+/**
+ * The search for segments first starts this many milliseconds before the backup, because its donor may have
+ * lagged. A longer lag is rare.
+ */
+const DONOR_LAG_MS = 3_600_000;
+/**
+ * A restore lists binlog segments until at least this many milliseconds after the backup's time, even if its
+ * target is earlier. Two archiver instances may each have started a sequence of segments at once, and only
+ * the later segments show which sequence was continued.
+ */
+const CHAIN_SETTLE_MS = 5 * 60_000;
+
+/** Reads a Mysql's binlog archive for a restore. Methods that access the store throw StoreError. */
+export class ArchiveReader {
+  readonly #job: Pick<Job, 'settings' | 'store' | 'signal'>;
+  readonly #unusable: Unusables;
+  readonly #catalogue: LogCatalogue;
+
+  /** `unusable` names the segments that are known to be damaged. */
+  constructor(job: Pick<Job, 'settings' | 'store' | 'signal'>, unusable: Unusables = new Map()) {
+    this.#job = job;
+    this.#unusable = unusable;
+    this.#catalogue = new LogCatalogue(job.store, job.settings.cluster);
+  }
+
+  /**
+   * Returns the unbroken sequence of binlog segments from a backup to the restore's target (`cutoff`), or as
+   * far as the archive goes. Only the segments' index files are downloaded.
+   */
+  async follow(backup: Manifest, cutoff: Cutoff): Promise<Chain> {
+    const timeline = timelineOf(parseGtidSet(backup.gtidExecuted));
+    let chain = await this.#followFrom(DONOR_LAG_MS, backup, timeline, cutoff);
+    if (chain.end.is === 'gap' && chain.reached === undefined)
+      chain = await this.#followFrom(LOG_OVERLAP_MS, backup, timeline, cutoff);
+    const timelineStart = await this.#nextTimelineStart(timeline, cutoff);
+    if (timelineStart === undefined || chain.end.is === 'gap') return chain;
+    const why = `a new timeline began at ${timestamp(new Date(timelineStart))}, by a restore or an accepted loss`;
+    // Cap the reachable time at the start of the new timeline, because the old members may have kept writing
+    // for a while.
+    const reached = chain.reached && Math.min(chain.reached, timelineStart * 1_000 - 1);
+    return { ...chain, reached, end: { is: 'gap', why, isKnown: true } };
+  }
+
+  /**
+   * Builds the chain from the segments since `overlap` milliseconds before the backup's start. A lagging
+   * donor may have lacked transactions that were already archived.
+   */
+  async #followFrom(overlap: number, backup: Manifest, timeline: string, cutoff: Cutoff): Promise<Chain> {
+    const from = new Date(Date.parse(backup.started) - overlap);
+    const segments: Segment[] = [];
+    let broken: string | undefined;
+    try {
+      for await (const segment of this.#catalogue.segments(timeline, from, this.#job.signal)) {
+        segments.push(segment);
+        const isOther = Date.parse(segment.since) > Date.parse(backup.time);
+        if (
+          isOther ||
+          (isAfterCutoff(cutoff, segment) &&
+            Date.parse(segment.first) > Date.parse(backup.time) + CHAIN_SETTLE_MS)
+        )
+          break;
+      }
+    } catch (error) {
+      if (!(error instanceof Permanent)) throw error;
+      broken = error.message;
+    }
+    return chainFrom(backup, { segments, broken, unusable: this.#unusable }, cutoff);
+  }
+
+  /**
+   * Returns when the timeline `own` was superseded by a restore or an accepted loss of data, in milliseconds
+   * since 1970. Returns undefined if that did not happen by the restore's target time. A backup of `own`
+   * cannot be rolled forward beyond the returned time.
+   */
+  async #nextTimelineStart(own: string, cutoff: Cutoff): Promise<number | undefined> {
+    const until = 'until' in cutoff ? cutoff.until / 1_000 : Number.POSITIVE_INFINITY;
+    const all = await this.#catalogue.timelines(this.#job.signal);
+    const next = all.find((timeline) => timeline > own && timeOf(timeline) <= until);
+    return next === undefined ? undefined : timeOf(next);
+  }
+
+  /**
+   * Returns the segment's decryption key, or undefined if it is not encrypted. Throws Permanent if the key is
+   * missing.
+   */
+  keyOf({ name, encryption }: Segment): Key | undefined {
+    return decryptingKey(`binlog segment ${name}`, encryption, this.#job.settings);
+  }
+
+  /**
+   * Downloads a segment as a binlog file. `count` wraps the download to measure progress. Throws Unusable if
+   * the segment is damaged, possibly only at its end.
+   */
+  read(segment: Segment, count: (stored: Chunks) => Chunks): Chunks {
+    const { name, bytes, sha256 } = segment;
+    const { store, signal } = this.#job;
+    const stored = count(store.get(this.#catalogue.key(segment), signal));
+    const content = fromStored(stored, { key: name, bytes, sha256 }, this.keyOf(segment));
+    return orUnusable(content, name, (why) => `binlog segment ${name} is damaged: ${why}`, signal);
+  }
+}

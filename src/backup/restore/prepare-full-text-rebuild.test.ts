@@ -1,0 +1,84 @@
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { test } from 'node:test';
+import { BackupBench } from '../../../test/support/backup-job.ts';
+import { fromHex, toHex } from '../../mysql/agent-protocol/hex.ts';
+import { SHARED } from '../job/context-and-shared-paths.ts';
+import { writeFullTextRebuild } from './prepare-full-text-rebuild.ts';
+
+const listed = (name: string) =>
+  `${toHex('app')}.${toHex(name)}\nreadable 1\n${name}\tCREATE TABLE \`${name}\` (\\n  \`a\` text,\\n  FULLTEXT KEY \`a\` (\`a\`)\\n) ENGINE=InnoDB\nstopwords 1 \n`;
+const lay = (bench: BackupBench) =>
+  writeFullTextRebuild({ volume: bench.path(''), config: bench.path('config') }, bench.job());
+const statementsIn = (bench: BackupBench) =>
+  Array.from(bench.read(SHARED.fullTextRebuild).matchAll(/x'(\w+)'/g), ([, hex = '']) =>
+    Buffer.from(hex, 'hex').toString(),
+  );
+
+test('data without a full-text index need no second server', async () => {
+  await using bench = await BackupBench.create();
+  bench.write(SHARED.fullTextTables, '7\n');
+  lay(bench);
+  assert.equal(existsSync(bench.path(SHARED.fullTextRebuild)), false);
+});
+
+test('a table whose definition cannot be read keeps no other from its rebuild', async () => {
+  await using bench = await BackupBench.create();
+  const unreadable = `${toHex('app')}.${toHex('b')}\nERROR 1128 (HY000) at line 2: Function 'mecab' is not defined\n`;
+  bench.write(SHARED.fullTextTables, `7\n${listed('a')}${unreadable}${listed('c')}`);
+  lay(bench);
+  assert.deepEqual(
+    statementsIn(bench).flatMap((one) => /^ALTER TABLE (\S+) ADD FULLTEXT KEY `a`/.exec(one)?.[1] ?? []),
+    ['`app`.`a`', '`app`.`c`'],
+  );
+});
+
+test('a table is skipped only at its trial build, which comes before its index is dropped', async () => {
+  await using bench = await BackupBench.create();
+  bench.write(SHARED.fullTextTables, `7\n${listed('a')}`);
+  lay(bench);
+  const changes = bench
+    .read(SHARED.fullTextRebuild)
+    .replace(/x'(\w+)'/g, (_, hex: string) => fromHex(hex))
+    .split('\n')
+    .flatMap((line) =>
+      Array.from(
+        line.matchAll(/(?:ADD FULLTEXT KEY|DROP INDEX) [\w`]+/g),
+        ([change]) => `${line.includes('; CALL ') ? 'skip' : 'abort'}: ${change}`,
+      ),
+    );
+  assert.deepEqual(changes, [
+    'skip: ADD FULLTEXT KEY mysql_operator_trial',
+    'abort: DROP INDEX mysql_operator_trial',
+    'abort: DROP INDEX `a`',
+    'abort: ADD FULLTEXT KEY `a`',
+  ]);
+});
+
+test("the token sizes of the backup win over the Mysql's own", async () => {
+  await using bench = await BackupBench.create();
+  bench.write(SHARED.fullTextTables, `7\n${listed('a')}`);
+  bench.write('config/my.cnf', '[mysqld]\nloose_ngram_token_size = "1"\nmax_connections = 9\n');
+  bench.write(`${SHARED.settings}/static.cnf`, 'partial_revokes = 1\nngram_token_size = 3\n');
+  lay(bench);
+  assert.deepEqual(bench.read(SHARED.fullTextSettings).match(/^\w*(token|max|partial).*/gm), [
+    'loose_ngram_token_size = "1"',
+    'ngram_token_size = 3',
+  ]);
+});
+
+test('a rebuild that has ended two runs does not end the third, and the status will name its tables', async () => {
+  await using bench = await BackupBench.create();
+  bench.write(SHARED.fullTextTables, `7\n${listed('a')}`);
+  lay(bench);
+  lay(bench);
+  assert.match(statementsIn(bench).join(), /ADD FULLTEXT/);
+  bench.write('copy/full-text-recovery', '');
+  lay(bench);
+  assert.equal(existsSync(bench.path(SHARED.fullTextRebuild)), false);
+  assert.deepEqual(JSON.parse(bench.read('copy/full-text-recovery')), {
+    at: bench.now.getTime() / 1_000,
+    lastSpace: 7,
+  });
+  assert.match(bench.said.join(), /goes without it/);
+});

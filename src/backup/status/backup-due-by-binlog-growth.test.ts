@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aCluster } from '../../../test/support/cluster.ts';
+import { growthBackupDueAt } from './backup-due-by-binlog-growth.ts';
+
+const time = '2026-01-01T00:00:00Z';
+
+/**
+ * Returns how many minutes after the last backup the next is due. `data` and `log` are gigabytes on a volume
+ * of 100 GB.
+ */
+function dueAfter(data: number, log: number, onLogGrowth = {}, status = {}) {
+  const { mysql } = aCluster({
+    storage: { size: '100G' },
+    backup: { store: { bucket: 'b' }, onLogGrowth },
+  }).observed();
+  const backup = { lastSuccessfulBackup: { name: 'last', time, bytes: 1, seconds: 1 }, ...status };
+  const recovery = { backup: 'last', server: '8.4.2', dataBytes: data * 1e9, logBytes: log * 1e9 };
+  const from = growthBackupDueAt({ ...mysql, status: { backup } }, recovery);
+  return from && (from - Date.parse(time)) / 60_000;
+}
+
+test('a backup is due when the log is larger than the data', () => {
+  assert.deepEqual([dueAfter(10, 10), dueAfter(10, 11)], [undefined, 60]);
+  assert.equal(dueAfter(10, 11, { minInterval: '2h30m' }), 150);
+});
+
+test('it is due earlier when both near the size of the volume, unless it would make no room', () => {
+  assert.deepEqual([dueAfter(60, 11), dueAfter(60, 13), dueAfter(85, 1)], [undefined, 60, undefined]);
+});
+
+test('a failed backup starts the interval too', () => {
+  assert.equal(dueAfter(10, 11, {}, { lastFailedBackup: { time: '2026-01-01T05:00:00Z' } }), 360);
+});

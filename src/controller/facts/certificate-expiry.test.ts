@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { describe, test } from 'node:test';
+import { aCluster } from '../../../test/support/cluster.ts';
+import { PAIR } from '../../../test/support/pair.ts';
+import { timestamp } from '../../api/timestamp.ts';
+import { certificateOf } from './certificate-expiry.ts';
+
+const end = new X509Certificate(PAIR.certificate).validToDate;
+const notAfter = timestamp(end);
+const daysBefore = (days: number): Date => new Date(end.getTime() - days * 86_400_000);
+
+describe('the status tells of the certificate', () => {
+  const reportedAt = (at: Date, tlsSecret?: string) =>
+    certificateOf({ ...aCluster(tlsSecret ? { tlsSecret } : {}).observed(), at });
+
+  test('when it ends, and nothing else until a week before', () => {
+    assert.deepEqual(reportedAt(daysBefore(8)), { notAfter });
+  });
+
+  test('that it is about to end, and then that it has', () => {
+    const warning = `The certificate of the members expires on ${notAfter}. The operator renews it once it may write objects again.`;
+    assert.deepEqual(reportedAt(daysBefore(6)), { notAfter, warning });
+    assert.deepEqual(reportedAt(daysBefore(5)), { notAfter, warning });
+    assert.match(reportedAt(daysBefore(-1))?.warning ?? '', /has expired/);
+    assert.match(reportedAt(daysBefore(6), 'mine')?.warning ?? '', /Renew the one in the Secret mine\.$/);
+  });
+});

@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ALL_ACCOUNTS } from '../../mysql/activity/describe-lock-holders.ts';
+import { userLocksOf } from './locks-blocking-user-changes.ts';
+import type { MemberView } from './member-view.ts';
+
+const DATABASES = [
+  { name: 'shop', absent: false },
+  { name: 'old', absent: true },
+];
+
+/** Evaluates the locks for a primary whose last `setUsers` postponed these databases `seconds` ago. */
+function judge(
+  postponed: string[],
+  { onPrimary = [] as string[], onSecondary = [] as string[], seconds = 60, digest = 'set', age = 10 },
+) {
+  const users = {
+    digest: 'set',
+    postponed: { fields: postponed.map((name) => `spec.databases[${name}]`), at: 0 },
+  };
+  const members = [onPrimary, onSecondary].map((locked, ordinal) => {
+    const lastingLocks = locked.map((database) => ({
+      database,
+      seconds: age,
+      holder: { session: 7, user: 'app' },
+    }));
+    return { name: `db-${ordinal}`, report: { users, lastingLocks } } as unknown as MemberView;
+  });
+  return userLocksOf(
+    { databases: DATABASES, users: [], digest },
+    members[0],
+    members,
+    new Date(seconds * 1_000),
+  );
+}
+
+test('locks mean nothing while there is nothing to change', () => {
+  const { isDue, isPostponed, waits } = judge([], { onPrimary: ['shop', ALL_ACCOUNTS] });
+  assert.deepEqual([isDue, isPostponed, waits], [false, false, {}]);
+});
+
+test('a postponed change waits for a lock on any member, and a drop only for one on the primary', () => {
+  const { isDue, waits } = judge(['shop'], { onSecondary: ['shop'] });
+  assert.equal(isDue, false);
+  assert.match(waits['spec.databases[shop]'] ?? '', /session 7 of app on db-1.*KILL 7/);
+  assert.equal(judge(['old'], { onSecondary: ['old'] }).isDue, true);
+  assert.equal(judge(['old'], { onPrimary: ['old'] }).isDue, false);
+});
+
+test('a change whose lock is gone or cannot be seen is tried again only after a pause', () => {
+  assert.deepEqual(
+    [9, 10].map((seconds) => judge(['shop'], { seconds }).isDue),
+    [false, true],
+  );
+});
+
+test('a new edit goes ahead beside a locked database, but not while the accounts are locked', () => {
+  assert.partialDeepStrictEqual(judge(['shop'], { digest: 'new', onPrimary: ['shop'] }), {
+    isDue: true,
+    locked: ['shop'],
+  });
+  assert.equal(judge([], { digest: 'new', onPrimary: [ALL_ACCOUNTS] }).isDue, false);
+});
+
+test('a short transaction holds up an ALTER without being named, and holds up no drop', () => {
+  const { isDue, waits } = judge(['shop'], { onSecondary: ['shop'], age: 0 });
+  assert.deepEqual([isDue, waits], [false, {}]);
+  assert.equal(judge(['old'], { onPrimary: ['old'], age: 0 }).isDue, true);
+});

@@ -1,0 +1,97 @@
+/** Finds the locks, held by applications, that keep `spec.databases` or `spec.users` from being applied. */
+import { fieldOf } from '../../api/spec-users.ts';
+import {
+  ALL_ACCOUNTS,
+  describeHolder,
+  holderIn,
+  howToRelease,
+  LONG_HELD_SECONDS,
+  type LockHolder,
+} from '../../mysql/activity/describe-lock-holders.ts';
+import type { RefusedEntries, WantedUsers } from '../../mysql/members-interface.ts';
+import { LOCK_TIMEOUT_SECONDS } from '../../mysql/sql/lock-timeouts.ts';
+import type { MemberView } from './member-view.ts';
+
+/**
+ * The minimum time between two attempts to apply a change of `spec.databases` that a lock has postponed. An
+ * attempt that runs into a new lock stalls that database for a second.
+ */
+const RETRY_PAUSE_MS = 10_000;
+
+export interface UserLocks {
+  /** True if the primary should get the command `setUsers` now. */
+  readonly isDue: boolean;
+  /**
+   * True if an application's lock delays a change of `spec.databases` or `spec.users`, or did so at the last
+   * attempt.
+   */
+  readonly isPostponed: boolean;
+  /** The databases that must not be altered or dropped now, because a lock is or may be in the way. */
+  readonly locked: readonly string[];
+  /**
+   * For each spec field whose change waits for a lock, a message that names the lock's holder, if that is
+   * known.
+   */
+  readonly waits: RefusedEntries;
+}
+
+export interface MemberLock {
+  readonly member: string;
+  readonly holder: LockHolder;
+}
+
+function lockOn(members: readonly MemberView[], database: string, minSeconds = 0): MemberLock | undefined {
+  for (const { name, report } of members) {
+    const holder = holderIn(database, report?.lastingLocks, minSeconds);
+    if (holder) return { member: name, holder };
+  }
+  return undefined;
+}
+
+/**
+ * Returns a lock that blocks all account statements. A lock on a secondary counts too, because replication
+ * would wait for it, and the agent would then kill its holder, which is usually a backup tool.
+ */
+export const accountsLockOn = (online: readonly MemberView[]): MemberLock | undefined =>
+  lockOn(online, ALL_ACCOUNTS);
+
+const describeWait = ({ member, holder }: MemberLock): string =>
+  `the change waits for ${describeHolder(holder)} on ${member}, which holds a lock, and is tried again. ${howToRelease(holder)}`;
+
+export function userLocksOf(
+  { databases, digest }: WantedUsers,
+  primary: MemberView | undefined,
+  online: readonly MemberView[],
+  now: Date,
+): UserLocks {
+  const last = primary?.report?.users;
+  const isNew = last?.digest !== digest;
+  const { fields: postponed = [], at = 0 } = (!isNew && last?.postponed) || {};
+  const accountsLock = (isNew || postponed.length > 0) && accountsLockOn(online);
+  if (accountsLock)
+    return {
+      isDue: false,
+      isPostponed: true,
+      locked: [],
+      waits: { 'spec.users': describeWait(accountsLock) },
+    };
+
+  // Dropping a database is postponed only by a long-held lock on the primary, since readers on a secondary
+  // lose the database anyway. Altering one is postponed by a lock on any member.
+  const primaries = online.filter((view) => view === primary);
+  const isUnknown = online.some(({ report }) => !report?.lastingLocks);
+  const locked = databases.filter(({ name, absent }) =>
+    absent ? lockOn(primaries, name, LOCK_TIMEOUT_SECONDS) : isUnknown || lockOn(online, name),
+  );
+  const waiting = locked.filter((database) => postponed.includes(fieldOf('databases', database)));
+  const waits = waiting.flatMap((database) => {
+    const lock = lockOn(database.absent ? primaries : online, database.name, LONG_HELD_SECONDS);
+    return lock ? [[fieldOf('databases', database), describeWait(lock)]] : [];
+  });
+  return {
+    isDue: isNew || (waiting.length < postponed.length && now.getTime() - at >= RETRY_PAUSE_MS),
+    isPostponed: postponed.length > 0,
+    locked: locked.map(({ name }) => name),
+    waits: Object.fromEntries(waits),
+  };
+}

@@ -1,0 +1,169 @@
+/** Applies spec.databases and spec.users on the primary, and records what was refused or dropped. */
+import { OPERATOR_USER } from '../../api/operator-account-names.ts';
+import { fieldOf } from '../../api/spec-users.ts';
+import { Permanent } from '../../errors.ts';
+import { messageOf } from '../../util/error-message.ts';
+import type { WantedDatabase, WantedUsers } from '../members-interface.ts';
+import { isLockTimeout, serverError } from '../sql/classify-errors.ts';
+import type { MemberSession } from '../sql/member-session.ts';
+import { quoteText } from '../sql/quote.ts';
+import { parseSetUsers, readAppliedOptions, storedDigests } from './applied-users-record.ts';
+import {
+  accountsOf,
+  dropUser,
+  keepDefinerGrants,
+  lockIfDeclared,
+  mergeAttribute,
+  type PasswordCheck,
+  RETRY_ADVICE,
+  setUser,
+} from './apply-user-account.ts';
+import { alterIfDifferent, charsetClausesOf, createIfMissing, DatabaseLocked } from './database-ddl.ts';
+import { DatabaseDrops } from './database-drops.ts';
+import { definedBy, readStoredObjects } from './definers.ts';
+import { schemaPattern } from './grants.ts';
+import { guardOfTenants, type TenantNameGuard } from './tenant-name-guard.ts';
+
+/**
+ * The maximum number of bytes that the server may send to a session that sets up users. It is high because
+ * that session reads all accounts and grants.
+ */
+export const ACCOUNTS_REPLY_LIMIT_BYTES: number = 8 * 1024 * 1024;
+
+const OLD_REQUEST =
+  'it is not dropped, because its ensure: absent was already handled once, or was in the spec before this Mysql had its data';
+const DATABASE_IN_USE =
+  'the change waits for a moment without open transactions in that database, and is tried again';
+const TABLE_LOCKED =
+  'the change was blocked by a lock, for example by DDL on a table in its grants, and is tried again';
+
+export async function setUsers(
+  session: MemberSession,
+  wanted: WantedUsers,
+  admits: PasswordCheck,
+): Promise<void> {
+  const { server, dialect } = session;
+  if (!dialect.users) {
+    throw new Permanent(
+      `spec.users and spec.databases need MySQL 8.0.21 or later, and this is ${session.version}: create them by SQL`,
+    );
+  }
+  const refused: Record<string, string> = {};
+  const [last] = await server.rows(dialect.users);
+  const before = parseSetUsers(last?.users);
+  const digests = storedDigests(wanted);
+  const guard = await guardOfTenants(session, wanted);
+  const record = (users: object, more = {}) =>
+    mergeAttribute(session, quoteText(OPERATOR_USER), { users, ...more });
+  const set = async (kind: Kind, name: string, work: Work) => {
+    const why = await guard(kind, name, false, work).catch(asRefusal);
+    if (why) refused[fieldOf(`${kind}s`, { name })] = why;
+  };
+  /**
+   * Runs `handle` for a spec entry with `ensure: absent`, and records any refusal. `isFresh` is true only the
+   * first time that a drop request is handled, because its id is stored afterwards.
+   */
+  const drop = async (field: string, handle: (isFresh: boolean) => ReturnType<Work>) => {
+    const id = wanted.drops?.[field];
+    const isFresh = Boolean(id && id !== before?.drops?.[field]);
+    const why = await handle(isFresh).catch(asRefusal);
+    if (why) refused[field] = why;
+    if (isFresh) await record({ drops: { [field]: id } });
+  };
+  const guarded: TenantNameGuard = (...request) => guard(...request).catch(asRefusal);
+  const drops = new DatabaseDrops(session, wanted, guarded);
+  await drops.recordEarlierDrops(before);
+  const applied = await readAppliedOptions(session);
+  const setDatabase = async (database: WantedDatabase): Promise<void> => {
+    const { name, absent } = database;
+    if (absent)
+      return drop(fieldOf('databases', database), (isFresh) => drops.handleRequest(database, isFresh));
+    await set('database', name, async () => {
+      const options = charsetClausesOf(database);
+      await createIfMissing(session, name, options);
+      // Alter the database only if the spec's character set or collation has changed since it was last
+      // applied. An application may alter its own database, and that must not be reverted.
+      if (options === (applied.get(name) ?? '')) return;
+      await alterIfDifferent(session, database, wanted.locked?.includes(name) ?? false);
+      applied.set(name, options);
+    });
+  };
+  const postponed: string[] = [];
+  /**
+   * Returns an error handler that postpones an entry that is blocked by a lock, so that the other entries
+   * proceed.
+   */
+  const postponing = (field: string, why: string) => (error: unknown) => {
+    if (!(error instanceof DatabaseLocked || isLockTimeout(error))) throw error;
+    postponed.push(field);
+    refused[field] = why;
+  };
+  for (const database of wanted.databases)
+    await setDatabase(database).catch(postponing(fieldOf('databases', database), DATABASE_IN_USE));
+  const accounts = await accountsOf(session, wanted.users);
+  const grantSchema = await schemaPattern(session);
+  const stored = await readStoredObjects(session);
+  for (const user of wanted.users) {
+    const { name, password, digest } = user;
+    const given = accounts.get(name);
+    const account = { session, name: quoteText(name), given, admits, grantSchema };
+    const defined = definedBy(name, stored);
+    // If a rollback has brought back an old request to drop a database, the request to drop its user is most
+    // likely old too.
+    const kept = wanted.drops?.[fieldOf('users', user)] && drops.keptAmong(given?.grants);
+    if (kept) {
+      refused[fieldOf('users', user)] =
+        `it stays as it is while the drop of its database ${kept} is refused. To keep it, remove ensure: absent`;
+    } else if (password === undefined) {
+      await guard('user', name, false, () => lockIfDeclared(account));
+      await drop(fieldOf('users', user), async (isFresh) => {
+        const why = isFresh
+          ? await guarded('user', name, true, () => dropUser(account, defined))
+          : given && OLD_REQUEST;
+        return why && `${why}. ${RETRY_ADVICE}`;
+      });
+    } else if (given?.digest !== digest) {
+      const { allowed, why } = await keepDefinerGrants(user, account, defined);
+      // Report the refusal under the field `.grants`. If it were reported for the whole user, the reconciler
+      // would not write a changed password to the user's connection Secret.
+      if (why) refused[`${fieldOf('users', user)}.grants`] = why;
+      await set('user', name, () => setUser(allowed, account, wanted)).catch(
+        postponing(fieldOf('users', user), TABLE_LOCKED),
+      );
+    }
+  }
+  await record(
+    {
+      ...digests,
+      refused: { ...removed(before?.refused), ...refused },
+      ...(before?.drops && { drops: removed(before.drops, wanted.drops) }),
+      postponed: postponed.length > 0 ? { fields: postponed, at: Date.now() } : null,
+    },
+    { databaseOptions: [...applied].filter(([name]) => wanted.databases.some((one) => one.name === name)) },
+  );
+}
+
+type Kind = Parameters<TenantNameGuard>[0];
+type Work = Parameters<TenantNameGuard>[3];
+
+/**
+ * Returns an attribute patch that deletes the keys of `before` that are not in `kept`. The server merges
+ * attributes, and null removes a key.
+ */
+const removed = (before: object = {}, kept: object = {}): object =>
+  Object.fromEntries(Object.keys(before).flatMap((key) => (key in kept ? [] : [[key, null]])));
+
+export function asRefusal(error: unknown): string {
+  const code = serverError(error);
+  if (code === undefined || TRANSIENT_ERRORS.has(code)) throw error;
+  return messageOf(error);
+}
+
+/**
+ * The server errors that are worth a retry because the spec is not at fault: too many connections, a
+ * shutdown, a read-only server, lock timeouts and deadlocks, and a commit that the group rejects (MySQL
+ * manual, server error reference).
+ */
+export const TRANSIENT_ERRORS: ReadonlySet<number> = new Set([
+  1040, 1053, 1205, 1213, 1290, 1792, 1836, 3100, 3101,
+]);

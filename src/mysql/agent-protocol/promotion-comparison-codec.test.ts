@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type Comparison, comparison, IDLE, listed } from './promotion-comparison-codec.ts';
+
+test('the text of this release is read, and written as it was', () => {
+  const text =
+    '{"state":"different","percent":100,"validUntil":"2026-01-02T00:00:00.000Z","id":"0123456789ab",' +
+    '"differences":{"count":11,"first":[{"kind":"table","name":"a.b","detail":"its rows differ"}]},"unknown":{"count":0,"first":[]}}';
+  assert.equal(comparison.write(comparison.read(text) ?? assert.fail()), text);
+  assert.deepEqual(comparison.read(comparison.write(IDLE)), IDLE);
+});
+
+test('the longest value is read whole, without control characters', () => {
+  const all = Array(500).fill({ kind: 'account', name: `\n${'n'.repeat(999)}`, detail: 'd'.repeat(999) });
+  const longest: Comparison = { ...IDLE, differences: listed(all), unknown: listed(all) };
+  assert.ok(comparison.write(longest).length < 16_000);
+  assert.match(longest.differences.first[0]?.name ?? '', /^\?n+$/);
+});
+
+test('what is cut short or has other types does not parse', () => {
+  const changes = [
+    { state: 'resting' },
+    { percent: '1' },
+    { validUntil: 'soon' },
+    { id: 'a b' },
+    { unknown: { count: 1, first: [null] } },
+  ];
+  for (const text of [
+    '{"state":',
+    'null',
+    ...changes.map((change) => JSON.stringify({ ...IDLE, ...change })),
+  ])
+    assert.equal(comparison.read(text), undefined, text);
+});

@@ -1,0 +1,246 @@
+/**
+ * Tests the statements that the reconciler sends to each MySQL version. test/contract/members.test.ts runs
+ * them on real servers.
+ */
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import { pipeline } from 'node:stream';
+import { describe, test } from 'node:test';
+import { CERTIFICATES } from '../../../test/support/pair.ts';
+import { SCRIPTED_UUID, scriptedServer } from '../../../test/support/scripted-server.ts';
+import { adminPortOf } from '../../api/names.ts';
+import { freePorts } from '../../dev/fakes/processes/index.ts';
+import type { Access, Member } from '../members-interface.ts';
+import { MysqlMembers } from './members-client.ts';
+
+const ACCESS: Access = {
+  operator: { user: 'o', password: 'p' },
+  replication: { user: 'r', password: 's' },
+  groupName: '5f0c1b1e-6f0a-4c39-9a35-0b7b6f8f5a01',
+  certificates: CERTIFICATES,
+};
+const { signal } = new AbortController();
+const memberAt = (ordinal: number): Member => ({
+  name: `db-${ordinal}`,
+  ordinal,
+  address: '127.0.0.1',
+  host: `db-${ordinal}.db-nodes`,
+});
+
+/**
+ * Creates a client with long timeouts, so that commands complete before they return even on a busy machine.
+ */
+const membersAt = (portOf: (member: Member) => number) =>
+  new MysqlMembers({ portOf, deadline: 20_000, timeout: 20_000 });
+
+/** True for statements that change the server, as opposed to queries. */
+const isOfInterest = (statement: string) => /^(SET GLOBAL|CHANGE|START|STOP|CLONE)/.test(statement);
+
+/**
+ * Joins one member to another, and returns the statements that the joiner receives. `stack` holds the
+ * communication stacks that servers since 8.0.27 report: first the joiner's, then the group's.
+ */
+async function join(
+  joiner: string,
+  seed: string,
+  stacks: readonly [string, string] = ['MYSQL', 'MYSQL'],
+): Promise<readonly string[]> {
+  const start = (version: string, stack: string) =>
+    scriptedServer(version, (statement) =>
+      statement.endsWith('communication_stack AS stack') ? { stack } : undefined,
+    );
+  await using first = await start(joiner, stacks[0]);
+  await using second = await start(seed, stacks[1]);
+  const members = membersAt(({ ordinal }) => [first, second][ordinal]?.port ?? 0);
+  await members.join(memberAt(0), ACCESS, [memberAt(1)], signal);
+  return first.reported.filter(isOfInterest).map((statement) => statement.replace(`:${second.port}`, ':SQL'));
+}
+
+const MASTER =
+  "CHANGE MASTER TO MASTER_USER = 'r', MASTER_PASSWORD = 's' FOR CHANNEL 'group_replication_recovery'";
+const SOURCE =
+  "CHANGE REPLICATION SOURCE TO SOURCE_USER = 'r', SOURCE_PASSWORD = 's' FOR CHANNEL 'group_replication_recovery'";
+const seeds = (port: string) => [
+  'SET GLOBAL group_replication_bootstrap_group = OFF',
+  `SET GLOBAL group_replication_group_seeds = '127.0.0.1:${port}'`,
+];
+const CLONE = 'SET GLOBAL group_replication_clone_threshold = 100000';
+const START = 'START GROUP_REPLICATION';
+const OVER_XCOM = [
+  "SET GLOBAL group_replication_communication_stack = 'XCOM'",
+  "SET GLOBAL group_replication_local_address = '127.0.0.1:33061'",
+];
+
+describe('a member that joins', () => {
+  test('of 5.7 or early 8.0 is told nothing that it does not know', async () => {
+    assert.deepEqual(await join('5.7.44', '5.7.44'), [...seeds('33061'), MASTER, START]);
+    assert.deepEqual(await join('8.0.16', '8.0.16'), [...seeds('33061'), MASTER, START]);
+    assert.deepEqual(await join('8.0.26', '8.0.26'), [...seeds('33061'), SOURCE, CLONE, START]);
+  });
+
+  test('of a newer version meets its group over SQL', async () => {
+    assert.deepEqual(await join('8.4.3', '8.4.3'), [...seeds('SQL'), SOURCE, CLONE, START]);
+  });
+
+  test('speaks XCom where its group does: an upgrade from before 8.0.27 would stand at its first member', async () => {
+    const expected = [...seeds('33061'), SOURCE, ...OVER_XCOM, CLONE, START];
+    assert.deepEqual(await join('8.0.27', '5.7.44'), expected);
+    assert.deepEqual(await join('8.4.3', '8.0.26'), expected);
+    // The group still uses XCom, and its members were upgraded before the joiner.
+    assert.deepEqual(await join('8.4.3', '8.4.3', ['MYSQL', 'XCOM']), expected);
+  });
+
+  test('speaks over SQL again once its group was started anew', async () => {
+    const reported = await join('8.4.3', '8.4.3', ['XCOM', 'MYSQL']);
+    assert.ok(
+      reported.includes("SET GLOBAL group_replication_communication_stack = 'MYSQL'"),
+      reported.join('\n'),
+    );
+  });
+});
+
+test('a member that starts the group anew speaks over SQL, also when its last group spoke XCom', async () => {
+  await using server = await scriptedServer('8.4.3', (statement) => {
+    if (statement.endsWith('communication_stack AS stack')) return { stack: 'XCOM' };
+    return statement.endsWith('gtid_executed AS executed') ? { executed: '' } : undefined;
+  });
+  const members = membersAt(() => server.port);
+  await members.bootstrap(memberAt(0), ACCESS, { expected: '' }, signal);
+  assert.deepEqual(
+    server.reported.filter((one) => /communication_stack =|local_address =/.test(one)),
+    [
+      "SET GLOBAL group_replication_communication_stack = 'MYSQL'",
+      `SET GLOBAL group_replication_local_address = '127.0.0.1:${server.port}'`,
+    ],
+  );
+});
+
+test('a member replicates on its administrative port unless that is closed', async () => {
+  for (const isClosed of [false, true]) {
+    let own = {};
+    await using server = await scriptedServer('8.4.3', (statement) => {
+      if (statement.startsWith('SELECT @@admin_address')) return own;
+      return statement.endsWith('gtid_executed AS executed') ? { executed: '' } : undefined;
+    });
+    const adminPort = adminPortOf(server.port);
+    const [from, to] = isClosed ? [adminPort, server.port] : [server.port, adminPort];
+    own = { host: '127.0.0.1', port: `${adminPort}`, address: `127.0.0.1:${from}` };
+    const member = { ...memberAt(0), ...(isClosed && { isAdminPortClosed: isClosed }) };
+    await membersAt(() => server.port).bootstrap(member, ACCESS, { expected: '' }, signal);
+    assert.ok(server.reported.includes(`SET GLOBAL group_replication_local_address = '127.0.0.1:${to}'`));
+  }
+});
+
+const asksForEndpoint = (statement: string) =>
+  statement.startsWith('SELECT IF(@@global.group_replication_local_address');
+const aSeed = (address?: string) =>
+  scriptedServer('8.4.3', (statement) => {
+    if (statement.includes('communication_stack')) return { stack: 'MYSQL' };
+    return address && asksForEndpoint(statement) ? { address } : undefined;
+  });
+
+test('a group that uses administrative ports is joined only through those', async () => {
+  await using joiner = await aSeed();
+  await using old = await aSeed();
+  await using current = await aSeed('127.0.0.1:33062');
+  const members = membersAt(({ ordinal }) => [joiner, old, current][ordinal]?.port ?? assert.fail());
+  await members.join(memberAt(0), ACCESS, [memberAt(1), memberAt(2)], signal);
+  assert.ok(joiner.reported.includes("SET GLOBAL group_replication_group_seeds = '127.0.0.1:33062'"));
+});
+
+async function relaysTo(target: number, ports: readonly number[]): Promise<AsyncDisposable> {
+  const relays = new AsyncDisposableStack();
+  for (const port of ports) {
+    const relay = createServer((near) => pipeline(near, connect(target, '127.0.0.1'), near, () => undefined));
+    await once(relays.use(relay).listen(port, '127.0.0.1'), 'listening');
+  }
+  return relays;
+}
+
+test('without peers, an administrative port is open only if the operator gets in there', async () => {
+  const [port = 0] = await freePorts(1);
+  const adminPort = adminPortOf(port);
+  for (const listens of [true, false]) {
+    await using server = await scriptedServer('8.4.3', (statement) =>
+      statement.startsWith('SELECT @@admin_address')
+        ? { host: '127.0.0.1', port: `${adminPort}` }
+        : undefined,
+    );
+    await using _ = await relaysTo(server.port, listens ? [port, adminPort] : [port]);
+    assert.equal(await membersAt(() => port).probeAdminPort(memberAt(0), ACCESS, [], signal), listens);
+  }
+});
+
+test('an administrative port is open only if the agent of each peer gets in', async () => {
+  const aPeer = (value: string) =>
+    scriptedServer('8.4.3', (statement) => {
+      if (statement === 'SELECT CONNECTION_ID()') return { id: '7' };
+      return statement.includes('user_variables_by_thread') ? { name: 'probes', value } : undefined;
+    });
+  let port = '';
+  await using starter = await scriptedServer('8.4.3', (statement) =>
+    statement.startsWith('SELECT @@admin_address') ? { host: '127.0.0.1', port } : undefined,
+  );
+  port = `${adminPortOf(starter.port)}`;
+  await using open = await aPeer('7_open');
+  await using closed = await aPeer('6_open 7_closed');
+  await using silent = await aPeer('6_open');
+  const members = membersAt(({ ordinal }) => [starter, open, closed, silent][ordinal]?.port ?? assert.fail());
+  const probe = (peers: readonly number[], limit = signal) =>
+    members.probeAdminPort(memberAt(0), ACCESS, peers.map(memberAt), limit);
+  assert.deepEqual(await Promise.all([probe([1]), probe([1, 2]), probe([1, 3], AbortSignal.timeout(400))]), [
+    true,
+    false,
+    false,
+  ]);
+});
+
+test('a joiner that reaches no seed names the ports', async () => {
+  const message =
+    'Failed to establish MySQL client connection in Group Replication. Error establishing connection.';
+  await using server = await scriptedServer('8.4.3', (statement) =>
+    statement.includes('starts.times') ? { message, times: '1', ago: '9' } : undefined,
+  );
+  const [report] = await membersAt(() => server.port).report([memberAt(0)], ACCESS, signal);
+  assert.match(String(report?.answered && report.trouble), /closes 33062, open it/);
+});
+
+test('a member in ERROR is stopped, then begins a timeline and starts the group; clients can write nothing in between', async () => {
+  await using server = await scriptedServer('8.4.3', (statement) => {
+    if (statement.includes('MEMBER_STATE')) return { id: SCRIPTED_UUID, state: 'ERROR' };
+    return statement.endsWith('gtid_executed AS executed') ? { executed: '' } : undefined;
+  });
+  const members = membersAt(() => server.port);
+  await members.bootstrap(memberAt(0), ACCESS, { expected: '', history: 'abc' }, signal);
+  const reported = server.reported.filter((one) =>
+    /(?<!transaction_)read_only =|gtid_next|^BEGIN|^COMMIT|^START|^STOP/.test(one),
+  );
+  assert.deepEqual(reported, [
+    'STOP GROUP_REPLICATION',
+    'SET GLOBAL super_read_only = OFF',
+    "SET SESSION gtid_next = 'abc:1'",
+    'BEGIN',
+    'COMMIT',
+    "SET SESSION gtid_next = 'AUTOMATIC'",
+    'SET GLOBAL super_read_only = ON',
+    'START GROUP_REPLICATION',
+  ]);
+});
+
+describe('a member that answers', () => {
+  test('tells how often it could not start replication, also before its error log was a table', async () => {
+    for (const version of ['5.7.44', '8.0.21']) {
+      await using server = await scriptedServer(version, (statement) =>
+        statement.includes("DIGEST_TEXT = 'START GROUP_REPLICATION'")
+          ? { message: 'could not start', times: '7', ago: '12' }
+          : undefined,
+      );
+      const members = membersAt(() => server.port);
+      const [report = assert.fail()] = await members.report([memberAt(0)], ACCESS, signal);
+      assert.ok(report.answered);
+      assert.deepEqual([report.refused, report.trouble], [{ times: 7, secondsAgo: 12 }, 'could not start']);
+    }
+  });
+});

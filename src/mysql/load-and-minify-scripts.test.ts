@@ -1,0 +1,50 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are bash's
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { globSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { test } from 'node:test';
+import { readScripts, squeezeArithmetic, stripComments } from './load-and-minify-scripts.ts';
+
+test('comments and indentation go, and lines keep their numbers', () => {
+  for (const [script, stripped] of [
+    ["#!/bin/bash\n# it's\n#\nf() { # why\n  a\n}\n", '#!/bin/bash\n\n\nf() {\na\n}\n'],
+    ['cat <<A\n  # d\nA\n  # f', 'cat <<A\n  # d\nA\n'],
+    ['((a << 2)); b <<<c # d\n# e', '((a << 2)); b <<<c\n'],
+  ] as const)
+    assert.equal(stripComments(script), stripped);
+});
+
+test('a # within a word stays, and so do here-documents and continued lines', () => {
+  for (const script of [
+    'echo $# ${#a} ${a#b} ${a## #} ${a:-"} #"} a#b \\# a\\ #b $(a)#b ""#b',
+    'echo $((16#ff << (1 + 1))) `a " #"`',
+    "read -r a <<'SQL' || :\n  it's # a \"b\nSQL\n",
+    'a\\\n  b',
+  ])
+    assert.equal(stripComments(script), script);
+});
+
+test('arithmetic loses only the blanks that mean nothing', () => {
+  assert.equal(squeezeArithmetic('$(((a + 1) * $2 < 3 ? b : c)) - (d + e)'), '$(((a+1)*$2<3?b:c)) - (d + e)');
+  for (const script of ['$((a - -b))', '$((a++ + b))', '$((1 + $(ls / x)))'])
+    assert.equal(squeezeArithmetic(script), script);
+});
+
+test('bash reads each script that ships as it reads its source', () => {
+  const folder = join(import.meta.dirname, 'scripts');
+  const paths = globSync('**/*.sh', { cwd: folder });
+  const parsed = (textOf: (path: string) => string | undefined) =>
+    execFileSync('bash', ['--norc'], {
+      input: paths.map((path) => `script() {\n${textOf(path)}\n}\ndeclare -f script\n`).join(''),
+      env: { PATH: process.env.PATH },
+      encoding: 'utf8',
+    });
+  const shipped = parsed((path) => readScripts()[basename(path)]);
+  assert.match(shipped, /copy_scripts/);
+  assert.equal(
+    shipped,
+    // bash does not normalize the spaces in arithmetic, so remove them from the original too.
+    parsed((path) => squeezeArithmetic(readFileSync(join(folder, path), 'utf8'))),
+  );
+});

@@ -1,8 +1,0 @@
-/**
- * Defines the value in which the agent publishes whether root@% can log in with the password in the Secret.
- */
-import { type Codec, oneOf } from './codec.ts';
-
-export type RootLogin = 'ok' | 'denied' | 'missing';
-
-export const rootLogin: Codec<RootLogin> = oneOf('ok', 'denied', 'missing');

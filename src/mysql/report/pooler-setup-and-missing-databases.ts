@@ -1,0 +1,27 @@
+/** Reads the optional fields of a primary's report: the pooler's setup and the missing databases. */
+import { missingDatabases } from '../accounts/database-ddl.ts';
+import type { ReportOptions, SuccessfulReport } from '../members-interface.ts';
+import { readSetup } from '../pooler/read-installation-state.ts';
+import { serverError } from '../sql/classify-errors.ts';
+import type { MemberSession } from '../sql/member-session.ts';
+
+export async function withPrimaryDetails(
+  report: SuccessfulReport,
+  session: MemberSession,
+  { withPoolerSetup, expectedDatabases = [] }: ReportOptions,
+): Promise<SuccessfulReport> {
+  if (report.role !== 'PRIMARY' || !session.dialect.users) return report;
+  try {
+    return {
+      ...report,
+      ...(withPoolerSetup && { poolerSetup: await readSetup(session.server) }),
+      ...(expectedDatabases.length > 0 && {
+        missingDatabases: await missingDatabases(session, expectedDatabases),
+      }),
+    };
+  } catch (error) {
+    // The server refuses these queries during an election, and the rest of the report is still needed.
+    if (serverError(error) === undefined) throw error;
+    return report;
+  }
+}

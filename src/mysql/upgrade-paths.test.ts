@@ -1,0 +1,85 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { canOpen, stepsBetween, upgradeObstacle } from './upgrade-paths.ts';
+
+describe('data of another version', () => {
+  test('is opened by its own series and by all up to the next long-term one', () => {
+    for (const [data, server] of [
+      ['5.7.44', '8.0.36'],
+      ['8.0.36', '8.3.0'],
+      ['8.0.36', '8.4.3'],
+      ['8.2.0', '8.4.3'],
+      ['8.4.3', '9.1.0'],
+      ['8.4.3', '9.7.4'],
+      ['9.1.0', '9.7.4'],
+    ] as const)
+      assert.ok(canOpen(data, server), `${data} → ${server}`);
+  });
+
+  test('must go through each long-term series', () => {
+    assert.deepEqual(stepsBetween('8.0.36', '9.1.0'), ['8.4']);
+    assert.deepEqual(stepsBetween('8.3.0', '9.0.1'), ['8.4']);
+    assert.deepEqual(stepsBetween('5.7.44', '8.1.0'), ['8.0']);
+    assert.deepEqual(stepsBetween('5.7.44', '9.7.4'), ['8.0', '8.4']);
+  });
+
+  test('that a newer server wrote is opened by a patch release of the same series since 8.0.35, and by no other', () => {
+    assert.ok(canOpen('8.4.5', '8.4.3'));
+    assert.ok(canOpen('8.0.36', '8.0.35'));
+    assert.ok(!canOpen('8.0.36', '8.0.34'));
+    assert.ok(!canOpen('8.4.3', '8.0.36'));
+  });
+});
+
+describe('an image', () => {
+  test('is judged by the version in its tag', () => {
+    for (const image of [
+      'mysql:9.1',
+      'mysql:9',
+      'mysql:v9.1.0',
+      'registry.example.com:5000/mysql:9.1.0-debian',
+      `mysql:9.1@sha256:${'0'.repeat(64)}`,
+    ])
+      assert.equal(
+        upgradeObstacle(image, '8.0.36'),
+        `${image} cannot open the data of MySQL 8.0.36: upgrade to 8.4 first`,
+      );
+    assert.match(upgradeObstacle('mysql:9.1', '5.7.44') ?? '', /upgrade to 8\.0, then to 8\.4 first$/);
+    assert.match(upgradeObstacle('mysql:8.0', '8.4.3') ?? '', /: name an image of 8\.4\.3 or later$/);
+  });
+
+  test('with a calendar version comes after 9.7, unless the tag may be the date of a build', () => {
+    for (const image of [
+      'mysql:26',
+      'docker.io/library/mysql:26.10.0',
+      'example.com/mysql/community-server:26.7',
+    ]) {
+      for (const data of ['8.4.3', '9.6.0'])
+        assert.match(upgradeObstacle(image, data) ?? '', /upgrade to 9\.7 first$/);
+      for (const data of ['9.7.4', '26.7.0']) assert.equal(upgradeObstacle(image, data), undefined);
+    }
+    assert.match(upgradeObstacle('mysql:26.7', '26.10.0') ?? '', /26\.10\.0 or later$/);
+    assert.equal(upgradeObstacle('acme/mysql:26.10', '8.4.3'), undefined);
+  });
+
+  test('is not judged when its tag leaves room for one that can open the data', () => {
+    for (const image of ['mysql:8', 'mysql:8.0', 'mysql:8.4', 'mysql:8.0.36-28.1'])
+      assert.equal(upgradeObstacle(image, '8.0.36'), undefined, image);
+    // The tag `8` may mean either 8.0 or 8.4.
+    assert.equal(upgradeObstacle('mysql:8', '5.7.44'), undefined);
+  });
+
+  test('is not judged when its tag names no series of MySQL', () => {
+    for (const image of [
+      'mysql',
+      'mysql:latest',
+      'mysql:lts',
+      'acme/db:1.2',
+      'acme/db:2026.1',
+      'acme/db:9.40',
+      'registry.example.com:9000/mysql',
+      `mysql@sha256:${'9'.repeat(64)}`,
+    ])
+      assert.equal(upgradeObstacle(image, '8.0.36'), undefined, image);
+  });
+});

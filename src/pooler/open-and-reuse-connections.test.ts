@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import type { Certificates } from './certificates.ts';
+import { Connections } from './open-and-reuse-connections.ts';
+import { SqlError } from './protocol/ok-error-and-row-packets.ts';
+import type { Credentials, ServerConnection } from './server-connection.ts';
+
+const FULL = new SqlError(1226, '42000', 'the account is at its limit');
+
+function aServer() {
+  const { promise: closed, resolve } = Promise.withResolvers<void>();
+  const wire = { ended: false };
+  const quit = () => {
+    wire.ended = true;
+    resolve();
+  };
+  const within = (_: number, login: Promise<unknown>) => login;
+  return { user: 'app', wire, closed, quit, within, logIn: async () => ({}) } as unknown as ServerConnection;
+}
+
+function aPod(t: TestContext) {
+  let now = 0;
+  t.mock.method(performance, 'now', () => now);
+  const connections = new Connections(4, async () => aServer(), { keys: {} } as Certificates);
+  return {
+    /**
+     * Simulates a client. The returned function says whether a refusal at a given time is final for that
+     * client.
+     */
+    client() {
+      const isFinal = connections.finalErrorCheck('app', 2_500);
+      return (ms: number) => {
+        now = ms;
+        return isFinal(FULL);
+      };
+    },
+    logIn: async () => (await connections.logIn({ user: 'app' } as Credentials, { uuid: undefined })).server,
+  };
+}
+
+test("an account's limit is final for each client after it has waited that long", (t) => {
+  const pod = aPod(t);
+  const first = pod.client();
+  const second = pod.client();
+  assert.deepEqual(
+    [first(0), first(2_499), first(2_500), second(2_600), second(5_100)],
+    [false, false, true, false, true],
+  );
+});
+
+test('the wait begins anew when the pod has served the account between two refusals', async (t) => {
+  const pod = aPod(t);
+  const refused = pod.client();
+  assert.equal(refused(0), false);
+  (await pod.logIn()).quit(0);
+  assert.deepEqual([refused(3_000), refused(5_499), refused(5_500)], [false, false, true]);
+});
+
+test("the time in which the pod has one of the account's connections does not count", async (t) => {
+  const pod = aPod(t);
+  const refused = pod.client();
+  const server = await pod.logIn();
+  assert.deepEqual([refused(0), refused(3_000)], [false, false]);
+  server.quit(0);
+  assert.deepEqual([refused(6_000), refused(8_500)], [false, true]);
+});

@@ -1,0 +1,147 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from '../../../test/support/property.ts';
+import { Queue, type Slot, type Waiter, type Work } from './fair-wait-queue.ts';
+import { type Holding, mustYield, type PoolDemand, toRelease } from './reclaim-policy.ts';
+
+const waiter = (account: string, since: number, work: Work = 'any'): Waiter => ({ account, since, work });
+
+function granted(queue: Queue<Waiter>, now: number) {
+  const all: [Waiter, Slot][] = [];
+  for (let next = queue.next(now); next; next = queue.next(now)) all.push(next);
+  return all;
+}
+
+test('no history gives out more slots than the pool or an account has, and every waiter is served in the end', () => {
+  const step = fc.tuple(
+    fc.constantFrom('a', 'b', 'limited'),
+    fc.constantFrom<Work>('login', 'control', 'any'),
+    fc.option(fc.nat(), { freq: 2 }),
+  );
+  fc.assert(
+    fc.property(
+      fc.integer({ min: 1, max: 7 }),
+      fc.array(step, { maxLength: 60, size: 'max' }),
+      (size, steps) => {
+        const queue = new Queue<Waiter>(size);
+        queue.setLimit('limited', 2, 0);
+        const held: Slot[] = [];
+        const grant = (now: number) => {
+          held.push(...granted(queue, now).map(([, slot]) => slot));
+          assert.ok(held.length <= size && held.filter(({ account }) => account === 'limited').length <= 2);
+        };
+        for (const [index, [account, work, leaves]] of steps.entries()) {
+          queue.add(waiter(account, index * 60, work));
+          if (leaves !== null) for (const slot of held.splice(leaves % size, 1)) queue.release(slot);
+          grant(index * 60);
+        }
+        for (let slot = held.pop(); slot; slot = held.pop()) {
+          queue.release(slot);
+          grant(Number.MAX_SAFE_INTEGER);
+        }
+        assert.equal(queue.waiting, 0);
+      },
+    ),
+  );
+});
+
+test('the account that holds fewest goes first, and within it the earliest client', () => {
+  const queue = new Queue<Waiter>(4);
+  for (const [since, account] of [...'aaaabb'].entries()) queue.add(waiter(account, since));
+  assert.deepEqual(
+    granted(queue, 9).map(([{ since }]) => since),
+    [0, 4, 1, 5],
+  );
+});
+
+test('a login passes the statements of the last ten seconds', () => {
+  const queue = new Queue<Waiter>(3);
+  for (const one of [waiter('a', 0), waiter('a', 5_000), waiter('a', 11_000, 'login')]) queue.add(one);
+  assert.deepEqual(
+    granted(queue, 11_000).map(([{ since }]) => since),
+    [0, 11_000, 5_000],
+  );
+});
+
+test('the last slot is for brief work that has waited a little', () => {
+  const queue = new Queue<Waiter>(5);
+  for (const since of [0, 1, 2, 3, 4]) queue.add(waiter('a', since));
+  queue.add(waiter('a', 5, 'control'));
+  const ordinary = granted(queue, 10);
+  const [[brief, slot] = assert.fail()] = granted(queue, 200);
+  assert.deepEqual([ordinary.length, brief.since, queue.promote(slot)], [4, 5, false]);
+  queue.release(ordinary[0]?.[1] ?? assert.fail());
+  assert.deepEqual([queue.promote(slot), slot.isReserved, granted(queue, 200)], [true, false, []]);
+});
+
+const holder = (idleSince: number | undefined, more: Partial<Holding> = {}): Holding => ({
+  slot: { account: 'a', isReserved: false },
+  since: 0,
+  idleSince,
+  isReleasing: false,
+  lastPauseMs: 0,
+  expectsFoundRows: false,
+  pin: () => undefined,
+  ...more,
+});
+const need = (demand: number, isPaused = false): PoolDemand => ({
+  isPaused,
+  demandFor: () => demand,
+  idleLimitMs: () => 10_000,
+});
+
+test('only as many idle clients lose their connection as wait, the longest idle first', () => {
+  const all = [
+    holder(300),
+    holder(100),
+    holder(999),
+    holder(undefined),
+    holder(0, { pin: () => 'lock' }),
+    holder(200, { expectsFoundRows: true }),
+  ];
+  const idleSince = (one: PoolDemand, now = 1_000, more: Holding[] = []) =>
+    toRelease([...all, ...more], one, now).map((one) => one.idleSince);
+  assert.deepEqual(idleSince(need(0)), []);
+  assert.deepEqual(idleSince(need(1)), [100]);
+  assert.deepEqual(idleSince(need(1), 1_000, [holder(undefined, { isReleasing: true })]), []);
+  assert.deepEqual(idleSince(need(9)), [100, 300]);
+  assert.deepEqual(idleSince(need(0, true)), [100, 300]);
+  assert.deepEqual(idleSince(need(0), 10_250), [100, 200]);
+});
+
+test('a client with short pauses gets the time for another one', () => {
+  const all = [0, 20, 3_000].map((lastPauseMs) => holder(0, { lastPauseMs }));
+  const released = (one: PoolDemand, now: number) =>
+    toRelease(all, one, now).map(({ lastPauseMs }) => lastPauseMs);
+  assert.deepEqual(
+    [released(need(3), 30), released(need(3), 50), released(need(0, true), 10)],
+    [
+      [0, 3_000],
+      [0, 20, 3_000],
+      [0, 20, 3_000],
+    ],
+  );
+});
+
+test('a busy client yields after its time slice or for a change of the primary, unless it is pinned', () => {
+  const busy = holder(undefined);
+  const pinned = holder(undefined, { pin: () => 'transaction' });
+  assert.deepEqual(
+    [
+      mustYield(busy, false, need(1), 10),
+      mustYield(busy, false, need(1), 60),
+      mustYield(busy, false, need(0), 60),
+      mustYield(busy, false, need(0, true), 10),
+      mustYield(pinned, false, need(1, true), 60),
+    ],
+    [false, true, false, true, false],
+  );
+});
+
+test('only brief work stays in the reserved slot', () => {
+  const reserved = holder(undefined, { slot: { account: 'a', isReserved: true } });
+  assert.deepEqual(
+    [true, false].map((isControl) => mustYield(reserved, isControl, need(0), 10)),
+    [false, true],
+  );
+});

@@ -1,0 +1,111 @@
+/**
+ * Handles the commands for prepared statements (COM_STMT_*). After a client has moved to another server
+ * connection, each statement is prepared there again at its first use.
+ */
+import type { Client } from './client-connection.ts';
+import type { Lease } from './connection-lease.ts';
+import { notSupported, tooManyStatements } from './errors.ts';
+import { attach, exchange, Refused, respond, sendText } from './forward-command.ts';
+import { int, packet, Reader } from './protocol/bytes.ts';
+import { COM, FULL_PACKET_BYTES } from './protocol/constants.ts';
+import type { SqlError } from './protocol/ok-error-and-row-packets.ts';
+import { type CommandHead, relayCommand, relayRest } from './relay-packets.ts';
+import { prepareAgain, refreshContext } from './save-and-restore-session.ts';
+import { traitsOf } from './session/classify-statement.ts';
+import { type Statement, withRecordedTypes } from './session/prepared-statements.ts';
+
+const idIn = ({ payload }: CommandHead): number => new Reader(payload, 1).int(4);
+
+export async function prepare(client: Client, head: CommandHead): Promise<void> {
+  const { session } = client;
+  if (session.statements.isFull) throw new Refused(tooManyStatements());
+  const sql = head.payload.toString('latin1', 1);
+  const first = traitsOf(sql, session.backslashEscapes);
+  const lease = await attach(client, first);
+  if (session.isContextStale) await refreshContext(lease.server, session);
+  const traits = await sendText(client, lease, head, sql, first);
+  const text = { sql: head.rest > 0 ? undefined : sql, traits };
+  const response = await respond(client, lease, head, {
+    prepared: (id, parameters) => session.statements.add(text, session.context, id, parameters),
+  });
+  session.ran(undefined, response);
+  session.diagnostics.prepared(response, traits);
+}
+
+/**
+ * Forwards COM_STMT_EXECUTE, COM_STMT_FETCH or COM_STMT_RESET, with the statement id translated to the
+ * server's.
+ */
+export async function useStatement(client: Client, head: CommandHead): Promise<void> {
+  const { statements } = client.session;
+  const [code = 0] = head.payload;
+  const statement = statements.get(idIn(head));
+  if (!statement) return useUnknown(client, head);
+  const traits = code === COM.EXECUTE ? statement.text.traits : undefined;
+  const binding = traits && statements.recordTypes(statement, head.payload, client.credentials.capabilities);
+  // An error from the pooler normally fails only this command. It ends the session if the server holds long
+  // data or a cursor for the statement: the server never sees the command and keeps them, while the client
+  // would assume that they were discarded.
+  const refuse = (error: SqlError): Error => (statements.isTied(statement) ? error : new Refused(error));
+  const lease = await attach(client, traits).catch((error: unknown) => {
+    throw error instanceof Refused ? refuse(error.error) : error;
+  });
+  const error = await putServerId(head, lease, statement);
+  if (error) client.session.failedToPrepare(statement, error);
+  if (error) throw refuse(error);
+  const payload = withRecordedTypes(statement, head.payload, binding);
+  if (payload !== head.payload && payload.length + head.rest >= FULL_PACKET_BYTES)
+    throw refuse(notSupported('an execution of over 16 MB must send the types of its parameters'));
+  if (binding) statement.hasSentTypes = true;
+  statements.recordResponse(statement, code, await exchange(client, lease, head, payload, traits));
+}
+
+/**
+ * Forwards a command with an unknown statement id, so that the server raises the error and lists it in SHOW
+ * WARNINGS. If the id happens to be valid on the server, it is replaced with 0, which never is.
+ */
+async function useUnknown(client: Client, head: CommandHead): Promise<void> {
+  const lease = await attach(client, undefined);
+  if (client.session.statements.all().some(({ serverId }) => serverId === idIn(head)))
+    head.payload.writeUInt32LE(0, 1);
+  await exchange(client, lease, head, head.payload);
+}
+
+/**
+ * Forwards COM_STMT_SEND_LONG_DATA. The command has no response that could carry an error, so any failure
+ * ends the session.
+ */
+export async function sendLongData(client: Client, head: CommandHead): Promise<void> {
+  const { statements } = client.session;
+  const statement = statements.get(idIn(head));
+  if (!statement) return relayRest(head, client.wire);
+  const lease = await client.attach({ isControl: false, mayYield: true });
+  const error = await putServerId(head, lease, statement);
+  if (error) throw error;
+  statements.tie(statement, 'long-data', true);
+  await relayCommand(head, head.payload, client.wire, lease.server.wire);
+}
+
+export async function closeStatement(client: Client, head: CommandHead): Promise<void> {
+  const { statements } = client.session;
+  await client.lease?.claim();
+  const serverId = statements.get(idIn(head))?.serverId;
+  statements.close(idIn(head));
+  if (serverId !== undefined)
+    client.lease?.server.wire.write(packet(0, Buffer.concat([int(1, COM.CLOSE), int(4, serverId)])));
+  await relayRest(head, client.wire);
+}
+
+/**
+ * Writes the server's id of the statement into the command, first preparing the statement on this connection
+ * if necessary. Returns the error if it cannot be prepared.
+ */
+async function putServerId(
+  { payload }: CommandHead,
+  { server, session }: Lease,
+  statement: Statement,
+): Promise<SqlError | undefined> {
+  const error = statement.serverId === undefined ? await prepareAgain(server, session, statement) : undefined;
+  payload.writeUInt32LE(statement.serverId ?? 0, 1);
+  return error;
+}

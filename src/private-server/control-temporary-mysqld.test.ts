@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { readScripts } from '../mysql/load-and-minify-scripts.ts';
+import { withPrivateServer } from './control-temporary-mysqld.ts';
+
+const { signal } = new AbortController();
+
+/** Runs serve.sh without a mysqld. `files` maps paths in the pod's folder to their content. */
+function aContainer(t: TestContext, files: Record<string, string> = {}) {
+  const RUN = mkdtempSync(join(tmpdir(), 'serve-'));
+  mkdirSync(join(RUN, 'data'));
+  for (const [name, text] of Object.entries({ ...readScripts(), ...files }))
+    writeFileSync(join(RUN, name), text);
+  const env = { PATH: process.env.PATH, RUN, VOLUME: RUN, POD_NAME: 'db-0', HOST_NAME: 'db-0' };
+  const child = spawn('bash', [join(RUN, 'serve.sh')], {
+    env: { ...env, MYSQLD: 'false', MYSQLD_VERSION: '8.4.6', CGROUP: RUN },
+    stdio: 'ignore',
+  });
+  const ended = once(child, 'exit').then(([code]) => code);
+  t.after(async () => {
+    child.kill('SIGKILL');
+    await ended;
+    rmSync(RUN, { recursive: true });
+  });
+  return { env, child, ended };
+}
+
+test('a script gets its variables as text, and the container ends well with the program', async (t) => {
+  const { env, ended } = aContainer(t, { 'fail.sh': 'printf %s "$WORDS" >"$TERMINATION_LOG"; exit 3' });
+  const WORDS = `a $(b) 'c'\n\\d`;
+  await withPrivateServer(env, signal, async (server) => {
+    assert.equal(await server.version(), '8.4.6');
+    assert.equal(await server.isRestored(), false);
+    assert.deepEqual(await server.run('fail.sh', { WORDS }), { exitCode: 3, message: WORDS });
+  });
+  assert.equal(await ended, 0);
+});
+
+test('the end of the program ends a script that runs', async (t) => {
+  const { env, ended } = aContainer(t, { 'long.sh': 'exec sleep 60' });
+  await withPrivateServer(env, signal, async (server) => {
+    server.run('long.sh').catch(() => undefined);
+  });
+  assert.equal(await ended, 0);
+});
+
+test('a killed container ends a program that waits for something else', async (t) => {
+  const { env, child } = aContainer(t);
+  const work = withPrivateServer(env, signal, () => new Promise(() => child.kill('SIGKILL')));
+  await assert.rejects(work, /the container of the private server has ended/);
+});
+
+test('a volume that holds data is refused, and the program learns why', async (t) => {
+  const { env, ended } = aContainer(t, { 'data/ibdata1': '' });
+  await assert.rejects(
+    withPrivateServer(env, signal, (server) => server.version()),
+    /the volume holds data already/,
+  );
+  assert.equal(await ended, 1);
+});

@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { CopyFailed, explained } from './copy-errors.ts';
+
+const failure = (details: object): unknown =>
+  explained(Object.assign(new Error("Duplicate entry 'secret'"), details), 'copying app.t');
+
+test('the text of an error, which may quote a row, is left out', () => {
+  assert.equal(
+    `${failure({ side: 'target', errno: 1062, code: 'ER_DUP_ENTRY' })}`,
+    'CopyFailed: copying app.t has failed with error 1062 (ER_DUP_ENTRY) of the target',
+  );
+});
+
+test('a lost connection tells which server has vanished', () => {
+  for (const side of ['source', 'target']) {
+    const lost = failure({ side, errno: -104, code: 'ECONNRESET' });
+    assert.ok(lost instanceof CopyFailed);
+    assert.equal(lost.targetLost, side === 'target');
+  }
+});
+
+test('a table that is newer than the snapshot is reported as DDL', () => {
+  assert.match(`${failure({ side: 'source', errno: 1412 })}`, /run no DDL/);
+});

@@ -1,0 +1,32 @@
+/** Checks that the source's accounts will be able to log in on the follower. */
+import { knowsNativePassword } from '../../../mysql/source/version-compatibility.ts';
+import { type Check, type Finding, judge, naming, obstacle, warning } from './finding.ts';
+import type { OwnServer } from './input-types.ts';
+import { failedRead } from './privileges.ts';
+
+function nativePasswords(accounts: readonly string[], own: OwnServer): readonly Finding[] {
+  if (own.hasNativePassword) return [];
+  const otherwise = knowsNativePassword(own.version)
+    ? ', or set mysql_native_password: true in spec.config'
+    : '';
+  return naming(accounts, (list) =>
+    obstacle(
+      `These accounts use mysql_native_password and could not log in here: ${list}: change them to caching_sha2_password${otherwise}`,
+    ),
+  );
+}
+
+export const checkAccounts: Check = ({ source, own }) =>
+  judge('its accounts', source.nativeAccounts, failedRead(source), (accounts) =>
+    nativePasswords(accounts, own),
+  );
+
+export const checkLogins: Check = ({ source }) =>
+  judge('its logins', source.shutOut, warning, (differences) =>
+    [...Map.groupBy(differences, ({ detail }) => detail)].flatMap(([detail, accounts]) =>
+      naming(
+        accounts.map(({ name }) => name),
+        (list) => warning(`For ${list}, ${detail}`),
+      ),
+    ),
+  );

@@ -1,0 +1,12 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { myCnf } from '../../mysql/config/my-cnf.ts';
+import { memberSettings } from './predict-member-settings.ts';
+
+test("a member has the private server's settings and an event scheduler, unless spec.config sets them", () => {
+  const ofPrivate = new Map(Object.entries({ sql_mode: 'A', time_zone: 'SYSTEM', event_scheduler: 'OFF' }));
+  const known = (config: Record<string, unknown>) =>
+    Object.fromEntries(memberSettings(ofPrivate, myCnf('group', config)));
+  assert.deepEqual(known({}), { sql_mode: 'A', time_zone: 'SYSTEM', event_scheduler: 'ON' });
+  assert.deepEqual(known({ 'loose-sql-mode': '', default_time_zone: '+02:00', event_scheduler: false }), {});
+});

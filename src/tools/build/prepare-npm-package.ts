@@ -1,0 +1,55 @@
+/**
+ * `npm run prepare`: builds the commands of the npm package as JavaScript, because Node runs no TypeScript
+ * under node_modules.
+ */
+import { cpSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import project from '../../../package.json' with { type: 'json' };
+import { command } from '../script-cli-runner.ts';
+import { PROGRAM, pluginPackage } from './bundle-kubectl-plugin.ts';
+import { writeScripts } from './pack-pod-scripts.ts';
+
+const HELP = `npm run prepare
+
+Writes the commands mysql-operator and kubectl-mysql to dist/package. npm runs it for npm ci, npm pack and an install from a git URL.`;
+
+async function main(): Promise<void> {
+  const root = join(import.meta.dirname, '../../..');
+  const outdir = join(root, 'dist/package');
+  rmSync(outdir, { recursive: true, force: true });
+  const common = {
+    absWorkingDir: root,
+    outdir,
+    bundle: true,
+    packages: 'external',
+    platform: 'node',
+    format: 'esm',
+    logLevel: 'warning',
+  } as const;
+  const programs = {
+    local: 'src/dev/local/main.ts',
+    resync: 'functions/resync/main.ts',
+    backup: 'functions/backup/main.ts',
+    seed: 'functions/seed/main.ts',
+    doorbell: 'functions/doorbell/main.ts',
+    agent: 'functions/agent/main.ts',
+    pooler: 'functions/pooler/main.ts',
+  };
+  const [plugin] = await Promise.all([
+    pluginPackage(root, project.version),
+    build({
+      ...common,
+      target: 'node20',
+      entryPoints: { 'mysql-operator': 'src/dev/local/cli-launcher.ts' },
+    }),
+    build({ ...common, target: 'node24', entryPoints: programs }),
+  ]);
+  writeFileSync(join(outdir, `${PROGRAM}.cjs`), plugin.program, { mode: 0o755 });
+  // Put the scripts and other assets beside the bundles, which read them from their own folder.
+  writeScripts(root, outdir);
+  cpSync(join(root, 'src/dev/local/page/index.html'), join(outdir, 'index.html'));
+  cpSync(join(root, 'src/dev/local/conda.sh'), join(outdir, 'conda.sh'));
+}
+
+await command({ help: HELP, options: {}, main });
