@@ -131,7 +131,8 @@ function blockerAfter(before: Finding, disk: Finding, streaks: Streaks | undefin
   if (before === 'DiskFull' && stalledChecks > 0) return before;
   if (obstacle && obstacleChecks >= LASTING_CHECKS) return obstacle;
   if (stalledChecks >= STALLED_CHECKS) return 'CommitsStalled';
-  // Do not report `none` while a new obstacle is still being confirmed, or before the volume has been tested.
+  // Keep the previous write blocker, instead of reporting `none`, while a new one has not lasted long enough
+  // to count or the check of the disk has no result yet.
   return obstacle || disk === undefined ? before : 'none';
 }
 

@@ -23,8 +23,8 @@ export interface Entry {
 const RECREATED_FILES =
   /^(auto\.cnf|ib_buffer_pool|ib_logfile\d+|ibtmp\d+|(binlog|relay)[-.].*|.*\.(pem|dblwr|pid|lock|err))$/;
 /**
- * Matches tablespace files, which are always kept. Users name general and undo tablespaces, so such a name
- * could look like that of a log.
+ * Matches tablespace files, which are always backed up. Users name general and undo tablespaces, so such a
+ * name could look like that of a log.
  */
 const TABLESPACE = /\.ib[du]$/;
 const EMPTIED = ['#clone', '#innodb_redo', '#innodb_temp'];

@@ -16,8 +16,8 @@ export interface WrittenTransactions {
 }
 
 /**
- * Returns the Mysql's known transactions. `ofGroup` is the group's GTID set, or undefined while there is no
- * group.
+ * Returns the GTIDs that the Mysql is known to have written. `ofGroup` is the group's GTID set, or undefined
+ * while there is no group.
  */
 export function writtenOf(
   { mysql: { spec, status }, children, sleepRecord }: Observed,

@@ -16,8 +16,8 @@ export interface Workload {
 }
 
 /**
- * How long a Job's deleted pod counts as stuck. A pod on a lost node causes no events and may stay for ever,
- * but after this time its Job has been reported or deleted.
+ * How long a Job's pod that fails to terminate keeps triggering reconciles. A pod on a lost node causes no
+ * events and may stay for ever, but after this time its Job has been reported or deleted.
  */
 const STUCK_POD_MS = 1_800_000;
 

@@ -30,7 +30,10 @@ export class LoadFile implements RowSink {
   #piece = Buffer.allocUnsafe(PIECE_BYTES);
   #used = 0;
   #column = 0;
-  /** The unread bytes of the current value. `#lengthLeft` counts the unread bytes of its length prefix. */
+  /**
+   * The number of unread bytes of the current value. `#lengthLeft` counts the unread bytes of its length
+   * prefix.
+   */
   #left = 0;
   #lengthLeft = 0;
   #lengthWeight = 1;

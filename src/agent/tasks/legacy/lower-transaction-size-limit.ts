@@ -29,7 +29,7 @@ const MIB = 2 ** 20;
 const DEFAULT_LIMIT_BYTES = 150_000_000;
 const MIN_LIMIT_BYTES = 32 * MIB;
 const STEP_BYTES = 8 * MIB;
-/** The number of copies of a transaction that the server may hold in memory at once. */
+/** The number of copies of a transaction for which the limit leaves room in such an older pod's memory. */
 const COPIES = 5;
 const POOL_OVERHEAD = 1.1;
 
