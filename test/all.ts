@@ -1,6 +1,6 @@
 /** `npm run test:all`: one suite after the other, on each server and image that there is. */
 import { spawnSync } from 'node:child_process';
-import { command, Misused, type Values } from '../src/tools/script-cli-runner.ts';
+import { Misused, runScriptCli, type Values } from '../src/tools/script-cli-runner.ts';
 import { gate } from './gate.ts';
 import type { Results } from './results.ts';
 import { installedServers, resultsIn, runSteps, serversIn } from './run-steps.ts';
@@ -102,4 +102,4 @@ function summarize(steps: readonly Step[], results: Results, needsAll: boolean):
   return open.includes('failed') || (needsAll && open.length > 0) ? 1 : 0;
 }
 
-await command({ help: HELP, options: OPTIONS, main });
+await runScriptCli({ help: HELP, options: OPTIONS, main });

@@ -2,7 +2,7 @@
 import { existsSync, statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { join, matchesGlob } from 'node:path';
-import { command, Misused, type Values, wholeNumber } from '../src/tools/script-cli-runner.ts';
+import { Misused, runScriptCli, type Values, wholeNumber } from '../src/tools/script-cli-runner.ts';
 import { longestFirst, recordDurations } from './durations.ts';
 import { concurrencyOf, filesOf, SUITES } from './suites.ts';
 import { scaled } from './support/eventually.ts';
@@ -114,4 +114,4 @@ async function main({
   return code;
 }
 
-await command({ help: ({ suite }) => helpOf(suite), options: OPTIONS, main });
+await runScriptCli({ help: ({ suite }) => helpOf(suite), options: OPTIONS, main });

@@ -2,7 +2,7 @@
  * Entry point of the archiver. It reads its configuration from the environment, creates the Kubernetes and
  * MySQL clients, and serves events until SIGTERM.
  */
-import { startArchive } from '../../src/backup/archiver/start-server.ts';
+import { startArchiverServer } from '../../src/backup/archiver/start-server.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { credentialsFor } from '../../src/kubernetes/credentials.ts';
 import { sender } from '../../src/kubernetes/request.ts';
@@ -41,7 +41,7 @@ async function main(): Promise<void> {
     const send = sender(await credentialsFor(config));
     const cluster = new KubernetesClient({ send, clock, instance: config.instance });
     const members = new MysqlMembers({ deadline: MEMBER_TIMEOUT_MS });
-    return startArchive({ config, log, clock, cluster, members, env });
+    return startArchiverServer({ config, log, clock, cluster, members, env });
   });
 }
 

@@ -3,18 +3,18 @@
  * as one container of the Job's pod.
  */
 import { existsSync, writeFileSync } from 'node:fs';
-import { checksum } from '../../src/backup/compare/checksum-command.ts';
+import { checksumLiveData } from '../../src/backup/compare/checksum-command.ts';
 import { compare } from '../../src/backup/compare/compare-restored-tables.ts';
-import { check } from '../../src/backup/full/preflight.ts';
+import { runBackupPreflight } from '../../src/backup/full/preflight.ts';
 import { upload } from '../../src/backup/full/upload.ts';
-import type { Job } from '../../src/backup/job/context-and-shared-paths.ts';
+import type { BackupJobContext } from '../../src/backup/job/context-and-shared-paths.ts';
 import { emptyScratch } from '../../src/backup/job/empty-scratch-volume.ts';
 import {
   failureOf,
   formatTerminationMessage,
   isExpected,
 } from '../../src/backup/job/format-termination-message.ts';
-import { passedProxy } from '../../src/backup/job/read-http-proxy-settings.ts';
+import { readHttpProxySettings } from '../../src/backup/job/read-http-proxy-settings.ts';
 import { readSettings, settingsHelp, volumeIn } from '../../src/backup/job/settings.ts';
 import { fetchBackup } from '../../src/backup/restore/fetch.ts';
 import { writeFullTextRebuild } from '../../src/backup/restore/prepare-full-text-rebuild.ts';
@@ -42,19 +42,19 @@ Exit code: 0 done, 1 failed, 2 wrong usage. The outcome is written to TERMINATIO
 
 type Command = (
   env: NodeJS.ProcessEnv,
-  run: Omit<Job, 'settings' | 'store'>,
+  run: Omit<BackupJobContext, 'settings' | 'store'>,
 ) => Promise<TerminationMessage | undefined>;
 
 const withStore =
-  (work: (job: Job) => ReturnType<Command>): Command =>
+  (work: (job: BackupJobContext) => ReturnType<Command>): Command =>
   (env, run) =>
-    work({ settings: readSettings(env), store: storeFrom({ ...passedProxy(), ...env }), ...run });
+    work({ settings: readSettings(env), store: storeFrom({ ...readHttpProxySettings(), ...env }), ...run });
 
 const COMMANDS: Readonly<Record<string, Command>> = {
-  check: withStore(check),
+  check: withStore(runBackupPreflight),
   upload: withStore(upload),
   fetch: withStore(fetchBackup),
-  checksum: withStore(checksum),
+  checksum: withStore(checksumLiveData),
   compare: withStore(compare),
   // This command must work without an object store, because a restore from a running server has none.
   'full-text': async (env, run) =>

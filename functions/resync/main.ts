@@ -8,9 +8,9 @@ import { resync } from '../../src/controller/resync/resync.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { credentialsFor } from '../../src/kubernetes/credentials.ts';
 import { sender } from '../../src/kubernetes/request.ts';
-import { agentBuild } from '../../src/runtime/agent-build-digest.ts';
+import { agentBuildDigest } from '../../src/runtime/agent-build-digest.ts';
 import { help, readFlags, readResyncConfig, resyncVariables } from '../../src/runtime/config.ts';
-import { poster } from '../../src/runtime/event/post.ts';
+import { cloudEventPoster } from '../../src/runtime/event/post.ts';
 import { RESYNC } from '../../src/runtime/event/route-to-mysql.ts';
 import { createLog } from '../../src/runtime/log.ts';
 import { run } from '../../src/runtime/run-main.ts';
@@ -38,7 +38,7 @@ async function main(): Promise<void> {
   const log = createLog(config.logLevel);
   const clock = () => new Date();
   const started = performance.now();
-  const post = poster({ ...config, type: RESYNC, from: 'resync', clock });
+  const post = cloudEventPoster({ ...config, type: RESYNC, from: 'resync', clock });
   if (flags.has('wake')) {
     const why = await post({ namespace: 'default', name: 'nobody' }, AbortSignal.timeout(config.deadline));
     log.info(
@@ -57,12 +57,19 @@ async function main(): Promise<void> {
       ...config,
       cluster,
       clock,
-      agentBuild: agentBuild(),
+      agentBuild: agentBuildDigest(),
       all: flags.has('all'),
       post,
       postToArchive:
         config.archiveSink &&
-        poster({ sink: config.archiveSink, type: RESYNC, from: 'resync', clock, tries: 1, timeout: 10_000 }),
+        cloudEventPoster({
+          sink: config.archiveSink,
+          type: RESYNC,
+          from: 'resync',
+          clock,
+          tries: 1,
+          timeout: 10_000,
+        }),
       onUndelivered: (ref, why) => log.warn({ cluster: refKey(ref), why }, 'event not delivered'),
     },
     AbortSignal.timeout(config.deadline),

@@ -4,7 +4,7 @@
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { isExpected } from '../../src/backup/job/format-termination-message.ts';
-import { passedProxy } from '../../src/backup/job/read-http-proxy-settings.ts';
+import { readHttpProxySettings } from '../../src/backup/job/read-http-proxy-settings.ts';
 import { readSettings } from '../../src/backup/job/settings.ts';
 import { storeFrom } from '../../src/backup/store/from-env.ts';
 import { Retryable } from '../../src/errors.ts';
@@ -58,7 +58,7 @@ function fail(error: unknown): never {
 
 const bucketIn = (env: NodeJS.ProcessEnv, signal: AbortSignal): Bucket | undefined =>
   env.STORE_BUCKET
-    ? { settings: readSettings(env), store: storeFrom({ ...passedProxy(), ...env }), signal }
+    ? { settings: readSettings(env), store: storeFrom({ ...readHttpProxySettings(), ...env }), signal }
     : undefined;
 
 async function main(): Promise<void> {

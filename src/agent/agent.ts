@@ -2,14 +2,14 @@
 import { once } from 'node:events';
 import { checkUid } from './adapters/check-same-uid-as-mysqld.ts';
 import { clock } from './adapters/clock.ts';
-import { rememberedIn } from './adapters/files.ts';
+import { fileBackedStateIn } from './adapters/files.ts';
 import { LocalServer } from './adapters/local-sessions-and-status.ts';
 import { Tools } from './adapters/run-mysql-tools.ts';
 import type { AgentSettings } from './adapters/settings-from-env.ts';
 import type { PodContext } from './adapters/shared-dependencies.ts';
 import { agentTasksOf } from './task-list.ts';
 import { Publisher } from './tasks/publish-values-for-reconciler.ts';
-import { ticking } from './tasks/run-loop-iteration.ts';
+import { loopIterationRunner } from './tasks/run-loop-iteration.ts';
 import type { Context } from './tasks/task-types.ts';
 
 export async function runAgent(
@@ -26,7 +26,7 @@ export async function runAgent(
   };
   const publisher = new Publisher();
   const { publish, published, notify } = publisher;
-  const remembered = rememberedIn(folders.run);
+  const remembered = fileBackedStateIn(folders.run);
   const context: Context = {
     clock,
     log,
@@ -37,7 +37,7 @@ export async function runAgent(
     remembered,
   };
   const { tasks, untilNextTick, finish } = agentTasksOf(context, publisher, pod);
-  const tick = ticking(context, pod.server, tasks);
+  const tick = loopIterationRunner(context, pod.server, tasks);
 
   let isOver = false;
   const ticks = async (): Promise<void> => {

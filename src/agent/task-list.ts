@@ -1,6 +1,6 @@
 /** Connects each task of the agent to its adapter, and lists the tasks in the order in which they run. */
 
-import { rootPort } from './adapters/accounts/check-root-login.ts';
+import { rootLoginPort } from './adapters/accounts/check-root-login.ts';
 import { rotationPort } from './adapters/accounts/password-rotation.ts';
 import { userPasswordsPort } from './adapters/accounts/read-and-try-user-passwords.ts';
 import { reservedConnectionPort } from './adapters/adjust-max-connections.ts';
@@ -21,10 +21,10 @@ import { peersPort } from './adapters/legacy/align-peer-zones-and-settings.ts';
 import { tenantsPort } from './adapters/legacy/lock-tenants.ts';
 import { awaitingRestartPort, transactionLimitPort } from './adapters/legacy/missing-settings.ts';
 import { pacingPort } from './adapters/loop-pacing-queries.ts';
-import { probesPort } from './adapters/peer-reachability.ts';
+import { peerReachabilityPort } from './adapters/peer-reachability.ts';
 import { notifyPort } from './adapters/post-cloudevent.ts';
 import { tlsPort } from './adapters/reload-tls-certificate.ts';
-import { routingPort } from './adapters/role-label-requests.ts';
+import { roleLabelsPort } from './adapters/role-label-requests.ts';
 import type { PodContext } from './adapters/shared-dependencies.ts';
 import { stallPort } from './adapters/stalled-group.ts';
 import { archivePort, archiveTiming } from './adapters/storage/call-archiver.ts';
@@ -33,36 +33,36 @@ import { queryLogsPort } from './adapters/storage/rotate-query-logs.ts';
 import { handoverPort } from './adapters/switchover-before-stop.ts';
 import { fullTextPort } from './adapters/tables/find-crash-recovered-full-text.ts';
 import { writeSetPort } from './adapters/tables/find-write-set-limit-errors.ts';
-import { rejectedPort, rejectedTicks } from './adapters/tables/rejected-writes-in-error-log.ts';
+import { rejectedWritesPort, rejectedWritesTicks } from './adapters/tables/rejected-writes-in-error-log.ts';
 import { tablesPort } from './adapters/tables/scan-table-definitions.ts';
 import { memberComparisonPort } from './adapters/unlogged/compare-member-data.ts';
 import { StatementCount } from './adapters/unlogged/count-suspect-statements.ts';
 import { evidencePort } from './adapters/unlogged/read-and-store-evidence.ts';
 import { writingProbeState } from './adapters/write-state-file-for-probes.ts';
 import { checkingRoot } from './tasks/accounts/check-root-login.ts';
-import { Rotation } from './tasks/accounts/password-rotation.ts';
+import { SystemPasswordRotation } from './tasks/accounts/password-rotation.ts';
 import { watchingUserPasswords } from './tasks/accounts/watch-passwords-and-warm-cache.ts';
 import { closingStaleReaders } from './tasks/applier/disconnect-stale-readers.ts';
 import { watchingApplier } from './tasks/applier/monitor-lag-and-unblock.ts';
-import { confirmingTimeZones } from './tasks/check-time-zones-loaded.ts';
+import { checkingTimeZonesLoaded } from './tasks/check-time-zones-loaded.ts';
 import { closingSessions } from './tasks/close-sessions-on-demotion.ts';
 import { applyingConfig } from './tasks/config/apply-on-change.ts';
 import { watchingSettings } from './tasks/config/notify-on-set-global.ts';
 import { managingEvents } from './tasks/events/keep-scheduled-events-on-primary.ts';
-import { following } from './tasks/follow/schedule-replication-checks.ts';
+import { schedulingReplicationChecks } from './tasks/follow/schedule-replication-checks.ts';
 import { watchingIdle } from './tasks/idle-detection.ts';
 import { runningInitSql } from './tasks/init-sql/schedule-and-report.ts';
 import { reservingConnection } from './tasks/keep-one-connection-free.ts';
-import { leavingOfflineMode } from './tasks/leave-offline-mode.ts';
+import { recoveringFromFailedInitFile } from './tasks/leave-offline-mode.ts';
 import { aligningPeers } from './tasks/legacy/align-peer-zones-and-settings.ts';
 import { lockingTenants } from './tasks/legacy/lock-tenants.ts';
 import { limitingTransactions } from './tasks/legacy/lower-transaction-size-limit.ts';
 import { reportingAwaitedRestart } from './tasks/legacy/report-settings-awaiting-restart.ts';
 import { pacing } from './tasks/loop-pacing.ts';
 import { notifying } from './tasks/notify-reconciler.ts';
-import { probing } from './tasks/peer-reachability.ts';
+import { testingPeerReachability } from './tasks/peer-reachability.ts';
 import type { Publisher } from './tasks/publish-values-for-reconciler.ts';
-import { routing } from './tasks/relabel-pods-on-election.ts';
+import { relabellingPodsOnElection } from './tasks/relabel-pods-on-election.ts';
 import { reloadingTls } from './tasks/reload-tls-certificate.ts';
 import { reportingCrashes } from './tasks/report-mysqld-crashes.ts';
 import { checkingWritable } from './tasks/report-write-blockers.ts';
@@ -71,14 +71,14 @@ import { killingIfStalled } from './tasks/restart-on-stalled-group.ts';
 import { ArchiveProgress } from './tasks/storage/archive-progress.ts';
 import { callingArchiver } from './tasks/storage/call-archiver.ts';
 import { managingStorage } from './tasks/storage/measure-volume-and-purge.ts';
-import { boundingQueryLogs } from './tasks/storage/rotate-query-logs.ts';
-import { handingOver } from './tasks/switchover-before-stop.ts';
+import { rotatingQueryLogs } from './tasks/storage/rotate-query-logs.ts';
+import { switchingOverBeforeStop } from './tasks/switchover-before-stop.ts';
 import { reportingFullText } from './tasks/tables/report-crash-recovered-full-text.ts';
 import { watchingTables } from './tasks/tables/report-digest-and-incompatible-tables.ts';
-import { reportingRejected } from './tasks/tables/report-rejected-writes.ts';
+import { reportingRejectedWrites } from './tasks/tables/report-rejected-writes.ts';
 import { reportingWriteSet } from './tasks/tables/report-write-set-limit-errors.ts';
 import { TableFindings } from './tasks/tables/scan-findings.ts';
-import { afterTakeover, type Context, type Task, type Tick } from './tasks/task-types.ts';
+import { type Context, skipDuringTakeover, type Task, type Tick } from './tasks/task-types.ts';
 import { watchingEvidence } from './tasks/unlogged/collect-evidence.ts';
 import { comparingMembers } from './tasks/unlogged/compare-member-data.ts';
 
@@ -94,48 +94,52 @@ export function agentTasksOf(context: Context, publisher: Publisher, pod: PodCon
   const statements = new StatementCount();
   const findings = new TableFindings();
   const evidence = watchingEvidence(context, evidencePort(pod, statements), findings);
-  const handover = handingOver(context, handoverPort(pod), sessions, evidence.finish);
+  const handover = switchingOverBeforeStop(context, handoverPort(pod), sessions, evidence.finish);
   const progress = new ArchiveProgress();
-  const rotation = new Rotation(context, rotationPort(pod));
+  const rotation = new SystemPasswordRotation(context, rotationPort(pod));
 
   const tasks = {
-    routing: afterTakeover(routing(context, routingPort(pod))),
+    routing: skipDuringTakeover(relabellingPodsOnElection(context, roleLabelsPort(pod))),
     hang: restartingIfHung(context, hangPort(pod), evidence.finish),
-    offlineMode: leavingOfflineMode(offlineModePort(pod)),
+    offlineMode: recoveringFromFailedInitFile(offlineModePort(pod)),
     stall: killingIfStalled(context, stallPort(pod)),
     crashes: reportingCrashes(context, crashesPort(pod)),
     config: applyingConfig(context, configPort(pod)),
     spare: reservingConnection(context, reservedConnectionPort(pod)),
     settings: watchingSettings(context, settingsPort(pod, statements)),
-    ...(pod.env.INIT_SQL_KIND && { initSql: afterTakeover(runningInitSql(context, initSqlPort(pod))) }),
+    ...(pod.env.INIT_SQL_KIND && { initSql: skipDuringTakeover(runningInitSql(context, initSqlPort(pod))) }),
     probeState: writingProbeState(pod),
     applier: watchingApplier(context, applierPort(pod)),
     sessions: sessions.task,
     handover: handover.task,
     staleReaders: closingStaleReaders(context, staleReadersPort(pod)),
     storage: managingStorage(context, storagePort(pod), progress, storageTiming(pod)),
-    queryLogs: boundingQueryLogs(context, queryLogsPort(pod)),
+    queryLogs: rotatingQueryLogs(context, queryLogsPort(pod)),
     archive: callingArchiver(context, archivePort(pod), progress, archiveTiming(pod)),
     writable: checkingWritable(context, writablePort(pod)),
-    tables: afterTakeover(watchingTables(context, tablesPort(pod), findings)),
-    rejected: afterTakeover(reportingRejected(context, rejectedPort(pod), findings, rejectedTicks(pod))),
-    writeSet: afterTakeover(reportingWriteSet(context, writeSetPort(pod), findings, rejectedTicks(pod))),
-    fullText: afterTakeover(reportingFullText(context, fullTextPort(pod), findings)),
-    transactionLimit: afterTakeover(limitingTransactions(context, transactionLimitPort(pod))),
-    awaitsRestart: afterTakeover(reportingAwaitedRestart(context, awaitingRestartPort(pod))),
+    tables: skipDuringTakeover(watchingTables(context, tablesPort(pod), findings)),
+    rejected: skipDuringTakeover(
+      reportingRejectedWrites(context, rejectedWritesPort(pod), findings, rejectedWritesTicks(pod)),
+    ),
+    writeSet: skipDuringTakeover(
+      reportingWriteSet(context, writeSetPort(pod), findings, rejectedWritesTicks(pod)),
+    ),
+    fullText: skipDuringTakeover(reportingFullText(context, fullTextPort(pod), findings)),
+    transactionLimit: skipDuringTakeover(limitingTransactions(context, transactionLimitPort(pod))),
+    awaitsRestart: skipDuringTakeover(reportingAwaitedRestart(context, awaitingRestartPort(pod))),
     signs: evidence.task,
-    comparison: afterTakeover(comparingMembers(context, memberComparisonPort(pod))),
+    comparison: skipDuringTakeover(comparingMembers(context, memberComparisonPort(pod))),
     idle: watchingIdle(context, idlePort(pod)),
-    follow: afterTakeover(following(context, followPort(pod))),
-    tenants: afterTakeover(lockingTenants(context, tenantsPort(pod))),
-    timeZones: afterTakeover(confirmingTimeZones(context, timeZonesPort(pod))),
-    events: afterTakeover(managingEvents(context, eventsPort(pod))),
-    peers: afterTakeover(aligningPeers(context, peersPort(pod))),
-    rotation: afterTakeover(rotation.task),
-    root: checkingRoot(context, rootPort(pod), rotation),
+    follow: skipDuringTakeover(schedulingReplicationChecks(context, followPort(pod))),
+    tenants: skipDuringTakeover(lockingTenants(context, tenantsPort(pod))),
+    timeZones: skipDuringTakeover(checkingTimeZonesLoaded(context, timeZonesPort(pod))),
+    events: skipDuringTakeover(managingEvents(context, eventsPort(pod))),
+    peers: skipDuringTakeover(aligningPeers(context, peersPort(pod))),
+    rotation: skipDuringTakeover(rotation.task),
+    root: checkingRoot(context, rootLoginPort(pod), rotation),
     userPasswords: watchingUserPasswords(context, userPasswordsPort(pod)),
     tls: reloadingTls(context, tlsPort(pod)),
-    probes: probing(context, probesPort(pod)),
+    probes: testingPeerReachability(context, peerReachabilityPort(pod)),
 
     // Publishing must come before notifying, because the reconciler reads the published values when it is
     // notified.

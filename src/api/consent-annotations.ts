@@ -35,7 +35,7 @@ export function recordedRequest({ metadata, status }: Mysql, key: string): Reque
  * Returns the annotation's value without its `@N` suffix. Returns undefined if the annotation is absent, or
  * if the status marks the request as done or ignored.
  */
-export function requested(mysql: Mysql, key: RequestKey): string | undefined {
+export function openRequestValue(mysql: Mysql, key: RequestKey): string | undefined {
   const value = mysql.metadata.annotations?.[key];
   const state = recordedRequest(mysql, key)?.state ?? 'Open';
   return value !== undefined && state === 'Open' ? withoutSuffix(value) : undefined;
@@ -44,7 +44,7 @@ export function requested(mysql: Mysql, key: RequestKey): string | undefined {
 /**
  * Returns the annotation value with the first unused `@N` suffix, with which the user can repeat a request.
  */
-export function unusedValue(key: string, value: string, used: readonly string[] = []): string {
+export function withUnusedSuffix(key: string, value: string, used: readonly string[] = []): string {
   for (let number = 2; ; number += 1) {
     const next = `${withoutSuffix(value)}@${number}`;
     if (!used.includes(requestId(key, next))) return next;

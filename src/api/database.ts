@@ -41,13 +41,13 @@ export function databaseName({ metadata: { namespace, name }, spec }: MysqlDatab
 /**
  * Returns the Ready condition, or undefined if it is missing or the status describes an earlier generation.
  */
-export const readyOf = ({ metadata, status }: MysqlDatabase): Condition | undefined =>
+export const currentReadyCondition = ({ metadata, status }: MysqlDatabase): Condition | undefined =>
   status?.observedGeneration === metadata.generation
     ? status.conditions?.find(({ type }) => type === 'Ready')
     : undefined;
 
-export const dropOf = (object: MysqlDatabase): MysqlDatabaseStatus['drop'] =>
-  readyOf(object) && object.status?.drop;
+export const dropStatusOf = (object: MysqlDatabase): MysqlDatabaseStatus['drop'] =>
+  currentReadyCondition(object) && object.status?.drop;
 
 /**
  * True if an earlier generation of this MysqlDatabase had `ensure: absent`, and the operator carried out or
@@ -55,7 +55,7 @@ export const dropOf = (object: MysqlDatabase): MysqlDatabaseStatus['drop'] =>
  * applied again by a rollback.
  */
 export const wasAbsent = (object: MysqlDatabase): boolean =>
-  object.status?.wasAbsent ?? (object.status?.drop !== undefined && !dropOf(object));
+  object.status?.wasAbsent ?? (object.status?.drop !== undefined && !dropStatusOf(object));
 
 /**
  * Returns a digest that changes whenever one of the MysqlDatabases is created, deleted, edited or annotated.

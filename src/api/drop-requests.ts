@@ -10,7 +10,7 @@ import { fieldOf } from './spec-users.ts';
  * most once. The ID is '', and nothing is dropped, if the entry is older than the data or was already there
  * when the Mysql object was created.
  */
-export function dropsOf(mysql: Mysql): Readonly<Record<string, string>> | undefined {
+export function ensureAbsentRequestIds(mysql: Mysql): Readonly<Record<string, string>> | undefined {
   const {
     metadata: { uid, generation = 1 },
     spec,

@@ -3,19 +3,21 @@
  * writes and the plugin reads.
  */
 
-import { andMore } from '../util/abbreviate-list.ts';
-import { requested } from './consent-annotations.ts';
+import { abbreviateList } from '../util/abbreviate-list.ts';
+import { openRequestValue } from './consent-annotations.ts';
 import type { Mysql, MysqlStatus } from './mysql.ts';
 import { ANNOTATION, LOST_SOURCE } from './names.ts';
 
 export const isSourceDeclaredLost = (mysql: Mysql): boolean =>
-  (requested(mysql, ANNOTATION.acceptDataLoss) ?? '').split(',').some((one) => one.trim() === LOST_SOURCE);
+  (openRequestValue(mysql, ANNOTATION.acceptDataLoss) ?? '')
+    .split(',')
+    .some((one) => one.trim() === LOST_SOURCE);
 
 export const isToBePromoted = (mysql: Mysql): boolean =>
   mysql.spec.follow?.promote === true || isSourceDeclaredLost(mysql);
 
 export const acceptedDifferences = (mysql: Mysql): string =>
-  requested(mysql, ANNOTATION.acceptDifferences)?.trim() ?? '';
+  openRequestValue(mysql, ANNOTATION.acceptDifferences)?.trim() ?? '';
 
 /**
  * The state of the comparison between a follower and its source. See status.follow.comparison.state in
@@ -42,7 +44,7 @@ type Listed = ReportedComparison['differences'];
 
 function named(listed: Listed = [], count = 0): string {
   const names = listed.map(({ kind, name }) => `${kind} ${name}`);
-  return andMore(names, count);
+  return abbreviateList(names, count);
 }
 
 /**

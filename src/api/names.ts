@@ -239,7 +239,7 @@ export const doorbellName = (cluster: string): string => `${cluster}-doorbell`;
 export const poolerName = (cluster: string): string => `${cluster}-pooler`;
 export const secretName = (cluster: string): string => `${cluster}-credentials`;
 /** Returns the name of the connection Secret of an application user. */
-export const bindingName = (cluster: string, user: string): string =>
+export const connectionSecretName = (cluster: string, user: string): string =>
   `${cluster}-${user.replaceAll('_', '-')}`;
 export const certificateName = (cluster: string): string => `${cluster}-certificate`;
 /**

@@ -29,7 +29,7 @@ export function agentStatusOf({ spec, status }: Pod): ContainerStatus | undefine
  * Returns the record of the last in-place replacement of the pod's agent. Returns undefined if there was
  * none, or if the image was reverted manually.
  */
-export function replacementOn(pod: Pod): AgentReplacement | undefined {
+export function agentReplacementOn(pod: Pod): AgentReplacement | undefined {
   const replacement = parse(pod.metadata?.annotations?.[ANNOTATION.agentReplaced]);
   const isUndone =
     replacement?.previousImage === agentContainerOf(pod.spec)?.image &&
@@ -45,7 +45,9 @@ export function agentImageOn(pod: Pod): string | undefined {
   const inSpec = agentContainerOf(pod.spec)?.image;
   const { annotations = {} } = pod.metadata ?? {};
   const requested =
-    ANNOTATION.agentReplaced in annotations ? replacementOn(pod)?.image : annotations[ANNOTATION.agentImage];
+    ANNOTATION.agentReplaced in annotations
+      ? agentReplacementOn(pod)?.image
+      : annotations[ANNOTATION.agentImage];
   return inSpec && (requested ?? inSpec);
 }
 

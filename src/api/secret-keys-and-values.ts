@@ -88,13 +88,13 @@ export const EARLIER_CERTIFICATES_KEY = 'earlier';
  * X509Certificate.
  */
 export const knownCertificates = (live: Secret | undefined): readonly string[] =>
-  pinnedIn((key) => textIn(live, key));
+  pinnedCertificateFingerprints((key) => textIn(live, key));
 
 /**
  * Returns the SHA-256 fingerprints of the current and previous certificates. `textOf` reads one key of the
  * certificate Secret.
  */
-export function pinnedIn(textOf: (key: string) => string): readonly string[] {
+export function pinnedCertificateFingerprints(textOf: (key: string) => string): readonly string[] {
   const newest = certificateIn(textOf(PAIR_KEY.certificate));
   const earlier = textOf(EARLIER_CERTIFICATES_KEY).split('\n').filter(Boolean);
   return newest ? [newest.fingerprint256, ...earlier] : earlier;

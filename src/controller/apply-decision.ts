@@ -3,9 +3,9 @@ import type { Action } from './actions/action.ts';
 import { type Applied, apply } from './apply/apply.ts';
 import { decide } from './decide/decide.ts';
 import { factsOf } from './facts/facts.ts';
-import { untilPrimary } from './observe/wait-for-primary.ts';
+import { pollBootstrapUntilWritable } from './observe/wait-for-primary.ts';
 import type { Decided } from './observe-and-decide.ts';
-import type { Ports } from './reconcile-dependencies.ts';
+import type { ReconcileDependencies } from './reconcile-dependencies.ts';
 
 export interface AppliedDecision extends Applied {
   /** The number of pods that were relabelled for a new primary, in addition to the decided actions. */
@@ -22,7 +22,7 @@ export const isAnnotationRemoval = (action: Action): action is Extract<Action, {
  */
 export async function applyDecision(
   decided: Decided,
-  ports: Ports,
+  ports: ReconcileDependencies,
   signal: AbortSignal,
 ): Promise<AppliedDecision> {
   const { facts, decision } = decided;
@@ -43,7 +43,7 @@ export async function applyDecision(
 async function labelNewPrimary(
   { facts, decision }: Decided,
   applying: Promise<unknown>,
-  ports: Ports,
+  ports: ReconcileDependencies,
   signal: AbortSignal,
 ): Promise<number> {
   const { access, sleepRecord } = facts.observed;
@@ -52,7 +52,7 @@ async function labelNewPrimary(
   if (!access || !given) return 0;
   const { members, pause } = ports;
   await (given.do === 'bootstrap' && pause
-    ? untilPrimary(given.member, applying, { members, access, pause }, signal)
+    ? pollBootstrapUntilWritable(given.member, applying, { members, access, pause }, signal)
     : applying);
   const reports = await members.report(
     facts.memberViews.flatMap(({ member }) => member ?? []),

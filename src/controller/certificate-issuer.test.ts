@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { describe, test } from 'node:test';
-import { issue } from './certificate-issuer.ts';
+import { issueTlsCertificate } from './certificate-issuer.ts';
 import type { TlsKeyPair } from './desired/validate-tls-key-pair.ts';
 
 const now = new Date('2026-01-02T03:04:05Z');
@@ -11,7 +11,7 @@ const read = ({ certificate, authority }: TlsKeyPair) =>
 
 describe('a new certificate', () => {
   test('is signed by a new CA, which lasts for ten years, and is itself valid for 90 days', async () => {
-    const [own, authority] = read(await issue(request));
+    const [own, authority] = read(await issueTlsCertificate(request));
     assert.ok(own.checkIssued(authority) && own.verify(authority.publicKey));
     assert.deepEqual([authority.ca, own.ca], [true, false]);
     assert.equal(own.validTo, 'Apr  2 03:04:05 2026 GMT');
@@ -20,16 +20,16 @@ describe('a new certificate', () => {
   });
 
   test('is good for the given names alone', async () => {
-    const [own] = read(await issue(request));
+    const [own] = read(await issueTlsCertificate(request));
     assert.equal(own.checkHost('db'), 'db');
     assert.equal(own.checkHost('db-1.db-nodes.shop.svc'), '*.db-nodes.shop.svc');
     assert.equal(own.checkHost('other'), undefined);
   });
 
   test('has the CA that is given, and another key than the one before it', async () => {
-    const first = await issue(request);
+    const first = await issueTlsCertificate(request);
     const authority = { certificate: first.authority, key: first.authorityKey ?? '' };
-    const next = await issue({ ...request, authority });
+    const next = await issueTlsCertificate({ ...request, authority });
     assert.equal(next.authority, first.authority);
     assert.notEqual(next.key, first.key);
     const [own, same] = read(next);

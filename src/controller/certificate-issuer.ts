@@ -15,7 +15,14 @@ const LIFETIME_MS = { authority: 3_650 * DAY_MS, member: 90 * DAY_MS };
 /** How far certificates are backdated, in case the clock of a member or a client is behind. */
 const CLOCK_SKEW_MS = DAY_MS;
 
-export const issue: IssueCertificate = async ({ name, hosts, addresses = [], authority, now, needsRsa }) => {
+export const issueTlsCertificate: IssueCertificate = async ({
+  name,
+  hosts,
+  addresses = [],
+  authority,
+  now,
+  needsRsa,
+}) => {
   // These modules are loaded on demand, because a Mysql needs a certificate only when it is new and then
   // every two months. The x509 library requires reflect-metadata to be loaded first.
   await import('reflect-metadata');

@@ -10,7 +10,7 @@ import { type Facts, factsOf } from './facts/facts.ts';
 import { observe } from './observe/observe.ts';
 import type { Observed } from './observe/observed.ts';
 import { hasPartialReports, withFullReports } from './observe/partial-member-reports.ts';
-import type { Ports } from './reconcile-dependencies.ts';
+import type { ReconcileDependencies } from './reconcile-dependencies.ts';
 import { sameStatus, statusOf } from './report/status.ts';
 import type { CacheUpdate } from './requeue-plan.ts';
 
@@ -23,7 +23,7 @@ export interface Decided {
 /** Returns a decision that is safe to apply, or undefined if the Mysql is gone or is being deleted. */
 export async function observeAndDecide(
   ref: MysqlRef,
-  ports: Ports,
+  ports: ReconcileDependencies,
   signal: AbortSignal,
 ): Promise<Decided | undefined> {
   let decided = await decideOnce(ref, ports, signal);
@@ -39,7 +39,12 @@ export async function observeAndDecide(
  * Updates the cache of the objects that a Mysql owns, at the end of a reconcile. `written` is the Mysql with
  * the status that this reconcile gave it.
  */
-export function updateCache(decided: Decided, written: Mysql, update: CacheUpdate, { cache }: Ports): void {
+export function updateCache(
+  decided: Decided,
+  written: Mysql,
+  update: CacheUpdate,
+  { cache }: ReconcileDependencies,
+): void {
   const { observed } = decided.facts;
   if (update === 'drop' || !mayUseCache(decided)) return cache?.evict(written.metadata.uid);
   if (update === 'keep' && !observed.usedCache) return cache?.store(observed, written);
@@ -60,7 +65,11 @@ const mayUseCache = ({ facts, decision }: Decided): boolean =>
  * Observes and decides. A healthy Mysql's members are first asked for partial reports, which skip the costly
  * queries. If those lead to any action or status change, the decision is made again from full reports.
  */
-async function decideOnce(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<Decided | undefined> {
+async function decideOnce(
+  ref: MysqlRef,
+  ports: ReconcileDependencies,
+  signal: AbortSignal,
+): Promise<Decided | undefined> {
   const observed = await observe(ref, ports, signal);
   if (!observed) return undefined;
   const decided = decideFrom(observed, ports);
@@ -68,7 +77,7 @@ async function decideOnce(ref: MysqlRef, ports: Ports, signal: AbortSignal): Pro
   return decideFrom(await withFullReports(observed, ports.members, signal), ports);
 }
 
-function decideFrom(observed: Observed, { settings }: Ports): Decided {
+function decideFrom(observed: Observed, { settings }: ReconcileDependencies): Decided {
   const facts = factsOf(observed);
   return { facts, decision: decide(facts, settings) };
 }

@@ -2,7 +2,7 @@
 import type { Pause } from './observe/wait-for-primary.ts';
 import type { TenantPorts } from './tenants/reconcile.ts';
 
-export interface Ports extends TenantPorts {
+export interface ReconcileDependencies extends TenantPorts {
   /** Waits between two polls of a member that bootstraps. Without it, the member is not polled. */
   readonly pause?: Pause;
 }

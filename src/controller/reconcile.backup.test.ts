@@ -4,7 +4,7 @@ import { deleteObject, runNow } from '../../test/support/hands.ts';
 import { aConvergedStage, aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import { ANNOTATION, API_VERSION, claimName, KIND } from '../api/names.ts';
 import { archive as bringLog } from '../backup/archiver/run.ts';
-import { archiveOn } from '../dev/fakes/archiver-binlog-source.ts';
+import { simulatedArchiverPorts } from '../dev/fakes/archiver-binlog-source.ts';
 import { withoutMarkers } from '../mysql/group/timeline-marker-gtids.ts';
 import { formatGtidSet } from '../mysql/gtid.ts';
 
@@ -84,7 +84,7 @@ function keepKeys({ cluster }: Stage): void {
 
 /** Runs the archiver, which uploads the group's new transactions to the bucket. */
 async function archive({ cluster, ports: { cluster: client, clock } }: Stage): Promise<void> {
-  const ports = { ...archiveOn(cluster), cluster: client, clock, notify: async () => undefined };
+  const ports = { ...simulatedArchiverPorts(cluster), cluster: client, clock, notify: async () => undefined };
   assert.equal((await bringLog(REF, ports, signal())).state, 'Archived');
 }
 
@@ -182,7 +182,7 @@ describe('a backup that cannot wait for the schedule', () => {
       isCalled = true;
       return undefined;
     };
-    await bringLog(REF, { ...archiveOn(stage.cluster), cluster, clock, notify }, signal());
+    await bringLog(REF, { ...simulatedArchiverPorts(stage.cluster), cluster, clock, notify }, signal());
     await stage.converged();
     return isCalled;
   }
@@ -217,7 +217,7 @@ describe('a backup that cannot wait for the schedule', () => {
       );
       const { cluster, clock } = stage.ports;
       const notify = async () => void (await stage.reconcile());
-      await bringLog(REF, { ...archiveOn(stage.cluster), cluster, clock, notify }, signal());
+      await bringLog(REF, { ...simulatedArchiverPorts(stage.cluster), cluster, clock, notify }, signal());
       await until(stage, () => {
         const isDone = last(stage).name !== name;
         assert.equal(protection(stage).reason, isDone ? 'Fresh' : 'BackupMissing');

@@ -16,7 +16,7 @@ import type { JobKind } from './desired/job-step-types.ts';
 import { factsOf } from './facts/facts.ts';
 import { runningPods } from './facts/finished-job-outcomes.ts';
 import { restoreJob } from './features/backup/desired-restore.ts';
-import { readIdleJobs } from './observe/find-stalled-jobs.ts';
+import { findStalledJobs } from './observe/find-stalled-jobs.ts';
 
 const backup = { store: { bucket: 'backups' } };
 const withoutEvents = { events: async () => [] } as unknown as Cluster;
@@ -43,7 +43,7 @@ async function outcome(
     status: { startTime: secondsAgo(9_000), conditions },
   };
   const pods = [lostPod(kind, seconds)];
-  const idle = await readIdleJobs([job], pods, withoutEvents, NOW, signal());
+  const idle = await findStalledJobs([job], pods, withoutEvents, NOW, signal());
   const facts = factsOf({ ...observed, jobs: { ...observed.jobs, pods, idle } });
   return {
     message: facts.pendingJobs[0]?.message ?? '',

@@ -10,7 +10,7 @@ import { POOLER_STATUS_PORT, type PodKind, SQL_PORT, selectorLabels } from '../a
 import { nameOf } from '../dev/fakes/kubernetes/index.ts';
 import { identityOf } from '../kubernetes/client-interface.ts';
 import { networkPolicy } from './desired/network-policies.ts';
-import { admitAdminPort } from './observe/check-admin-port-reachable.ts';
+import { policiesAllowAdminPort } from './observe/check-admin-port-reachable.ts';
 
 const rulesOf = (kind: PodKind, spec: Partial<MysqlSpec>, settings = {}) =>
   networkPolicy(kind, aMysql({ networkPolicy: {}, ...spec }), { ...someSettings(), ...settings }).spec ??
@@ -51,7 +51,9 @@ test("a policy that earlier operators do not know admits the group's port, and g
     );
   const denyAll = { spec: { podSelector: {}, policyTypes: ['Ingress', 'Egress'] } };
   assert.ok(
-    admitAdminPort([denyAll, ...(await named('db.replication'))], REF.namespace, [selectorLabels('db')]),
+    policiesAllowAdminPort([denyAll, ...(await named('db.replication'))], REF.namespace, [
+      selectorLabels('db'),
+    ]),
   );
   const [members = assert.fail()] = await named('db.members');
   await cluster.delete(identityOf('NetworkPolicy', members), signal());

@@ -9,14 +9,14 @@ import type { MysqlSpec } from '../api/mysql.ts';
 import { POOLER_KEY, textIn } from '../api/secret-keys-and-values.ts';
 import { modelledTenants } from '../dev/fakes/mysql/index.ts';
 import type { Member, PoolerRequest, PoolerSetup } from '../mysql/members-interface.ts';
-import { issue } from './certificate-issuer.ts';
+import { issueTlsCertificate } from './certificate-issuer.ts';
 import type { PoolerPasswords } from './features/pooler/observe.ts';
 
 const LATE = { user: 'late', host: '%' };
 
 async function pooled(spec: Partial<MysqlSpec> = {}) {
   const stage = await aStage();
-  Object.assign(stage.ports, { issue });
+  Object.assign(stage.ports, { issue: issueTlsCertificate });
   const { members, model } = stage.cluster;
   const requests: PoolerRequest[] = [];
   /** Overrides for the pooler setup that the simulated primary reports. */

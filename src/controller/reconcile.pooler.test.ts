@@ -15,7 +15,7 @@ import { textIn } from '../api/secret-keys-and-values.ts';
 import type { PoolerLogin } from '../mysql/accounts/log-in-through-pooler.ts';
 import { details } from '../plugin/status.ts';
 import { settingsFrom } from '../pooler/settings-from-env.ts';
-import { issue } from './certificate-issuer.ts';
+import { issueTlsCertificate } from './certificate-issuer.ts';
 import { poolerDeployment } from './features/pooler/desired.ts';
 import { nodeFlagsWithin, poolerResources } from './features/pooler/desired-cpu-and-memory.ts';
 import { reconcile } from './reconcile.ts';
@@ -28,7 +28,7 @@ async function change(stage: Stage, spec: Partial<MysqlSpec>) {
 }
 async function pooled(spec: Partial<MysqlSpec> = { pooler: {} }) {
   const stage = await aStage();
-  Object.assign(stage.ports, { issue });
+  Object.assign(stage.ports, { issue: issueTlsCertificate });
   await change(stage, spec);
   return stage;
 }
@@ -161,7 +161,7 @@ test("the Node that ships in the image takes a pooler's flags", () => {
 
 test('a pooler that waits for the first primary does not count as failing', async () => {
   await using stage = await aStage();
-  Object.assign(stage.ports, { issue });
+  Object.assign(stage.ports, { issue: issueTlsCertificate });
   stage.apply({ ...APP, pooler: {} });
   await stage.reconcile();
   assert.equal(verdict(stage), 'Unknown NotChecked: It starts once there is a primary.');

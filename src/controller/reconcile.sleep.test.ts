@@ -9,10 +9,10 @@ import type { MysqlSpec } from '../api/mysql.ts';
 import { ANNOTATION, API_VERSION, KIND, LABEL } from '../api/names.ts';
 import { archive } from '../backup/archiver/run.ts';
 import { archiverStatusOn } from '../backup/status/archiver-status.ts';
-import { archiveOn } from '../dev/fakes/archiver-binlog-source.ts';
+import { simulatedArchiverPorts } from '../dev/fakes/archiver-binlog-source.ts';
 import { identityOf } from '../kubernetes/client-interface.ts';
 import { formatGtidSet } from '../mysql/gtid.ts';
-import { issue } from './certificate-issuer.ts';
+import { issueTlsCertificate } from './certificate-issuer.ts';
 
 const sleep = { afterIdle: '1m', ignoreUsers: ['monitor'] };
 const MINUTE = 60_000;
@@ -235,7 +235,7 @@ test('a pause while it falls asleep gives the clients their members back', async
 
 test('with backups, it stops only once its last write is archived, and after 100 days it is Protected with a valid certificate', async () => {
   await using stage = await aStage();
-  Object.assign(stage.ports, { ownImage: async () => 'operator:1', issue });
+  Object.assign(stage.ports, { ownImage: async () => 'operator:1', issue: issueTlsCertificate });
   const stringData = { AWS_ACCESS_KEY_ID: 'me', AWS_SECRET_ACCESS_KEY: 'secret' };
   stage.cluster.applyYaml(
     JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3' }, stringData }),
@@ -253,7 +253,7 @@ test('with backups, it stops only once its last write is archived, and after 100
     archive(
       REF,
       {
-        ...archiveOn(stage.cluster),
+        ...simulatedArchiverPorts(stage.cluster),
         cluster: stage.ports.cluster,
         clock: stage.ports.clock,
         notify: async () => undefined,

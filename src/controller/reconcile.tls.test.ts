@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';
-import { issue } from './certificate-issuer.ts';
+import { issueTlsCertificate } from './certificate-issuer.ts';
 
 async function userSecret({ cluster: { api } }: Stage): Promise<string> {
   const now = new Date('2026-01-01T00:00:00Z');
-  const pair = await issue({ name: 'mine', hosts: ['db'], authority: undefined, now });
+  const pair = await issueTlsCertificate({ name: 'mine', hosts: ['db'], authority: undefined, now });
   const stringData = { 'tls.crt': pair.certificate, 'tls.key': pair.key, 'ca.crt': pair.authority };
   api.create(api.kindOf('v1', 'Secret'), REF.namespace, { metadata: { name: 'mine' }, stringData });
   return pair.certificate;

@@ -9,10 +9,10 @@ import type { Failure } from '../errors.ts';
 import { applyDecision } from './apply-decision.ts';
 import { pollForChangesSince } from './observe/poll-members.ts';
 import { observeAndDecide, updateCache } from './observe-and-decide.ts';
-import type { Ports } from './reconcile-dependencies.ts';
+import type { ReconcileDependencies } from './reconcile-dependencies.ts';
 import { planRequeue } from './requeue-plan.ts';
 import type { ReconcileResult } from './result.ts';
-import { runWritesAfterActions } from './writes-after-actions.ts';
+import { runFinalWrites } from './writes-after-actions.ts';
 
 const GONE: ReconcileResult = {
   state: 'Gone',
@@ -27,7 +27,11 @@ const GONE: ReconcileResult = {
  * Runs one reconcile. It throws Retryable or Permanent if the Mysql cannot be observed, and returns any later
  * failure in the result.
  */
-export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<ReconcileResult> {
+export async function reconcile(
+  ref: MysqlRef,
+  ports: ReconcileDependencies,
+  signal: AbortSignal,
+): Promise<ReconcileResult> {
   // Stages 1 to 3 observe the Mysql, derive the facts and decide. They write nothing.
   const decided = await observeAndDecide(ref, ports, signal);
   if (!decided) return GONE;
@@ -38,7 +42,7 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
   const applied = await applyDecision(decided, ports, signal);
 
   // Stage 5 reports the status, along with the other writes that must follow the actions.
-  const written = await runWritesAfterActions({ ...decided, applied, ports, signal });
+  const written = await runFinalWrites({ ...decided, applied, ports, signal });
 
   const plan = planRequeue({
     decision,

@@ -5,7 +5,7 @@ import { primaryOf } from '../../test/support/hands.ts';
 import { aProtectedStage, condition, STORE, until, write } from '../../test/support/protected.ts';
 import { isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import { type ArchiverPorts, archive } from '../backup/archiver/run.ts';
-import { archiveOn } from '../dev/fakes/archiver-binlog-source.ts';
+import { simulatedArchiverPorts } from '../dev/fakes/archiver-binlog-source.ts';
 import { contains, formatGtidSet, parseGtidSet, subtract } from '../mysql/gtid.ts';
 
 const backup = { store: STORE };
@@ -26,7 +26,7 @@ function convert(stage: Stage): string {
  * the reconciler fails with that message.
  */
 function bring(stage: Stage, gtid: string, lost?: string) {
-  const ports = archiveOn(stage.cluster);
+  const ports = simulatedArchiverPorts(stage.cluster);
   const unsafe = { kind: 'engine', gtid, committedAt: stage.ports.clock().toISOString() };
   const read: ArchiverPorts['read'] = (...wanted) => {
     const log = ports.read(...wanted);

@@ -7,7 +7,7 @@ import { aProtectedStage, bringLog, condition, STORE, until } from '../../test/s
 import { SEED } from '../../test/support/random.ts';
 import { aStage, REF, type Stage } from '../../test/support/stage.ts';
 import { asRestored, type Item, inOrder, isBackedUp } from '../../test/support/velero.ts';
-import { readyOf } from '../api/database.ts';
+import { currentReadyCondition } from '../api/database.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
 import { ANNOTATION, API_VERSION, DATABASE_KIND, KIND } from '../api/names.ts';
 import { SECRET_KEY, textIn } from '../api/secret-keys-and-values.ts';
@@ -100,7 +100,7 @@ const essenceOf = (stage: Stage) =>
           ...(item.kind === 'Secret' && !item.type?.endsWith('token') && { data: item.data }),
           ...(item.kind === 'Service' && { selector: item.spec.selector }),
           ...(item.kind === CLAIM && { volume: item.spec.volumeName ?? item.metadata.uid }),
-          ...(item.kind === DATABASE_KIND && { reason: readyOf(item)?.reason }),
+          ...(item.kind === DATABASE_KIND && { reason: currentReadyCondition(item)?.reason }),
         },
       ]),
   );

@@ -13,11 +13,11 @@ import { readScripts } from '../mysql/load-and-minify-scripts.ts';
 import type { Members } from '../mysql/members-interface.ts';
 import { mysqlTenants } from '../mysql/tenants/client.ts';
 import type { Tenants } from '../mysql/tenants/tenants-interface.ts';
-import { agentBuild } from '../runtime/agent-build-digest.ts';
+import { agentBuildDigest } from '../runtime/agent-build-digest.ts';
 import type { Config } from '../runtime/config.ts';
 import { keepAlive } from '../runtime/server/postpone-scale-to-zero.ts';
 import { type RunningServer, startServer } from '../runtime/server/start.ts';
-import { issue } from './certificate-issuer.ts';
+import { issueTlsCertificate } from './certificate-issuer.ts';
 import { type PoolerPasswords, type TestPoolerLogin, testPoolerLogin } from './features/pooler/observe.ts';
 import { poolerPasswords } from './features/pooler/observe-and-send-passwords.ts';
 import { type QueryDoorbell, queryDoorbell } from './features/sleep/observe-doorbells.ts';
@@ -27,8 +27,8 @@ import { ownImageFrom } from './observe/own-image.ts';
 import { type QueryRestoreProgress, queryRestoreProgress } from './observe/restore-progress.ts';
 import { reconcile } from './reconcile.ts';
 import type { ReconcileResult } from './result.ts';
-import { findMissed } from './resync/missed-events.ts';
-import { dispatchTenants } from './tenants/enqueue-changed-mysqls.ts';
+import { enqueueMissedEdits } from './resync/missed-events.ts';
+import { enqueueMysqlsWithChangedTenants } from './tenants/enqueue-changed-mysqls.ts';
 
 export interface ReconcilerOptions {
   readonly config: Config;
@@ -107,10 +107,10 @@ export async function startReconciler(options: ReconcilerOptions): Promise<Runni
     tenants,
     clock,
     pause,
-    issue,
+    issue: issueTlsCertificate,
     settings,
     ownImage,
-    operator: { startedAt: clock(), build: agentBuild() },
+    operator: { startedAt: clock(), build: agentBuildDigest() },
     progress,
     doorbell,
     pooler,
@@ -137,9 +137,9 @@ export async function startReconciler(options: ReconcilerOptions): Promise<Runni
     scan: (job, signal) => {
       switch (job.kind) {
         case 'scanTenants':
-          return dispatchTenants(ports, enqueueForTenants, signal);
+          return enqueueMysqlsWithChangedTenants(ports, enqueueForTenants, signal);
         case 'scanMissedEvents':
-          return findMissed(cluster, (ref) => server.enqueue(ref, 'missed event'), signal);
+          return enqueueMissedEdits(cluster, (ref) => server.enqueue(ref, 'missed event'), signal);
       }
     },
     reconcile: async (ref, signal) => {

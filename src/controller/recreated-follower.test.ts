@@ -5,10 +5,10 @@ import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { aCluster, gtids, settings } from '../../test/support/cluster.ts';
 import { ANNOTATION } from '../api/names.ts';
 import { SECRET_KEY, valueIn } from '../api/secret-keys-and-values.ts';
-import { followerGroupName, promotionSource } from '../mysql/group/follower-group-uuids.ts';
+import { followerGroupName, promotionGtidUuid } from '../mysql/group/follower-group-uuids.ts';
 import { decide } from './decide/decide.ts';
 import { groupName } from './desired/credentials-secret.ts';
-import { changes } from './desired/plan-changes.ts';
+import { planObjectChanges } from './desired/plan-changes.ts';
 import { factsOf } from './facts/facts.ts';
 import { restoredFrom } from './features/backup/desired-restore.ts';
 import type { Observed } from './observe/observed.ts';
@@ -19,7 +19,7 @@ const follow = { host: 'old', credentialsSecret: 'old' };
 test('a promoted Mysql that is applied again with promote: true starts with its data', () => {
   const cluster = aCluster({ follow: { ...follow, promote: true }, size: 1 });
   const { mysql, claims, ...rest } = cluster
-    .offline(0, `${gtids('1-10')},${promotionSource(GROUP)}:1`)
+    .offline(0, `${gtids('1-10')},${promotionGtidUuid(GROUP)}:1`)
     .observed();
   const annotations = { [ANNOTATION.restored]: restoredFrom(mysql) };
   const seeded = claims.map((claim) => ({ ...claim, metadata: { ...claim.metadata, annotations } }));
@@ -43,7 +43,7 @@ const successor = (claims: number): Observed =>
     .observed();
 
 function written(observed: Observed) {
-  const all = changes(observed, { replicas: 1 }, settings);
+  const all = planObjectChanges(observed, { replicas: 1 }, settings);
   const secret = all.find(({ object }) => object.metadata.name === 'db-credentials');
   return {
     group: secret && valueIn(secret.object as Secret, SECRET_KEY.groupName),

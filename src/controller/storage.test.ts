@@ -5,9 +5,9 @@ import type { PersistentVolumeClaimStatus } from 'kubernetes-types/core/v1.d.ts'
 import { aCluster, secondsAgo, settings } from '../../test/support/cluster.ts';
 import type { MysqlSpec, MysqlStatus } from '../api/mysql.ts';
 import { decide } from './decide/decide.ts';
-import { changes } from './desired/plan-changes.ts';
+import { planObjectChanges } from './desired/plan-changes.ts';
 import { factsOf } from './facts/facts.ts';
-import { announcements } from './report/kubernetes-events.ts';
+import { kubernetesEventsOf } from './report/kubernetes-events.ts';
 import { statusOf } from './report/status.ts';
 
 const GIB = 2 ** 30;
@@ -60,8 +60,9 @@ function decideOnce(
   return {
     decision,
     status: status.storage,
-    sizes: JSON.stringify(changes(facts.observed, facts.membership, settings)).match(/\d+Gi/g) ?? [],
-    events: announcements(facts, decision, status).filter(({ reason }) => reason === 'Storage'),
+    sizes:
+      JSON.stringify(planObjectChanges(facts.observed, facts.membership, settings)).match(/\d+Gi/g) ?? [],
+    events: kubernetesEventsOf(facts, decision, status).filter(({ reason }) => reason === 'Storage'),
   };
 }
 

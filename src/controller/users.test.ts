@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
-import { dropsOf } from '../api/drop-requests.ts';
+import { ensureAbsentRequestIds } from '../api/drop-requests.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
 import { dropIdOf } from '../mysql/accounts/database-incarnations.ts';
@@ -193,7 +193,7 @@ test('ensure: absent is a request only as an edit of a Mysql that has served, an
     { status: edited, spec: { ...mysql.spec, restore: {}, readOnly: true } },
     { status: { ...edited, bootstrap: undefined } },
   ])
-    assert.deepEqual(Object.values(dropsOf({ ...mysql, ...change }) ?? {}), ['', '']);
+    assert.deepEqual(Object.values(ensureAbsentRequestIds({ ...mysql, ...change }) ?? {}), ['', '']);
 });
 
 test('Degraded follows a refusal in which only the id for confirmDrop has changed', async (t) => {

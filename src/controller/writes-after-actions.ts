@@ -5,16 +5,16 @@ import { type Applied, apply } from './apply/apply.ts';
 import { isAnnotationRemoval } from './apply-decision.ts';
 import { acceptedUsers } from './facts/user-sync-state.ts';
 import { sendPasswords } from './features/pooler/observe-and-send-passwords.ts';
-import { versionsOf } from './observe/record-resource-versions.ts';
+import { observedVersionsOf } from './observe/record-resource-versions.ts';
 import type { Decided } from './observe-and-decide.ts';
-import type { Ports } from './reconcile-dependencies.ts';
-import { announceEnded } from './report/killed-session-events.ts';
+import type { ReconcileDependencies } from './reconcile-dependencies.ts';
+import { postKilledSessionEvents } from './report/killed-session-events.ts';
 import { type ReportResult, report } from './report/report.ts';
 import { reconcileTenants, type TenantsResult } from './tenants/reconcile.ts';
 
 interface StepContext extends Decided {
   readonly applied: Applied;
-  readonly ports: Ports;
+  readonly ports: ReconcileDependencies;
   readonly signal: AbortSignal;
 }
 
@@ -42,7 +42,7 @@ const STEPS: readonly Step[] = [
   removeRequestAnnotations,
 ];
 
-export async function runWritesAfterActions(context: StepContext): Promise<WritesResult> {
+export async function runFinalWrites(context: StepContext): Promise<WritesResult> {
   const { mysql } = context.facts.observed;
   const nothing = { writes: 0, failures: [] };
   let written: WritesResult = {
@@ -64,7 +64,7 @@ export async function runWritesAfterActions(context: StepContext): Promise<Write
 }
 
 async function postEndedSessionEvents({ facts, applied, ports, signal }: StepContext): Promise<StepResult> {
-  return { failures: await announceEnded(facts, applied.ended ?? [], ports.cluster, signal) };
+  return { failures: await postKilledSessionEvents(facts, applied.ended ?? [], ports.cluster, signal) };
 }
 
 async function sendPoolerPasswords({ facts, ports }: StepContext): Promise<StepResult> {
@@ -87,7 +87,7 @@ async function writeStatus(
   const isUnfinished = decision.transitional || applied.writes > 0 || applied.failures.length > 0;
   const observedVersions = isUnfinished
     ? facts.observedVersions
-    : versionsOf(facts.observed, ports.settings.memberRouting);
+    : observedVersionsOf(facts.observed, ports.settings.memberRouting);
   const reported = await report(
     { ...facts, sharing: tenants.status, observedVersions },
     decision,

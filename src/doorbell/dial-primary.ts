@@ -19,7 +19,7 @@ const GREETING_TIMEOUT_MS = 5_000;
  */
 const ADDRESS_TTL_MS = 10_000;
 
-export class Primary {
+export class PrimaryDialer {
   readonly #service: Address;
   #known: { readonly address: Promise<string>; readonly until: number } | undefined;
 

@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Primary } from './dial-primary.ts';
+import type { PrimaryDialer } from './dial-primary.ts';
 import type { WakeLoop } from './wake-loop.ts';
 
 /** How long a client must stay connected before it wakes the Mysql. A TCP health probe disconnects sooner. */
@@ -18,7 +18,7 @@ const SHUTDOWN = 1053;
  */
 export async function hold(
   client: Socket,
-  primary: Primary,
+  primary: PrimaryDialer,
   bell: WakeLoop,
   timeout: number,
 ): Promise<boolean> {

@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { createConnection } from 'mysql2/promise';
 import { eventually } from '../../test/support/eventually.ts';
 import { queryDoorbellAt } from '../controller/features/sleep/observe-doorbells.ts';
-import { concernOf } from '../runtime/event/route-to-mysql.ts';
+import { eventRouteOf } from '../runtime/event/route-to-mysql.ts';
 import { type DoorbellSettings, settingsFrom } from './settings-from-env.ts';
 import { startDoorbell } from './wake-on-connect-proxy.ts';
 
@@ -65,7 +65,7 @@ test('it holds clients in silence, repeats a lost notification, and then relays 
   const clients = Array.from({ length: 20 }, it.dial);
   await eventually('it notifies again', 30, async () => it.notifications.length >= 2);
   const { 'ce-type': type, 'ce-subject': subject } = it.notifications[0] ?? {};
-  assert.partialDeepStrictEqual(concernOf({ type, subject } as never), {
+  assert.partialDeepStrictEqual(eventRouteOf({ type, subject } as never), {
     ref: { namespace: 'shop', name: 'db' },
   });
   await eventually('it says so', 30, async () => (await it.ask())?.ringing ?? false);

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { DoorbellStatus } from '../api/sleep-state-annotation.ts';
-import { Primary } from './dial-primary.ts';
+import { PrimaryDialer } from './dial-primary.ts';
 import { hold, refuse } from './hold-client.ts';
 import { notify, reachesReconciler } from './notify-reconciler.ts';
 import type { DoorbellSettings } from './settings-from-env.ts';
@@ -28,7 +28,7 @@ export async function startDoorbell(
   log: (message: string) => void,
 ): Promise<Doorbell> {
   const { mysql, host, timeout = HOLD_TIMEOUT_MS, maxHeld = MAX_HELD } = settings;
-  const primary = new Primary(settings.primary);
+  const primary = new PrimaryDialer(settings.primary);
   const bell = new WakeLoop({ greets: () => primary.greets(), notify: () => notify(settings), timeout, log });
   const [namespace, name] = mysql.split('/');
   const clients = new Set<Socket>();

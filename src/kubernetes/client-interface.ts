@@ -84,7 +84,7 @@ export interface ImagePatch extends Pick<MetadataPatch, 'annotations'> {
 }
 
 /** A Kubernetes Event to be recorded on a Mysql (events.k8s.io/v1). */
-export interface Announcement {
+export interface EventToRecord {
   readonly regarding: Mysql;
   readonly type: 'Normal' | 'Warning';
   readonly reason: EventReason;
@@ -188,7 +188,7 @@ export interface Cluster {
   delete(live: Identity, signal: AbortSignal): Promise<void>;
 
   /** Records an Event. Throws like the other methods; the caller decides whether the failure matters. */
-  announce(announcement: Announcement, signal: AbortSignal): Promise<void>;
+  announce(announcement: EventToRecord, signal: AbortSignal): Promise<void>;
 }
 
 export function identityOf(kind: Kind, { metadata }: Live): Identity {

@@ -5,8 +5,8 @@ import type { Mysql } from '../api/mysql.ts';
 import { API_VERSION, FIELD_MANAGER, KIND } from '../api/names.ts';
 import { Permanent, Retryable } from '../errors.ts';
 import type {
-  Announcement,
   Cluster,
+  EventToRecord,
   Identity,
   ImagePatch,
   Kind,
@@ -223,7 +223,7 @@ export class KubernetesClient implements Cluster {
   }
 
   async announce(
-    { regarding, type, reason, action, note }: Announcement,
+    { regarding, type, reason, action, note }: EventToRecord,
     signal: AbortSignal,
   ): Promise<void> {
     const { namespace, name, uid } = regarding.metadata;

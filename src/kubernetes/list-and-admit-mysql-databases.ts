@@ -4,7 +4,7 @@ import type { MysqlDatabase } from '../api/database.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { Permanent } from '../errors.ts';
 import type { Cluster } from './client-interface.ts';
-import { selects } from './match-label-selector.ts';
+import { matchesLabelSelector } from './match-label-selector.ts';
 
 const PAGE_SIZE = 1_000;
 
@@ -61,7 +61,7 @@ export async function splitByAdmission(
     // expression.
     for await (const page of cluster.pages('Namespace', { limit: PAGE_SIZE }, signal))
       for (const { name, labels = {} } of page.map((one) => one.metadata))
-        if (selects(selector, labels)) allowed.add(name);
+        if (matchesLabelSelector(selector, labels)) allowed.add(name);
   }
   return { admitted: databases.filter(isAdmitted), refused: databases.filter((one) => !isAdmitted(one)) };
 }

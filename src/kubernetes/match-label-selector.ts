@@ -4,7 +4,7 @@ import type { LabelSelector } from 'kubernetes-types/meta/v1.d.ts';
 
 export type Labels = Readonly<Record<string, string>>;
 
-export const selects = (
+export const matchesLabelSelector = (
   { matchLabels = {}, matchExpressions = [] }: LabelSelector,
   labels: Labels,
 ): boolean =>

@@ -21,7 +21,8 @@ export function dialectFor(version: string): Dialect {
 export const canClone = (version: string): boolean => dialectFor(version).clone !== undefined;
 
 /** True if this MySQL version can switch to a chosen primary (group_replication_set_as_primary). */
-export const canHandOver = (version: string): boolean => dialectFor(version).setPrimary !== undefined;
+export const supportsSetAsPrimary = (version: string): boolean =>
+  dialectFor(version).setPrimary !== undefined;
 
 /**
  * True if a group whose members have these versions allows a switchover to a member of version `target`. 5.7
@@ -30,7 +31,7 @@ export const canHandOver = (version: string): boolean => dialectFor(version).set
  * elects a member of its lowest version.
  */
 export const mayBeMadePrimary = (target: string, group: readonly string[]): boolean =>
-  group.every((version) => canHandOver(version) && compareVersions(target, version) <= 0);
+  group.every((version) => supportsSetAsPrimary(version) && compareVersions(target, version) <= 0);
 
 /** Returns this version's statement that shows the binary log's position and filters. */
 export const logStatusOf = (version: string): string =>

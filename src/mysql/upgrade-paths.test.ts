@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { canOpen, stepsBetween, upgradeObstacle } from './upgrade-paths.ts';
+import { canOpenDataVersion, stepsBetween, upgradeObstacle } from './upgrade-paths.ts';
 
 describe('data of another version', () => {
   test('is opened by its own series and by all up to the next long-term one', () => {
@@ -13,7 +13,7 @@ describe('data of another version', () => {
       ['8.4.3', '9.7.4'],
       ['9.1.0', '9.7.4'],
     ] as const)
-      assert.ok(canOpen(data, server), `${data} → ${server}`);
+      assert.ok(canOpenDataVersion(data, server), `${data} → ${server}`);
   });
 
   test('must go through each long-term series', () => {
@@ -24,10 +24,10 @@ describe('data of another version', () => {
   });
 
   test('that a newer server wrote is opened by a patch release of the same series since 8.0.35, and by no other', () => {
-    assert.ok(canOpen('8.4.5', '8.4.3'));
-    assert.ok(canOpen('8.0.36', '8.0.35'));
-    assert.ok(!canOpen('8.0.36', '8.0.34'));
-    assert.ok(!canOpen('8.4.3', '8.0.36'));
+    assert.ok(canOpenDataVersion('8.4.5', '8.4.3'));
+    assert.ok(canOpenDataVersion('8.0.36', '8.0.35'));
+    assert.ok(!canOpenDataVersion('8.0.36', '8.0.34'));
+    assert.ok(!canOpenDataVersion('8.4.3', '8.0.36'));
   });
 });
 

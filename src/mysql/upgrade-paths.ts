@@ -43,7 +43,7 @@ export const stepsBetween = (data: string, server: string): readonly string[] =>
  * True if a server of version `server` can open data written by version `data`. Since 8.0.35, that includes
  * data from a newer patch release of the same series.
  */
-export const canOpen = (data: string, server: string): boolean =>
+export const canOpenDataVersion = (data: string, server: string): boolean =>
   stepsBetween(data, server).length === 0 &&
   (compareVersions(data, server) <= 0 ||
     (seriesOf(data) === seriesOf(server) && compareVersions(server, '8.0.35') >= 0));
@@ -82,7 +82,7 @@ export function canReloadCertificate(image: string): boolean {
 export function upgradeObstacle(image: string, data: string): string | undefined {
   const versions = versionsIn(image);
   const [server] = versions;
-  if (!server || versions.some((version) => canOpen(data, version))) return undefined;
+  if (!server || versions.some((version) => canOpenDataVersion(data, version))) return undefined;
   const steps = stepsBetween(data, server);
   const advice =
     steps.length > 0 ? `upgrade to ${steps.join(', then to ')} first` : `name an image of ${data} or later`;

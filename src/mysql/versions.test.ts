@@ -12,7 +12,7 @@ import { SCRIPTS } from '../../test/support/scripts.ts';
 import { compareVersions, dialectFor } from './dialect-for-version.ts';
 import type { Dialect } from './dialects/dialect.ts';
 import { readScripts } from './load-and-minify-scripts.ts';
-import { canOpen, stepsBetween } from './upgrade-paths.ts';
+import { canOpenDataVersion, stepsBetween } from './upgrade-paths.ts';
 
 /**
  * The versions to test, oldest first. For each change in MySQL, the list has the last version before it and
@@ -255,7 +255,7 @@ describe('versions.sh and the dialects of the operator', () => {
     const answers = bash(judge, pairs.flat()).trimEnd().split('\n');
     for (const [index, [data, server]] of pairs.entries()) {
       const steps = stepsBetween(data, server).map((step) => `${step} `);
-      const expected = canOpen(data, server) ? 'yes' : `no ${steps.join('')}`;
+      const expected = canOpenDataVersion(data, server) ? 'yes' : `no ${steps.join('')}`;
       assert.equal(answers[index]?.trimEnd(), expected.trimEnd(), `data of ${data} in MySQL ${server}`);
     }
   });

@@ -8,7 +8,7 @@ import { compareServers } from '../mysql/checksum/compare-tables.ts';
 import { prepareSession } from '../mysql/checksum/prepare-session.ts';
 import { SYSTEM_SCHEMAS } from '../mysql/sql/catalog.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
-import { counted, withProgress } from './client/progress.ts';
+import { countWithNoun, withProgress } from './client/progress.ts';
 import { ReopeningSession } from './client/reopening-session.ts';
 import { primaryOf } from './client/sql-session.ts';
 import { table as layout } from './terminal-format.ts';
@@ -64,7 +64,7 @@ export async function compareMembers(
         completesSums: true,
         clock: { now: Date.now, sleep },
         onProgress: ({ done, tables, rows }) => {
-          progress = `Comparing table ${Math.min(done + 1, tables)} of ${tables}, ${counted(rows, 'row')} so far`;
+          progress = `Comparing table ${Math.min(done + 1, tables)} of ${tables}, ${countWithNoun(rows, 'row')} so far`;
         },
       }).then(async (tables) => ({
         ...tables,
@@ -127,7 +127,7 @@ export function describeComparison({
     ...differentAccounts.map(({ account, member }) => `The account ${account} differs on ${member}`),
     ...notCompared.map(({ name, reason }) => `${name} was not compared: ${reason}`),
     members.length > 1
-      ? `${counted(equal, 'table')} equal and ${different.length} different on ${members.join(', ')}.`
+      ? `${countWithNoun(equal, 'table')} equal and ${different.length} different on ${members.join(', ')}.`
       : `There is no member to compare ${members[0]} with.`,
   ].join('\n');
 }

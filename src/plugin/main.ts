@@ -5,12 +5,12 @@
  */
 import { parseArgs } from 'node:util';
 import { CommandError, Kubectl } from './client/kubectl.ts';
-import { VERBS } from './subcommands.ts';
+import { SUBCOMMANDS } from './subcommands.ts';
 import { table } from './terminal-format.ts';
 
 const HELP = `kubectl mysql VERB [options]
 
-${table(Object.values(VERBS).map(({ usage, does }) => [`  ${usage}`, does]))}
+${table(Object.values(SUBCOMMANDS).map(({ usage, does }) => [`  ${usage}`, does]))}
 
 Options:
   -n, --namespace NAME   the namespace to use; --context and --kubeconfig also work as in kubectl
@@ -23,7 +23,7 @@ Options:
   --help                 this text
 
 The plugin runs kubectl with your credentials. Each verb needs these RBAC permissions:
-${table(Object.entries(VERBS).map(([name, { needs }]) => [`  ${name}`, needs]))}`;
+${table(Object.entries(SUBCOMMANDS).map(([name, { needs }]) => [`  ${name}`, needs]))}`;
 
 async function main(args: readonly string[]): Promise<number> {
   const end = args.indexOf('--');
@@ -38,7 +38,7 @@ async function main(args: readonly string[]): Promise<number> {
     console.log(HELP);
     return values.help ? 0 : 2;
   }
-  const verb = Object.hasOwn(VERBS, name) ? VERBS[name] : undefined;
+  const verb = Object.hasOwn(SUBCOMMANDS, name) ? SUBCOMMANDS[name] : undefined;
   if (!verb) throw new CommandError(`there is no verb ${name}: kubectl mysql --help lists them`);
   if (values.output !== undefined && values.output !== 'json')
     throw new CommandError(`-o supports only json, not ${values.output}`);

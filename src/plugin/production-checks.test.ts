@@ -5,7 +5,7 @@ import { parseAllDocuments } from 'yaml';
 import type { Mysql } from '../api/mysql.ts';
 import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME } from '../api/names.ts';
 import type { ProductionFacts } from './production-check-inputs.ts';
-import { exitStatusOf, judgeProduction } from './production-checks.ts';
+import { exitStatusOf, runProductionChecks } from './production-checks.ts';
 
 type Change = Partial<ProductionFacts>;
 
@@ -73,7 +73,7 @@ const READY: ProductionFacts = {
   policies: [policy],
   bindings: [binding],
 };
-const judged = (change: Change) => judgeProduction({ ...READY, ...change }, (command) => command);
+const judged = (change: Change) => runProductionChecks({ ...READY, ...change }, (command) => command);
 const forbidden = { unreadable: 'you may not' };
 const storage = { storageClassName: 'kept' };
 

@@ -84,7 +84,7 @@ const CHECKS: Readonly<Record<string, ProductionCheck>> = {
   'admission-policy': admissionPolicy,
 };
 
-export const judgeProduction = (facts: ProductionFacts, typed: AddKubectlOptions): readonly Finding[] =>
+export const runProductionChecks = (facts: ProductionFacts, typed: AddKubectlOptions): readonly Finding[] =>
   Object.entries(CHECKS).map(([check, judge]) => ({ check, ...judge(facts, typed) }));
 
 /**

@@ -25,7 +25,7 @@ const STUCK: readonly string[] = ['Invalid', 'NameConflict'] satisfies State[];
 const BEFORE_WRITERS_START =
   'Before you start any writer again, set spec.follow.promote to false: a pause in their writes would set off the promotion';
 
-export const isCurrent = ({ status, metadata }: Mysql): boolean =>
+export const isGenerationObserved = ({ status, metadata }: Mysql): boolean =>
   status?.observedGeneration === metadata.generation;
 
 export function obstacleInSpec({ spec, metadata: { name } }: Mysql): string | undefined {
@@ -41,7 +41,7 @@ export function obstacleInSpec({ spec, metadata: { name } }: Mysql): string | un
  * requested yet.
  */
 export function obstacleInState(mysql: Mysql, typed: AddKubectlOptions): string | undefined {
-  if (!isCurrent(mysql)) return undefined;
+  if (!isGenerationObserved(mysql)) return undefined;
   const { status, metadata } = mysql;
   const { name } = metadata;
   const state = conditionOf(status, 'Ready')?.reason ?? '';
@@ -78,7 +78,7 @@ export function obstacleInComparison(mysql: Mysql, typed: AddKubectlOptions): st
   const accepted = acceptedDifferences(mysql);
   // The user accepts differences through an annotation, so check that directly. An annotation does not change
   // metadata.generation, so even a status with the current observedGeneration may not reflect it yet.
-  if (!comparison || !isCurrent(mysql) || accepted === NOT_COMPARED || isSourceDeclaredLost(mysql))
+  if (!comparison || !isGenerationObserved(mysql) || accepted === NOT_COMPARED || isSourceDeclaredLost(mysql))
     return undefined;
   const accepting = (id: string | undefined) => `  ${typed(`kubectl mysql promote ${name} --accept ${id}`)}`;
   // Legacy (pods of 3b61ee4): Agents of that release cannot compare a follower with its source, so `kubectl

@@ -3,13 +3,18 @@
  * is writable.
  */
 
-import { recordedRequest, unusedValue } from '../api/consent-annotations.ts';
+import { recordedRequest, withUnusedSuffix } from '../api/consent-annotations.ts';
 import { acceptedDifferences, isToBePromoted, remarksAfterPromotion } from '../api/follower-promotion.ts';
 import { conditionOf, isPromoted, type Mysql } from '../api/mysql.ts';
 import { ANNOTATION, NOT_COMPARED } from '../api/names.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { stateMessageOf, waitFor } from './poll-until-done.ts';
-import { isCurrent, obstacleInComparison, obstacleInSpec, obstacleInState } from './promote-obstacles.ts';
+import {
+  isGenerationObserved,
+  obstacleInComparison,
+  obstacleInSpec,
+  obstacleInState,
+} from './promote-obstacles.ts';
 
 /**
  * How long to wait for a promotion. That includes comparing all rows, and waiting for the user to make the
@@ -67,7 +72,7 @@ export async function promote(kubectl: Cluster, name: string, options: PromoteOp
       return undefined;
     },
     // Print nothing until the status reflects the current spec, because an older message would mislead.
-    progress: (live) => (isCurrent(live) ? progressOf(live) : ''),
+    progress: (live) => (isGenerationObserved(live) ? progressOf(live) : ''),
   });
   return `${name} is promoted: ${status?.primary} accepts writes.${remarksAfterPromotion(status?.follow)}`;
 }
@@ -106,7 +111,7 @@ function requestOf(mysql: Mysql, { accept, writersStopped }: PromoteOptions): Re
   // effect.
   const key = ANNOTATION.acceptDifferences;
   const isIgnored = recordedRequest(mysql, key)?.state === 'Ignored';
-  const value = accept && isIgnored ? unusedValue(key, accept, status?.requests?.used) : accept;
+  const value = accept && isIgnored ? withUnusedSuffix(key, accept, status?.requests?.used) : accept;
   return {
     accept: value ?? withdrawn(acceptedDifferences(mysql)),
     writersStoppedSeconds: writersStopped ? seconds : withdrawn(spec.follow?.writersStoppedSeconds),

@@ -9,8 +9,8 @@ import { FULL_TEXT_INDEXES } from '../mysql/full-text/list-tables.ts';
 import {
   needsRebuild,
   REBUILD_SESSION,
-  rebuildingTable,
-  takingStopwords,
+  rebuildTableSql,
+  setStopwordsSql,
 } from '../mysql/full-text/rebuild.ts';
 import {
   READ_STOPWORDS,
@@ -20,13 +20,13 @@ import {
 } from '../mysql/full-text/stopwords.ts';
 import { quoteTable, shownTable, type TableName } from '../mysql/sql/catalog.ts';
 import { isLockTimeout, serverError } from '../mysql/sql/classify-errors.ts';
-import { prepared } from '../mysql/sql/cli-escaping.ts';
+import { asHexPreparedStatements } from '../mysql/sql/cli-escaping.ts';
 import { hasSettingDependentColumn } from '../mysql/sql/parse-show-create-table.ts';
 import { QUERY_TIMEOUT_MS, type Rows } from '../mysql/sql/queryable.ts';
 import { quoteBytes } from '../mysql/sql/quote.ts';
 import { messageOf } from '../util/error-message.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
-import { counted, withProgress } from './client/progress.ts';
+import { countWithNoun, withProgress } from './client/progress.ts';
 import { ReopeningSession } from './client/reopening-session.ts';
 import { primaryOf } from './client/sql-session.ts';
 
@@ -94,10 +94,11 @@ async function rebuild(
   table: TableName,
   ofServer: Stopwords | undefined,
 ): Promise<boolean> {
-  const definition = (await run(db, ...prepared(`SHOW CREATE TABLE ${quoteTable(table)}`)))[0]?.[1] ?? '';
+  const definition =
+    (await run(db, ...asHexPreparedStatements(`SHOW CREATE TABLE ${quoteTable(table)}`)))[0]?.[1] ?? '';
   if (!needsRebuild(definition)) return false;
   if (hasSettingDependentColumn(definition)) throw new CommandError(OBSTACLES.storedColumn);
-  await run(db, ...prepared(`SELECT 1 FROM ${quoteTable(table)} LIMIT 1`));
+  await run(db, ...asHexPreparedStatements(`SELECT 1 FROM ${quoteTable(table)} LIMIT 1`));
   const named = `SET @table = _utf8mb3 ${quoteBytes(`${table.schema}/${table.name}`)}`;
   const stopwords = stopwordsIn(`${await run(db, named, ...READ_STOPWORDS)}`);
   if (!stopwords) throw new CommandError(OBSTACLES.unknownStopwords);
@@ -105,7 +106,7 @@ async function rebuild(
   // settings.
   if (differs(stopwords, ofServer)) throw new CommandError(OBSTACLES.ownStopwords);
   await awaitOpenTransactions(db, table);
-  await run(db, takingStopwords(stopwords), ...prepared(rebuildingTable(table)));
+  await run(db, setStopwordsSql(stopwords), ...asHexPreparedStatements(rebuildTableSql(table)));
   return true;
 }
 
@@ -152,7 +153,7 @@ export async function rebuildFullText(kubectl: Kubectl, mysql: Mysql, database?:
   } finally {
     await db.close();
   }
-  const done = `Rebuilt the full-text indexes of ${counted(rebuilt, 'table')}`;
+  const done = `Rebuilt the full-text indexes of ${countWithNoun(rebuilt, 'table')}`;
   if (failed > 0) throw new CommandError(`${done}, and left ${failed}.`);
   return `${done}.`;
 }

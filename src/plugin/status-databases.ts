@@ -1,5 +1,5 @@
 /** The section on MysqlDatabases in the output of `kubectl mysql status NAME`. */
-import { readyOf } from '../api/database.ts';
+import { currentReadyCondition } from '../api/database.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { refKey } from '../api/names.ts';
 import type { Databases } from './list-mysql-databases.ts';
@@ -37,7 +37,7 @@ export function databaseSummary(
     admitted: sharing?.databases ?? 0,
     notReady: items.flatMap((one) => {
       const { namespace, name } = one.metadata;
-      const ready = readyOf(one);
+      const ready = currentReadyCondition(one);
       return ready?.status === 'True' ? [] : { namespace, name, reason: ready?.reason ?? 'NotReconciled' };
     }),
     pending: sharing !== undefined && !sharing.applied,

@@ -18,14 +18,14 @@ import { stateMessageOf, waitFor } from './poll-until-done.ts';
 import { printQueryLog } from './print-query-log.ts';
 import { productionFacts } from './production-check-inputs.ts';
 import { describeFindings } from './production-check-output.ts';
-import { exitStatusOf, judgeProduction } from './production-checks.ts';
+import { exitStatusOf, runProductionChecks } from './production-checks.ts';
 import { type PromoteOptions, promote } from './promote.ts';
 import { rebuildFullText } from './rebuild-full-text.ts';
 import { details, eventsOf, overview, summaryOf } from './status.ts';
 import { databaseSummary } from './status-databases.ts';
 import { readPoolerUsage } from './status-pooler.ts';
-import { adviceFor } from './suggest-next-command.ts';
-import { archive, collect } from './support-report.ts';
+import { suggestNextCommand } from './suggest-next-command.ts';
+import { archive, collectSupportReport } from './support-report.ts';
 import { paintFor, table } from './terminal-format.ts';
 import { waitForArchive } from './wait-for-archive.ts';
 import { ensureAwake } from './wake.ts';
@@ -46,7 +46,7 @@ export interface Invocation {
   readonly promotion: PromoteOptions;
 }
 
-export interface Verb {
+export interface Subcommand {
   readonly usage: string;
   readonly does: string;
   /** The RBAC permissions that the subcommand needs, as --help lists them. */
@@ -71,7 +71,7 @@ async function status({ kubectl, args: [name], json, allNamespaces }: Invocation
   const paint = paintFor(process.stdout.isTTY ?? false);
   if (name) {
     const mysql = await kubectl.json<Mysql>('get', 'mysql', name);
-    const next = kubectl.typed(adviceFor(mysql));
+    const next = kubectl.typed(suggestNextCommand(mysql));
     const [found, events, poolerUsage] = await Promise.all([
       databasesOf(kubectl, [mysql]),
       json ? [] : eventsOf(kubectl, mysql),
@@ -85,7 +85,10 @@ async function status({ kubectl, args: [name], json, allNamespaces }: Invocation
   const all = await kubectl.list<Mysql>('mysql', ...(allNamespaces ? ['--all-namespaces'] : []));
   if (!json) return printResult(overview(all, allNamespaces, paint));
   const summaries = all.map((mysql) =>
-    summaryOf(mysql, kubectl.typed(adviceFor(mysql), allNamespaces ? mysql.metadata.namespace : undefined)),
+    summaryOf(
+      mysql,
+      kubectl.typed(suggestNextCommand(mysql), allNamespaces ? mysql.metadata.namespace : undefined),
+    ),
   );
   return printResult(JSON.stringify(summaries, undefined, 2));
 }
@@ -322,7 +325,7 @@ async function checkMysqlOrOperator({
   const paint = paintFor(process.stdout.isTTY ?? false);
   if (name === undefined) return (await check(kubectl, paint)) ? 0 : 1;
   const facts = await productionFacts(kubectl, required(name, 'the name of the Mysql'));
-  const findings = judgeProduction(facts, (command) => kubectl.typed(command));
+  const findings = runProductionChecks(facts, (command) => kubectl.typed(command));
   printResult(json ? JSON.stringify(findings, undefined, 2) : describeFindings(findings, paint));
   return exitStatusOf(findings);
 }
@@ -344,13 +347,13 @@ async function report({ kubectl, args: [name] }: Invocation): Promise<number> {
       if (!(error instanceof CommandError) || error instanceof Missing) throw error;
     });
   const file = `mysql-report-${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}.tar.gz`;
-  await archive(await collect(kubectl, name), file);
+  await archive(await collectSupportReport(kubectl, name), file);
   return printResult(
     `${file} has objects, Events and logs. The values of the Secrets that you may read are redacted; review it before you send it`,
   );
 }
 
-export const VERBS: Readonly<Record<string, Verb>> = {
+export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
   status: {
     usage: 'status [NAME] [-A]',
     does: 'shows the status and suggests a next command; lists unhealthy clusters first',

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aMysql } from '../../test/support/settings.ts';
 import type { MysqlStatus } from '../api/mysql.ts';
-import { adviceFor } from './suggest-next-command.ts';
+import { suggestNextCommand } from './suggest-next-command.ts';
 
 test('the advice for a primary that cannot commit goes by the cause', () => {
   const advice = ['DiskFull', 'DiskError', 'PrimaryReadOnly'].map((cause) => {
@@ -13,7 +13,7 @@ test('the advice for a primary that cannot commit goes by the cause', () => {
       message: '',
       lastTransitionTime: '',
     }));
-    return adviceFor({ ...aMysql(), status: { primary: 'db-1', conditions } });
+    return suggestNextCommand({ ...aMysql(), status: { primary: 'db-1', conditions } });
   });
   assert.deepEqual(advice, [
     'kubectl edit mysql db',
@@ -32,7 +32,7 @@ function adviceIn(state: string, status: MysqlStatus, progressing: 'True' | 'Fal
     { type: 'Ready', status: 'False' as const, reason: state, message, lastTransitionTime: '' },
     { type: 'Progressing', status: progressing, reason: state, message: '', lastTransitionTime: '' },
   ];
-  return adviceFor({ ...aMysql(), status: { ...status, conditions } });
+  return suggestNextCommand({ ...aMysql(), status: { ...status, conditions } });
 }
 
 test('a rebuild is advised only for the candidate that the status names', () => {
@@ -57,7 +57,7 @@ test('the advised rebuild replaces an annotation that was left from an earlier o
     lastTransitionTime: '',
   };
   assert.match(
-    adviceFor({ ...mysql, metadata, status: { rebuildCandidate: 'db-2', conditions: [ready] } }),
+    suggestNextCommand({ ...mysql, metadata, status: { rebuildCandidate: 'db-2', conditions: [ready] } }),
     / --overwrite \S+\/rebuild=db-2@2 /,
   );
 });

@@ -3,7 +3,7 @@
  * suggestion is to watch the Mysql.
  */
 
-import { unusedValue } from '../api/consent-annotations.ts';
+import { withUnusedSuffix } from '../api/consent-annotations.ts';
 import type { MemberStatus, Mysql } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
 import { ANNOTATION, LABEL, restoreName } from '../api/names.ts';
@@ -37,7 +37,7 @@ const inspectMember: Advice = ({ status }, name) => {
 function rebuildArguments({ metadata, status }: Mysql, member: string): string {
   const key = ANNOTATION.rebuild;
   if (metadata.annotations?.[key] === undefined) return `${key}=${member}`;
-  return `--overwrite ${key}=${unusedValue(key, member, status?.requests?.used)}`;
+  return `--overwrite ${key}=${withUnusedSuffix(key, member, status?.requests?.used)}`;
 }
 
 /**
@@ -105,7 +105,7 @@ const ADVICE: Readonly<Record<string, Advice>> = {
   Joining: inspectMember,
 };
 
-export function adviceFor(mysql: Mysql): string {
+export function suggestNextCommand(mysql: Mysql): string {
   const { name } = mysql.metadata;
   const reason = conditionOf(mysql.status, 'Ready')?.reason ?? '';
   return ADVICE[reason]?.(mysql, name) ?? `kubectl get mysql ${name} --watch`;

@@ -31,7 +31,7 @@ const NOT_READ = 'not read: ';
 /** The contents of a report, keyed by file name. If something could not be read, its file holds the error. */
 type Files = Record<string, string>;
 
-export async function collect(kubectl: Kubectl, name: string | undefined): Promise<Files> {
+export async function collectSupportReport(kubectl: Kubectl, name: string | undefined): Promise<Files> {
   const files: Files = {};
   const add = async (file: string, args: readonly string[]): Promise<void> => {
     files[file] = withRedactedMessages(file, await kubectl.text(args).catch(notRead));

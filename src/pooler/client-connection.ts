@@ -3,19 +3,24 @@
  */
 import type { Socket } from 'node:net';
 import { CLIENT_ATTRIBUTE } from '../mysql/pooler/procedure-names.ts';
-import { type Attempt, Handshake, type LoginOptions, moreAuth } from './client-login.ts';
+import { authMoreDataPacket, type ClientLoginAttempt, Handshake, type LoginOptions } from './client-login.ts';
 import { Lease } from './connection-lease.ts';
 import { badHandshake, ERRNO } from './errors.ts';
 import { INTERNAL_TIMEOUT_MS } from './open-and-reuse-connections.ts';
-import { Wire } from './packet-socket.ts';
-import type { Work } from './pool/fair-wait-queue.ts';
+import { PacketSocket } from './packet-socket.ts';
+import type { ConnectionPurpose } from './pool/fair-wait-queue.ts';
 import type { Pool } from './pool.ts';
 import { SHA2 } from './protocol/auth.ts';
 import { int, ProtocolError } from './protocol/bytes.ts';
 import { CLIENT, STATUS } from './protocol/constants.ts';
 import { attribute, parseChangeUser } from './protocol/handshake.ts';
 import { type Ok, okPayload, plainOk, SqlError } from './protocol/ok-error-and-row-packets.ts';
-import { begin, isPrintableAscii, refuseIfTlsRequired, restore } from './save-and-restore-session.ts';
+import {
+  isPrintableAscii,
+  refuseIfTlsRequired,
+  restore,
+  startSessionTracking,
+} from './save-and-restore-session.ts';
 import type { Credentials, ServerConnection } from './server-connection.ts';
 import type { StatementTexts } from './session/prepared-sql-store.ts';
 import { Session } from './session/session.ts';
@@ -38,7 +43,7 @@ const PAUSE_AFTER_LOGIN_MS = 10;
 export class Client {
   /** The connection id that the pooler sends in its greeting to this client, instead of a server's id. */
   readonly id: number;
-  readonly wire: Wire;
+  readonly wire: PacketSocket;
   session: Session;
   /**
    * The client's user, password and login options, set at login. COM_SET_OPTION can change the capability
@@ -55,7 +60,7 @@ export class Client {
   constructor(id: number, socket: Socket, options: ClientOptions) {
     this.id = id;
     this.#options = options;
-    this.wire = new Wire(socket, () => this.close());
+    this.wire = new PacketSocket(socket, () => this.close());
     this.#handshake = new Handshake(this.wire, options);
     this.session = new Session(options.texts, false);
   }
@@ -147,7 +152,7 @@ export class Client {
     this.session.statements.closeAll();
   }
 
-  async #admit({ credentials, wasCached }: Attempt): Promise<void> {
+  async #admit({ credentials, wasCached }: ClientLoginAttempt): Promise<void> {
     this.credentials = credentials;
     this.#newSession();
     const [lease, ok] = await this.#acquire(credentials, 'login');
@@ -155,7 +160,7 @@ export class Client {
     this.#options.passwords.accepted(credentials.user, credentials.password);
     if (!this.#handshake.hasTls) await server.within(INTERNAL_TIMEOUT_MS, refuseIfTlsRequired(server));
     await this.#begin(server);
-    if (wasCached) this.wire.send(moreAuth(int(1, SHA2.IS_CACHED)));
+    if (wasCached) this.wire.send(authMoreDataPacket(int(1, SHA2.IS_CACHED)));
     this.session.announce(ok);
     this.wire.send(okPayload(this.session.shown(ok)));
     lease.markIdle(performance.now(), PAUSE_AFTER_LOGIN_MS);
@@ -173,12 +178,12 @@ export class Client {
   async #begin(server: ServerConnection): Promise<void> {
     const limit = await server.within(
       INTERNAL_TIMEOUT_MS,
-      begin(server, this.session, this.#handshake.hasTls),
+      startSessionTracking(server, this.session, this.#handshake.hasTls),
     );
     this.#options.pool.limit(this.credentials.user, limit);
   }
 
-  async #acquire(login: Credentials, work: Work): Promise<[Lease, Ok]> {
+  async #acquire(login: Credentials, work: ConnectionPurpose): Promise<[Lease, Ok]> {
     const { pool, passwords, notify } = this.#options;
     this.#logins += 1;
     // The pooler's own connection attribute goes first, because the server truncates a long list.
@@ -223,7 +228,7 @@ export class Client {
     }
   }
 
-  async #withLoginTimeout(exchange: Promise<Attempt>): Promise<Attempt> {
+  async #withLoginTimeout(exchange: Promise<ClientLoginAttempt>): Promise<ClientLoginAttempt> {
     const timer = setTimeout(() => this.wire.destroy(), this.#options.loginTimeoutMs);
     try {
       return await exchange;

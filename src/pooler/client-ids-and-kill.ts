@@ -7,8 +7,8 @@ import { randomInt } from 'node:crypto';
 import { CLIENT_ATTRIBUTE } from '../mysql/pooler/procedure-names.ts';
 import type { Client } from './client-connection.ts';
 import { interrupted } from './errors.ts';
-import { attach, exchange } from './forward-command.ts';
-import type { Gate } from './pause-during-switchover.ts';
+import { acquireLeaseForCommand, forwardCommand } from './forward-command.ts';
+import type { SwitchoverGate } from './pause-during-switchover.ts';
 import type { CommandHead } from './relay-packets.ts';
 import { type Traits, traitsOf } from './session/classify-statement.ts';
 
@@ -20,9 +20,9 @@ const KILL = traitsOf('KILL 0');
 
 export class Clients {
   readonly #all = new Map<number, Client>();
-  readonly #gate: Gate;
+  readonly #gate: SwitchoverGate;
 
-  constructor(gate: Gate) {
+  constructor(gate: SwitchoverGate) {
     this.#gate = gate;
   }
 
@@ -44,13 +44,13 @@ export class Clients {
 
   async kill(killer: Client, head: CommandHead, { id, isQuery }: NonNullable<Traits['kill']>): Promise<void> {
     if (this.#killWithoutServer(killer, id, isQuery)) return killer.sendOk();
-    const lease = await attach(killer, KILL);
+    const lease = await acquireLeaseForCommand(killer, KILL);
     const serverId = await this.#serverIdOf(id);
     // Check again, because the target may have given up its server connection during the wait.
     if (this.#killWithoutServer(killer, id, isQuery)) return killer.sendOk();
     const payload =
       serverId === id ? head.payload : lease.server.query(`KILL ${isQuery ? 'QUERY ' : ''}${serverId}`);
-    await exchange(killer, lease, head, payload, KILL);
+    await forwardCommand(killer, lease, head, payload, KILL);
   }
 
   /**

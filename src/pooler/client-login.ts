@@ -6,8 +6,8 @@ import { randomBytes } from 'node:crypto';
 import { TLSSocket } from 'node:tls';
 import type { Certificates } from './certificates.ts';
 import { accessDenied, badHandshake } from './errors.ts';
-import type { Wire } from './packet-socket.ts';
-import type { Passwords } from './password-cache.ts';
+import type { PacketSocket } from './packet-socket.ts';
+import type { PasswordCache } from './password-cache.ts';
 import { CACHING_SHA2, decryptPassword, SHA2 } from './protocol/auth.ts';
 import { int, Reader, raw } from './protocol/bytes.ts';
 import { CLIENT, FIRST_BYTE, SUPPORTED } from './protocol/constants.ts';
@@ -25,12 +25,12 @@ import type { Credentials } from './server-connection.ts';
 
 export interface LoginOptions {
   readonly certificates: Certificates;
-  readonly passwords: Passwords;
+  readonly passwords: PasswordCache;
   /** Requests a reconcile of the Mysql. Requests are rate-limited for each `cause`. */
   readonly notify: (cause: string) => void;
 }
 
-export interface Attempt {
+export interface ClientLoginAttempt {
   readonly credentials: Credentials;
   /**
    * True if the password was found in the pooler's cache. The client then expects caching_sha2_password's
@@ -43,16 +43,17 @@ const MAX_PACKET_BYTES = 16 * 1024;
 /** The maximum size of a MySQL user name: 32 characters of up to four bytes. */
 const MAX_USER_BYTES = 128;
 
-export const moreAuth = (data: Buffer): Buffer => Buffer.concat([int(1, FIRST_BYTE.MORE_AUTH), data]);
+export const authMoreDataPacket = (data: Buffer): Buffer =>
+  Buffer.concat([int(1, FIRST_BYTE.MORE_AUTH), data]);
 
 export class Handshake {
   hasTls = false;
-  readonly #wire: Wire;
+  readonly #wire: PacketSocket;
   readonly #options: LoginOptions;
   /** The authentication nonce. It has only printable characters, because some drivers read it as text. */
   readonly #nonce = raw(randomBytes(NONCE_BYTES).toString('base64').slice(0, NONCE_BYTES));
 
-  constructor(wire: Wire, options: LoginOptions) {
+  constructor(wire: PacketSocket, options: LoginOptions) {
     this.#wire = wire;
     this.#options = options;
   }
@@ -61,7 +62,7 @@ export class Handshake {
    * Sends the greeting, switches to TLS if the client requests it, and reads the client's credentials. The
    * server version and character set are copied from `primary`, the primary's own greeting.
    */
-  async greet(primary: Greeting, id: number): Promise<Attempt> {
+  async greet(primary: Greeting, id: number): Promise<ClientLoginAttempt> {
     const wire = this.#wire;
     const capabilities = (primary.capabilities & SUPPORTED) | CLIENT.SSL;
     wire.send(greetingPayload({ ...primary, id, capabilities, nonce: this.#nonce, plugin: CACHING_SHA2 }));
@@ -75,7 +76,7 @@ export class Handshake {
     return this.authenticate(...parseLogin(payload, capabilities));
   }
 
-  async authenticate(login: Login, proof: Proof): Promise<Attempt> {
+  async authenticate(login: Login, proof: Proof): Promise<ClientLoginAttempt> {
     if (login.user.length > MAX_USER_BYTES) throw accessDenied(login.user, 'the name is too long');
     const scrambled = proof.plugin === CACHING_SHA2 ? proof.authResponse : await this.#switchPlugin(login);
     if (scrambled.length <= 1) return { credentials: { ...login, password: '' }, wasCached: false };
@@ -99,10 +100,10 @@ export class Handshake {
       }
       throw error;
     };
-    const response = await this.#exchange(moreAuth(int(1, SHA2.SEND_PASSWORD))).catch(giveUp);
+    const response = await this.#exchange(authMoreDataPacket(int(1, SHA2.SEND_PASSWORD))).catch(giveUp);
     if (this.hasTls) return new Reader(response).terminated();
     const wantsKey = response.length === 1 && response[0] === SHA2.SEND_KEY;
-    const encrypted = wantsKey ? await this.#exchange(moreAuth(raw(publicPem))) : response;
+    const encrypted = wantsKey ? await this.#exchange(authMoreDataPacket(raw(publicPem))) : response;
     return (
       decryptPassword(secret, this.#nonce, encrypted) ??
       giveUp(accessDenied(user, "use TLS, or the pooler's public key"))

@@ -1,8 +1,8 @@
 /** Reads the commands of a client that has logged in, and dispatches each to its handler. */
 import type { Client } from './client-connection.ts';
 import type { Clients } from './client-ids-and-kill.ts';
-import { tooManyLarge, unknownCommand } from './errors.ts';
-import { attach, exchange, Refused, respond, sendText } from './forward-command.ts';
+import { tooManyLongStatements, unknownCommand } from './errors.ts';
+import { acquireLeaseForCommand, forwardCommand, Refused, respond, sendText } from './forward-command.ts';
 import { closeStatement, prepare, sendLongData, useStatement } from './prepared-statement-commands.ts';
 import { Reader } from './protocol/bytes.ts';
 import { SHAPES, sqlIn } from './protocol/commands.ts';
@@ -25,7 +25,7 @@ export function servingCommands(clients: Clients, budgetBytes: number): (client:
     // parameter data or types would corrupt its next execution.
     const keepsSession = head.payload[0] === COM.QUERY || head.payload[0] === COM.PREPARE;
     if (longBytes >= budgetBytes && !client.lease)
-      throw keepsSession ? new Refused(tooManyLarge()) : tooManyLarge();
+      throw keepsSession ? new Refused(tooManyLongStatements()) : tooManyLongStatements();
     longBytes += LONG_COMMAND_BYTES;
     await handler(client, head, clients).finally(() => {
       longBytes -= LONG_COMMAND_BYTES;
@@ -71,14 +71,14 @@ const query: Handler = async (client, head, clients) => {
     if (savedWarnings) session.diagnostics.count = 0;
     if (savedWarnings) return wire.write(savedWarnings);
   }
-  const lease = await attach(client, first);
+  const lease = await acquireLeaseForCommand(client, first);
   const traits = await sendText(client, lease, head, sql, first);
   session.ran(traits, await respond(client, lease, head));
 };
 
 const ping: Handler = async (client, head) => {
   await client.lease?.claim();
-  if (client.lease) return exchange(client, client.lease, head, head.payload);
+  if (client.lease) return forwardCommand(client, client.lease, head, head.payload);
   await relayRest(head, client.wire);
   return client.sendOk(client.session.diagnostics.count);
 };
@@ -86,8 +86,8 @@ const ping: Handler = async (client, head) => {
 const forward: Handler = async (client, head) => {
   const [code = 0, option] = head.payload;
   if (!SHAPES.has(code)) throw new Refused(unknownCommand());
-  const lease = await attach(client, undefined);
-  const { error } = await exchange(client, lease, head, head.payload);
+  const lease = await acquireLeaseForCommand(client, undefined);
+  const { error } = await forwardCommand(client, lease, head, head.payload);
   if (!error && code === COM.RESET_CONNECTION) await client.resetSession(lease);
   if (error || code !== COM.SET_OPTION) return;
   const toggled = (flags: number): number =>

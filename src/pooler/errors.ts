@@ -64,7 +64,7 @@ export const tooManyStatements = (): SqlError =>
     'its memory for prepared statements is full. Close some, or cache fewer',
   );
 
-export const tooManyLarge = (): SqlError =>
+export const tooManyLongStatements = (): SqlError =>
   poolerError(
     ERRNO.TOO_MANY_CONNECTIONS,
     '08004',
@@ -87,7 +87,7 @@ const DIAGNOSTICS: Readonly<Record<Diagnostic, string>> = {
   warnings: 'the warnings',
 };
 
-export const lost = (what: Diagnostic): SqlError =>
+export const diagnosticsLost = (what: Diagnostic): SqlError =>
   notSupported(
     `${DIAGNOSTICS[what]} of the previous statement cannot be read, as the session was idle meanwhile. Send both in one transaction or one query`,
   );

@@ -4,15 +4,15 @@
  */
 import type { Client } from './client-connection.ts';
 import type { Lease } from './connection-lease.ts';
-import { ERRNO, lost } from './errors.ts';
+import { diagnosticsLost, ERRNO } from './errors.ts';
 import { SHAPES } from './protocol/commands.ts';
 import { COM } from './protocol/constants.ts';
 import { SqlError } from './protocol/ok-error-and-row-packets.ts';
-import { type Listener, Response } from './protocol/response-stream-parser.ts';
+import { type Listener, ResponseStreamParser } from './protocol/response-stream-parser.ts';
 import { type CommandHead, relayCommand, relayResponse } from './relay-packets.ts';
-import { type Traits, withPiece } from './session/classify-statement.ts';
+import { type Traits, traitsAfterChunk } from './session/classify-statement.ts';
 import type { Session } from './session/session.ts';
-import { LongStatement } from './session/strip-literals-from-streamed-sql.ts';
+import { LiteralStripper } from './session/strip-literals-from-streamed-sql.ts';
 
 /**
  * The pooler has refused a command without running it. The client gets `error`, and its session continues.
@@ -43,11 +43,11 @@ const WAIT_ERRORS: readonly number[] = [
  * Throws Refused if the wait fails, or if the statement reads a value that the pooler has overwritten, such
  * as ROW_COUNT().
  */
-export async function attach(client: Client, traits: Traits | undefined): Promise<Lease> {
+export async function acquireLeaseForCommand(client: Client, traits: Traits | undefined): Promise<Lease> {
   const reads = traits !== undefined && traits.reads.length > 0;
   if (reads) await client.lease?.claim();
   const gone = reads && client.session.diagnostics.lostFor(traits);
-  if (gone) throw new Refused(lost(gone));
+  if (gone) throw new Refused(diagnosticsLost(gone));
   try {
     return await client.attach({ isControl: traits?.isControl ?? false, mayYield: !reads });
   } catch (error) {
@@ -69,14 +69,14 @@ export async function sendText(
   first: Traits,
 ): Promise<Traits> {
   let traits = first;
-  const long = head.rest > 0 ? new LongStatement(session.backslashEscapes ?? true) : undefined;
+  const long = head.rest > 0 ? new LiteralStripper(session.backslashEscapes ?? true) : undefined;
   long?.codeIn(start);
   await relayCommand(head, head.payload, wire, server.wire, (piece) => {
-    traits = withPiece(traits, long?.codeIn(piece.toString('latin1')) ?? '');
+    traits = traitsAfterChunk(traits, long?.codeIn(piece.toString('latin1')) ?? '');
     const gone = session.diagnostics.lostFor(traits);
     // This error ends the session. The server already has part of the statement, and discards it when the
     // connection closes.
-    if (gone) throw lost(gone);
+    if (gone) throw diagnosticsLost(gone);
   });
   session.begins(traits);
   return traits;
@@ -87,8 +87,12 @@ export async function respond(
   { server }: Lease,
   { payload }: CommandHead,
   listener: Listener = session,
-): Promise<Response> {
-  const response = new Response(SHAPES.get(payload[0] ?? 0) ?? 'result', server.capabilities, listener);
+): Promise<ResponseStreamParser> {
+  const response = new ResponseStreamParser(
+    SHAPES.get(payload[0] ?? 0) ?? 'result',
+    server.capabilities,
+    listener,
+  );
   await relayResponse(response, server.wire, wire, session.writeTimeoutMs);
   return response;
 }
@@ -109,13 +113,13 @@ const withOwnCount = (session: Session): Listener => ({
  * Forwards a command to the server and relays the response. `payload` replaces the part of the command that
  * has already been read.
  */
-export async function exchange(
+export async function forwardCommand(
   client: Client,
   lease: Lease,
   head: CommandHead,
   payload: Buffer,
   traits?: Traits,
-): Promise<Response> {
+): Promise<ResponseStreamParser> {
   if (traits) client.session.begins(traits);
   await relayCommand(head, payload, client.wire, lease.server.wire);
   const listener = REPEAT_COUNT.includes(payload[0] ?? 0) ? withOwnCount(client.session) : client.session;

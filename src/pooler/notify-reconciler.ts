@@ -20,7 +20,7 @@ const MAX_CAUSES = 1_000;
  * reconcile cannot remove, such as a stored procedure that is missing on a read-only follower, must not keep
  * the reconciler from scaling to zero.
  */
-export function notifying({ notifyUrl, mysql }: PoolerSettings): (cause: string) => void {
+export function reconcilerNotifier({ notifyUrl, mysql }: PoolerSettings): (cause: string) => void {
   const causes = new Map<string, { readonly at: number; readonly pauseMs: number }>();
   let sentAt = Number.NEGATIVE_INFINITY;
   return (cause) => {

@@ -5,7 +5,7 @@
 import type { Certificates } from './certificates.ts';
 import { ERRNO, isAccountFull, isTransient } from './errors.ts';
 import { Closed } from './packet-socket.ts';
-import type { Gate } from './pause-during-switchover.ts';
+import type { SwitchoverGate } from './pause-during-switchover.ts';
 import { ProtocolError } from './protocol/bytes.ts';
 import { ON_EVERY_SERVER } from './protocol/constants.ts';
 import { type Ok, SqlError } from './protocol/ok-error-and-row-packets.ts';
@@ -81,7 +81,7 @@ export class Connections {
    * Logs in on an unused server connection, or on a new one. The pool must already have granted the caller a
    * slot, which is the right to one connection. Throws the server's error if the login is refused.
    */
-  async logIn(credentials: Credentials, gate: Pick<Gate, 'uuid'>): Promise<LoggedIn> {
+  async logIn(credentials: Credentials, gate: Pick<SwitchoverGate, 'uuid'>): Promise<LoggedIn> {
     const reused = this.#takeFree(credentials);
     try {
       if (reused) return await this.#orClose(reused, reused.changeUser(credentials));
@@ -159,7 +159,7 @@ export class Connections {
   async #logInAnew(
     server: ServerConnection,
     credentials: Credentials,
-    gate: Pick<Gate, 'uuid'>,
+    gate: Pick<SwitchoverGate, 'uuid'>,
   ): Promise<Ok> {
     const ok = await server.logIn(credentials, this.#certificates.keys.forServer);
     if (gate.uuid === undefined) return ok;

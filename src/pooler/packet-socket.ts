@@ -16,7 +16,7 @@ export class Closed extends Error {
   override readonly name = 'Closed';
 }
 
-export class Wire {
+export class PacketSocket {
   unread: Buffer = EMPTY;
   /** The sequence id of the next packet that `send` writes. */
   sequence = 0;

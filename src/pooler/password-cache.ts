@@ -16,7 +16,7 @@ const MAX_ACCOUNTS = 10_000;
 const MAX_LACKING = 20;
 const LACKING_FOR_MS = 60_000;
 
-export class Passwords {
+export class PasswordCache {
   readonly #known = new Map<string, readonly string[]>();
   readonly #lacking = new Map<string, number>();
 

@@ -32,7 +32,7 @@ export interface GatedPool {
   changed(): void;
 }
 
-export interface GateOptions {
+export interface SwitchoverGateOptions {
   /** Opens a connection through the primary Service. Throws if no server sends a greeting. */
   readonly dial: () => Promise<ServerConnection>;
   readonly certificates: Certificates;
@@ -68,7 +68,7 @@ const UTF8MB4 = 45;
  */
 const UPTIME_SLACK_MS = 2_000;
 
-export class Gate {
+export class SwitchoverGate {
   isOpen = false;
   /**
    * The primary's server_uuid, or undefined if the pooler cannot call the stored procedure that reports it.
@@ -81,7 +81,7 @@ export class Gate {
   awaitingGreeting = 0;
   /** The message of the last failed attempt to reach the primary, or '' after a success. */
   lastError = '';
-  readonly #options: GateOptions;
+  readonly #options: SwitchoverGateOptions;
   readonly #pool: GatedPool;
   #greeting: Greeting | undefined;
   #isRunning = false;
@@ -89,7 +89,7 @@ export class Gate {
   #server: ServerConnection | undefined;
   #lastQuery: Promise<unknown> = Promise.resolve();
 
-  constructor(options: GateOptions, pool: GatedPool) {
+  constructor(options: SwitchoverGateOptions, pool: GatedPool) {
     this.#options = options;
     this.#pool = pool;
   }

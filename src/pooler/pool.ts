@@ -5,15 +5,21 @@
 import type { PinReason, PoolerReport, WaitCause } from '../api/pooler-report.ts';
 import { isAccountFull, waitTimedOut } from './errors.ts';
 import { Connections, INTERNAL_TIMEOUT_MS, type LoggedIn } from './open-and-reuse-connections.ts';
-import { Gate, type GateOptions } from './pause-during-switchover.ts';
-import { Queue, type Slot, type Waiter, type Work } from './pool/fair-wait-queue.ts';
-import { delaysSwitch, type Holding, mustYield, type PoolDemand, toRelease } from './pool/reclaim-policy.ts';
+import { SwitchoverGate, type SwitchoverGateOptions } from './pause-during-switchover.ts';
+import { type ConnectionPurpose, Queue, type Slot, type Waiter } from './pool/fair-wait-queue.ts';
+import {
+  type ConnectionHolder,
+  delaysSwitchover,
+  holdersToReclaim,
+  mustYield,
+  type PoolDemand,
+} from './pool/reclaim-policy.ts';
 import type { Greeting } from './protocol/handshake.ts';
 import type { SqlError } from './protocol/ok-error-and-row-packets.ts';
 import type { Credentials, ServerConnection } from './server-connection.ts';
 import type { PoolerSettings } from './settings-from-env.ts';
 
-export interface Holder extends Holding {
+export interface Holder extends ConnectionHolder {
   /**
    * Returns the client's server connection to the pool, unless the session has state that cannot move to
    * another connection, such as an open transaction. Never rejects.
@@ -54,7 +60,7 @@ const BUSY_SWEEP_INTERVAL_MS = 2;
 const SWEEP_INTERVAL_MS = 250;
 
 export class Pool {
-  readonly gate: Gate;
+  readonly gate: SwitchoverGate;
   releaseAfterMs: number;
   readonly #settings: PoolerSettings;
   readonly #queue: Queue<Waiting>;
@@ -68,19 +74,19 @@ export class Pool {
   #sweptAt = 0;
   #isClosed = false;
 
-  constructor(settings: PoolerSettings, options: Omit<GateOptions, 'passwordFile'>) {
+  constructor(settings: PoolerSettings, options: Omit<SwitchoverGateOptions, 'passwordFile'>) {
     const passwordFile = settings.serverConnections > 1 ? settings.passwordFile : undefined;
     const size = settings.serverConnections - (passwordFile ? 1 : 0);
     const connections = new Connections(size, options.dial, options.certificates);
     const queue = new Queue<Waiting>(size);
-    const gate = new Gate(
+    const gate = new SwitchoverGate(
       { ...options, passwordFile },
       {
         isInUse: () => this.#isInUse,
         hasConnections: () => connections.size > 0,
         isDrained: () =>
           this.#loggingIn === 0 &&
-          !this.#holders.values().some((one) => delaysSwitch(one, performance.now())),
+          !this.#holders.values().some((one) => delaysSwitchover(one, performance.now())),
         keepOnly: (uuid, startedAt) =>
           connections.destroy((one) => (one.uuid ?? uuid) !== uuid || one.openedAt < startedAt),
         changed: () => this.#tick(),
@@ -114,7 +120,7 @@ export class Pool {
    * Waits until the pool has room, and returns a server connection that is logged in with these credentials.
    * Temporary failures are retried. Throws if the server refuses the login or the wait times out.
    */
-  async acquire(credentials: Credentials, work: Work, signal: AbortSignal): Promise<Granted> {
+  async acquire(credentials: Credentials, work: ConnectionPurpose, signal: AbortSignal): Promise<Granted> {
     const since = performance.now();
     const waiter = { account: credentials.user, since, work, deadline: since + this.#waitTimeoutMs };
     const isFinal = this.#connections.finalErrorCheck(credentials.user, this.#settings.accountFullMs);
@@ -258,7 +264,7 @@ export class Pool {
   }
 
   #tick(now: number = performance.now()): void {
-    for (const holder of toRelease(this.#holders, this.#need, now)) void holder.release();
+    for (const holder of holdersToReclaim(this.#holders, this.#need, now)) void holder.release();
     this.#connections.closeFree(!this.gate.isOpen, now);
     if (now - this.#sweptAt >= SWEEP_INTERVAL_MS) {
       this.#sweptAt = now;

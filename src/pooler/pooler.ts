@@ -7,16 +7,16 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { setTimeout as pause } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
 import type { PoolerReport } from '../api/pooler-report.ts';
-import { Primary } from '../doorbell/dial-primary.ts';
+import { PrimaryDialer } from '../doorbell/dial-primary.ts';
 import { Certificates } from './certificates.ts';
 import { Client } from './client-connection.ts';
 import { Clients } from './client-ids-and-kill.ts';
 import { servingCommands } from './dispatch-commands.ts';
 import { tooManyClients } from './errors.ts';
-import { notifying } from './notify-reconciler.ts';
+import { reconcilerNotifier } from './notify-reconciler.ts';
 import { INTERNAL_TIMEOUT_MS } from './open-and-reuse-connections.ts';
 import { Closed } from './packet-socket.ts';
-import { Passwords } from './password-cache.ts';
+import { PasswordCache } from './password-cache.ts';
 import { Pool } from './pool.ts';
 import { ProtocolError } from './protocol/bytes.ts';
 import { SqlError } from './protocol/ok-error-and-row-packets.ts';
@@ -66,10 +66,17 @@ export async function startPooler(settings: PoolerSettings, log: (message: strin
   const { loginTimeoutMs = LOGIN_TIMEOUT_MS, graceSeconds = 0 } = settings;
   // The memory budgets below are fractions of the V8 heap limit, which is half of the pod's memory limit.
   const { heapBytes = getHeapStatistics().heap_size_limit } = settings;
-  const passwords = new Passwords();
+  const passwords = new PasswordCache();
   const texts = new StatementTexts(heapBytes / 4);
   const serveCommands = servingCommands(clients, heapBytes / 2);
-  const options = { pool, certificates, passwords, texts, loginTimeoutMs, notify: notifying(settings) };
+  const options = {
+    pool,
+    certificates,
+    passwords,
+    texts,
+    loginTimeoutMs,
+    notify: reconcilerNotifier(settings),
+  };
 
   async function serve(socket: Socket): Promise<void> {
     const client = clients.add((id) => new Client(id, socket, options));
@@ -125,7 +132,7 @@ export async function startPooler(settings: PoolerSettings, log: (message: strin
 }
 
 function dialling({ primary: service }: PoolerSettings): () => Promise<ServerConnection> {
-  const primary = new Primary(service);
+  const primary = new PrimaryDialer(service);
   return async () => {
     const socket = await primary.dial();
     if (!socket) throw new Closed(`no MySQL server responds at ${service.host}`);

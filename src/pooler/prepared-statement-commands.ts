@@ -5,7 +5,7 @@
 import type { Client } from './client-connection.ts';
 import type { Lease } from './connection-lease.ts';
 import { notSupported, tooManyStatements } from './errors.ts';
-import { attach, exchange, Refused, respond, sendText } from './forward-command.ts';
+import { acquireLeaseForCommand, forwardCommand, Refused, respond, sendText } from './forward-command.ts';
 import { int, packet, Reader } from './protocol/bytes.ts';
 import { COM, FULL_PACKET_BYTES } from './protocol/constants.ts';
 import type { SqlError } from './protocol/ok-error-and-row-packets.ts';
@@ -21,7 +21,7 @@ export async function prepare(client: Client, head: CommandHead): Promise<void> 
   if (session.statements.isFull) throw new Refused(tooManyStatements());
   const sql = head.payload.toString('latin1', 1);
   const first = traitsOf(sql, session.backslashEscapes);
-  const lease = await attach(client, first);
+  const lease = await acquireLeaseForCommand(client, first);
   if (session.isContextStale) await refreshContext(lease.server, session);
   const traits = await sendText(client, lease, head, sql, first);
   const text = { sql: head.rest > 0 ? undefined : sql, traits };
@@ -47,7 +47,7 @@ export async function useStatement(client: Client, head: CommandHead): Promise<v
   // data or a cursor for the statement: the server never sees the command and keeps them, while the client
   // would assume that they were discarded.
   const refuse = (error: SqlError): Error => (statements.isTied(statement) ? error : new Refused(error));
-  const lease = await attach(client, traits).catch((error: unknown) => {
+  const lease = await acquireLeaseForCommand(client, traits).catch((error: unknown) => {
     throw error instanceof Refused ? refuse(error.error) : error;
   });
   const error = await putServerId(head, lease, statement);
@@ -57,7 +57,7 @@ export async function useStatement(client: Client, head: CommandHead): Promise<v
   if (payload !== head.payload && payload.length + head.rest >= FULL_PACKET_BYTES)
     throw refuse(notSupported('an execution of over 16 MB must send the types of its parameters'));
   if (binding) statement.hasSentTypes = true;
-  statements.recordResponse(statement, code, await exchange(client, lease, head, payload, traits));
+  statements.recordResponse(statement, code, await forwardCommand(client, lease, head, payload, traits));
 }
 
 /**
@@ -65,10 +65,10 @@ export async function useStatement(client: Client, head: CommandHead): Promise<v
  * WARNINGS. If the id happens to be valid on the server, it is replaced with 0, which never is.
  */
 async function useUnknown(client: Client, head: CommandHead): Promise<void> {
-  const lease = await attach(client, undefined);
+  const lease = await acquireLeaseForCommand(client, undefined);
   if (client.session.statements.all().some(({ serverId }) => serverId === idIn(head)))
     head.payload.writeUInt32LE(0, 1);
-  await exchange(client, lease, head, head.payload);
+  await forwardCommand(client, lease, head, head.payload);
 }
 
 /**

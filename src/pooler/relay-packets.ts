@@ -3,10 +3,10 @@
  * than the receiver reads.
  */
 
-import { Closed, HEAD_BYTES, type Wire } from './packet-socket.ts';
+import { Closed, HEAD_BYTES, type PacketSocket } from './packet-socket.ts';
 import { packet } from './protocol/bytes.ts';
 import { FULL_PACKET_BYTES, HEADER_BYTES } from './protocol/constants.ts';
-import type { Response } from './protocol/response-stream-parser.ts';
+import type { ResponseStreamParser } from './protocol/response-stream-parser.ts';
 
 /** The first part of a command, up to HEAD_BYTES, which the pooler reads before it streams the rest. */
 export interface CommandHead {
@@ -21,7 +21,7 @@ export interface CommandHead {
  */
 const SERVER_READS_WITHIN_MS = Number.POSITIVE_INFINITY;
 
-export async function readHead(client: Wire): Promise<CommandHead> {
+export async function readHead(client: PacketSocket): Promise<CommandHead> {
   while (client.unread.length < HEADER_BYTES) await client.more();
   const length = client.unread.readUIntLE(0, 3);
   const size = Math.min(length, HEAD_BYTES);
@@ -37,8 +37,8 @@ export async function readHead(client: Wire): Promise<CommandHead> {
 export async function relayCommand(
   head: CommandHead,
   payload: Buffer,
-  client: Wire,
-  server: Wire,
+  client: PacketSocket,
+  server: PacketSocket,
   inspect?: (piece: Buffer) => void,
 ): Promise<void> {
   const first = packet(0, payload);
@@ -50,8 +50,8 @@ export async function relayCommand(
 /** Streams the unread remainder of a command to the server, or discards it if no server is given. */
 export async function relayRest(
   head: CommandHead,
-  client: Wire,
-  server?: Wire,
+  client: PacketSocket,
+  server?: PacketSocket,
   inspect?: (piece: Buffer) => void,
 ): Promise<void> {
   await relayBytes(head.rest, client, server, inspect);
@@ -60,8 +60,8 @@ export async function relayRest(
 }
 
 async function relayPacket(
-  from: Wire,
-  to: Wire | undefined,
+  from: PacketSocket,
+  to: PacketSocket | undefined,
   inspect?: (piece: Buffer) => void,
 ): Promise<number> {
   while (from.unread.length < HEADER_BYTES) await from.more();
@@ -75,8 +75,8 @@ async function relayPacket(
 
 async function relayBytes(
   count: number,
-  from: Wire,
-  to: Wire | undefined,
+  from: PacketSocket,
+  to: PacketSocket | undefined,
   inspect?: (piece: Buffer) => void,
 ): Promise<void> {
   for (let left = count; left > 0; ) {
@@ -95,7 +95,7 @@ async function relayBytes(
  * Streams the file of LOAD DATA LOCAL to the server. An empty packet ends the file, unless it follows a
  * packet of maximum length, which it only terminates.
  */
-async function relayFile(client: Wire, server: Wire): Promise<void> {
+async function relayFile(client: PacketSocket, server: PacketSocket): Promise<void> {
   let length = 1;
   for (let last = 0; length > 0 || last === FULL_PACKET_BYTES; ) {
     last = length;
@@ -109,9 +109,9 @@ async function relayFile(client: Wire, server: Wire): Promise<void> {
  * disconnected.
  */
 export async function relayResponse(
-  response: Response,
-  server: Wire,
-  client: Wire,
+  response: ResponseStreamParser,
+  server: PacketSocket,
+  client: PacketSocket,
   writeTimeoutMs: number,
 ): Promise<void> {
   for (;;) {

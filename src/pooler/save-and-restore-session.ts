@@ -8,7 +8,7 @@ import { PROBE } from '../mysql/pooler/procedure-names.ts';
 import { accessDenied, needsTls, notSupported } from './errors.ts';
 import { command } from './protocol/commands.ts';
 import { COM } from './protocol/constants.ts';
-import { type Ending, lastCollationIn, type SqlError } from './protocol/ok-error-and-row-packets.ts';
+import { lastCollationIn, type ResultEndPacket, type SqlError } from './protocol/ok-error-and-row-packets.ts';
 import type { Reply, ServerConnection } from './server-connection.ts';
 import type { Statement } from './session/prepared-statements.ts';
 import {
@@ -68,7 +68,11 @@ const forVersion = (server: ServerConnection, columns: readonly string[]): reado
  * Reads a session's initial state and turns on the session trackers, after a login or a reset. Returns the
  * account's max_user_connections, where 0 means no limit.
  */
-export async function begin(server: ServerConnection, session: Session, hasTls: boolean): Promise<number> {
+export async function startSessionTracking(
+  server: ServerConnection,
+  session: Session,
+  hasTls: boolean,
+): Promise<number> {
   const replies = await server.run([
     select(server, forVersion(server, AT_LOGIN), session),
     // This query and the SET leave FOUND_ROWS() and ROW_COUNT() at 0, as in a new session.
@@ -146,7 +150,7 @@ export async function probe(server: ServerConnection, session: Session): Promise
     : (session.lastingPin ?? transaction.hold ?? verdict(session, replies));
 }
 
-const withoutProbesOwn = (ending: Ending): Ending =>
+const withoutProbesOwn = (ending: ResultEndPacket): ResultEndPacket =>
   ending.changes
     ? { ...ending, changes: ending.changes.filter(({ subject }) => subject !== 'binlog_format') }
     : ending;

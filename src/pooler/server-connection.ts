@@ -3,9 +3,9 @@
  */
 import type { Socket } from 'node:net';
 import { connect, type SecureContext } from 'node:tls';
-import { Wire } from './packet-socket.ts';
+import { PacketSocket } from './packet-socket.ts';
 import { authResponseFor, CACHING_SHA2, SHA2 } from './protocol/auth.ts';
-import { packet, terminated } from './protocol/bytes.ts';
+import { nulTerminatedString, packet } from './protocol/bytes.ts';
 import { command, queryPayload, SHAPES } from './protocol/commands.ts';
 import { COM, FIRST_BYTE, ON_EVERY_SERVER } from './protocol/constants.ts';
 import {
@@ -19,14 +19,14 @@ import {
   tlsRequest,
 } from './protocol/handshake.ts';
 import { type Ok, parseError, parseOk, parseRow, type Row } from './protocol/ok-error-and-row-packets.ts';
-import { type Listener, Response } from './protocol/response-stream-parser.ts';
+import { type Listener, ResponseStreamParser } from './protocol/response-stream-parser.ts';
 
 export interface Credentials extends Login {
   readonly password: string;
 }
 
 export interface Reply {
-  readonly response: Response;
+  readonly response: ResponseStreamParser;
   readonly rows: readonly Row[];
   /** The raw packets of the response. */
   readonly bytes: readonly Buffer[];
@@ -36,7 +36,7 @@ const MAX_LOGIN_BYTES = 64 * 1024;
 const MAX_AUTH_ROUNDS = 5;
 
 export class ServerConnection {
-  readonly wire: Wire;
+  readonly wire: PacketSocket;
   readonly openedAt: number = performance.now();
   /** The capability flags that were negotiated at login. COM_SET_OPTION can change them later. */
   capabilities = 0;
@@ -54,7 +54,7 @@ export class ServerConnection {
   constructor(socket: Socket) {
     const closed = Promise.withResolvers<void>();
     this.closed = closed.promise;
-    this.wire = new Wire(socket, () => {
+    this.wire = new PacketSocket(socket, () => {
       this.onClose?.();
       closed.resolve();
     });
@@ -110,7 +110,7 @@ export class ServerConnection {
     for (const payload of payloads) {
       const rows: Row[] = [];
       const bytes: Buffer[] = [];
-      const response = new Response(SHAPES.get(payload[0] ?? 0) ?? 'result', this.capabilities, {
+      const response = new ResponseStreamParser(SHAPES.get(payload[0] ?? 0) ?? 'result', this.capabilities, {
         ...listener,
         row: (row) => void rows.push(parseRow(row)),
       });
@@ -170,7 +170,7 @@ export class ServerConnection {
         const { plugin, nonce } = parseAuthSwitch(payload);
         this.#nonce = nonce;
         this.wire.send(authResponseFor(plugin, nonce, password));
-      } else if (payload[1] === SHA2.SEND_PASSWORD) this.wire.send(terminated(password));
+      } else if (payload[1] === SHA2.SEND_PASSWORD) this.wire.send(nulTerminatedString(password));
     }
     throw new Error('the server did not finish the authentication exchange');
   }

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { AS_BYTES } from '../mysql/sql/driver.ts';
 import { QUERY_TIMEOUT_MS } from '../mysql/sql/queryable.ts';
 import { Session } from '../mysql/sql/session.ts';
-import { Requests } from './mysqld-container-client.ts';
+import { MysqldContainerClient } from './mysqld-container-client.ts';
 
 export interface ScriptEnd {
   readonly exitCode: number;
@@ -16,10 +16,10 @@ export interface ScriptEnd {
 }
 
 export class PrivateServer {
-  readonly #requests: Requests;
+  readonly #requests: MysqldContainerClient;
   readonly #socket: string;
 
-  constructor(requests: Requests, run: string) {
+  constructor(requests: MysqldContainerClient, run: string) {
     this.#requests = requests;
     this.#socket = join(run, 'mysqld.sock');
   }
@@ -97,7 +97,7 @@ export async function withPrivateServer<Value>(
   signal: AbortSignal,
   work: (server: PrivateServer) => Promise<Value>,
 ): Promise<Value> {
-  const requests = await Requests.open(run, signal);
+  const requests = await MysqldContainerClient.open(run, signal);
   const aborted = Promise.withResolvers<never>();
   requests.signal.addEventListener('abort', () => aborted.reject(requests.signal.reason));
   try {

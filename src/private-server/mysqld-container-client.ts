@@ -23,7 +23,7 @@ const WATCH_MS = 500;
 /** How long to wait for the server's container to start. Its image may have to be pulled first. */
 const START_TIMEOUT_MS = 600_000;
 
-export class Requests {
+export class MysqldContainerClient {
   /** Aborted, with the cause, when the server's container exits or the caller aborts. */
   readonly signal: AbortSignal;
   readonly #ended = new AbortController();
@@ -32,14 +32,14 @@ export class Requests {
   readonly #watch: NodeJS.Timeout;
 
   /** Waits for the server's container and connects to it. `run` is the folder that both containers share. */
-  static async open(run: string, signal: AbortSignal): Promise<Requests> {
+  static async open(run: string, signal: AbortSignal): Promise<MysqldContainerClient> {
     const folder = join(run, 'serve');
     for (let waited = 0; !existsSync(join(folder, 'pipe')); waited += POLL_MS) {
       if (waited >= START_TIMEOUT_MS)
         throw new Permanent(`the container of spec.image has not started within ${waited / 1_000} s`);
       await sleep(POLL_MS, undefined, { signal });
     }
-    return new Requests(folder, signal);
+    return new MysqldContainerClient(folder, signal);
   }
 
   private constructor(folder: string, signal: AbortSignal) {

@@ -3,15 +3,15 @@ import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { agentBuild } from './agent-build-digest.ts';
+import { agentBuildDigest } from './agent-build-digest.ts';
 
 test('the build changes with the bundle of the agent, and is unknown without one', () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'agent-build-'));
   const buildOf = (bundle: string) => {
     writeFileSync(join(folder.path, 'agent.bundle.cjs'), bundle);
-    return agentBuild(folder.path);
+    return agentBuildDigest(folder.path);
   };
-  assert.equal(agentBuild(folder.path), undefined);
+  assert.equal(agentBuildDigest(folder.path), undefined);
   assert.equal(buildOf('one'), buildOf('one'));
   assert.notEqual(buildOf('one'), buildOf('another'));
 });

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 /**
  * Returns a digest of the agent's bundle and the Node.js version, or undefined outside the operator's image.
  */
-export function agentBuild(folder: string = import.meta.dirname): string | undefined {
+export function agentBuildDigest(folder: string = import.meta.dirname): string | undefined {
   const bundle = join(folder, 'agent.bundle.cjs');
   if (!existsSync(bundle)) return undefined;
   return hash('sha256', `${process.version} ${hash('sha256', readFileSync(bundle))}`).slice(0, 16);

@@ -5,14 +5,14 @@ import { archived, TIMELINE } from '../../test/support/log-segment.ts';
 import { upload } from '../backup/full/upload.ts';
 import { Catalogue } from '../backup/repository/backup-catalogue.ts';
 import { MANIFEST } from '../backup/repository/backup-object-names.ts';
-import { followerGroupName, promotionSource } from '../mysql/group/follower-group-uuids.ts';
+import { followerGroupName, promotionGtidUuid } from '../mysql/group/follower-group-uuids.ts';
 import { parseGtidSet } from '../mysql/gtid.ts';
-import { refusalByBucket } from './check-bucket-for-newer-data.ts';
+import { checkBucketForNewerData } from './check-bucket-for-newer-data.ts';
 
 const GROUP = followerGroupName('earlier');
 const SOURCE = '3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5';
 const FOLLOWING = `${SOURCE},${TIMELINE}:1,${GROUP}:1-2`;
-const PROMOTION = `${promotionSource(GROUP)}:1`;
+const PROMOTION = `${promotionGtidUuid(GROUP)}:1`;
 const PROMOTED = `${FOLLOWING},${PROMOTION}`;
 
 async function backUp(bench: BackupBench, executed: string, day = 16): Promise<void> {
@@ -22,7 +22,7 @@ async function backUp(bench: BackupBench, executed: string, day = 16): Promise<v
 }
 
 const refusal = async (bench: BackupBench, source = SOURCE, env = {}) =>
-  (await refusalByBucket(bench.job(env), parseGtidSet(source))) ?? 'none';
+  (await checkBucketForNewerData(bench.job(env), parseGtidSet(source))) ?? 'none';
 
 test('a first migration passes with a bucket that is empty or does not exist', async () => {
   await using bench = await BackupBench.create();

@@ -4,17 +4,17 @@
  * promotion in the backup bucket. The check runs before the copy, because the outdated copy would take
  * backups even without being promoted, and a restore picks the newest backup.
  */
-import type { Job } from '../backup/job/context-and-shared-paths.ts';
+import type { BackupJobContext } from '../backup/job/context-and-shared-paths.ts';
 import { Catalogue } from '../backup/repository/backup-catalogue.ts';
-import { LogCatalogue } from '../backup/repository/binlog-catalogue.ts';
+import { BinlogCatalogue } from '../backup/repository/binlog-catalogue.ts';
 import { mapConcurrently } from '../backup/repository/map-concurrently.ts';
-import { archivedBy } from '../backup/repository/segment-index.ts';
+import { gtidsAfterSegment } from '../backup/repository/segment-index.ts';
 import { StoreError } from '../backup/store/store.ts';
 import { Permanent } from '../errors.ts';
 import { promotionsIn } from '../mysql/group/follower-group-uuids.ts';
 import { contains, type GtidSet, parseGtidSet } from '../mysql/gtid.ts';
 
-export type Bucket = Pick<Job, 'settings' | 'store' | 'signal'>;
+export type Bucket = Pick<BackupJobContext, 'settings' | 'store' | 'signal'>;
 
 interface StoredData {
   readonly description: string;
@@ -33,10 +33,11 @@ async function* storedIn({ settings, store, signal }: Bucket): AsyncGenerator<St
     description: `backup ${run.name}`,
     executed: parseGtidSet((await catalogue.manifestOf(run, signal)).gtidExecuted),
   }));
-  const log = new LogCatalogue(store, settings.cluster);
+  const log = new BinlogCatalogue(store, settings.cluster);
   for (const timeline of (await log.timelines(signal)).toReversed()) {
     const segment = await log.newest(timeline, backups.at(-1)?.started ?? new Date(0), signal);
-    if (segment) yield { description: `binary logs up to ${segment.last}`, executed: archivedBy(segment) };
+    if (segment)
+      yield { description: `binary logs up to ${segment.last}`, executed: gtidsAfterSegment(segment) };
   }
 }
 
@@ -46,7 +47,10 @@ async function* storedIn({ settings, store, signal }: Bucket): AsyncGenerator<St
  * Other missing GTIDs do not count, because in a failback the bucket may have transactions whose loss the
  * user has accepted.
  */
-export async function refusalByBucket(bucket: Bucket, ofSource: GtidSet): Promise<string | undefined> {
+export async function checkBucketForNewerData(
+  bucket: Bucket,
+  ofSource: GtidSet,
+): Promise<string | undefined> {
   const { place } = bucket.settings;
   try {
     for await (const { description, executed } of storedIn(bucket)) {

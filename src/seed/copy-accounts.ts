@@ -6,10 +6,18 @@
 
 import { fromHex, toHex } from '../mysql/agent-protocol/hex.ts';
 import { PASSWORD_PLUGINS, USER_ACCOUNTS, USER_ROUTINES } from '../mysql/source/cloud-providers.ts';
-import { lockTenants, readTenants } from '../mysql/source/lock-copied-tenant-accounts.ts';
+import {
+  lockTenantAccountsSql,
+  readTenantAccountNames,
+} from '../mysql/source/lock-copied-tenant-accounts.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../mysql/sql/queryable.ts';
-import { type GrantRow, readRows, sharedTable, writeRows } from './read-write-grant-tables.ts';
-import { someOf } from './success-message.ts';
+import {
+  type GrantRow,
+  grantTableWithCommonColumns,
+  readRows,
+  writeRows,
+} from './read-write-grant-tables.ts';
+import { truncatedNameList } from './success-message.ts';
 
 const isCopied = (account: string): string =>
   `(${account}) IN (SELECT user, host FROM mysql.user WHERE ${USER_ACCOUNTS})`;
@@ -47,20 +55,22 @@ export async function copyAccounts(
 ): Promise<string[]> {
   await source.query('START TRANSACTION WITH CONSISTENT SNAPSHOT', QUERY_TIMEOUT_MS);
   for (const [name, where] of Object.entries(PLAIN_ROWS)) {
-    const table = await sharedTable(source, target, name);
+    const table = await grantTableWithCommonColumns(source, target, name);
     await writeRows(target, table, await readRows(source, table, where));
   }
   const locked = await copyAsLocked(source, target);
   const lost = [...(await copyDynamicPrivileges(source, target)), ...(await rolesLeftOut(source))];
-  const tenants = await readTenants(source);
+  const tenants = await readTenantAccountNames(source);
   await source.query('COMMIT', QUERY_TIMEOUT_MS);
   await target.query('FLUSH PRIVILEGES', QUERY_TIMEOUT_MS);
   // Lock the accounts that belong to the source's MysqlDatabases. The later step adopt.sh does so too, but
   // finds them in the copied data, and would miss those created since the data's snapshot.
-  if (tenants.length > 0) await target.query(lockTenants(tenants), QUERY_TIMEOUT_MS);
+  if (tenants.length > 0) await target.query(lockTenantAccountsSql(tenants), QUERY_TIMEOUT_MS);
   for (const grant of lost) say(`a privilege was not granted: ${grant}`);
   return [
-    ...(locked.length > 0 ? [`Locked, as they have no password that works here: ${someOf(locked)}.`] : []),
+    ...(locked.length > 0
+      ? [`Locked, as they have no password that works here: ${truncatedNameList(locked)}.`]
+      : []),
     ...(lost.length > 0 ? ['Some privileges could not be granted: the log of the Job names them.'] : []),
   ];
 }
@@ -70,7 +80,7 @@ export async function copyAccounts(
  * needed as roles or definers. Resolves with the names of those that were not locked on the source.
  */
 async function copyAsLocked(source: Queryable, target: Queryable): Promise<string[]> {
-  const table = await sharedTable(source, target, 'user');
+  const table = await grantTableWithCommonColumns(source, target, 'user');
   const rows = await readRows(source, table, `${USER_ACCOUNTS} AND NOT (${HAS_PASSWORD})`);
   await writeRows(target, table, rows.map(withoutLogin));
   return rows
@@ -95,7 +105,7 @@ function withoutLogin(row: GrantRow): GrantRow {
  * not know the privilege.
  */
 async function copyDynamicPrivileges(source: Queryable, target: Queryable): Promise<string[]> {
-  const table = await sharedTable(source, target, 'global_grants');
+  const table = await grantTableWithCommonColumns(source, target, 'global_grants');
   // The target's root has every dynamic privilege, so this table lists all that the target knows.
   const known = new Set(
     (await target.query('SELECT PRIV FROM mysql.global_grants', QUERY_TIMEOUT_MS)).flat(),
@@ -138,5 +148,5 @@ export async function missingDefiners(target: Queryable): Promise<string[]> {
     QUERY_TIMEOUT_MS,
   );
   const names = rows.map(([name]) => `${name}`);
-  return names.length > 0 ? [`Create these definers after the promotion: ${someOf(names)}.`] : [];
+  return names.length > 0 ? [`Create these definers after the promotion: ${truncatedNameList(names)}.`] : [];
 }

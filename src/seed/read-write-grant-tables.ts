@@ -26,7 +26,11 @@ async function columnsOf(db: Queryable, table: string): Promise<Column[]> {
   return rows.map(([name, type]) => ({ name: `${name}`.toLowerCase(), isBinary: /blob/.test(`${type}`) }));
 }
 
-export async function sharedTable(source: Queryable, target: Queryable, name: string): Promise<GrantTable> {
+export async function grantTableWithCommonColumns(
+  source: Queryable,
+  target: Queryable,
+  name: string,
+): Promise<GrantTable> {
   const theirs = new Set((await columnsOf(source, name)).map((column) => column.name));
   return { name, columns: (await columnsOf(target, name)).filter((column) => theirs.has(column.name)) };
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seed } from './seed.ts';
-import { outcomeMessage } from './success-message.ts';
+import { seedSuccessMessage } from './success-message.ts';
 
 const SOURCE = { host: 'old', port: 3306, user: 'u', password: 'p', verifies: false, caFile: undefined };
 
@@ -91,7 +91,7 @@ test('refuses an image that cannot follow', async () => {
 
 test('keeps whole warnings within the bytes of an Event, and says that there are more', () => {
   assert.equal(
-    outcomeMessage('Copied old.', ['First.', `${'я'.repeat(450)}.`, 'Last.']),
+    seedSuccessMessage('Copied old.', ['First.', `${'я'.repeat(450)}.`, 'Last.']),
     'Copied old. First. Last. The log of the Job has more notes.',
   );
 });

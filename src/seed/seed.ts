@@ -7,7 +7,7 @@ import { compareVersions } from '../mysql/dialect-for-version.ts';
 import type { PrivateServer } from '../private-server/control-temporary-mysqld.ts';
 import type { Source } from './connect-to-source.ts';
 import type { Preflight } from './preflight/preflight.ts';
-import { outcomeMessage } from './success-message.ts';
+import { seedSuccessMessage } from './success-message.ts';
 
 export interface SeedSteps {
   /** Starts the Job's temporary mysqld on a new, empty data directory. */
@@ -81,7 +81,10 @@ async function fill(job: Seed): Promise<void> {
   await steps.disableEvents();
   await server.stop();
   steps.keepOutcome(
-    outcomeMessage(`${isCloned ? 'Cloned' : 'Copied'} ${source.host}.`, [...warnings, ...preflight.warnings]),
+    seedSuccessMessage(`${isCloned ? 'Cloned' : 'Copied'} ${source.host}.`, [
+      ...warnings,
+      ...preflight.warnings,
+    ]),
   );
   say(['the copy is complete.', ...warnings].join(' '));
 }

@@ -14,13 +14,13 @@ import { QUERY_TIMEOUT_MS } from '../mysql/sql/queryable.ts';
 import { quoteText } from '../mysql/sql/quote.ts';
 import type { Session } from '../mysql/sql/session.ts';
 import type { PrivateServer } from '../private-server/control-temporary-mysqld.ts';
-import { type Bucket, refusalByBucket } from './check-bucket-for-newer-data.ts';
+import { type Bucket, checkBucketForNewerData } from './check-bucket-for-newer-data.ts';
 import { connectTo, type Source } from './connect-to-source.ts';
 import { copyDatabases } from './copy/copy.ts';
 import { copyAccounts, missingDefiners } from './copy-accounts.ts';
 import { disableEvents } from './disable-scheduled-events.ts';
-import { noConnection } from './preflight/connection-errors.ts';
-import { readOwnServer } from './preflight/predict-member-settings.ts';
+import { connectionFailedMessage } from './preflight/connection-errors.ts';
+import { predictMemberServer } from './preflight/predict-member-settings.ts';
 import { checkSource, type Preflight } from './preflight/preflight.ts';
 import type { SeedSteps } from './seed.ts';
 
@@ -79,7 +79,7 @@ export class ServerSteps implements SeedSteps {
     return await checkSource({
       source,
       connect: async () => sessions.use(await connectTo(source)),
-      own: await readOwnServer(target, readFileSync(join(this.#places.config, 'my.cnf'), 'utf8')),
+      own: await predictMemberServer(target, readFileSync(join(this.#places.config, 'my.cnf'), 'utf8')),
     });
   }
 
@@ -89,7 +89,7 @@ export class ServerSteps implements SeedSteps {
     this.#say(`checking ${bucket.settings.place} for later data than those of ${source.host}`);
     using origin = await openSession(() => connectTo(source));
     const [row] = await origin.query('SELECT @@global.gtid_executed', QUERY_TIMEOUT_MS);
-    return await refusalByBucket(bucket, parseGtidSet(row?.[0] ?? ''));
+    return await checkBucketForNewerData(bucket, parseGtidSet(row?.[0] ?? ''));
   }
 
   async copy(source: Source, { excludedSchemas }: Preflight): Promise<readonly string[]> {
@@ -98,7 +98,7 @@ export class ServerSteps implements SeedSteps {
     const connectTarget = () => server.connect();
     const connectSource = () =>
       connectTo(source).catch((cause: unknown) =>
-        Promise.reject(new Permanent(noConnection(source, cause), { cause })),
+        Promise.reject(new Permanent(connectionFailedMessage(source, cause), { cause })),
       );
     // Load the time zones first, because a scheduled event may use a named zone.
     await server.loadTimeZones();

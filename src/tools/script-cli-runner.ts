@@ -30,7 +30,7 @@ interface Command<Options extends ParseArgsOptionsConfig> {
  * Parses the options, runs the command and exits the process. The exit code is 2 after a usage error, and 1
  * after any other error.
  */
-export async function command<const Options extends ParseArgsOptionsConfig>({
+export async function runScriptCli<const Options extends ParseArgsOptionsConfig>({
   help,
   options,
   main,

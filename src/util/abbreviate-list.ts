@@ -1,5 +1,5 @@
 /** Abbreviates a long list of names for a message. */
 
 /** Lists the first few of `total` names and counts the rest: "a, b and 3 more". */
-export const andMore = (first: readonly string[], total: number): string =>
+export const abbreviateList = (first: readonly string[], total: number): string =>
   first.join(', ') + (total > first.length ? ` and ${total - first.length} more` : '');

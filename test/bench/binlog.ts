@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { storageSettings } from '../../src/mysql/config/my-cnf.ts';
-import { command, Misused, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
+import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from '../mysqld/support/group.ts';
 import { INSTALLED, noMysqld } from '../mysqld/support/installation.ts';
 import type { Pod } from '../mysqld/support/pod.ts';
@@ -113,4 +113,4 @@ async function fillTable(primary: Pod, batches: number): Promise<void> {
   );
 }
 
-await command({ help: HELP, options: OPTIONS, main });
+await runScriptCli({ help: HELP, options: OPTIONS, main });

@@ -2,7 +2,7 @@
 import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { command, Misused, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
+import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { wireTo } from '../contract/http.ts';
 import { freshNamespace } from '../e2e/support/e2e.ts';
 import { kubectl, kubectlWith, pollCluster } from '../e2e/support/kubectl.ts';
@@ -502,7 +502,7 @@ function table({ memory, coldRequestTo, ...times }: Numbers): string {
   ].join('\n');
 }
 
-await command({
+await runScriptCli({
   help: HELP,
   options: OPTIONS,
   main: (values) => {

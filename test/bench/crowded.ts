@@ -1,6 +1,6 @@
 /** `npm run bench:crowded`: what tables and sessions add to the cost of watching a server. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { command, Misused, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
+import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { Machine } from '../mysqld/support/group.ts';
 import { noMysqld } from '../mysqld/support/installation.ts';
 import { type Operator, operatorOf } from '../mysqld/support/operator.ts';
@@ -117,4 +117,4 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   return 0;
 }
 
-await command({ help: HELP, options: OPTIONS, main });
+await runScriptCli({ help: HELP, options: OPTIONS, main });

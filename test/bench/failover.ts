@@ -1,6 +1,6 @@
 /** `npm run bench:failover`: how long Group Replication needs to replace a killed primary, and what the operator adds. */
 import assert from 'node:assert/strict';
-import { command, Misused, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
+import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { INSTALLED } from '../mysqld/support/installation.ts';
 import { connectAs, sqlAs } from '../mysqld/support/pod.ts';
 import { noSite, Site } from '../mysqld/support/site.ts';
@@ -78,4 +78,4 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   console.log(JSON.stringify(figures));
 }
 
-await command({ help: HELP, options: OPTIONS, main });
+await runScriptCli({ help: HELP, options: OPTIONS, main });

@@ -5,13 +5,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type MysqlRef, parsePodName } from '../../src/api/names.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
-import type { Ports } from '../../src/controller/reconcile-dependencies.ts';
+import type { ReconcileDependencies } from '../../src/controller/reconcile-dependencies.ts';
 import type { EmbeddedCluster } from '../../src/dev/fakes/embedded-cluster.ts';
 import { serveCluster } from '../../src/dev/fakes/serve-cluster.ts';
 import { BUILT_SCRIPTS } from '../../src/mysql/load-and-minify-scripts.ts';
-import { agentBuild } from '../../src/runtime/agent-build-digest.ts';
+import { agentBuildDigest } from '../../src/runtime/agent-build-digest.ts';
 import { readConfig } from '../../src/runtime/config.ts';
-import { servePodApi } from '../../src/tools/build/fake-in-cluster-api.ts';
+import { serveInClusterApi } from '../../src/tools/build/fake-in-cluster-api.ts';
 import { answer, type Call } from '../simulation/soak/members.ts';
 import { applyMysql } from '../support/hands.ts';
 import { PAIR, samePair } from '../support/pair.ts';
@@ -45,17 +45,17 @@ export async function aFleet({ mysqls, programs, speed = 1, onRequest }: FleetOp
   let behind = MOST_ROUNDS * ROUND;
   const clock = () => new Date(Date.now() - behind);
   const { cluster, client } = cleanup.use(await serveCluster({ speed, clock, hasLoopbackPods: true }));
-  const api = cleanup.use(await servePodApi(cluster.api, onRequest && { intercept: onRequest }));
+  const api = cleanup.use(await serveInClusterApi(cluster.api, onRequest && { intercept: onRequest }));
   const env = { ...reconcilerEnvironment(await freePort()), ...api.env };
   const config = readConfig(env, undefined);
   const scripts = JSON.parse(readFileSync(join(programs, BUILT_SCRIPTS), 'utf8'));
-  const ports: Ports = {
+  const ports: ReconcileDependencies = {
     cluster: client,
     members: cluster.members,
     clock,
     issue: samePair,
     ownImage: async () => config.image,
-    operator: { startedAt: clock(), build: agentBuild(programs) },
+    operator: { startedAt: clock(), build: agentBuildDigest(programs) },
     settings: { ...someSettings(), ...config, scripts },
   };
 
@@ -83,7 +83,7 @@ export async function aFleet({ mysqls, programs, speed = 1, onRequest }: FleetOp
 }
 
 /** Reconciles each once. */
-async function notYetHealthy(refs: readonly MysqlRef[], ports: Ports): Promise<MysqlRef[]> {
+async function notYetHealthy(refs: readonly MysqlRef[], ports: ReconcileDependencies): Promise<MysqlRef[]> {
   const left: MysqlRef[] = [];
   for (const ref of refs) {
     const { state, again, writes } = await reconcile(ref, ports, AbortSignal.timeout(RECONCILE_DEADLINE));

@@ -6,8 +6,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { conditionOf, type Mysql } from '../../src/api/mysql.ts';
 import { API_VERSION, KIND, type MysqlRef, refKey } from '../../src/api/names.ts';
 import { EventSources } from '../../src/dev/fakes/event-sources.ts';
-import { makePrograms } from '../../src/tools/build/bundle-with-code-caches.ts';
-import { command, Misused, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
+import { bundleWithCodeCaches } from '../../src/tools/build/bundle-with-code-caches.ts';
+import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { Auditor } from '../simulation/soak/auditor.ts';
 import { temporaryFolder } from '../support/folder.ts';
 import { primaryOf } from '../support/hands.ts';
@@ -110,7 +110,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   const speed = wholeNumber('speed', values.speed);
   using built = temporaryFolder();
   const programs = resolve(values.programs ?? built.path);
-  if (values.programs === undefined) await makePrograms(join(import.meta.dirname, '../..'), programs);
+  if (values.programs === undefined) await bundleWithCodeCaches(join(import.meta.dirname, '../..'), programs);
   else if (!existsSync(join(programs, 'reconcile.cjs')))
     throw new Misused(
       `--programs must be a folder that npm run build has made, and ${programs} has no reconcile.cjs`,
@@ -118,4 +118,4 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   for (const size of sizes) console.log(JSON.stringify(await measure(size, speed, programs)));
 }
 
-await command({ help: HELP, options: OPTIONS, main });
+await runScriptCli({ help: HELP, options: OPTIONS, main });

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MysqlSpec } from '../../src/api/mysql.ts';
-import { command, Misused, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
+import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { assertEqualData, cutOver, fill, load, ROWS } from '../mysqld/support/cutover.ts';
 import { noFollower } from '../mysqld/support/follower.ts';
 import { Machine } from '../mysqld/support/group.ts';
@@ -176,4 +176,4 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   for (const part of chosen) await part();
 }
 
-await command({ help: HELP, options: OPTIONS, main });
+await runScriptCli({ help: HELP, options: OPTIONS, main });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { readServiceName, refKey } from '../../src/api/names.ts';
 import { selfSigned } from '../../src/tools/build/self-signed-certificate.ts';
-import { command, Misused, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
+import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { deleteObject } from '../support/hands.ts';
 import { type Spread, spreadOf } from '../support/spread.ts';
 import { type BundleLoad, bundleLoads } from './bundles.ts';
@@ -338,4 +338,4 @@ function print(rows: readonly Row[]): void {
   for (const { what, value } of rows) console.log(`${what.padEnd(width)}  ${value}`);
 }
 
-await command({ help: HELP, options: OPTIONS, main });
+await runScriptCli({ help: HELP, options: OPTIONS, main });

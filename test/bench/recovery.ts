@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { JobSpec } from 'kubernetes-types/batch/v1.d.ts';
 import { backupJob } from '../../src/controller/features/backup/desired-cronjobs.ts';
 import { restoreJob } from '../../src/controller/features/backup/desired-restore.ts';
-import { command, Misused, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
+import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { ArchiveFunction, KEY } from '../mysqld/support/archive-function.ts';
 import { bundles } from '../mysqld/support/bundles.ts';
 import { INSTALLED } from '../mysqld/support/installation.ts';
@@ -131,4 +131,4 @@ async function watched(pod: Pod, job: () => Promise<unknown>) {
   return { seconds: (performance.now() - began) / 1_000, replay, ...peaks };
 }
 
-await command({ help: HELP, options: OPTIONS, main });
+await runScriptCli({ help: HELP, options: OPTIONS, main });

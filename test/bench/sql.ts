@@ -1,5 +1,5 @@
 /** `npm run bench:sql`: how fast the database is, as ratios to MySQL with its defaults. */
-import { command, Misused, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
+import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { noCgroup } from '../mysqld/support/cgroup.ts';
 import { Machine } from '../mysqld/support/group.ts';
 import { INSTALLED, noMysqld } from '../mysqld/support/installation.ts';
@@ -83,4 +83,4 @@ async function main(given: Values<typeof OPTIONS>): Promise<void> {
   }
 }
 
-await command({ help: HELP, options: OPTIONS, main });
+await runScriptCli({ help: HELP, options: OPTIONS, main });

@@ -1,7 +1,7 @@
 /** `npm run bench:tenants`: the RPO of one tenant while the stores of others stall. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { type FakeStore, serveStore } from '../../src/dev/fakes/store/index.ts';
-import { command, Misused, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
+import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { ArchiveFunction } from '../mysqld/support/archive-function.ts';
 import { bundles } from '../mysqld/support/bundles.ts';
 import { noMysqld } from '../mysqld/support/installation.ts';
@@ -72,4 +72,4 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   return archived === calls ? 0 : 1;
 }
 
-await command({ help: HELP, options: OPTIONS, main });
+await runScriptCli({ help: HELP, options: OPTIONS, main });

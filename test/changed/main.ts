@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import { command, Misused, type Values } from '../../src/tools/script-cli-runner.ts';
+import { Misused, runScriptCli, type Values } from '../../src/tools/script-cli-runner.ts';
 import { localSteps } from '../gate.ts';
 import { installedServers, resultsIn, runSteps, serversIn } from '../run-steps.ts';
 import { nameOf, type Step } from '../steps.ts';
@@ -86,4 +86,4 @@ async function main({ base, paths, mysqld, 'dry-run': isDryRun }: Values<typeof 
   return code === 0 && !isDryRun && runnable.length < steps.length ? TOOL_IS_MISSING : code;
 }
 
-await command({ help: HELP, options: OPTIONS, main });
+await runScriptCli({ help: HELP, options: OPTIONS, main });

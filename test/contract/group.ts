@@ -1,8 +1,8 @@
 /** Three MySQL servers that may become a group, as the contract of the `Members` port needs them: modelled or real. */
 import assert from 'node:assert/strict';
-import { ModelledAgents } from '../../src/dev/fakes/agent/index.ts';
+import { SimulatedAgentManager } from '../../src/dev/fakes/agent/index.ts';
 import { KubernetesCluster } from '../../src/dev/fakes/kubernetes/index.ts';
-import { GroupModel, ModelMembers, type Server } from '../../src/dev/fakes/mysql/index.ts';
+import { GroupModel, type Server, SimulatedMembersClient } from '../../src/dev/fakes/mysql/index.ts';
 import type { Access, Member, Members } from '../../src/mysql/members-interface.ts';
 import type { Defined } from '../support/eventually.ts';
 
@@ -36,7 +36,7 @@ export const GROUP_NAME = '5f0c1b1e-6f0a-4c39-9a35-0b7b6f8f5a01';
 export async function modelGroup(): Promise<Group> {
   const model = new GroupModel();
   const { api } = new KubernetesCluster();
-  const agents = new ModelledAgents(model, () => api);
+  const agents = new SimulatedAgentManager(model, () => api);
   const access: Access = {
     operator: { user: 'mysql_operator', password: 'operator' },
     replication: { user: 'mysql_replication', password: 'replication' },
@@ -62,7 +62,7 @@ export async function modelGroup(): Promise<Group> {
   const server = (member: Member): Server => model.serverAt(member.address) ?? assert.fail(member.name);
   model.advance(model.times.start);
   return {
-    members: new ModelMembers(model),
+    members: new SimulatedMembersClient(model),
     access,
     all,
     kill: async (member) => model.kill(server(member)),

@@ -5,7 +5,7 @@
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { command, Misused, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
+import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { commitOf, RELEASED } from '../support/release.ts';
 import { conclude, runFiles, type Tally } from '../support/run-files.ts';
 import { clusterFilesOf, FOLDERS, selectsTests } from './files.ts';
@@ -171,7 +171,7 @@ async function cleanUp(
   progress('done');
 }
 
-await command({
+await runScriptCli({
   help: ({ suite }) => helpOf(suite),
   options: OPTIONS,
   main: (values) =>

@@ -13,7 +13,7 @@ import { promisify } from 'node:util';
 import { type Connection, createServer } from 'mysql2';
 import { type Bundled, FUNCTIONS, PROGRAMS } from '../../src/tools/build/bundle.ts';
 import { MAX_BUNDLE_BYTES } from '../../src/tools/build/bundle-size-limits.ts';
-import { makePrograms } from '../../src/tools/build/bundle-with-code-caches.ts';
+import { bundleWithCodeCaches } from '../../src/tools/build/bundle-with-code-caches.ts';
 import { BackupBench, onlyMember } from '../support/backup-job.ts';
 import { temporaryFolder } from '../support/folder.ts';
 import { proxyTo } from '../support/http.ts';
@@ -27,7 +27,7 @@ before(async () => {
   // the build needs no program of this machine but Node
   const { PATH } = process.env;
   process.env.PATH = '/nowhere';
-  bundles = await makePrograms(root, dist);
+  bundles = await bundleWithCodeCaches(root, dist);
   process.env.PATH = PATH;
 });
 after(() => rmSync(dist, { recursive: true }));

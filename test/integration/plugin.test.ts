@@ -14,9 +14,9 @@ import { gunzipSync } from 'node:zlib';
 import { ANNOTATION, API_VERSION, selectorLabels } from '../../src/api/names.ts';
 import { archive } from '../../src/backup/archiver/run.ts';
 import { formatArchiverStatus } from '../../src/backup/status/archiver-status.ts';
-import { issue } from '../../src/controller/certificate-issuer.ts';
+import { issueTlsCertificate } from '../../src/controller/certificate-issuer.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
-import { archiveOn } from '../../src/dev/fakes/archiver-binlog-source.ts';
+import { simulatedArchiverPorts } from '../../src/dev/fakes/archiver-binlog-source.ts';
 import { type Interception, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { modelledTenants } from '../../src/dev/fakes/mysql/index.ts';
 import { aDatabase, aNamespace } from '../support/databases.ts';
@@ -267,7 +267,11 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
     const networkPolicy = { clients: [{ podSelector: { matchLabels: { app: 'shop' } } }] };
     stage.apply({ backup: { store: { bucket: 'backups', credentialsSecret: 's3' } }, networkPolicy });
     await stage.converged();
-    await archive(REF, { ...archiveOn(cluster), ...ports, notify: async () => undefined }, signal());
+    await archive(
+      REF,
+      { ...simulatedArchiverPorts(cluster), ...ports, notify: async () => undefined },
+      signal(),
+    );
     const conditionsOf = (name: string): Readonly<Record<string, string>> =>
       Object.fromEntries(
         (stage.live('Mysql', name)?.status?.conditions ?? []).map(
@@ -401,7 +405,7 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
 
   test("sums the reports of a pooler's pods, and says why it lacks one", async (t) => {
     await using site = await aStage();
-    Object.assign(site.ports, { issue });
+    Object.assign(site.ports, { issue: issueTlsCertificate });
     site.apply({ size: 1, pooler: {} });
     await site.converged();
     let intercept: typeof answer = () => undefined;

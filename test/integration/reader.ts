@@ -11,7 +11,7 @@ import type { EmbeddedCluster } from '../../src/dev/fakes/embedded-cluster.ts';
 import { at, conditionOf, nameOf } from '../../src/dev/fakes/kubernetes/index.ts';
 import type { Server } from '../../src/dev/fakes/mysql/index.ts';
 import type { Embedded } from '../../src/dev/local/start-embedded-operator.ts';
-import { poster } from '../../src/runtime/event/post.ts';
+import { cloudEventPoster } from '../../src/runtime/event/post.ts';
 import { NOTIFICATION } from '../../src/runtime/event/route-to-mysql.ts';
 import type { Section } from '../support/pages.ts';
 
@@ -114,7 +114,12 @@ export async function aReader(
       mysqls().some((mysql) => nameOf(mysql) === shop.name && conditionOf(mysql, 'Ready')?.reason === state),
     );
   /** As the resync does within minutes. */
-  const notify = poster({ sink: new URL(sink), type: NOTIFICATION, from: 'test', clock: () => new Date() });
+  const notify = cloudEventPoster({
+    sink: new URL(sink),
+    type: NOTIFICATION,
+    from: 'test',
+    clock: () => new Date(),
+  });
 
   /** The manifests that the reader has at hand. */
   const manifests = new Map([[shop.name, SHOP]]);

@@ -13,7 +13,7 @@ import { parseAllDocuments } from 'yaml';
 import { KubernetesCluster, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { PROGRAMS } from '../../src/tools/build/bundle.ts';
 import { OWN_ARCHITECTURE } from '../../src/tools/build/image-layers.ts';
-import { BASE, publishedImage } from '../../src/tools/release/build-multi-arch-image.ts';
+import { BASE, buildMultiArchImage } from '../../src/tools/release/build-multi-arch-image.ts';
 import { type Released, release } from '../../src/tools/release/build-release-files.ts';
 import { aPlatform } from '../support/base-image.ts';
 import { requires, requiresKubectl } from '../support/requires.ts';
@@ -170,7 +170,7 @@ describe('the release', { skip: withoutKubectl }, () => {
     test('is refused on a base that lacks an architecture', async () => {
       const other = OWN_ARCHITECTURE === 'amd64' ? 'arm64' : 'amd64';
       await assert.rejects(
-        publishedImage(() => aPlatform(work, other), programs, 'a:1'),
+        buildMultiArchImage(() => aPlatform(work, other), programs, 'a:1'),
         new RegExp(`--base has no image for ${OWN_ARCHITECTURE}`),
       );
     });

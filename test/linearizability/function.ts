@@ -1,6 +1,6 @@
 /** The function while it is awake: passes one after the other, by a process that may die or freeze in the middle of one. */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Ports } from '../../src/controller/reconcile-dependencies.ts';
+import type { ReconcileDependencies } from '../../src/controller/reconcile-dependencies.ts';
 import type { Operator } from '../mysqld/support/operator.ts';
 import { type Around, interceptCluster, interceptMembers } from '../simulation/scenarios/calls.ts';
 
@@ -61,7 +61,7 @@ export class AwakeFunction {
       return go();
     };
     const { cluster, members, ...rest } = this.#operator.ports();
-    const ports: Ports = {
+    const ports: ReconcileDependencies = {
       ...rest,
       cluster: interceptCluster(cluster, around),
       members: interceptMembers(members, around),

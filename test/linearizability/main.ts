@@ -1,5 +1,5 @@
 /** `npm run register`: faults under load on real servers, and a checker that was not made here. */
-import { command, Misused, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
+import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { noMysqld } from '../mysqld/support/installation.ts';
 import { noChecker } from './checker.ts';
 import type { Outcome } from './run.ts';
@@ -63,4 +63,4 @@ const lineOf = (outcomes: readonly Outcome[]): string =>
     ...(outcomes.some(({ stuck }) => stuck.length > 0) ? ['and a cluster did not come back'] : []),
   ].join(', ');
 
-await command({ help: HELP, options: OPTIONS, main });
+await runScriptCli({ help: HELP, options: OPTIONS, main });

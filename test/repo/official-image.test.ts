@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { scriptKeys } from '../../src/controller/desired/config-map-scripts.ts';
 import { readScripts } from '../../src/mysql/load-and-minify-scripts.ts';
-import { inUtf8 } from '../../src/plugin/client/force-utf8-locale.ts';
+import { withUtf8Locale } from '../../src/plugin/client/force-utf8-locale.ts';
 import { commandsIn } from './shell-commands.ts';
 
 /** By the packages in repos/mysql/local/8.4.13.md of docker-library/repo-info. Not gzip: Oracle's own image may lack it. */
@@ -66,6 +66,6 @@ test('the plugin calls only programs of the official image', () => {
   });
   assert.ok(programs.includes('mysqldump'));
   assert.deepEqual(unknownIn(...programs), []);
-  const wrapper = inUtf8([]);
+  const wrapper = withUtf8Locale([]);
   assert.deepEqual(unknownIn(wrapper[0] ?? '', wrapper[wrapper.indexOf('-c') + 1] ?? ''), ['"$@"']);
 });

@@ -6,14 +6,14 @@ import { after, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseAllDocuments } from 'yaml';
 import { ADMIN_PORT, PROGRESS_PORT } from '../../src/api/names.ts';
-import { leadsIntoForeignFolder } from '../../src/backup/archiver/detect-cross-namespace-prefix.ts';
-import { issue } from '../../src/controller/certificate-issuer.ts';
+import { isCrossNamespacePrefix } from '../../src/backup/archiver/detect-cross-namespace-prefix.ts';
+import { issueTlsCertificate } from '../../src/controller/certificate-issuer.ts';
 import { podTemplate } from '../../src/controller/desired/pod-template.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
 import { newPassword } from '../../src/controller/reconciler.ts';
-import { findMissed } from '../../src/controller/resync/missed-events.ts';
+import { enqueueMissedEdits } from '../../src/controller/resync/missed-events.ts';
 import { resync } from '../../src/controller/resync/resync.ts';
-import { dispatchTenants } from '../../src/controller/tenants/enqueue-changed-mysqls.ts';
+import { enqueueMysqlsWithChangedTenants } from '../../src/controller/tenants/enqueue-changed-mysqls.ts';
 import { EmbeddedCluster } from '../../src/dev/fakes/embedded-cluster.ts';
 import { type ApiServer, type JsonObject, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { modelledTenants } from '../../src/dev/fakes/mysql/index.ts';
@@ -129,7 +129,14 @@ describe('the role of the function', () => {
     };
     const deadline = AbortSignal.timeout(60_000);
     const pooler = async () => ({ is: 'served' }) as const;
-    const ports = { cluster: client, members: cluster.members, clock, issue, pooler, settings };
+    const ports = {
+      cluster: client,
+      members: cluster.members,
+      clock,
+      issue: issueTlsCertificate,
+      pooler,
+      settings,
+    };
     const reconcileOnce = async (name: string) => {
       const ref = { namespace: 'default', name };
       const done = await reconcile(ref, { ...ports, ownImage: async () => 'operator:1' }, deadline);
@@ -195,8 +202,8 @@ describe('the role of the function', () => {
 test('the role that the function has in all namespaces allows the search for missed events, and the answer to a MysqlDatabase', async () => {
   const { used, client } = aClient();
   applyRefusedDatabase();
-  await findMissed(client, () => undefined, signal());
-  await dispatchTenants({ cluster: client, clock }, () => undefined, signal());
+  await enqueueMissedEdits(client, () => undefined, signal());
+  await enqueueMysqlsWithChangedTenants({ cluster: client, clock }, () => undefined, signal());
   assert.deepEqual([...used].sort(), allowed('list-rbac.yaml'));
 });
 
@@ -230,7 +237,7 @@ describe('the role of the archive function', () => {
     const { requests } = bench.stage;
     requests.length = 0;
     await bench.reconcile();
-    await leadsIntoForeignFolder(
+    await isCrossNamespacePrefix(
       'default',
       { bucket: 'b', prefix: 'prod' },
       bench.stage.ports.cluster,

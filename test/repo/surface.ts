@@ -8,7 +8,7 @@ import project from '../../package.json' with { type: 'json' };
 import { ANNOTATION, backupName, LABEL, restoreName, verifyName } from '../../src/api/names.ts';
 import { CONDITIONS, DATABASE_REASONS, EVENTS, STATES } from '../../src/api/reasons.ts';
 import { modelledTenants } from '../../src/dev/fakes/mysql/index.ts';
-import { VERBS } from '../../src/plugin/subcommands.ts';
+import { SUBCOMMANDS } from '../../src/plugin/subcommands.ts';
 import { archiveVariables, reconcilerVariables, resyncVariables } from '../../src/runtime/config.ts';
 import { NOTIFICATION, RESYNC } from '../../src/runtime/event/route-to-mysql.ts';
 import { VALUES } from '../../src/tools/release/chart.ts';
@@ -81,7 +81,7 @@ export async function surface(): Promise<Readonly<Record<string, readonly string
     'variables of the resync': resyncVariables().map(([name]) => name),
     'chart values': Object.keys(VALUES),
     'npm scripts': Object.keys(scripts),
-    'verbs of the plugin': Object.keys(VERBS),
+    'verbs of the plugin': Object.keys(SUBCOMMANDS),
     'flags of the plugin': flagsOf('node src/plugin/main.ts'),
     ...Object.fromEntries(
       (['start', 'resync', 'image', 'release'] as const).map((name) => [

@@ -10,12 +10,12 @@ import { microTimestamp, timestamp } from '../../src/api/timestamp.ts';
 import type { BinlogStream } from '../../src/backup/archiver/binlog-reader-interface.ts';
 import { Catalogue } from '../../src/backup/repository/backup-catalogue.ts';
 import { newName } from '../../src/backup/repository/backup-object-names.ts';
-import { fromStored } from '../../src/backup/repository/chunk-encoding.ts';
+import { decodeChunk } from '../../src/backup/repository/chunk-encoding.ts';
 import type { Key } from '../../src/backup/repository/encryption.ts';
 import type { Segment } from '../../src/backup/repository/segment-index.ts';
 import { EVERYTHING } from '../../src/backup/restore/cutoff.ts';
 import { chainFrom } from '../../src/backup/restore/segment-chain.ts';
-import { logOf } from '../../src/dev/fakes/archiver-binlog-source.ts';
+import { simulatedBinlogOf } from '../../src/dev/fakes/archiver-binlog-source.ts';
 import type { Server } from '../../src/dev/fakes/mysql/index.ts';
 import { type FakeStore, serveStore } from '../../src/dev/fakes/store/index.ts';
 import type { UnsafeTransaction } from '../../src/mysql/binlog/unsafe-to-replay.ts';
@@ -154,7 +154,7 @@ export class ArchiveBench extends ArchiveStage implements AsyncDisposable {
 
   async #linesOf(segment: Segment, key: Key | undefined): Promise<readonly (readonly [string, number])[]> {
     const stored = this.store.get(this.log.key(segment), signal());
-    const lines = await text(fromStored(stored, { key: '', ...segment }, key));
+    const lines = await text(decodeChunk(stored, { key: '', ...segment }, key));
     return lines
       .split('\n')
       .filter(Boolean)
@@ -166,7 +166,7 @@ export class ArchiveBench extends ArchiveStage implements AsyncDisposable {
     this.asked.push(member.name);
     const { model } = this.stage.cluster;
     const committedAt = (gtid: string) => (this.#data.get(gtid) ?? 0) / 1_000;
-    const log = logOf(member, model, { have, limit, committedAt, each: this.transaction });
+    const log = simulatedBinlogOf(member, model, { have, limit, committedAt, each: this.transaction });
     const chunks = async function* (onRead: () => void) {
       onRead();
       yield* log.chunks();

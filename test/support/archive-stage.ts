@@ -3,7 +3,7 @@
 import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { ANNOTATION, backupName, refKey } from '../../src/api/names.ts';
 import { type ArchiverPorts, archive } from '../../src/backup/archiver/run.ts';
-import { LogCatalogue } from '../../src/backup/repository/binlog-catalogue.ts';
+import { BinlogCatalogue } from '../../src/backup/repository/binlog-catalogue.ts';
 import type { Segment } from '../../src/backup/repository/segment-index.ts';
 import { type ArchiverStatus, parseArchiverStatus } from '../../src/backup/status/archiver-status.ts';
 import { storeFrom } from '../../src/backup/store/from-env.ts';
@@ -77,8 +77,8 @@ export class ArchiveStage {
     return storeFrom(this.#env);
   }
 
-  get log(): LogCatalogue {
-    return new LogCatalogue(this.store, REF);
+  get log(): BinlogCatalogue {
+    return new BinlogCatalogue(this.store, REF);
   }
 
   /** All segments of the timeline that the record tells of. */

@@ -1,7 +1,7 @@
 /** A Job of the program `backup` in this process: a volume in a temporary folder, and a store that fails on order. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Job } from '../../src/backup/job/context-and-shared-paths.ts';
+import type { BackupJobContext } from '../../src/backup/job/context-and-shared-paths.ts';
 import { readSettings } from '../../src/backup/job/settings.ts';
 import { storeFrom } from '../../src/backup/store/from-env.ts';
 import { type FakeStore, serveStore } from '../../src/dev/fakes/store/index.ts';
@@ -72,7 +72,10 @@ export class BackupBench implements AsyncDisposable {
     };
   }
 
-  job(env: Readonly<Record<string, string>> = {}, signal: AbortSignal = new AbortController().signal): Job {
+  job(
+    env: Readonly<Record<string, string>> = {},
+    signal: AbortSignal = new AbortController().signal,
+  ): BackupJobContext {
     const all = { ...this.env, ...env };
     return {
       settings: readSettings(all),

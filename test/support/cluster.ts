@@ -15,11 +15,15 @@ import { timestamp } from '../../src/api/timestamp.ts';
 import { type ArchiverStatus, formatArchiverStatus } from '../../src/backup/status/archiver-status.ts';
 import { decide } from '../../src/controller/decide/decide.ts';
 import type { Decision } from '../../src/controller/decide/decision.ts';
-import { type BuildInput, type Children, owned } from '../../src/controller/desired/owned-objects-table.ts';
+import {
+  type BuildInput,
+  type LiveOwnedObjects,
+  owned,
+} from '../../src/controller/desired/owned-objects-table.ts';
 import { type Facts, factsOf } from '../../src/controller/facts/facts.ts';
 import type { Jobs, SeenBackup } from '../../src/controller/observe/jobs.ts';
 import type { Observed } from '../../src/controller/observe/observed.ts';
-import { accessOf } from '../../src/mysql/accounts/credentials-from-secrets.ts';
+import { accessFromSecrets } from '../../src/mysql/accounts/credentials-from-secrets.ts';
 import type {
   FailedReport,
   MemberReport,
@@ -89,7 +93,7 @@ export class ClusterBuilder {
   #replicas: number | undefined;
   #sizeBeforeStop: number | undefined;
   #rolledOut = true;
-  #children: Partial<Children> = {};
+  #children: Partial<LiveOwnedObjects> = {};
   #jobs: Jobs = {
     pods: [],
     restore: undefined,
@@ -275,7 +279,10 @@ export class ClusterBuilder {
   }
 
   /** Another live child than the one the operator would have made. */
-  child<K extends keyof Children>(child: K, change: (made: NonNullable<Children[K]>) => Children[K]): this {
+  child<K extends keyof LiveOwnedObjects>(
+    child: K,
+    change: (made: NonNullable<LiveOwnedObjects[K]>) => LiveOwnedObjects[K],
+  ): this {
     const made = this.observed().children[child];
     if (!made) throw new Error(`the test has no ${child}`);
     this.#children = { ...this.#children, [child]: change(made) };
@@ -335,7 +342,7 @@ export class ClusterBuilder {
       image: this.#jobs.image,
       pair: PAIR,
     });
-    const access = accessOf(made.secret, made.tls);
+    const access = accessFromSecrets(made.secret, made.tls);
     const status = { replicas, observedGeneration: this.#rolledOut ? 1 : 0, updateRevision: 'new' };
     const statefulSet =
       this.#replicas === undefined || !made.statefulSet ? undefined : { ...made.statefulSet, status };
@@ -402,7 +409,7 @@ export class ClusterBuilder {
 export const aCluster = (spec: Partial<MysqlSpec> = {}): ClusterBuilder => new ClusterBuilder(spec);
 
 /** What a new Mysql gets, as it stands in the cluster afterwards. */
-function convergedChildren(input: BuildInput): Children {
+function convergedChildren(input: BuildInput): LiveOwnedObjects {
   const made = owned.map(([child, { kind, change }]) => {
     const object = change(input, undefined)?.object;
     if (!object) return [child, undefined];
@@ -410,7 +417,7 @@ function convergedChildren(input: BuildInput): Children {
     return [child, { ...object, metadata: { ...object.metadata, ...identity } }];
   });
   // fromEntries forgets which kind stands under which name
-  return Object.fromEntries(made) as Children;
+  return Object.fromEntries(made) as LiveOwnedObjects;
 }
 
 const podUid = (ordinal: number): string => `pod-${ordinal}-uid`;

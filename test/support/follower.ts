@@ -1,12 +1,12 @@
 /** The follower's task on a modelled group of one, with a source. Tests replace single methods of `port`. */
 import assert from 'node:assert/strict';
 import type { FollowPort, Setup, SourceSetup } from '../../src/agent/tasks/follow/io-interface.ts';
-import { following } from '../../src/agent/tasks/follow/schedule-replication-checks.ts';
+import { schedulingReplicationChecks } from '../../src/agent/tasks/follow/schedule-replication-checks.ts';
 import type { AgentPod } from '../../src/dev/fakes/agent/ports/agent-pod-interface.ts';
 import { followPort } from '../../src/dev/fakes/agent/ports/replicate-from-source.ts';
 import { GroupModel } from '../../src/dev/fakes/mysql/index.ts';
 import { writeValue } from '../../src/mysql/agent-protocol/agent-published-values.ts';
-import type { ProofRequest } from '../../src/mysql/config/follow-settings-codec.ts';
+import type { SourceComparisonRequest } from '../../src/mysql/config/follow-settings-codec.ts';
 import { followerGroupName, hasPromotion } from '../../src/mysql/group/follower-group-uuids.ts';
 import { formatGtidSet } from '../../src/mysql/gtid.ts';
 import { PRIMARY, TaskRun } from './agent.ts';
@@ -26,7 +26,7 @@ export class FollowerRun extends TaskRun {
   };
 
   constructor() {
-    super((context) => following(context, this.port));
+    super((context) => schedulingReplicationChecks(context, this.port));
     const { model, source } = this;
     const [namespace, name] = ['shop', 'db'];
     model.restore(
@@ -75,7 +75,7 @@ export class FollowerRun extends TaskRun {
   }
 
   /** For a promotion that waits for proof. */
-  askForProof(request: Partial<ProofRequest> = {}): void {
+  askForProof(request: Partial<SourceComparisonRequest> = {}): void {
     this.config.promotion = JSON.stringify({ proof: { accepted: '', declaredUsers: [], ...request } });
   }
 

@@ -1,8 +1,8 @@
 /** A segment of a cluster's log, for tests: what they do not say is filled in. */
 import { Readable } from 'node:stream';
-import type { Job } from '../../src/backup/job/context-and-shared-paths.ts';
-import { LogCatalogue } from '../../src/backup/repository/binlog-catalogue.ts';
-import { Meter, toStored } from '../../src/backup/repository/chunk-encoding.ts';
+import type { BackupJobContext } from '../../src/backup/job/context-and-shared-paths.ts';
+import { BinlogCatalogue } from '../../src/backup/repository/binlog-catalogue.ts';
+import { encodeChunk, SizeAndHashMeter } from '../../src/backup/repository/chunk-encoding.ts';
 import type { Key } from '../../src/backup/repository/encryption.ts';
 import type { Segment } from '../../src/backup/repository/segment-index.ts';
 
@@ -27,15 +27,15 @@ export const aSegment = (fields: Partial<Segment> = {}): Segment => ({
 
 /** Brings a binlog file to the bucket, as the archive does. What `fields` do not say of it is filled in. `key`: the segment is encrypted with it. */
 export async function archived(
-  { store, settings, signal }: Pick<Job, 'store' | 'settings' | 'signal'>,
+  { store, settings, signal }: Pick<BackupJobContext, 'store' | 'settings' | 'signal'>,
   file: Uint8Array,
   fields: Partial<Segment>,
   key?: Key,
 ): Promise<Segment> {
-  const log = new LogCatalogue(store, settings.cluster);
-  const meter = new Meter();
+  const log = new BinlogCatalogue(store, settings.cluster);
+  const meter = new SizeAndHashMeter();
   const segment = aSegment({ ...fields, ...(key && { encryption: { key: key.fingerprint } }) });
-  await store.upload(log.key(segment), meter.through(toStored(Readable.from([file]), key)), signal);
+  await store.upload(log.key(segment), meter.through(encodeChunk(Readable.from([file]), key)), signal);
   const whole = { ...segment, rawBytes: file.length, ...meter.result() };
   await log.complete(whole, signal);
   return whole;

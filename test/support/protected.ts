@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { conditionOf, isArchived, type MysqlSpec } from '../../src/api/mysql.ts';
 import { archive } from '../../src/backup/archiver/run.ts';
-import { archiveOn } from '../../src/dev/fakes/archiver-binlog-source.ts';
+import { simulatedArchiverPorts } from '../../src/dev/fakes/archiver-binlog-source.ts';
 import { primaryOf } from './hands.ts';
 import { aStage, REF, type Stage, signal } from './stage.ts';
 
@@ -23,7 +23,11 @@ export async function bringLog({ cluster, ports }: Stage) {
     isCalled = true;
     return undefined;
   };
-  await archive(REF, { ...archiveOn(cluster), cluster: ports.cluster, clock: ports.clock, notify }, signal());
+  await archive(
+    REF,
+    { ...simulatedArchiverPorts(cluster), cluster: ports.cluster, clock: ports.clock, notify },
+    signal(),
+  );
   return isCalled;
 }
 

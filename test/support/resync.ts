@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { hasTurn } from '../../src/controller/resync/hourly-reconcile-slots.ts';
+import { isHourlyReconcileSlot } from '../../src/controller/resync/hourly-reconcile-slots.ts';
 import { resync } from '../../src/controller/resync/resync.ts';
 import { type Stage, signal } from './stage.ts';
 
 /** One run of the resync outside the Mysql's hourly turn, and the reconciles that it causes. */
 export async function resyncOn(stage: Stage) {
-  if (hasTurn(stage.live('Mysql').metadata.uid, stage.ports.clock(), 1)) stage.advance(60_000);
+  if (isHourlyReconcileSlot(stage.live('Mysql').metadata.uid, stage.ports.clock(), 1)) stage.advance(60_000);
   const options = { period: 1, concurrency: 1, all: false, onUndelivered: () => assert.fail() };
   const result = await resync({ ...stage.ports, ...options, post: async () => undefined }, signal());
   if (result.delivered > 0) {

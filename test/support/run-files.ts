@@ -3,7 +3,7 @@ import { join, relative } from 'node:path';
 import { run } from 'node:test';
 import type { TestEvent } from 'node:test/reporters';
 import { inspect } from 'node:util';
-import { shorten } from '../../src/util/truncate-text.ts';
+import { truncateText } from '../../src/util/truncate-text.ts';
 import { takeCheckpoint } from './checkpoint.ts';
 import { MISSING } from './requires.ts';
 
@@ -120,7 +120,7 @@ function note({ type, data }: TestEvent, files: Files, tally: Tally, isVerbose: 
   } else if (type === 'test:fail' && Reflect.get(data.details.error, 'failureType') !== 'subtestsFailed') {
     const name = `${relative(ROOT, data.file ?? '')}:${data.line} ${data.name}`;
     const error = inspect(data.details.error.cause ?? data.details.error);
-    tally.failed.push(`${name}: ${shorten(error.replace(/\s+/g, ' '), ERROR_CHARACTERS)}`);
+    tally.failed.push(`${name}: ${truncateText(error.replace(/\s+/g, ' '), ERROR_CHARACTERS)}`);
     console.log(`✖ ${name}\n${error}`);
   }
 }

@@ -7,7 +7,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { API_VERSION, podName } from '../../src/api/names.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
-import type { Ports } from '../../src/controller/reconcile-dependencies.ts';
+import type { ReconcileDependencies } from '../../src/controller/reconcile-dependencies.ts';
 import type { ReconcileResult } from '../../src/controller/result.ts';
 import type { EmbeddedCluster } from '../../src/dev/fakes/embedded-cluster.ts';
 import { handlerFor, type Interception, textAt } from '../../src/dev/fakes/kubernetes/index.ts';
@@ -33,7 +33,7 @@ interface Sent {
 
 export interface Stage extends AsyncDisposable {
   readonly cluster: EmbeddedCluster;
-  readonly ports: Ports;
+  readonly ports: ReconcileDependencies;
   /** All requests to the API server, oldest first. */
   readonly requests: Sent[];
   /** May answer a request in place of the API server; undefined: the API server answers. */
@@ -105,7 +105,7 @@ export async function aStage({ usesSockets }: StageOptions = {}): Promise<Stage>
   };
   // the tests run the functions themselves
   cluster.agents.sinks = { operator: async () => 204, archiver: async () => 204 };
-  const ports: Ports = {
+  const ports: ReconcileDependencies = {
     cluster: new KubernetesClient({ send, clock, instance: 'embedded' }),
     members: cluster.members,
     clock,

@@ -1,7 +1,7 @@
 /** Finds and closes the sessions of applications. */
 
 import { FROM_APPLICATIONS } from '../../mysql/sessions/filters.ts';
-import { endMatching } from '../../mysql/sessions/kill.ts';
+import { killMatchingSessions } from '../../mysql/sessions/kill.ts';
 import type { SessionsPort } from '../tasks/close-sessions-on-demotion.ts';
 import { readText } from './files.ts';
 import type { PodContext } from './shared-dependencies.ts';
@@ -22,5 +22,6 @@ export const sessionsPort = ({ server, folders, duration }: PodContext): Session
   routeLag: duration('ROUTE_LAG', 2),
   roleLabel: () => readText(folders.podInfo, 'role')?.trim(),
   refusedWrites: async () => (server.dialect.countsErrors ? Number(await server.value(REFUSALS)) : undefined),
-  closeSessions: (which, signal) => server.inSession(signal, (sql) => endMatching(sql, SESSIONS[which])),
+  closeSessions: (which, signal) =>
+    server.inSession(signal, (sql) => killMatchingSessions(sql, SESSIONS[which])),
 });

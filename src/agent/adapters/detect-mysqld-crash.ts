@@ -15,7 +15,7 @@ const LINK = 'agent/watched.pid';
  * Keeps the running server's exit from counting as a crash. Crashes are detected through a hard link to the
  * pid file, which this removes.
  */
-export const unwatchServer = ({ folders }: PodContext): void =>
+export const disarmCrashDetection = ({ folders }: PodContext): void =>
   rmSync(join(folders.run, LINK), { force: true });
 
 export function crashesPort(pod: PodContext): CrashesPort {
@@ -24,7 +24,7 @@ export function crashesPort(pod: PodContext): CrashesPort {
   return {
     startedAt: () => stat(PID)?.mtimeMs,
     watch() {
-      unwatchServer(pod);
+      disarmCrashDetection(pod);
       linkSync(join(run, PID), join(run, LINK));
     },
     hasCrashed: () => stat(LINK)?.nlink === 2,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Dialect } from '../../mysql/dialects/dialect.ts';
 import { IS_FENCED } from '../../mysql/group/keep-primary-read-only.ts';
 import { MAY_BE_QUEUED, readIdleHolder } from '../../mysql/locks/idle-holder.ts';
-import { CLIENTS, committing, IS_ELECTING } from '../../mysql/report/find-write-blocker.ts';
+import { CLIENTS, countCommittingSql, IS_ELECTING } from '../../mysql/report/find-write-blocker.ts';
 import type { PrimaryCheck, WritablePort } from '../tasks/report-write-blockers.ts';
 import { fileSystemOf } from './measure-volume-files.ts';
 import type { PodContext } from './shared-dependencies.ts';
@@ -19,7 +19,7 @@ function primaryCheck({ hasMemberActions }: Dialect): string {
     WHEN EXISTS (SELECT 1 FROM performance_schema.metadata_locks WHERE OBJECT_TYPE = 'GLOBAL' AND LOCK_TYPE = 'SHARED') THEN 'GlobalReadLock'
     WHEN ${CLIENTS} >= @@global.max_connections THEN 'TooManyConnections' END AS obstacle,
     SUM(${MAY_BE_QUEUED}) AS queued,
-    IF(${committing(2)}, CRC32(@@global.gtid_executed), NULL) AS committed FROM performance_schema.threads`;
+    IF(${countCommittingSql(2)}, CRC32(@@global.gtid_executed), NULL) AS committed FROM performance_schema.threads`;
 }
 
 // File system errors are compared by number, because Node has no string code for some of them.

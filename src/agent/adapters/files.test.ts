@@ -3,11 +3,11 @@ import { mkdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryFolder } from '../../../test/support/folder.ts';
-import { rememberedIn } from './files.ts';
+import { fileBackedStateIn } from './files.ts';
 
 test('a value outlives the agent, and one that a crash of the node has damaged is forgotten', () => {
   using run = temporaryFolder();
-  const ofNewAgent = () => rememberedIn(run.path)('service');
+  const ofNewAgent = () => fileBackedStateIn(run.path)('service');
   ofNewAgent().set({ serves: 2 });
   assert.deepEqual(ofNewAgent().get(), { serves: 2 });
   writeFileSync(join(run.path, 'agent', 'service'), Buffer.alloc(12));
@@ -16,7 +16,7 @@ test('a value outlives the agent, and one that a crash of the node has damaged i
 
 test('a value that cannot be stored fails its task once, and is stored later', () => {
   using run = temporaryFolder();
-  const ofNewAgent = () => rememberedIn(run.path)('follow');
+  const ofNewAgent = () => fileBackedStateIn(run.path)('follow');
   const value = ofNewAgent();
   value.set('old');
   const obstacle = join(run.path, 'agent', 'follow.new');

@@ -45,7 +45,7 @@ function parsed<Value>(text: string | undefined): Value | undefined {
   }
 }
 
-export function rememberedIn(run: string): Context['remembered'] {
+export function fileBackedStateIn(run: string): Context['remembered'] {
   const folder = join(run, 'agent');
   mkdirSync(folder, { recursive: true });
   return <Value>(name: string) => {

@@ -11,7 +11,7 @@ import { killSession } from '../../mysql/sessions/kill.ts';
 import type { Reader, StaleReadersPort } from '../tasks/applier/disconnect-stale-readers.ts';
 import { applierPort } from './applier-backlog-and-blockers.ts';
 import { sessionsPort } from './close-sessions.ts';
-import { routingPort } from './role-label-requests.ts';
+import { roleLabelsPort } from './role-label-requests.ts';
 import type { PodContext } from './shared-dependencies.ts';
 
 const SESSIONS = `SELECT PROCESSLIST_ID AS id, CASE WHEN PROCESSLIST_COMMAND <> 'Sleep' THEN 'running'
@@ -43,7 +43,7 @@ const WRITERS = [
 
 export function staleReadersPort(pod: PodContext): StaleReadersPort {
   const { server } = pod;
-  const routing = routingPort(pod);
+  const routing = roleLabelsPort(pod);
   const rows = (query: string) => server.rows(query);
 
   return {

@@ -2,13 +2,13 @@
  * Kills mysqld through a request to its container, whose processes the agent cannot signal. run.sh then
  * restarts the server.
  */
-import { unwatchServer } from './detect-mysqld-crash.ts';
+import { disarmCrashDetection } from './detect-mysqld-crash.ts';
 import { readLine } from './files.ts';
 import type { PodContext } from './shared-dependencies.ts';
 
 export const serverPid = ({ folders }: PodContext): string => readLine(folders.run, 'mysqld.pid');
 
 export async function killServer(pod: PodContext, pid: string = serverPid(pod)): Promise<void> {
-  if (pid === serverPid(pod)) unwatchServer(pod);
+  if (pid === serverPid(pod)) disarmCrashDetection(pod);
   await pod.tools.run('kill', { tool: 'kill', args: [pid] });
 }

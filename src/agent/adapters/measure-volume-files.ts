@@ -56,7 +56,7 @@ export async function sizeOfFilesIn(path: string): Promise<number> {
  * Creates a 1 MiB file that reserves space for a purge on a full volume. Its content is random, so that no
  * file system can compress it.
  */
-export async function ensureReserve(path: string): Promise<void> {
+export async function ensureReserveFile(path: string): Promise<void> {
   const file = await stat(path).catch(absent);
   if (file?.size !== MIB) await writeFile(path, randomBytes(MIB)).catch(absent);
 }

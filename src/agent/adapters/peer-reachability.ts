@@ -4,13 +4,13 @@
  */
 import { PROBE_REQUESTS } from '../../mysql/group/admin-port-probe-sql.ts';
 import { inSession } from '../../mysql/sql/session.ts';
-import type { ProbesPort } from '../tasks/peer-reachability.ts';
+import type { PeerReachabilityPort } from '../tasks/peer-reachability.ts';
 import { peerLogin } from './peer-login.ts';
 import type { PodContext } from './shared-dependencies.ts';
 
 const TIMEOUT_MS = 2_000;
 
-export const probesPort = ({ server, folders }: PodContext): ProbesPort => ({
+export const peerReachabilityPort = ({ server, folders }: PodContext): PeerReachabilityPort => ({
   async requests() {
     const rows = server.isProbeAnnounced ? await server.rows(PROBE_REQUESTS) : [];
     return new Map(

@@ -12,7 +12,7 @@ import { type Request, sender } from '../../kubernetes/request.ts';
 import { objectPath } from '../../kubernetes/resource-paths.ts';
 import type { Sql } from '../../mysql/sql/queryable.ts';
 import { ApiError, type ProvenView, type RoutingApi } from '../tasks/patch-role-labels.ts';
-import type { RoutingPort } from '../tasks/relabel-pods-on-election.ts';
+import type { RoleLabelsPort } from '../tasks/relabel-pods-on-election.ts';
 import { readLine, readText } from './files.ts';
 import type { PodContext } from './shared-dependencies.ts';
 
@@ -35,7 +35,7 @@ const ONLINE_MEMBERS =
   "SELECT MEMBER_ID = @@server_uuid AS own, MEMBER_ROLE AS role, SUBSTRING_INDEX(MEMBER_HOST, '.', 1) AS pod" +
   " FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE'";
 
-export function routingPort(pod: PodContext): RoutingPort {
+export function roleLabelsPort(pod: PodContext): RoleLabelsPort {
   const { server, folders } = pod;
   /**
    * Returns the first part of the Group Replication view id. It is the time of the group's bootstrap, so it

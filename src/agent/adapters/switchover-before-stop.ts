@@ -6,9 +6,9 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { killBlockersDuring } from '../../mysql/activity/end-overdue-sessions.ts';
 import { DEFAULT_GRACE_PERIOD_SECONDS, GRACE_PERIOD_KEY } from '../../mysql/activity/session-grace-period.ts';
-import { holdChannel } from '../../mysql/group/pause-follower-channel.ts';
+import { pauseFollowerChannel } from '../../mysql/group/pause-follower-channel.ts';
 import { STOP } from '../../mysql/group/start-stop-sql.ts';
-import { announceChange } from '../../mysql/pooler/announce-switchover.ts';
+import { announceSwitchover } from '../../mysql/pooler/announce-switchover.ts';
 import { serverSessions } from '../../mysql/sessions/switchover-blockers.ts';
 import { lockTimeoutFor } from '../../mysql/sql/lock-timeouts.ts';
 import type { Sql } from '../../mysql/sql/queryable.ts';
@@ -80,18 +80,19 @@ export function handoverPort({ server, folders, pod }: PodContext): HandoverPort
       };
     },
     async announceStop() {
-      const announcement = await announceChange(() => server.open());
+      const announcement = await announceSwitchover(() => server.open());
       // The poolers hold their clients for as long as this session exists. The SLEEP keeps it open until the
       // server's shutdown interrupts it.
       const asleep = announcement?.results(`DO SLEEP(${SHUTDOWN_SECONDS})`, SHUTDOWN_SECONDS * 1_000);
       return { ended: asleep?.catch(() => undefined).finally(() => announcement?.[Symbol.dispose]()) };
     },
     async handOver(successor) {
-      using _ = await announceChange(() => server.open());
+      using _ = await announceSwitchover(() => server.open());
       return await within(TIMEOUT_MS, async (sql) => {
         const { setPrimary } = server.dialect;
         if (!setPrimary) throw new Error(`MySQL ${server.version} cannot switch its primary`);
-        if (readLine(folders.config, 'follow')) await holdChannel((statement) => sql.results(statement));
+        if (readLine(folders.config, 'follow'))
+          await pauseFollowerChannel((statement) => sql.results(statement));
         return (
           (await killBlockersDuring(sql.value(setPrimary(quoteText(successor))), 'demotion', sessions)) ?? ''
         );

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OFFLINE, TaskRun } from '../../../test/support/agent.ts';
-import { confirmingTimeZones, type TimeZonesPort } from './check-time-zones-loaded.ts';
+import { checkingTimeZonesLoaded, type TimeZonesPort } from './check-time-zones-loaded.ts';
 
 const USUAL = { isMarked: false, isDeferred: false, areLoaded: true, isSystemZone: true, failures: 0 };
 
@@ -15,7 +15,7 @@ async function actsAfter(start: Partial<typeof USUAL>) {
     zones: async () => (found.failures-- > 0 ? assert.fail('no answer') : found),
     shutDown: async () => void acts.push('shut down'),
   };
-  await new TaskRun((context) => confirmingTimeZones(context, port)).ticks(20, OFFLINE);
+  await new TaskRun((context) => checkingTimeZonesLoaded(context, port)).ticks(20, OFFLINE);
   return acts;
 }
 

@@ -12,7 +12,7 @@ export interface TimeZonesPort {
   shutDown(signal: AbortSignal): Promise<void>;
 }
 
-export function confirmingTimeZones({ log }: Context, port: TimeZonesPort): Task {
+export function checkingTimeZonesLoaded({ log }: Context, port: TimeZonesPort): Task {
   const check = new Background();
   let checked: number | undefined;
 

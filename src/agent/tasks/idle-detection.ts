@@ -5,7 +5,7 @@
 import {
   type IdleSettings,
   idleSettingsLine,
-  type Use,
+  type NotIdleReason,
 } from '../../mysql/agent-protocol/idle-detection-codecs.ts';
 import type { Context, Task } from './task-types.ts';
 
@@ -71,8 +71,8 @@ class UseHistory {
     this.#last = connections;
   }
 
-  recent(now: number): Use[] {
-    const uses: Use[] = [...this.#usedAt.keys()].sort().map((user) => ({ user }));
+  recent(now: number): NotIdleReason[] {
+    const uses: NotIdleReason[] = [...this.#usedAt.keys()].sort().map((user) => ({ user }));
     if (now - this.#lostAt < this.#after) uses.push('lost');
     if ([...this.#localSince.values()].some((since) => now - since >= MIN_LOCAL_SESSION_MS))
       uses.push('local');
@@ -110,7 +110,7 @@ export function watchingIdle({ publish, published }: Context, port: IdlePort): T
     });
     history ??= new UseHistory(settings, now);
     if (connections) history.add(connections, now);
-    const uses: readonly Use[] = connections ? history.recent(now) : ['unknown'];
+    const uses: readonly NotIdleReason[] = connections ? history.recent(now) : ['unknown'];
     publish('used_by', uses, true);
     publish('idle', uses.length === 0 && history.isLongEnough(now) ? 'yes' : undefined, true);
   };

@@ -12,7 +12,7 @@ export interface OfflineModePort {
   removeInitFile(): void;
 }
 
-export function leavingOfflineMode(port: OfflineModePort): Task {
+export function recoveringFromFailedInitFile(port: OfflineModePort): Task {
   let checked: number | undefined;
 
   return async ({ state, connection }) => {

@@ -3,7 +3,7 @@
  * the member is unhealthy.
  */
 import { Background } from './background-runner.ts';
-import { type Context, doubled, type Task } from './task-types.ts';
+import { type Context, doubledBackoff, type Task } from './task-types.ts';
 
 export interface NotifyPort {
   /**
@@ -55,7 +55,7 @@ export function notifying(
     } else {
       deferred = '';
       if (!(isInTrouble || hasFailed) || request.isRunning || now - sentAt < backoff) return;
-      backoff = doubled(backoff);
+      backoff = doubledBackoff(backoff);
     }
     sentAt = now;
     request.start((signal) => port.notifyOperator(TIMEOUT_MS, signal));

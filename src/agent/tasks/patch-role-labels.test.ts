@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LABEL } from '../../api/names.ts';
-import { claimLabels, type RoutingApi } from './patch-role-labels.ts';
+import { claimRoleLabels, type RoutingApi } from './patch-role-labels.ts';
 
 /**
  * Returns the pods in the read Service after db-0 is elected with `others` ONLINE. db-1 had left the Service
@@ -22,7 +22,7 @@ async function readersWith(...others: string[]) {
     },
   };
   const provenView = async () => ({ group: 'g', isPrimary: true, others });
-  await claimLabels(api, { cluster: 'db', pod: 'db-0', group: 'g', stamp: () => 'now', provenView });
+  await claimRoleLabels(api, { cluster: 'db', pod: 'db-0', group: 'g', stamp: () => 'now', provenView });
   return readers;
 }
 

@@ -60,7 +60,7 @@ export type ClaimResult = 'moved' | 'declined' | 'retry';
 
 const TRIES = 3;
 
-export async function claimLabels(api: RoutingApi, claimant: Claimant): Promise<ClaimResult> {
+export async function claimRoleLabels(api: RoutingApi, claimant: Claimant): Promise<ClaimResult> {
   for (let tried = 0; tried < TRIES; tried += 1) {
     const isPaused = await api.isPaused();
     const pods = await readPods(api, claimant);

@@ -6,7 +6,7 @@ import { type HostAndPort, probeResult } from '../../mysql/group/admin-port-prob
 import { withTimeout } from '../../util/with-timeout.ts';
 import type { Context, Task } from './task-types.ts';
 
-export interface ProbesPort {
+export interface PeerReachabilityPort {
   /** Returns the addresses to test, by the id of the reconciler's session that requests each test. */
   requests(): Promise<ReadonlyMap<string, HostAndPort>>;
   /** Returns true if a login at the address succeeds. It never rejects. */
@@ -19,7 +19,7 @@ export interface ProbesPort {
  */
 const WAIT_MS = 250;
 
-export function probing({ clock, publish }: Context, port: ProbesPort): Task {
+export function testingPeerReachability({ clock, publish }: Context, port: PeerReachabilityPort): Task {
   const probes = new Map<string, { result?: string }>();
 
   async function start([id, address]: readonly [string, HostAndPort]): Promise<void> {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { DOWN, OFFLINE, PRIMARY, SECONDARY, TaskRun } from '../../../test/support/agent.ts';
 import { LABEL } from '../../api/names.ts';
 import { ApiError, type LabelPatch, type RoutingApi } from './patch-role-labels.ts';
-import { routing } from './relabel-pods-on-election.ts';
+import { relabellingPodsOnElection } from './relabel-pods-on-election.ts';
 
 /** The agent of db-1, whose group has lost db-0. */
 function aMember() {
@@ -40,7 +40,7 @@ function aMember() {
     },
   };
   const run = new TaskRun((context) =>
-    routing(context, {
+    relabellingPodsOnElection(context, {
       cluster: 'db',
       pod: 'db-1',
       isEnabled: () => true,

@@ -4,7 +4,7 @@
  * `routing`.
  */
 
-import { refusedWith } from '../../mysql/agent-protocol/role-label-error-message.ts';
+import { roleLabelErrorMessage } from '../../mysql/agent-protocol/role-label-error-message.ts';
 import { dialectFor } from '../../mysql/dialect-for-version.ts';
 import { messageOf } from '../../util/error-message.ts';
 import { Background, type Result } from './background-runner.ts';
@@ -12,13 +12,13 @@ import {
   ApiError,
   type ClaimResult,
   checkAccess,
-  claimLabels,
+  claimRoleLabels,
   type ProvenView,
   type RoutingApi,
 } from './patch-role-labels.ts';
-import { type Context, doubled, isPrimary, type Task, type Tick } from './task-types.ts';
+import { type Context, doubledBackoff, isPrimary, type Task, type Tick } from './task-types.ts';
 
-export interface RoutingPort {
+export interface RoleLabelsPort {
   readonly cluster: string;
   readonly pod: string;
   isEnabled(): boolean;
@@ -38,7 +38,7 @@ const FIRST_BACKOFF_MS = 1_000;
  */
 const RECHECK_MS = 3_600_000;
 
-export function routing(context: Context, port: RoutingPort): Task {
+export function relabellingPodsOnElection(context: Context, port: RoleLabelsPort): Task {
   const { clock, log, publish } = context;
   const { cluster, pod } = port;
   /**
@@ -92,7 +92,7 @@ export function routing(context: Context, port: RoutingPort): Task {
     }
     if (isClaiming) claimAt = now + backoff - FIRST_BACKOFF_MS;
     checkAt = now + backoff;
-    backoff = doubled(backoff);
+    backoff = doubledBackoff(backoff);
   }
 
   return async (tick) => {
@@ -115,7 +115,7 @@ export function routing(context: Context, port: RoutingPort): Task {
       if (tick.now < claimAt) return;
       request.start((signal) =>
         port.withApi(signal, (api) =>
-          claimLabels(api, { cluster, pod, group, stamp, provenView: () => port.provenView(signal) }),
+          claimRoleLabels(api, { cluster, pod, group, stamp, provenView: () => port.provenView(signal) }),
         ),
       );
     } else if ((token !== checkedToken || tick.now >= recheckAt) && tick.now >= checkAt) {
@@ -143,5 +143,5 @@ function whyFailed(error: unknown): string {
   if (!(error instanceof ApiError)) return 'has failed: see its log';
   return error.status === undefined
     ? 'cannot reach the API server: a NetworkPolicy may block it'
-    : refusedWith(error.status);
+    : roleLabelErrorMessage(error.status);
 }

@@ -4,7 +4,7 @@
  * unlogged/compare-member-data.ts for the members of a group. All times are milliseconds of `Clock.now`.
  */
 import { Background, type Result } from './background-runner.ts';
-import { doubled } from './task-types.ts';
+import { doubledBackoff } from './task-types.ts';
 
 /**
  * The number of attempts before an inconclusive result is reported. Its cause is often temporary, such as
@@ -82,7 +82,7 @@ export class ComparisonScheduler<Value, Progress> {
   /** Delays the next comparison by the longer of the backoff and `minPause`, and doubles the backoff. */
   scheduleNext(now: number, minPause: number): void {
     this.#dueAt = now + Math.max(this.#backoff, minPause);
-    this.#backoff = doubled(this.#backoff);
+    this.#backoff = doubledBackoff(this.#backoff);
   }
 
   /** Aborts the running comparison, and ignores its result and further progress. */

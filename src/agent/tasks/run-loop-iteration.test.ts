@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PRIMARY, TaskRun } from '../../../test/support/agent.ts';
-import { ticking } from './run-loop-iteration.ts';
+import { loopIterationRunner } from './run-loop-iteration.ts';
 import { Disconnected, type Task } from './task-types.ts';
 
 test('statements that hang in every tick do not keep the later tasks from the server', async () => {
@@ -23,7 +23,7 @@ test('statements that hang in every tick do not keep the later tasks from the se
       return PRIMARY;
     }
     const tasks = { a: asking('a', true), b: asking('b', true), publish: asking('publish', false) };
-    const tick = ticking(context, { status }, tasks);
+    const tick = loopIterationRunner(context, { status }, tasks);
     return async () => void (await tick());
   });
   await run.ticks(6, PRIMARY);

@@ -22,7 +22,7 @@ const SLOW_TASK_MS = 1_000;
  * Returns a function that runs one iteration of the agent's main loop. It reads the server's status, and
  * passes that to the tasks in the order in which `tasks` lists them.
  */
-export function ticking(
+export function loopIterationRunner(
   { clock, log }: Context,
   port: StatusPort,
   tasks: Readonly<Record<string, Task>>,

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { DOWN, PRIMARY, SECONDARY, STANDALONE, TaskRun } from '../../../test/support/agent.ts';
 import { type SessionActivity, Sessions } from '../../dev/fakes/mysql/client-session-state.ts';
 import type { ServerSessions } from '../../mysql/activity/end-overdue-sessions.ts';
-import { type Handover, handingOver } from './switchover-before-stop.ts';
+import { type Handover, switchingOverBeforeStop } from './switchover-before-stop.ts';
 import type { Status } from './task-types.ts';
 
 interface Ending {
@@ -67,7 +67,10 @@ async function afterSigterm(status: Status, ending: Ending = { hookAfter: 100 })
       view: async () => ({ ...view, secondaries }),
       handOver: (to: string) => does(`to ${to}`)().then(() => 'done'),
     };
-    handover = handingOver(context, port, { demotedFor: () => demotedFor, closeAll: does('drain') });
+    handover = switchingOverBeforeStop(context, port, {
+      demotedFor: () => demotedFor,
+      closeAll: does('drain'),
+    });
     return handover.task;
   });
   await run.ticks(1, status);

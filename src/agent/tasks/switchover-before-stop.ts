@@ -3,9 +3,16 @@
  * instead of a failover. The server's preStop hook requests this and waits. The handover takes a bounded
  * time, and no failure keeps the pod from terminating.
  */
-import { describeEnded, endOverdue, type ServerSessions } from '../../mysql/activity/end-overdue-sessions.ts';
-import { inTheWayOf, MAX_WAIT_BEFORE_STOP_SECONDS } from '../../mysql/activity/session-grace-period.ts';
-import { canHandOver } from '../../mysql/dialect-for-version.ts';
+import {
+  describeEnded,
+  killOverdueBlockers,
+  type ServerSessions,
+} from '../../mysql/activity/end-overdue-sessions.ts';
+import {
+  activitiesBlocking,
+  MAX_WAIT_BEFORE_STOP_SECONDS,
+} from '../../mysql/activity/session-grace-period.ts';
+import { supportsSetAsPrimary } from '../../mysql/dialect-for-version.ts';
 import { messageOf } from '../../util/error-message.ts';
 import { withTimeout } from '../../util/with-timeout.ts';
 import type { Sessions } from './close-sessions-on-demotion.ts';
@@ -76,7 +83,7 @@ const DRAIN_INTERVAL_MS = 500;
 const HOOK_TIMEOUT_MS = 5_000;
 const HOOK_POLL_MS = 25;
 
-export function handingOver(
+export function switchingOverBeforeStop(
   { clock, log, publish }: Context,
   port: HandoverPort,
   sessions: Pick<Sessions, 'demotedFor' | 'closeAll'>,
@@ -111,7 +118,7 @@ export function handingOver(
     const behind: { secondary: Secondary; seconds: number }[] = [];
     for (const secondary of secondaries) {
       const activities = await secondary.sessions.activities().catch(() => []);
-      if (inTheWayOf('promotion', activities).length === 0) return { uuid: secondary.uuid };
+      if (activitiesBlocking('promotion', activities).length === 0) return { uuid: secondary.uuid };
       const applying = activities.filter(({ kind }) => kind === 'backlog' || kind === 'ddl');
       behind.push({ secondary, seconds: Math.max(0, ...applying.map(({ seconds }) => seconds)) });
     }
@@ -132,7 +139,7 @@ export function handingOver(
       const successor = await choose(secondaries);
       if (!successor) return false;
       const waited = (clock.now() - began) / 1_000;
-      const ending = await endOverdue(
+      const ending = await killOverdueBlockers(
         [
           ...(successor.busy ? [{ ...successor.busy, change: 'promotion' } as const] : []),
           { ...port.self, change: 'demotion' },
@@ -182,7 +189,7 @@ export function handingOver(
     if (state !== 'ONLINE') return;
     if (role !== 'PRIMARY')
       return (sessions.demotedFor() ?? Number.POSITIVE_INFINITY) <= JUST_DEMOTED_MS ? drain() : undefined;
-    if (!canHandOver(version)) {
+    if (!supportsSetAsPrimary(version)) {
       if (total <= 1) return;
       // The other members elect a primary within a second after this one leaves, but take up to 11 s after a
       // plain SIGTERM (measured on MySQL 5.7).

@@ -57,7 +57,7 @@ export const isPrimary = ({ state, role }: Status): boolean => state === 'ONLINE
  * Wraps a task so that it is skipped while a newly elected primary applies its backlog, because the data is
  * out of date until then.
  */
-export const afterTakeover =
+export const skipDuringTakeover =
   (task: Task): Task =>
   (tick) =>
     tick.isTakingOver ? undefined : task(tick);
@@ -113,7 +113,7 @@ export interface Context {
  */
 export const MAX_BACKOFF_MS = 300_000;
 
-export const doubled = (backoff: number): number => Math.min(2 * backoff, MAX_BACKOFF_MS);
+export const doubledBackoff = (backoff: number): number => Math.min(2 * backoff, MAX_BACKOFF_MS);
 
 /**
  * The error for a server or container that is temporarily unreachable. It is not logged, because the next

@@ -4,7 +4,7 @@ import { serveStore } from '../../dev/fakes/store/index.ts';
 import { UNMARKED } from '../../mysql/group/timeline-marker-gtids.ts';
 import { readStorePolicy } from '../../runtime/config.ts';
 import { Catalogue } from '../repository/backup-catalogue.ts';
-import { LogCatalogue } from '../repository/binlog-catalogue.ts';
+import { BinlogCatalogue } from '../repository/binlog-catalogue.ts';
 import { prune } from '../repository/prune.ts';
 import { storeFrom } from '../store/from-env.ts';
 import { refusalOf } from './allowed-stores.ts';
@@ -111,7 +111,7 @@ test('a Mysql neither sees nor prunes the objects of one whose prefix begins lik
   for (const key of keys) await store.put(key, Buffer.of(1), signal);
   const ref = { namespace: 'shop', name: 'db' };
   const backups = new Catalogue(store, ref);
-  const log = new LogCatalogue(store, ref);
+  const log = new BinlogCatalogue(store, ref);
   assert.deepEqual([await backups.runs(signal), await log.timelines(signal)], [[], []]);
   await prune(backups, log, { keep: '1d', executed: '' }, new Date('2100-01-01'), signal);
   await log.prune(new Date('2100-01-01'), signal);

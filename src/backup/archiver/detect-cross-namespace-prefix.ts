@@ -12,7 +12,7 @@ import { foldersOf, isSameBucket, type StoreSpec } from './allowed-stores.ts';
  * True if the store's prefix is inside the folder where a namespace other than `own` keeps backups. Throws
  * Retryable.
  */
-export async function leadsIntoForeignFolder(
+export async function isCrossNamespacePrefix(
   own: string,
   store: StoreSpec,
   cluster: Cluster,

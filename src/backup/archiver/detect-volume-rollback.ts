@@ -10,7 +10,7 @@ import { Purged } from '../../mysql/binlog/dump.ts';
 import { hasViewChange } from '../../mysql/binlog/event-format.ts';
 import { compareVersions } from '../../mysql/dialect-for-version.ts';
 import { contains, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
-import { archivedBy, type Segment } from '../repository/segment-index.ts';
+import { gtidsAfterSegment, type Segment } from '../repository/segment-index.ts';
 import type { BinlogStream, ReadLog } from './binlog-reader-interface.ts';
 import type { BinlogSources } from './choose-source-members.ts';
 
@@ -34,7 +34,7 @@ export async function wasRolledBack(
   read: ReadLog,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const archived = archivedBy(segment);
+  const archived = gtidsAfterSegment(segment);
   if (!contains(known, archived)) {
     const now = await rereadSources();
     if (!now) throw new Retryable('the group is no longer available to read the binary log from');
@@ -59,7 +59,7 @@ const MAX_CANDIDATES = 10;
  * log. An empty binlog segment has no last transaction of its own, so it records this one. If the same GTID
  * later has another commit time, the volumes were rolled back.
  */
-export async function newestOf(
+export async function newestTransactionInBinlog(
   transactions: GtidSet,
   { members }: BinlogSources,
   read: ReadLog,

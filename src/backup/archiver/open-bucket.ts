@@ -12,7 +12,7 @@ import { storeFrom, stsAddress } from '../store/from-env.ts';
 import { proxyFrom } from '../store/http-proxy-settings.ts';
 import { type Store, StoreError } from '../store/store.ts';
 import { isListedPrefix, originOf, refusalOf, usesOwnIdentity } from './allowed-stores.ts';
-import { leadsIntoForeignFolder } from './detect-cross-namespace-prefix.ts';
+import { isCrossNamespacePrefix } from './detect-cross-namespace-prefix.ts';
 
 export interface OpenedBucket {
   readonly store: Store;
@@ -59,7 +59,7 @@ export async function openBucket(
   if (
     identity &&
     !isListedPrefix(store, policy) &&
-    (await leadsIntoForeignFolder(namespace, store, cluster, signal))
+    (await isCrossNamespacePrefix(namespace, store, cluster, signal))
   )
     throw new StoreError(
       'refused',

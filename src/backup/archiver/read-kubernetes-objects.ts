@@ -13,7 +13,7 @@ import {
   selectorLabels,
 } from '../../api/names.ts';
 import type { Cluster, Live } from '../../kubernetes/client-interface.ts';
-import { accessOf } from '../../mysql/accounts/credentials-from-secrets.ts';
+import { accessFromSecrets } from '../../mysql/accounts/credentials-from-secrets.ts';
 import { memberOf } from '../../mysql/member-from-pod.ts';
 import type { Access, Member } from '../../mysql/members-interface.ts';
 import { type ArchiverStatus, archiverStatusOn } from '../status/archiver-status.ts';
@@ -56,7 +56,7 @@ export async function readInputs(
   return {
     mysql,
     backup,
-    access: accessOf(secret, tls),
+    access: accessFromSecrets(secret, tls),
     members: own.flatMap((pod) => memberOf(mysql, pod) ?? []),
     cronJob,
     archiverStatus: archiverStatusOn(cronJob),

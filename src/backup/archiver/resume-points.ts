@@ -8,9 +8,9 @@ import { Permanent } from '../../errors.ts';
 import { timelineOf } from '../../mysql/group/timeline-marker-gtids.ts';
 import { contains, type GtidSet, parseGtidSet } from '../../mysql/gtid.ts';
 import type { Catalogue } from '../repository/backup-catalogue.ts';
-import type { LogCatalogue } from '../repository/binlog-catalogue.ts';
-import { begunAt } from '../repository/binlog-object-names.ts';
-import { archivedBy, type Segment } from '../repository/segment-index.ts';
+import type { BinlogCatalogue } from '../repository/binlog-catalogue.ts';
+import { segmentStartTimeMs } from '../repository/binlog-object-names.ts';
+import { gtidsAfterSegment, type Segment } from '../repository/segment-index.ts';
 import type { ReadLog } from './binlog-reader-interface.ts';
 import type { BinlogSources } from './choose-source-members.ts';
 import { wasRolledBack } from './detect-volume-rollback.ts';
@@ -41,7 +41,7 @@ export interface ResumePoint {
 }
 
 export interface ArchiveContext {
-  readonly log: LogCatalogue;
+  readonly log: BinlogCatalogue;
   readonly backups: Catalogue;
   readonly sources: BinlogSources;
   /** Queries the members again. Resolves with undefined if no group has quorum. */
@@ -72,7 +72,7 @@ export async function* resumePoints(
     yield {
       ...fresh,
       since: segment.since,
-      have: archivedBy(segment),
+      have: gtidsAfterSegment(segment),
       last: segment.last,
       unsafe: segment.unsafe,
       isNew: false,
@@ -85,7 +85,7 @@ export async function* resumePoints(
   const latest = Math.max(
     now.getTime(),
     backup?.time.getTime() ?? 0,
-    ...(segment ? [begunAt(segment.name), Date.parse(segment.since)] : []),
+    ...(segment ? [segmentStartTimeMs(segment.name), Date.parse(segment.since)] : []),
   );
   const since = timestamp(new Date(latest + CHAIN_START_MARGIN_MS));
   yield { ...fresh, since, have: common, last: since };

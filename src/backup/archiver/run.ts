@@ -12,7 +12,7 @@ import type { Access, Member, Members } from '../../mysql/members-interface.ts';
 import type { Post } from '../../runtime/event/post.ts';
 import type { ReconcileResult } from '../../runtime/server/reconcile-result.ts';
 import { Catalogue } from '../repository/backup-catalogue.ts';
-import { LogCatalogue } from '../repository/binlog-catalogue.ts';
+import { BinlogCatalogue } from '../repository/binlog-catalogue.ts';
 import { type ArchiverStatus, archiverStatusOn, formatArchiverStatus } from '../status/archiver-status.ts';
 import { StoreError } from '../store/store.ts';
 import type { BinlogStream } from './binlog-reader-interface.ts';
@@ -28,7 +28,7 @@ import {
   statusAfter,
   statusOfFailure,
 } from './status-update.ts';
-import { type Restorable, recoveryAfter } from './track-restore-size.ts';
+import { type RestoreSizeStatus, restoreSizeAfter } from './track-restore-size.ts';
 
 export interface ArchiverPorts extends BucketPorts {
   readonly members: Pick<Members, 'report'>;
@@ -120,11 +120,11 @@ async function uploadMissing(
   { sources, rereadSources }: Pick<Shipment, 'sources' | 'rereadSources'>,
   ports: ArchiverPorts,
   signal: AbortSignal,
-): Promise<Shipped & { readonly restorable: Restorable }> {
+): Promise<Shipped & { readonly restorable: RestoreSizeStatus }> {
   const { clock, read } = ports;
   const ref = refOf(mysql);
   const { store, key } = await openBucket(ref.namespace, backup, ports, signal);
-  const catalogues = { log: new LogCatalogue(store, ref), backups: new Catalogue(store, ref) };
+  const catalogues = { log: new BinlogCatalogue(store, ref), backups: new Catalogue(store, ref) };
   const shipped = await ship(
     {
       cluster: ref,
@@ -143,7 +143,7 @@ async function uploadMissing(
   const last = mysql.status?.backup?.lastSuccessfulBackup?.name;
   return {
     ...shipped,
-    restorable: await recoveryAfter(shipped, archiverStatus ?? {}, last, catalogues, signal),
+    restorable: await restoreSizeAfter(shipped, archiverStatus ?? {}, last, catalogues, signal),
   };
 }
 

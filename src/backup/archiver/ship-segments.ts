@@ -6,13 +6,13 @@ import { asFailure, Retryable } from '../../errors.ts';
 import { Purged } from '../../mysql/binlog/dump.ts';
 import { contains, formatGtidSet, union } from '../../mysql/gtid.ts';
 import { newSegmentName } from '../repository/binlog-object-names.ts';
-import { Meter, toStored } from '../repository/chunk-encoding.ts';
+import { encodeChunk, SizeAndHashMeter } from '../repository/chunk-encoding.ts';
 import type { Key } from '../repository/encryption.ts';
 import type { Segment } from '../repository/segment-index.ts';
 import type { Store } from '../store/store.ts';
 import type { BinlogStream } from './binlog-reader-interface.ts';
 import type { BinlogSource } from './choose-source-members.ts';
-import { newestOf } from './detect-volume-rollback.ts';
+import { newestTransactionInBinlog } from './detect-volume-rollback.ts';
 import { type ArchiveContext, type ResumePoint, resumePoints } from './resume-points.ts';
 
 export interface Shipment extends ArchiveContext {
@@ -116,10 +116,10 @@ async function shipSegment(
   const encryption = key && { encryption: { key: key.fingerprint } };
   const source = read(member, have, SEGMENT_BYTES, signal);
   const content = point.isNew ? source.chunks() : nonEmptyChunks(source, member.name);
-  const meter = new Meter();
+  const meter = new SizeAndHashMeter();
   await store.upload(
     log.key({ history: timeline, name, ...encryption }),
-    meter.through(toStored(content, key)),
+    meter.through(encodeChunk(content, key)),
     signal,
   );
   const { added, first, last, end: own, bytes, isEnd, server, unsafe: found } = source.result();
@@ -128,7 +128,7 @@ async function shipSegment(
     : point.unsafe;
   const end = own
     ? { gtid: own.gtid, committedAt: microTimestamp(own.committedAt) }
-    : await newestOf(have, sources, read, signal);
+    : await newestTransactionInBinlog(have, sources, read, signal);
   const segment: Segment = {
     format: 1,
     name,

@@ -1,11 +1,11 @@
 /** Wires the archiver to its dependencies and starts its HTTP server. */
 import type { Logger } from 'pino';
 import { SQL_PORT } from '../../api/names.ts';
-import { Dump } from '../../mysql/binlog/dump.ts';
+import { BinlogDump } from '../../mysql/binlog/dump.ts';
 import type { Member } from '../../mysql/members-interface.ts';
 import { connectionDetailsOf } from '../../mysql/sql/connect.ts';
 import type { ArchiveConfig } from '../../runtime/config.ts';
-import { poster } from '../../runtime/event/post.ts';
+import { cloudEventPoster } from '../../runtime/event/post.ts';
 import { NOTIFICATION } from '../../runtime/event/route-to-mysql.ts';
 import { type RunningServer, startServer } from '../../runtime/server/start.ts';
 import { type ArchiverPorts, archive } from './run.ts';
@@ -26,17 +26,20 @@ const CONNECT_TIMEOUT_MS = 3_000;
  * Returns a reader that streams a member's binary log over the replication protocol. `portOf` lets tests run
  * several servers on one host.
  */
-export const readFrom =
+export const memberBinlogReader =
   (portOf: (member: Member) => number = () => SQL_PORT): ArchiverPorts['read'] =>
   (member, access, have, limit, signal) => {
     const place = { ...connectionDetailsOf(member, access), port: portOf(member) };
     const target = { ...place, ...access.replication, connectTimeout: CONNECT_TIMEOUT_MS };
-    return new Dump(target, have, limit, signal);
+    return new BinlogDump(target, have, limit, signal);
   };
 
-export function startArchive({ read = readFrom(), ...options }: ArchiveOptions): Promise<RunningServer> {
+export function startArchiverServer({
+  read = memberBinlogReader(),
+  ...options
+}: ArchiveOptions): Promise<RunningServer> {
   const { config, log, host, clock } = options;
-  const notify = poster({
+  const notify = cloudEventPoster({
     sink: config.notifyUrl,
     type: NOTIFICATION,
     from: 'archive',

@@ -9,7 +9,7 @@ import type { Failure } from '../../errors.ts';
 import { formatGtidSet } from '../../mysql/gtid.ts';
 import type { ArchiverStatus } from '../status/archiver-status.ts';
 import { growthBackupDueAt, restoreCapacityBytes } from '../status/backup-due-by-binlog-growth.ts';
-import { unsafeSince } from '../status/unsafe-transaction-since-backup.ts';
+import { unsafeTransactionSince } from '../status/unsafe-transaction-since-backup.ts';
 import type { Shipped } from './ship-segments.ts';
 
 const EMPTY_STATUS: ArchiverStatus = { history: '', since: '', last: '', gtids: '', at: '' };
@@ -97,6 +97,6 @@ export function shouldNotifyOfUnsafe(
   reported: MysqlStatus | undefined,
 ): boolean {
   const good = reported?.backup?.lastSuccessfulBackup;
-  const unsafe = good && unsafeSince(good, after);
+  const unsafe = good && unsafeTransactionSince(good, after);
   return unsafe !== undefined && (unsafe.gtid !== before?.unsafe?.gtid || mayBeProtected(reported));
 }

@@ -7,7 +7,7 @@ import { StoreError } from '../store/store.ts';
 import type { ArchiveContext } from './resume-points.ts';
 import type { Shipped } from './ship-segments.ts';
 
-export type Restorable = Pick<ArchiverStatus, 'recovery' | 'missingBackup'>;
+export type RestoreSizeStatus = Pick<ArchiverStatus, 'recovery' | 'missingBackup'>;
 
 /**
  * The maximum number of segment indexes that are read to initialize the log size: about a day of steady
@@ -23,13 +23,13 @@ const MAX_COUNTED_SEGMENTS = 2_000;
  * reports that backup as missing. If the bucket cannot be read, the previous finding is kept, because this
  * check must not stop archiving.
  */
-export async function recoveryAfter(
+export async function restoreSizeAfter(
   { point, bytes }: Shipped,
-  { recovery, missingBackup }: Restorable,
+  { recovery, missingBackup }: RestoreSizeStatus,
   backup: string | undefined,
   { backups, log }: Pick<ArchiveContext, 'backups' | 'log'>,
   signal: AbortSignal,
-): Promise<Restorable> {
+): Promise<RestoreSizeStatus> {
   if (backup === undefined) return {};
   const counted = recovery?.backup === backup && {
     recovery: { ...recovery, logBytes: recovery.logBytes + bytes },

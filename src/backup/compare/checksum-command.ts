@@ -3,12 +3,12 @@
  * be read, the backup is still verified, without the comparison.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { onMember } from '../../mysql/sql/member-session.ts';
+import { withMemberSession } from '../../mysql/sql/member-session.ts';
 import { killsSettled } from '../../mysql/sql/session.ts';
 import { messageOf } from '../../util/error-message.ts';
 import { findDonors } from '../full/preflight.ts';
 import { targetOf } from '../full/query-members.ts';
-import type { Job } from '../job/context-and-shared-paths.ts';
+import type { BackupJobContext } from '../job/context-and-shared-paths.ts';
 import { addressOf } from '../job/settings.ts';
 import { type Checksums, type NotCompared, writeChecksums } from '../job/table-checksums-file.ts';
 import { liveChecksums } from './live-checksums.ts';
@@ -18,7 +18,7 @@ const MAX_ATTEMPTS = 2;
 /** The timeout of the checksum session in milliseconds, which equals the Job's deadline. */
 const SESSION_TIMEOUT_MS = 24 * 3_600_000;
 
-export async function checksum(job: Job): Promise<undefined> {
+export async function checksumLiveData(job: BackupJobContext): Promise<undefined> {
   const checksums = await withRetry((attempt) => checksumsOfDonor(job, attempt), job).finally(killsSettled);
   await writeChecksums(job.settings.volume, checksums);
 }
@@ -29,7 +29,7 @@ export async function checksum(job: Job): Promise<undefined> {
  */
 export async function withRetry(
   take: (attempt: number) => Promise<Checksums>,
-  { say, signal }: Pick<Job, 'say' | 'signal'>,
+  { say, signal }: Pick<BackupJobContext, 'say' | 'signal'>,
 ): Promise<Checksums | NotCompared> {
   let doubtful: Checksums | undefined;
   let why = '';
@@ -49,7 +49,7 @@ export async function withRetry(
   return doubtful ?? { why };
 }
 
-async function checksumsOfDonor(job: Job, attempt: number): Promise<Checksums> {
+async function checksumsOfDonor(job: BackupJobContext, attempt: number): Promise<Checksums> {
   const { settings, clock, say, signal } = job;
   // Secondaries come first in the list. A retry moves to the next donor unless that is the last one, which is
   // usually the primary.
@@ -61,6 +61,6 @@ async function checksumsOfDonor(job: Job, attempt: number): Promise<Checksums> {
     clock,
     say,
     sleep: (milliseconds) => pause(milliseconds, undefined, { signal }),
-    inSession: (work) => onMember(target, SESSION_TIMEOUT_MS, signal, ({ server }) => work(server)),
+    inSession: (work) => withMemberSession(target, SESSION_TIMEOUT_MS, signal, ({ server }) => work(server)),
   });
 }

@@ -3,14 +3,14 @@
  * compares the restored tables with the checksums of the live data.
  */
 import { Permanent } from '../../errors.ts';
-import { executedOf, prepareSession } from '../../mysql/checksum/prepare-session.ts';
+import { prepareSession, queryGtidExecuted } from '../../mysql/checksum/prepare-session.ts';
 import { listTables } from '../../mysql/sql/catalog.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 import { type PrivateServer, withPrivateServer } from '../../private-server/control-temporary-mysqld.ts';
-import type { Job } from '../job/context-and-shared-paths.ts';
+import type { BackupJobContext } from '../job/context-and-shared-paths.ts';
 import { readChecksums, type TableSum } from '../job/table-checksums-file.ts';
 import { parseTerminationMessage, type TerminationMessage } from '../status/termination-message.ts';
-import { tableSum } from './table-checksum.ts';
+import { computeTableChecksum } from './table-checksum.ts';
 import { differingTables, notCompared, type Restored, verdictOf } from './verdict.ts';
 
 /**
@@ -19,7 +19,7 @@ import { differingTables, notCompared, type Restored, verdictOf } from './verdic
  */
 const TABLES_PER_START = 10_000;
 
-export const compare = ({ settings, say, signal }: Job): Promise<TerminationMessage> =>
+export const compare = ({ settings, say, signal }: BackupJobContext): Promise<TerminationMessage> =>
   withPrivateServer(process.env, signal, async (server) => {
     const { exitCode, message } = await server.run('adopt.sh', { ADOPT: 'compare' });
     const outcome = parseTerminationMessage(message);
@@ -44,8 +44,8 @@ async function restoredChecksums(server: PrivateServer): Promise<Restored> {
     const { executed, total } = await withRunningServer(server, async (db) => {
       const names = await listTables(db);
       for (const name of names.slice(tables.length, tables.length + TABLES_PER_START))
-        tables.push(await tableSum(db, name));
-      return { executed: await executedOf(db), total: names.length };
+        tables.push(await computeTableChecksum(db, name));
+      return { executed: await queryGtidExecuted(db), total: names.length };
     });
     if (tables.length >= total) return { executed, tables };
   }

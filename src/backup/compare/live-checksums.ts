@@ -3,11 +3,11 @@ import { timestamp } from '../../api/timestamp.ts';
 import { keepOutOfDigests, prepareSession } from '../../mysql/checksum/prepare-session.ts';
 import { startSnapshot } from '../../mysql/checksum/start-consistent-snapshot.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../../mysql/sql/queryable.ts';
-import type { Job } from '../job/context-and-shared-paths.ts';
+import type { BackupJobContext } from '../job/context-and-shared-paths.ts';
 import type { Checksums, TableSum } from '../job/table-checksums-file.ts';
-import { tableSum } from './table-checksum.ts';
+import { computeTableChecksum } from './table-checksum.ts';
 
-export interface LiveMember extends Pick<Job, 'clock' | 'say'> {
+export interface LiveMember extends Pick<BackupJobContext, 'clock' | 'say'> {
   readonly inSession: <Value>(work: (db: Queryable) => Promise<Value>) => Promise<Value>;
   readonly sleep: (milliseconds: number) => Promise<unknown>;
 }
@@ -51,7 +51,7 @@ export const liveChecksums = (member: LiveMember): Promise<Checksums> =>
       say(`reading table ${tables.length + 1} of ${snapshot.tables.length}`);
     };
     await run('SAVEPOINT chunk');
-    for (const table of snapshot.tables) tables.push(await tableSum(reader, table, afterChunk));
+    for (const table of snapshot.tables) tables.push(await computeTableChecksum(reader, table, afterChunk));
     await run('COMMIT');
     const hadDdl = `${await run(DEFINITIONS)}` !== before;
     return { time: timestamp(started), executed: snapshot.executed, tables, hadDdl };

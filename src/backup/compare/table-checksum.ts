@@ -3,13 +3,13 @@
 import { hash } from 'node:crypto';
 import { Retryable } from '../../errors.ts';
 import { TABLESPACE_DISCARDED } from '../../mysql/checksum/discarded-tablespace.ts';
-import { sumOfTable, Unreadable } from '../../mysql/checksum/row-checksum.ts';
+import { checksumOfTable, Unreadable } from '../../mysql/checksum/row-checksum.ts';
 import { describeTable, layoutOf, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { serverError } from '../../mysql/sql/classify-errors.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 import type { TableSum } from '../job/table-checksums-file.ts';
 
-export async function tableSum(
+export async function computeTableChecksum(
   db: Queryable,
   { schema, name }: TableName,
   afterChunk?: () => Promise<void>,
@@ -19,7 +19,7 @@ export async function tableSum(
   // Skip other engines: only InnoDB has snapshots, and a backup contains only InnoDB rows.
   if (table.engine !== 'InnoDB') return { schema, name, checksum: undefined };
   try {
-    const { rows, checksum } = await sumOfTable(db, table, afterChunk);
+    const { rows, checksum } = await checksumOfTable(db, table, afterChunk);
     return { schema, name, checksum: hash('sha256', `${layoutOf(table)} ${rows} ${checksum}`, 'base64url') };
   } catch (error) {
     if (serverError(error) === TABLESPACE_DISCARDED) return { schema, name, checksum: undefined };

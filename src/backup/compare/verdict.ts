@@ -6,7 +6,7 @@
 import { withoutMarkers } from '../../mysql/group/timeline-marker-gtids.ts';
 import { parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
 import { quoteTable, shownTable } from '../../mysql/sql/catalog.ts';
-import { shorten } from '../../util/truncate-text.ts';
+import { truncateText } from '../../util/truncate-text.ts';
 import type { Checksums, TableSum } from '../job/table-checksums-file.ts';
 import { describeDifference, describeTableNames, firstNames } from '../status/row-comparison-result.ts';
 import type { TerminationMessage, Verified } from '../status/termination-message.ts';
@@ -20,7 +20,7 @@ export type Restored = Pick<Checksums, 'executed' | 'tables'>;
 const MAX_MESSAGE_CHARS = 450;
 
 export const notCompared = (backup: Verified, why: string): TerminationMessage => ({
-  verified: { ...backup, notCompared: shorten(why, MAX_MESSAGE_CHARS) },
+  verified: { ...backup, notCompared: truncateText(why, MAX_MESSAGE_CHARS) },
 });
 
 /** Returns the names of the tables whose checksums differ, or that exist on only one side. */

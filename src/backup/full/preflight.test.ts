@@ -5,7 +5,7 @@ import { BackupBench, onlyMember } from '../../../test/support/backup-job.ts';
 import { CERTIFICATES, PAIR } from '../../../test/support/pair.ts';
 import { scriptedServer } from '../../../test/support/scripted-server.ts';
 import { selfSigned } from '../../tools/build/self-signed-certificate.ts';
-import { check } from './preflight.ts';
+import { runBackupPreflight } from './preflight.ts';
 
 /** A server that says it is the only member of its group. */
 const member = (state: () => string) =>
@@ -23,7 +23,7 @@ describe('the check before a backup', () => {
     await using server = await member(() => 'ONLINE');
     const { bench, job } = await benchFor(server.port);
     await using _ = bench;
-    await check(job());
+    await runBackupPreflight(job());
     assert.equal(bench.read('job/donors'), `db-0:${server.port}\n`);
     assert.deepEqual(await bench.fake.storage.names(), []);
   });
@@ -32,7 +32,10 @@ describe('the check before a backup', () => {
     await using server = await member(() => 'ERROR');
     const { bench, job } = await benchFor(server.port);
     await using _ = bench;
-    await assert.rejects(check(job()), /no member is ONLINE in a group with quorum \(db-0:\d+ is ERROR/);
+    await assert.rejects(
+      runBackupPreflight(job()),
+      /no member is ONLINE in a group with quorum \(db-0:\d+ is ERROR/,
+    );
   });
 
   test('logs in only where it finds the certificate of the Secret, or an earlier one', async () => {
@@ -41,15 +44,15 @@ describe('the check before a backup', () => {
     await using _ = bench;
     const unknown = /presents a certificate that the operator does not know/;
     mkdirSync(bench.path('trust'));
-    await assert.rejects(check(job()), unknown);
+    await assert.rejects(runBackupPreflight(job()), unknown);
     bench.write('trust/tls.crt', (await selfSigned()).cert);
-    await assert.rejects(check(job()), unknown);
+    await assert.rejects(runBackupPreflight(job()), unknown);
     assert.deepEqual(server.users, []);
     bench.write('trust/earlier', CERTIFICATES.join('\n'));
-    await check(job());
+    await runBackupPreflight(job());
     bench.write('trust/earlier', '');
     bench.write('trust/tls.crt', PAIR.certificate);
-    await check(job());
+    await runBackupPreflight(job());
   });
 
   test('waits for members, and says so', async () => {
@@ -62,7 +65,10 @@ describe('the check before a backup', () => {
       said.push(text);
       state = 'ONLINE';
     };
-    await check({ ...bench.job({ DONORS: `localhost:${server.port}`, PATIENCE_SECONDS: '60' }), say });
+    await runBackupPreflight({
+      ...bench.job({ DONORS: `localhost:${server.port}`, PATIENCE_SECONDS: '60' }),
+      say,
+    });
     assert.match(said.join('\n'), /^waiting: no member is ONLINE .*\nthe data will be copied from db-0\S+$/);
   });
 
@@ -71,7 +77,7 @@ describe('the check before a backup', () => {
     const { bench } = await benchFor(server.port);
     await using _ = bench;
     const refused = (env: Readonly<Record<string, string>>, message: RegExp) =>
-      assert.rejects(check(bench.job({ DONORS: `localhost:${server.port}`, ...env })), message);
+      assert.rejects(runBackupPreflight(bench.job({ DONORS: `localhost:${server.port}`, ...env })), message);
     await refused({ AWS_ACCESS_KEY_ID: 'nobody' }, /Correct AWS_ACCESS_KEY_ID/);
     await refused({ STORE_BUCKET: 'none' }, /Correct spec\.backup\.store\.bucket/);
     bench.fake.fail('full');
@@ -87,7 +93,7 @@ describe('the check before a backup', () => {
     const { bench, job } = await benchFor(server.port);
     await using _ = bench;
     bench.fake.fail('forbidden', { when: ({ method }) => method === 'DELETE' });
-    await check(job());
+    await runBackupPreflight(job());
     assert.match(
       bench.said[0] ?? '',
       /nothing can be deleted in backups\/shop\/db, so old backups will stay: .*AccessDenied/,

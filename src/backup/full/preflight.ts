@@ -6,7 +6,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Permanent, Retryable } from '../../errors.ts';
-import { type Job, SHARED } from '../job/context-and-shared-paths.ts';
+import { type BackupJobContext, SHARED } from '../job/context-and-shared-paths.ts';
 import { folderOf } from '../repository/backup-object-names.ts';
 import { encryptingKey } from '../repository/encryption.ts';
 import { StoreError } from '../store/store.ts';
@@ -21,7 +21,7 @@ const POLL_INTERVAL_MS = 1_000;
  * writes the possible donors to job/donors, and the server settings that a binlog replay needs to
  * job/settings.json.
  */
-export async function check(job: Job): Promise<undefined> {
+export async function runBackupPreflight(job: BackupJobContext): Promise<undefined> {
   const { settings, say } = job;
   encryptingKey(settings.keys);
   await tryStore(job);
@@ -33,7 +33,12 @@ export async function check(job: Job): Promise<undefined> {
   say(`the data will be copied from ${donors.join(', or else from ')}`);
 }
 
-async function tryStore({ settings: { cluster, place }, store, say, signal }: Job): Promise<void> {
+async function tryStore({
+  settings: { cluster, place },
+  store,
+  say,
+  signal,
+}: BackupJobContext): Promise<void> {
   // The probe always has the same key, so a store that forbids deletion keeps only one such object.
   const probe = `${folderOf(cluster)}probe`;
   await store.put(probe, Buffer.from('mysql-operator has tried whether it can write here\n'), signal);
@@ -46,7 +51,7 @@ async function tryStore({ settings: { cluster, place }, store, say, signal }: Jo
   }
 }
 
-export async function findDonors({ settings, say, signal }: Job): Promise<DonorChoice> {
+export async function findDonors({ settings, say, signal }: BackupJobContext): Promise<DonorChoice> {
   const { donors: names, timeout } = settings;
   if (names.length === 0) throw new Permanent('DONORS is not set (backup --help lists the variables)');
   const end = performance.now() + timeout * 1_000;

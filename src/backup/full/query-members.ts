@@ -4,13 +4,13 @@ import { existsSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { OPERATOR_USER } from '../../api/operator-account-names.ts';
-import { pinnedIn } from '../../api/secret-keys-and-values.ts';
+import { pinnedCertificateFingerprints } from '../../api/secret-keys-and-values.ts';
 import { readReplaySettings } from '../../mysql/config/read-binlog-replay-settings.ts';
 import { canClone } from '../../mysql/dialect-for-version.ts';
 import { readReport } from '../../mysql/report/read-report.ts';
 import { failedReportOf } from '../../mysql/sql/classify-errors.ts';
 import type { Target } from '../../mysql/sql/connect.ts';
-import { onMember } from '../../mysql/sql/member-session.ts';
+import { withMemberSession } from '../../mysql/sql/member-session.ts';
 import type { Address, BackupJobSettings } from '../job/settings.ts';
 import type { DonorReply } from './choose-donors.ts';
 
@@ -58,7 +58,9 @@ export async function targetOf({ host, port }: Address, { credentials, trust }: 
  */
 function certificatesIn(trust: string): readonly string[] | undefined {
   if (!existsSync(trust)) return undefined;
-  return pinnedIn((key) => (existsSync(join(trust, key)) ? readFileSync(join(trust, key), 'utf8') : ''));
+  return pinnedCertificateFingerprints((key) =>
+    existsSync(join(trust, key)) ? readFileSync(join(trust, key), 'utf8') : '',
+  );
 }
 
 /**
@@ -76,7 +78,7 @@ async function addressesOf({ host, port }: Address): Promise<readonly (Address |
 async function queryMember(target: Target, signal: AbortSignal): Promise<DonorReply> {
   const { host, port } = target;
   try {
-    return await onMember(target, MEMBER_TIMEOUT_MS, signal, async (session) => {
+    return await withMemberSession(target, MEMBER_TIMEOUT_MS, signal, async (session) => {
       const report = await readReport(host, session);
       if (!report.answered) return { is: 'silent', why: `${host} ${report.why}` };
       const [threads] = await session.server.rows(RUNNING_CLONES_QUERY);

@@ -12,19 +12,19 @@ import {
   isMissingFromBackups,
   type TableWithEngine,
 } from '../../mysql/report/tables-not-backed-up.ts';
-import { type Job, SHARED } from '../job/context-and-shared-paths.ts';
-import { factOf, fixedIn, readFacts, type ServerFacts } from '../job/parse-server-facts-file.ts';
+import { type BackupJobContext, SHARED } from '../job/context-and-shared-paths.ts';
+import { factOf, initOnlyVariablesIn, readFacts, type ServerFacts } from '../job/parse-server-facts-file.ts';
 import { formatDuration, formatSize, Progress } from '../job/progress.ts';
 import { Catalogue } from '../repository/backup-catalogue.ts';
 import { chunkName, newName } from '../repository/backup-object-names.ts';
-import { LogCatalogue } from '../repository/binlog-catalogue.ts';
-import { Meter, toStored } from '../repository/chunk-encoding.ts';
+import { BinlogCatalogue } from '../repository/binlog-catalogue.ts';
+import { encodeChunk, SizeAndHashMeter } from '../repository/chunk-encoding.ts';
 import { encryptingKey } from '../repository/encryption.ts';
 import { lengthOf } from '../repository/list-files-to-back-up.ts';
 import type { Manifest, StoredChunk } from '../repository/manifest.ts';
 import { type Pruned, prune } from '../repository/prune.ts';
 import { tarOf } from '../repository/tar.ts';
-import { readBack } from '../restore/check-readable.ts';
+import { assertNewBackupReadable } from '../restore/check-readable.ts';
 import type { TerminationMessage } from '../status/termination-message.ts';
 import { StoreError } from '../store/store.ts';
 import { splitStream } from './split-stream.ts';
@@ -39,7 +39,7 @@ const CLEANUP_TIMEOUT_MS = 30_000;
  */
 const MAX_GTID_SET_CHARS = 2_048;
 
-export async function upload(job: Job, chunkSize = CHUNK_SIZE): Promise<TerminationMessage> {
+export async function upload(job: BackupJobContext, chunkSize = CHUNK_SIZE): Promise<TerminationMessage> {
   const { settings, store, clock, say, signal } = job;
   const facts = await readFacts(join(settings.volume, SHARED.facts));
   const recorded = await readRecordedSettings(settings.volume);
@@ -60,7 +60,7 @@ export async function upload(job: Job, chunkSize = CHUNK_SIZE): Promise<Terminat
       started: factOf(facts, 'STARTED'),
       seconds: Math.round((clock().getTime() - started.getTime()) / 1_000),
       gtidExecuted: factOf(facts, 'GTID_EXECUTED'),
-      fixed: fixedIn(facts),
+      fixed: initOnlyVariablesIn(facts),
       ...(recorded && { settings: recorded }),
       ...lacks,
       ...data,
@@ -72,7 +72,7 @@ export async function upload(job: Job, chunkSize = CHUNK_SIZE): Promise<Terminat
   }
   // If this check fails, the new backup is kept, because other credentials or keys may restore it. Old
   // backups are not pruned then.
-  await readBack(name, job);
+  await assertNewBackupReadable(name, job);
   const { time, bytes, seconds, server, dataBytes, gtidExecuted } = manifest;
   say(
     `backup ${name} is complete: ${formatSize(bytes)} in ${settings.place}, after ${formatDuration(seconds)}`,
@@ -127,7 +127,7 @@ function warningsIn(facts: ServerFacts): readonly string[] {
 type Uploaded = Pick<Manifest, 'dataBytes' | 'bytes' | 'encryption' | 'objects'>;
 
 async function uploadData(
-  { settings, store, say, signal }: Job,
+  { settings, store, say, signal }: BackupJobContext,
   catalogue: Catalogue,
   name: string,
   chunkSize: number,
@@ -139,8 +139,8 @@ async function uploadData(
   const objects: StoredChunk[] = [];
   for await (const chunk of splitStream(progress.through(tarOf(data)), chunkSize)) {
     const object = chunkName(objects.length + 1, key !== undefined);
-    const meter = new Meter();
-    await store.upload(catalogue.key(name, object), meter.through(toStored(chunk, key)), signal);
+    const meter = new SizeAndHashMeter();
+    await store.upload(catalogue.key(name, object), meter.through(encodeChunk(chunk, key)), signal);
     objects.push({ key: object, ...meter.result() });
   }
   const bytes = objects.reduce((sum, object) => sum + object.bytes, 0);
@@ -148,7 +148,7 @@ async function uploadData(
 }
 
 async function cleanUp(
-  job: Job,
+  job: BackupJobContext,
   catalogue: Catalogue,
   facts: ServerFacts,
   name: string,
@@ -165,14 +165,14 @@ async function cleanUp(
 }
 
 const pruneAll = (
-  { settings: { cluster, keep }, store, clock }: Job,
+  { settings: { cluster, keep }, store, clock }: BackupJobContext,
   catalogue: Catalogue,
   facts: ServerFacts,
   signal: AbortSignal,
 ): Promise<Pruned> =>
   prune(
     catalogue,
-    new LogCatalogue(store, cluster),
+    new BinlogCatalogue(store, cluster),
     { keep, executed: factOf(facts, 'GTID_EXECUTED') },
     clock(),
     signal,

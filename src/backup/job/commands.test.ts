@@ -8,7 +8,7 @@ import { BackupBench, FACTS } from '../../../test/support/backup-job.ts';
 import { aSegment, TIMELINE } from '../../../test/support/log-segment.ts';
 import { upload } from '../full/upload.ts';
 import { Catalogue } from '../repository/backup-catalogue.ts';
-import { LogCatalogue } from '../repository/binlog-catalogue.ts';
+import { BinlogCatalogue } from '../repository/binlog-catalogue.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import { fetchBackup } from '../restore/fetch.ts';
 import type { TerminationMessage } from '../status/termination-message.ts';
@@ -196,7 +196,7 @@ describe('old backups', () => {
   test('take the log of the time before them along, in which nobody could begin a restore', async () => {
     await using bench = await benchWithData();
     const { store, settings, signal } = bench.job();
-    const log = new LogCatalogue(store, settings.cluster);
+    const log = new BinlogCatalogue(store, settings.cluster);
     const segments = ['20261210T025900000Z-ab12', '20261210T030000000Z-ab12', '20261213T000000000Z-ab12'];
     for (const name of segments) {
       await store.put(log.key(aSegment({ name })), Buffer.of(1), signal);
@@ -213,7 +213,7 @@ describe('old backups', () => {
   test('of an earlier Mysql stay with their log, unless this one was restored from them', async () => {
     await using bench = await benchWithData();
     const { store, settings, signal } = bench.job();
-    const log = new LogCatalogue(store, settings.cluster);
+    const log = new BinlogCatalogue(store, settings.cluster);
     const later = 'ffffffff-0000-7000-8000-000000000000';
     for (const history of [TIMELINE, later])
       for (const name of ['20261202T040000000Z-ab12', '20261202T050000000Z-ab12'])

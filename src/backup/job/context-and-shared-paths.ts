@@ -2,7 +2,7 @@
 import type { Store } from '../store/store.ts';
 import type { BackupJobSettings } from './settings.ts';
 
-export interface Job {
+export interface BackupJobContext {
   readonly settings: BackupJobSettings;
   readonly store: Store;
   readonly clock: () => Date;

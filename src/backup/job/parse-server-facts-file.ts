@@ -25,7 +25,7 @@ export function factOf(facts: ServerFacts, key: string): string {
 const VARIABLE = 'VAR_';
 
 /** Returns the server variables that are fixed when a data directory is initialized. */
-export const fixedIn = (facts: ServerFacts): Readonly<Record<string, string>> =>
+export const initOnlyVariablesIn = (facts: ServerFacts): Readonly<Record<string, string>> =>
   Object.fromEntries(
     [...facts]
       .filter(([key]) => key.startsWith(VARIABLE))

@@ -6,7 +6,7 @@ import { temporaryFolder } from '../../../test/support/folder.ts';
 import { aMysql, someSettings } from '../../../test/support/settings.ts';
 import { configMap } from '../../controller/desired/config-map.ts';
 import { readConfig } from '../../runtime/config.ts';
-import { passedProxy } from './read-http-proxy-settings.ts';
+import { readHttpProxySettings } from './read-http-proxy-settings.ts';
 
 test("a Job gets the proxy that is set for Jobs, and never the operator's own", () => {
   const address = 'http://127.0.0.1:3128';
@@ -21,6 +21,6 @@ test("a Job gets the proxy that is set for Jobs, and never the operator's own", 
     const { jobProxy } = readConfig(env, undefined);
     const { data = {} } = configMap(aMysql(), undefined, { ...someSettings(), jobProxy });
     for (const [name, content] of Object.entries(data)) writeFileSync(join(mount.path, name), content);
-    assert.deepEqual(passedProxy(join(mount.path, 'job-proxy')), passed);
+    assert.deepEqual(readHttpProxySettings(join(mount.path, 'job-proxy')), passed);
   }
 });

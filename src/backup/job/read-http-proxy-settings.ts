@@ -1,5 +1,6 @@
 /** Reads the HTTP proxy variables that the operator passes to Jobs through the Mysql's ConfigMap. */
 import { existsSync, readFileSync } from 'node:fs';
 
-export const passedProxy = (file = '/etc/mysql-operator/job-proxy'): Readonly<Record<string, string>> =>
-  existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
+export const readHttpProxySettings = (
+  file = '/etc/mysql-operator/job-proxy',
+): Readonly<Record<string, string>> => (existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {});

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { aSegment, TIMELINE } from '../../../test/support/log-segment.ts';
 import { type FakeStore, serveStore } from '../../dev/fakes/store/index.ts';
 import { storeFrom } from '../store/from-env.ts';
-import { LogCatalogue } from './binlog-catalogue.ts';
-import { nameAt, newSegmentName } from './binlog-object-names.ts';
+import { BinlogCatalogue } from './binlog-catalogue.ts';
+import { newSegmentName, segmentNamePrefixAt } from './binlog-object-names.ts';
 import type { Segment } from './segment-index.ts';
 
 const { signal } = new AbortController();
@@ -18,7 +18,7 @@ const hoursAgo = (hours: number): Date => new Date(NOW.getTime() - hours * HOUR)
 async function aLog(hours: readonly number[] = [], timeline = TIMELINE) {
   const fake = await serveStore();
   const store = storeFrom(fake.env);
-  const log = new LogCatalogue(store, { namespace: 'shop', name: 'db' });
+  const log = new BinlogCatalogue(store, { namespace: 'shop', name: 'db' });
   const add = async (begun: Date, fields: Partial<Segment> = {}): Promise<Segment> => {
     const segment = aSegment({ name: newSegmentName(begun, undefined), history: timeline, ...fields });
     await store.put(log.key(segment), Buffer.from('a binlog'), signal);
@@ -37,7 +37,7 @@ test('the names of segments sort by time, also when the clock goes back', () => 
   const first = newSegmentName(NOW, undefined);
   assert.match(first, /^20261218T120000000Z-[0-9a-f]{4}$/);
   assert.equal(newSegmentName(hoursAgo(1), first).slice(0, -5), '20261218T120000001Z');
-  assert.equal(newSegmentName(hoursAgo(-1), first).slice(0, -5), nameAt(hoursAgo(-1)));
+  assert.equal(newSegmentName(hoursAgo(-1), first).slice(0, -5), segmentNamePrefixAt(hoursAgo(-1)));
 });
 
 test('the newest segment is found by one list when it is known about when it was written', async () => {
@@ -50,7 +50,7 @@ test('the newest segment is found by one list when it is known about when it was
 test('the newest segment is found whatever its age, and not one of another timeline or cluster', async () => {
   await using bucket = await aLog([2_000, 1_000]);
   await bucket.add(NOW, { history: LATER_TIMELINE });
-  const beside = new LogCatalogue(bucket.store, { namespace: 'shop', name: 'db-2' });
+  const beside = new BinlogCatalogue(bucket.store, { namespace: 'shop', name: 'db-2' });
   await beside.complete(aSegment({ name: newSegmentName(NOW, undefined) }), signal);
   assert.deepEqual(await bucket.log.newest(TIMELINE, NOW, signal), bucket.segments[1]);
   assert.equal(await bucket.log.newest('0193a2b4-7c00-7000-8000-000000000000', NOW, signal), undefined);

@@ -1,7 +1,7 @@
 /** Lists, reads and prunes the archived binlog segments of one Mysql in the bucket. */
 import type { MysqlRef } from '../../api/names.ts';
 import { type Store, type StoredObject, StoreError } from '../store/store.ts';
-import { INDEX, logFolderOf, nameAt } from './binlog-object-names.ts';
+import { INDEX, logFolderOf, segmentNamePrefixAt } from './binlog-object-names.ts';
 import { readDocument } from './download-json-document.ts';
 import { mapConcurrently } from './map-concurrently.ts';
 import { formatIndex, parseIndex, type Segment } from './segment-index.ts';
@@ -25,7 +25,7 @@ const MAX_TIMELINES = 10_000;
 const MAX_PRUNED_OBJECTS = 120_000;
 
 /** The binlog archive of one Mysql in a store. Methods that access the store throw StoreError. */
-export class LogCatalogue {
+export class BinlogCatalogue {
   readonly #store: Store;
   readonly #folder: string;
 
@@ -98,7 +98,7 @@ export class LogCatalogue {
    * stay. The newest segment also stays at any age, because it records what has been archived.
    */
   async prune(before: Date, signal: AbortSignal, keptTimelines: readonly string[] = []): Promise<void> {
-    const { old, newest } = await this.#begunBefore(nameAt(before), keptTimelines, signal);
+    const { old, newest } = await this.#begunBefore(segmentNamePrefixAt(before), keptTimelines, signal);
     const toDelete = old.filter((key) => stemOf(key) !== newest);
     // Delete the indexes first, so that an interruption leaves no index without its segment.
     for (const keys of [toDelete.filter(isIndex), toDelete.filter((key) => !isIndex(key))])
@@ -153,7 +153,7 @@ export class LogCatalogue {
 
   async *#names(timeline: string, from: Date, signal: AbortSignal): AsyncGenerator<string> {
     const folder = `${this.#folder}${timeline}/`;
-    for await (const { key } of this.#list(folder, signal, folder + nameAt(from))) {
+    for await (const { key } of this.#list(folder, signal, folder + segmentNamePrefixAt(from))) {
       if (isIndex(key)) yield key.slice(folder.length, -INDEX.length);
     }
   }

@@ -8,7 +8,7 @@ export const logFolderOf = (cluster: MysqlRef): string => `${refKey(cluster)}/lo
 export const INDEX = '.json';
 
 /** Returns the name prefix of the segments whose upload began at this time. */
-export const nameAt = (moment: Date): string => moment.toISOString().replace(/[-:.]/g, '');
+export const segmentNamePrefixAt = (moment: Date): string => moment.toISOString().replace(/[-:.]/g, '');
 
 /**
  * Returns a name such as 20261218T052200123Z-ab12: the start time and a random suffix, because two archiver
@@ -16,10 +16,10 @@ export const nameAt = (moment: Date): string => moment.toISOString().replace(/[-
  * segment, even if the clock was set back.
  */
 export function newSegmentName(now: Date, newest: string | undefined): string {
-  const earliest = newest === undefined ? 0 : begunAt(newest) + 1;
-  return `${nameAt(new Date(Math.max(now.getTime(), earliest)))}-${randomBytes(2).toString('hex')}`;
+  const earliest = newest === undefined ? 0 : segmentStartTimeMs(newest) + 1;
+  return `${segmentNamePrefixAt(new Date(Math.max(now.getTime(), earliest)))}-${randomBytes(2).toString('hex')}`;
 }
 
 /** Returns the start time in a segment's name, in milliseconds since 1970. */
-export const begunAt = (name: string): number =>
+export const segmentStartTimeMs = (name: string): number =>
   Date.parse(name.replace(/^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)(\d{3}Z).*$/, '$1-$2-$3T$4:$5:$6.$7'));

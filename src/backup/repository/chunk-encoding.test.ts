@@ -3,7 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { zstdDecompressSync } from 'node:zlib';
 import fc from '../../../test/support/property.ts';
-import { fromStored, Meter, toStored } from './chunk-encoding.ts';
+import { decodeChunk, encodeChunk, SizeAndHashMeter } from './chunk-encoding.ts';
 import { keyFrom } from './encryption.ts';
 
 const KEY = keyFrom(Buffer.from('a key for tests'));
@@ -16,8 +16,8 @@ async function* chunksOf(bytes: Uint8Array, size = 1_000) {
 }
 
 async function stored(plain: Uint8Array, key: typeof KEY | undefined) {
-  const meter = new Meter();
-  const bytes = await buffer(meter.through(toStored(chunksOf(plain), key)));
+  const meter = new SizeAndHashMeter();
+  const bytes = await buffer(meter.through(encodeChunk(chunksOf(plain), key)));
   return { bytes, expected: { key: 'data-00001.tar.zst', ...meter.result() } };
 }
 
@@ -25,7 +25,7 @@ test('a chunk comes back as it went, encrypted or not, in chunks of any size', a
   await fc.assert(
     fc.asyncProperty(contents, keys, fc.integer({ min: 1, max: 100 }), async (plain, key, size) => {
       const { bytes, expected } = await stored(plain, key);
-      assert.deepEqual(await buffer(fromStored(chunksOf(bytes, size), expected, key)), Buffer.from(plain));
+      assert.deepEqual(await buffer(decodeChunk(chunksOf(bytes, size), expected, key)), Buffer.from(plain));
     }),
     { numRuns: 50 },
   );
@@ -40,7 +40,7 @@ test('no changed, cut or longer object passes for the one that was stored', asyn
         const flipped = Buffer.from(bytes);
         flipped[at] = (flipped[at] ?? 0) ^ 1;
         for (const damaged of [flipped, bytes.subarray(0, at), Buffer.concat([bytes, bytes.subarray(at)])])
-          await assert.rejects(buffer(fromStored(chunksOf(damaged), expected, key)));
+          await assert.rejects(buffer(decodeChunk(chunksOf(damaged), expected, key)));
       }),
       { numRuns: 50 },
     );
@@ -63,5 +63,5 @@ test('an error of the source ends the chunk with that error', async () => {
     throw new Error('the disk is gone');
   }
   for (const key of [undefined, KEY])
-    await assert.rejects(buffer(toStored(broken(), key)), /the disk is gone/);
+    await assert.rejects(buffer(encodeChunk(broken(), key)), /the disk is gone/);
 });

@@ -19,7 +19,7 @@ const ZLIB_BUFFER_BYTES = 1 << 17;
 const LEVEL = { [constants.ZSTD_c_compressionLevel]: 1 };
 
 /** Computes the size and SHA-256 of a stream that passes through it. */
-export class Meter {
+export class SizeAndHashMeter {
   readonly #hash = createHash('sha256');
   #bytes = 0;
 
@@ -37,7 +37,7 @@ export class Meter {
   }
 }
 
-export function toStored(plain: Chunks, key: Key | undefined): Chunks {
+export function encodeChunk(plain: Chunks, key: Key | undefined): Chunks {
   const frame = pipeline(plain, createZstdCompress({ params: LEVEL, chunkSize: ZLIB_BUFFER_BYTES }), ignore);
   return key ? encrypted(key, frame) : frame;
 }
@@ -46,12 +46,12 @@ export function toStored(plain: Chunks, key: Key | undefined): Chunks {
  * Decrypts and decompresses a stored object. Throws at the end if its size or hash differs from `expected`,
  * or earlier if it cannot be decoded.
  */
-export async function* fromStored(
+export async function* decodeChunk(
   stored: Chunks,
   expected: StoredChunk,
   key: Key | undefined,
 ): AsyncGenerator<Uint8Array> {
-  const meter = new Meter();
+  const meter = new SizeAndHashMeter();
   const frame = meter.through(stored);
   yield* pipeline(
     key ? decrypted(key, frame) : frame,

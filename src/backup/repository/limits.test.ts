@@ -4,8 +4,8 @@ import { Buckets } from '../../dev/fakes/backup/buckets.ts';
 import type { Store } from '../store/store.ts';
 import { Catalogue } from './backup-catalogue.ts';
 import { newName } from './backup-object-names.ts';
-import { LogCatalogue } from './binlog-catalogue.ts';
-import { nameAt } from './binlog-object-names.ts';
+import { BinlogCatalogue } from './binlog-catalogue.ts';
+import { segmentNamePrefixAt } from './binlog-object-names.ts';
 
 const { signal } = new AbortController();
 const CLUSTER = { namespace: 'shop', name: 'db' };
@@ -26,11 +26,11 @@ test('a manifest or an index that would fill the memory counts as damaged', asyn
   for (const body of [Buffer.alloc(5_000_000, ' '), Buffer.alloc(240_000, '{},')]) {
     const store = inMemory();
     await store.put(`shop/db/backups/${newName(at)}/manifest.json`, body, signal);
-    await store.put(`shop/db/log/a/${nameAt(at)}.json`, body, signal);
+    await store.put(`shop/db/log/a/${segmentNamePrefixAt(at)}.json`, body, signal);
     const backups = new Catalogue(store, CLUSTER);
     const [run = assert.fail()] = await backups.runs(signal);
     await assert.rejects(backups.manifestOf(run, signal), damaged);
-    await assert.rejects(new LogCatalogue(store, CLUSTER).newest('a', at, signal), damaged);
+    await assert.rejects(new BinlogCatalogue(store, CLUSTER).newest('a', at, signal), damaged);
   }
 });
 
@@ -43,7 +43,7 @@ test('a Job sees any number of backups, and the archiver keeps only the newest',
 });
 
 test('a store that always lists from the start is not asked for ever', async () => {
-  const log = new LogCatalogue(listing([`a/${nameAt(at)}.json`]), CLUSTER);
+  const log = new BinlogCatalogue(listing([`a/${segmentNamePrefixAt(at)}.json`]), CLUSTER);
   await assert.rejects(log.timelines(signal), /more than 10000 timelines/);
   await assert.rejects(log.prune(new Date(0), signal), /more than 10000 timelines/);
 });
@@ -56,7 +56,7 @@ test('a pruning that reaches its limit leaves no index without its segment', asy
   ];
   const deleted: string[] = [];
   const store: Store = { ...listing(names), delete: async (key) => void deleted.push(key) };
-  await new LogCatalogue(store, CLUSTER).prune(at, signal);
+  await new BinlogCatalogue(store, CLUSTER).prune(at, signal);
   assert.deepEqual(deleted.sort().slice(-2), [
     'shop/db/log/a/159999.binlog.zst',
     'shop/db/log/a/159999.json',

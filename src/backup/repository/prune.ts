@@ -7,7 +7,7 @@ import { descendsFrom, timelineOf } from '../../mysql/group/timeline-marker-gtid
 import { parseGtidSet } from '../../mysql/gtid.ts';
 import { messageOf } from '../../util/error-message.ts';
 import type { BackupRun, Catalogue } from './backup-catalogue.ts';
-import type { LogCatalogue } from './binlog-catalogue.ts';
+import type { BinlogCatalogue } from './binlog-catalogue.ts';
 import type { Manifest } from './manifest.ts';
 import { expired, windowStart } from './retention.ts';
 
@@ -49,7 +49,7 @@ export interface Retention {
  */
 export async function prune(
   catalogue: Catalogue,
-  log: LogCatalogue,
+  log: BinlogCatalogue,
   { keep, executed }: Retention,
   now: Date,
   signal: AbortSignal,

@@ -79,7 +79,7 @@ export interface Segment {
  * Returns the GTID set that a server has after it has replayed this segment. The archiver need not upload any
  * of these transactions again.
  */
-export const archivedBy = ({ before, added }: Pick<Segment, 'before' | 'added'>): GtidSet =>
+export const gtidsAfterSegment = ({ before, added }: Pick<Segment, 'before' | 'added'>): GtidSet =>
   union(parseGtidSet(before), parseGtidSet(added));
 
 export const formatIndex = (segment: Segment): string => `${JSON.stringify(segment, undefined, 2)}\n`;

@@ -4,9 +4,9 @@ import { timestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
 import { timelineOf, timeOf } from '../../mysql/group/timeline-marker-gtids.ts';
 import { parseGtidSet } from '../../mysql/gtid.ts';
-import type { Job } from '../job/context-and-shared-paths.ts';
-import { LogCatalogue } from '../repository/binlog-catalogue.ts';
-import { fromStored } from '../repository/chunk-encoding.ts';
+import type { BackupJobContext } from '../job/context-and-shared-paths.ts';
+import { BinlogCatalogue } from '../repository/binlog-catalogue.ts';
+import { decodeChunk } from '../repository/chunk-encoding.ts';
 import { decryptingKey, type Key } from '../repository/encryption.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import { LOG_OVERLAP_MS } from '../repository/prune.ts';
@@ -31,15 +31,15 @@ const CHAIN_SETTLE_MS = 5 * 60_000;
 
 /** Reads a Mysql's binlog archive for a restore. Methods that access the store throw StoreError. */
 export class ArchiveReader {
-  readonly #job: Pick<Job, 'settings' | 'store' | 'signal'>;
+  readonly #job: Pick<BackupJobContext, 'settings' | 'store' | 'signal'>;
   readonly #unusable: Unusables;
-  readonly #catalogue: LogCatalogue;
+  readonly #catalogue: BinlogCatalogue;
 
   /** `unusable` names the segments that are known to be damaged. */
-  constructor(job: Pick<Job, 'settings' | 'store' | 'signal'>, unusable: Unusables = new Map()) {
+  constructor(job: Pick<BackupJobContext, 'settings' | 'store' | 'signal'>, unusable: Unusables = new Map()) {
     this.#job = job;
     this.#unusable = unusable;
-    this.#catalogue = new LogCatalogue(job.store, job.settings.cluster);
+    this.#catalogue = new BinlogCatalogue(job.store, job.settings.cluster);
   }
 
   /**
@@ -114,7 +114,7 @@ export class ArchiveReader {
     const { name, bytes, sha256 } = segment;
     const { store, signal } = this.#job;
     const stored = count(store.get(this.#catalogue.key(segment), signal));
-    const content = fromStored(stored, { key: name, bytes, sha256 }, this.keyOf(segment));
+    const content = decodeChunk(stored, { key: name, bytes, sha256 }, this.keyOf(segment));
     return orUnusable(content, name, (why) => `binlog segment ${name} is damaged: ${why}`, signal);
   }
 }

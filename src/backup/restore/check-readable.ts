@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { Permanent } from '../../errors.ts';
 import { parseGtidSet } from '../../mysql/gtid.ts';
-import { type Job, SHARED } from '../job/context-and-shared-paths.ts';
+import { type BackupJobContext, SHARED } from '../job/context-and-shared-paths.ts';
 import { readFacts } from '../job/parse-server-facts-file.ts';
 import { Catalogue } from '../repository/backup-catalogue.ts';
 import { decryptingKey } from '../repository/encryption.ts';
@@ -15,7 +15,10 @@ import { obstacleToOpening } from './server-compatibility.ts';
 /**
  * Throws Permanent unless this Job has the backup's decryption key and a MySQL server that can open the data.
  */
-export async function assertOpens(backup: Manifest, { settings }: Pick<Job, 'settings'>): Promise<void> {
+export async function assertCanOpenBackup(
+  backup: Manifest,
+  { settings }: Pick<BackupJobContext, 'settings'>,
+): Promise<void> {
   decryptingKey(`backup ${backup.name}`, backup.encryption, settings);
   parseGtidSet(backup.gtidExecuted);
   const obstacle = obstacleToOpening(backup, await readFacts(join(settings.volume, SHARED.facts)));
@@ -26,7 +29,10 @@ export async function assertOpens(backup: Manifest, { settings }: Pick<Job, 'set
  * Checks that a new backup is readable: finds it as a restore would, and starts to download one object.
  * Throws Permanent or StoreError.
  */
-export async function readBack(name: string, { settings, store, signal }: Job): Promise<void> {
+export async function assertNewBackupReadable(
+  name: string,
+  { settings, store, signal }: BackupJobContext,
+): Promise<void> {
   const catalogue = new Catalogue(store, settings.cluster);
   const run = await catalogue.backup(name, signal);
   if (!run)
@@ -35,7 +41,7 @@ export async function readBack(name: string, { settings, store, signal }: Job): 
     );
   const backup = await catalogue.manifestOf(run, signal);
   // With `verify`, error messages name the fields of spec.backup instead of spec.restore.
-  await assertOpens(backup, { settings: { ...settings, verify: true } });
+  await assertCanOpenBackup(backup, { settings: { ...settings, verify: true } });
   for (const { key } of backup.objects.slice(-1))
     for await (const _ of store.get(catalogue.key(name, key), signal)) break;
 }

@@ -21,12 +21,12 @@ const isUnwanted = (cutoff: Cutoff, { source, number, committedAt }: Transaction
  * True if a segment with the transactions `added` reaches past the cutoff. `last` is their latest commit
  * time.
  */
-export const isCutIn = (cutoff: Cutoff, added: GtidSet, last: number): boolean =>
-  'before' in cutoff ? isAmong(cutoff.before, added) : last > cutoff.until;
+export const reachesPastCutoff = (cutoff: Cutoff, added: GtidSet, last: number): boolean =>
+  'before' in cutoff ? isGtidInSet(cutoff.before, added) : last > cutoff.until;
 
 /** True if the whole segment is after the cutoff. */
 export const isAfterCutoff = (cutoff: Cutoff, { before, first }: Segment): boolean =>
-  'before' in cutoff ? isAmong(cutoff.before, parseGtidSet(before)) : timeOf(first) > cutoff.until;
+  'before' in cutoff ? isGtidInSet(cutoff.before, parseGtidSet(before)) : timeOf(first) > cutoff.until;
 
 /** The assumed maximum clock skew between two nodes, in milliseconds. */
 const MAX_CLOCK_SKEW_MS = 10 * 60_000;
@@ -35,10 +35,10 @@ const MAX_CLOCK_SKEW_MS = 10 * 60_000;
  * True if a backup's time is so close to the cutoff that it may contain later transactions. The backup's time
  * and the commit times come from different clocks.
  */
-export const mayBeLate = (time: string, cutoff: Cutoff): boolean =>
+export const mayBackupExceedCutoff = (time: string, cutoff: Cutoff): boolean =>
   'until' in cutoff && cutoff.until < (Date.parse(time) + MAX_CLOCK_SKEW_MS) * 1_000;
 
-export const isAmong = (gtid: string, transactions: GtidSet): boolean =>
+export const isGtidInSet = (gtid: string, transactions: GtidSet): boolean =>
   contains(transactions, parseGtidSet(gtid));
 
 /**

@@ -7,19 +7,19 @@ import { readFile, rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Permanent } from '../../errors.ts';
 import { formatGtidSet, parseGtidSet, sameGtids, union } from '../../mysql/gtid.ts';
-import { type Job, SHARED } from '../job/context-and-shared-paths.ts';
+import { type BackupJobContext, SHARED } from '../job/context-and-shared-paths.ts';
 import { formatTerminationMessage } from '../job/format-termination-message.ts';
 import { readFacts } from '../job/parse-server-facts-file.ts';
 import { formatSize, Progress } from '../job/progress.ts';
 import { Catalogue } from '../repository/backup-catalogue.ts';
-import { fromStored } from '../repository/chunk-encoding.ts';
+import { decodeChunk } from '../repository/chunk-encoding.ts';
 import { decryptingKey } from '../repository/encryption.ts';
 import { removeFolder } from '../repository/list-files-to-back-up.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import { unpack } from '../repository/tar.ts';
 import type { TerminationMessage } from '../status/termination-message.ts';
 import { ArchiveReader } from './binlog-archive-reader.ts';
-import { assertOpens } from './check-readable.ts';
+import { assertCanOpenBackup } from './check-readable.ts';
 import { writeSafeLog } from './handle-unsafe-transactions.ts';
 import { describeRestore, planRestore, type RestorePlan } from './plan.ts';
 import { giveUpComparison, planForChecksums } from './plan-to-checksum-gtids.ts';
@@ -37,7 +37,7 @@ const EMPTIED =
  * adopt.sh, it also writes the GTID set that the replay must reach and the termination message to report on
  * success.
  */
-export async function fetchBackup(job: Job): Promise<undefined> {
+export async function fetchBackup(job: BackupJobContext): Promise<undefined> {
   const { settings, say } = job;
   // An earlier pod may have finished the restore and been lost before its success was recorded. Do not fetch
   // again, because the volume may have no room for a second copy.
@@ -71,7 +71,10 @@ export async function fetchBackup(job: Job): Promise<undefined> {
  * retry. Such a target is often a local time written as UTC, and would also restore the mistake that the user
  * wants to undo.
  */
-async function firstRequestedAt({ settings: { volume, targetTime }, clock }: Job): Promise<Date> {
+async function firstRequestedAt({
+  settings: { volume, targetTime },
+  clock,
+}: BackupJobContext): Promise<Date> {
   const file = join(volume, SHARED.asked);
   const [target, time] = existsSync(file) ? (await readFile(file, 'utf8')).split(' ') : [];
   if (time && target === `${targetTime}`) return new Date(time);
@@ -80,11 +83,11 @@ async function firstRequestedAt({ settings: { volume, targetTime }, clock }: Job
   return now;
 }
 
-async function download(found: RestorePlan, job: Job): Promise<void> {
+async function download(found: RestorePlan, job: BackupJobContext): Promise<void> {
   const { settings, say } = job;
   const at = (path: string) => join(settings.volume, path);
   const log = new ArchiveReader(job);
-  await assertOpens(found.backup, job);
+  await assertCanOpenBackup(found.backup, job);
   for (const segment of found.segments) log.keyOf(segment);
   const server = await readFacts(at(SHARED.facts));
   const obstacle = obstacleToReplay(found.segments, server);
@@ -132,7 +135,12 @@ async function download(found: RestorePlan, job: Job): Promise<void> {
   say(message);
 }
 
-async function downloadData(backup: Manifest, copy: string, progress: Progress, job: Job): Promise<void> {
+async function downloadData(
+  backup: Manifest,
+  copy: string,
+  progress: Progress,
+  job: BackupJobContext,
+): Promise<void> {
   const { name, dataBytes } = backup;
   const bytes = await unpack(tarOf(backup, progress, job), copy);
   if (bytes !== dataBytes)
@@ -140,7 +148,11 @@ async function downloadData(backup: Manifest, copy: string, progress: Progress, 
 }
 
 /** Downloads a backup as one tar stream. Each chunk is verified, but only after its last byte was yielded. */
-async function* tarOf(backup: Manifest, progress: Progress, job: Job): AsyncGenerator<Uint8Array> {
+async function* tarOf(
+  backup: Manifest,
+  progress: Progress,
+  job: BackupJobContext,
+): AsyncGenerator<Uint8Array> {
   const { settings, store, signal } = job;
   const { name, objects } = backup;
   const catalogue = new Catalogue(store, settings.cluster);
@@ -148,11 +160,11 @@ async function* tarOf(backup: Manifest, progress: Progress, job: Job): AsyncGene
   for (const object of objects) {
     const stored = progress.through(store.get(catalogue.key(name, object.key), signal));
     const inWords = (why: string) => `backup ${name} is damaged, in ${object.key}: ${why}. ${advice}`;
-    yield* orUnusable(fromStored(stored, object, keyOf(backup, job)), name, inWords, signal);
+    yield* orUnusable(decodeChunk(stored, object, keyOf(backup, job)), name, inWords, signal);
   }
 }
 
-const keyOf = ({ name, encryption }: Manifest, { settings }: Job) =>
+const keyOf = ({ name, encryption }: Manifest, { settings }: BackupJobContext) =>
   decryptingKey(`backup ${name}`, encryption, settings);
 
 /**
@@ -161,7 +173,7 @@ const keyOf = ({ name, encryption }: Manifest, { settings }: Job) =>
  */
 async function fitToVolume(
   plan: RestorePlan,
-  { settings: { volume, verify }, say }: Job,
+  { settings: { volume, verify }, say }: BackupJobContext,
 ): Promise<RestorePlan> {
   const { backup, segments } = plan;
   const { bavail, bsize } = await statfs(volume);

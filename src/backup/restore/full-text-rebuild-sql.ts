@@ -6,9 +6,9 @@
 import type { ListedTable } from '../../mysql/full-text/list-tables.ts';
 import {
   REBUILD_SESSION,
-  rebuildingIndexes,
-  takingStopwords,
-  trialBuilds,
+  rebuildIndexesSql,
+  setStopwordsSql,
+  trialIndexBuildSql,
 } from '../../mysql/full-text/rebuild.ts';
 import { SKIPPED_FILE, tableKey } from '../../mysql/full-text/skipped-rebuilds.ts';
 import { shownTable } from '../../mysql/sql/catalog.ts';
@@ -38,9 +38,9 @@ const orAbort = (statement: string): string => `${unlessSkipped(statement)}; ${E
 function rebuilding({ definition, stopwords, ...table }: ListedTable): string[] {
   if (definition === '') return ["SET @error = 'the table cannot be read'"];
   return [
-    ...(stopwords ? ['SET GLOBAL innodb_ft_server_stopword_table = NULL', takingStopwords(stopwords)] : []),
-    ...trialBuilds(table, definition).flatMap(({ add, drop }) => [orSkip(add), orAbort(drop)]),
-    ...rebuildingIndexes(table, definition).map(orAbort),
+    ...(stopwords ? ['SET GLOBAL innodb_ft_server_stopword_table = NULL', setStopwordsSql(stopwords)] : []),
+    ...trialIndexBuildSql(table, definition).flatMap(({ add, drop }) => [orSkip(add), orAbort(drop)]),
+    ...rebuildIndexesSql(table, definition).map(orAbort),
   ];
 }
 
@@ -49,7 +49,7 @@ function rebuilding({ definition, stopwords, ...table }: ListedTable): string[] 
  * cannot be read, as with a very long name, gets the server's list. Such tables come first, because
  * rebuilding the others clears the server's setting.
  */
-export function scriptFor(tables: readonly ListedTable[]): string {
+export function fullTextRebuildSql(tables: readonly ListedTable[]): string {
   const ordered = tables.toSorted((a, b) => Number(Boolean(a.stopwords)) - Number(Boolean(b.stopwords)));
   const statements = ordered.flatMap((table, index) => [
     `SELECT ${quoteBytes(`rebuilding the full-text indexes of ${shownTable(table)} (${index + 1} of ${tables.length})`)}`,

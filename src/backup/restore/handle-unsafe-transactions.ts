@@ -10,7 +10,7 @@ import {
   lacksRows,
   type UnsafeTransaction,
 } from '../../mysql/binlog/unsafe-to-replay.ts';
-import type { Job } from '../job/context-and-shared-paths.ts';
+import type { BackupJobContext } from '../job/context-and-shared-paths.ts';
 import { removeFolder } from '../repository/list-files-to-back-up.ts';
 import type { Selection } from './cutoff.ts';
 import type { RestorePlan } from './plan.ts';
@@ -37,7 +37,7 @@ export async function writeSafeLog(
   plan: RestorePlan,
   writeLog: (plan: RestorePlan, onUnsafe: (unsafe: UnsafeTransaction) => void) => Promise<Selection>,
   folder: string,
-  { settings, say }: Pick<Job, 'settings' | 'say'>,
+  { settings, say }: Pick<BackupJobContext, 'settings' | 'say'>,
 ): Promise<SafeLog> {
   const first: { lacking?: UnsafeTransaction; doubtful?: UnsafeTransaction } = {};
   const selection = await writeLog(plan, (unsafe) => {

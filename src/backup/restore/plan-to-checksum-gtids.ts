@@ -3,9 +3,9 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseGtidSet } from '../../mysql/gtid.ts';
-import type { Job } from '../job/context-and-shared-paths.ts';
+import type { BackupJobContext } from '../job/context-and-shared-paths.ts';
 import { readChecksums, writeChecksums } from '../job/table-checksums-file.ts';
-import { planExactly, type RestorePlan } from './plan.ts';
+import { planRestoreToGtidSet, type RestorePlan } from './plan.ts';
 import type { Unusables } from './unusable-error.ts';
 
 /**
@@ -21,7 +21,7 @@ const MAX_DELAY_SECONDS = 30;
  * in their file.
  */
 export async function planForChecksums(
-  job: Job,
+  job: BackupJobContext,
   unusable: Unusables,
   sleep = (seconds: number) => pause(seconds * 1_000, undefined, { signal: job.signal }),
 ): Promise<RestorePlan | undefined> {
@@ -31,7 +31,7 @@ export async function planForChecksums(
   const wanted = parseGtidSet(checksums.executed);
   let waited = 0;
   for (let next = FIRST_DELAY_SECONDS; ; next = Math.min(2 * next, MAX_DELAY_SECONDS)) {
-    const plan = await planExactly(job, wanted, unusable);
+    const plan = await planRestoreToGtidSet(job, wanted, unusable);
     if (!('why' in plan)) return plan;
     if (!plan.mayCome || waited >= settings.timeout) {
       await giveUpComparison(job, plan.why + (plan.mayCome ? ` after ${waited} s` : ''));
@@ -43,7 +43,7 @@ export async function planForChecksums(
   }
 }
 
-export async function giveUpComparison({ settings, say }: Job, why: string): Promise<void> {
+export async function giveUpComparison({ settings, say }: BackupJobContext, why: string): Promise<void> {
   say(`the rows will not be compared: ${why}`);
   await writeChecksums(settings.volume, { why });
 }

@@ -4,20 +4,20 @@ import { microTimestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
 import { timelineOf } from '../../mysql/group/timeline-marker-gtids.ts';
 import { contains, type GtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
-import type { Job } from '../job/context-and-shared-paths.ts';
+import type { BackupJobContext } from '../job/context-and-shared-paths.ts';
 import { type BackupRun, Catalogue } from '../repository/backup-catalogue.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import type { Segment } from '../repository/segment-index.ts';
 import { ArchiveReader } from './binlog-archive-reader.ts';
-import { type Cutoff, EVERYTHING, isAmong, type Selection } from './cutoff.ts';
+import { type Cutoff, EVERYTHING, isGtidInSet, type Selection } from './cutoff.ts';
 import {
   inFuture,
+  logEndsBeforeCutoff,
   noBackups,
   noSuchBackup,
   noSuchTransaction,
   tooEarly,
   tooLate,
-  unreachable,
 } from './recovery-target-errors.ts';
 import type { Chain } from './segment-chain.ts';
 import { Unusable, type Unusables } from './unusable-error.ts';
@@ -61,7 +61,7 @@ interface Bucket {
  * Permanent or StoreError if none can.
  */
 export async function planRestore(
-  job: Pick<Job, 'settings' | 'store' | 'signal'>,
+  job: Pick<BackupJobContext, 'settings' | 'store' | 'signal'>,
   requestedAt: Date,
   unusable: Unusables = new Map(),
 ): Promise<RestorePlan> {
@@ -76,7 +76,7 @@ export async function planRestore(
     : upTo(beforeGtid ? { before: beforeGtid } : { until }, bucket);
 }
 
-export interface Unreached {
+export interface UnreachedGtidSet {
   readonly why: string;
   /** True if waiting may help, because the archive may merely be behind. */
   readonly mayCome: boolean;
@@ -86,11 +86,11 @@ export interface Unreached {
  * Plans a restore to exactly the GTID set `only`: the newest backup within that set, and the segments that
  * supply the rest.
  */
-export async function planExactly(
-  job: Pick<Job, 'settings' | 'store' | 'signal'>,
+export async function planRestoreToGtidSet(
+  job: Pick<BackupJobContext, 'settings' | 'store' | 'signal'>,
   only: GtidSet,
   unusable: Unusables = new Map(),
-): Promise<RestorePlan | Unreached> {
+): Promise<RestorePlan | UnreachedGtidSet> {
   const bucket = await bucketOf(job, unusable);
   const backup = await newestWithin(only, bucket);
   if (!backup) return { why: 'no backup of this timeline is older than the checksums', mayCome: false };
@@ -120,7 +120,7 @@ async function newestWithin(wanted: GtidSet, { runs, read }: Bucket): Promise<Ma
 }
 
 async function bucketOf(
-  job: Pick<Job, 'settings' | 'store' | 'signal'>,
+  job: Pick<BackupJobContext, 'settings' | 'store' | 'signal'>,
   unusable: Unusables,
 ): Promise<Bucket> {
   const { settings, store, signal } = job;
@@ -179,7 +179,7 @@ async function upTo(cutoff: Cutoff, { place, runs, read, log, unusable }: Bucket
   // gap past the unusable backup.
   const isShorter = end.is !== 'cut' && passedOver && reached < passedOver.started.getTime() * 1_000;
   if (refused && (why || isShorter)) throw refused;
-  if (why) throw unreachable(cutoff, backup, chain, why, next && (await unlessDamaged(read(next))));
+  if (why) throw logEndsBeforeCutoff(cutoff, backup, chain, why, next && (await unlessDamaged(read(next))));
   if ('before' in cutoff && end.is === 'last') throw noSuchTransaction(cutoff.before, backup, chain);
   const later = next && backup.settings && segments.length > 0 ? await unlessDamaged(read(next)) : undefined;
   return {
@@ -237,7 +237,7 @@ export async function newestBefore<
     const manifest = await read(run);
     const time = Date.parse(manifest.time);
     const isEarly =
-      'until' in cutoff ? time <= until : !isAmong(cutoff.before, parseGtidSet(manifest.gtidExecuted));
+      'until' in cutoff ? time <= until : !isGtidInSet(cutoff.before, parseGtidSet(manifest.gtidExecuted));
     if (isEarly && (!best || time > Date.parse(best.time))) best = manifest;
   }
   return best;

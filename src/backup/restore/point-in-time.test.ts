@@ -16,7 +16,7 @@ import { newTimeline, UNMARKED } from '../../mysql/group/timeline-marker-gtids.t
 import { formatGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import { upload } from '../full/upload.ts';
 import { readChecksums, writeChecksums } from '../job/table-checksums-file.ts';
-import { LogCatalogue } from '../repository/binlog-catalogue.ts';
+import { BinlogCatalogue } from '../repository/binlog-catalogue.ts';
 import { newSegmentName } from '../repository/binlog-object-names.ts';
 import { keyFrom } from '../repository/encryption.ts';
 import type { Segment } from '../repository/segment-index.ts';
@@ -269,7 +269,7 @@ describe('a restore to a moment', () => {
     await using bench = await BackupBench.create();
     const [, second, third] = await aDay(bench);
     const { store, settings, signal } = bench.job();
-    const log = new LogCatalogue(store, settings.cluster);
+    const log = new BinlogCatalogue(store, settings.cluster);
     const reachable = (time: string) =>
       new RegExp(`You can set spec\\.restore\\.targetTime .* to 2026-12-17T${time}Z$`);
     await log.complete({ ...third, added: `${SOURCE}:14-16` }, signal);
@@ -363,7 +363,7 @@ describe('a restore to a moment', () => {
     await backUp(bench, '03:00:41', 9);
     const segment = await archiveAfter(bench, 9, '03:00:41')([written(10, '14:00:00')]);
     const { store, settings, signal } = bench.job();
-    await new LogCatalogue(store, settings.cluster).complete({ ...segment, rawBytes: 10 ** 15 }, signal);
+    await new BinlogCatalogue(store, settings.cluster).complete({ ...segment, rawBytes: 10 ** 15 }, signal);
     await refused(
       bench,
       {},

@@ -5,11 +5,11 @@
  */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { RECOVERY_FILE, recovery } from '../../mysql/full-text/crash-recovery-file.ts';
-import { listingIn } from '../../mysql/full-text/list-tables.ts';
+import { crashRecoveryCodec, RECOVERY_FILE } from '../../mysql/full-text/crash-recovery-file.ts';
+import { parseTableListing } from '../../mysql/full-text/list-tables.ts';
 import { needsRebuild } from '../../mysql/full-text/rebuild.ts';
-import { type Job, SHARED } from '../job/context-and-shared-paths.ts';
-import { scriptFor } from './full-text-rebuild-sql.ts';
+import { type BackupJobContext, SHARED } from '../job/context-and-shared-paths.ts';
+import { fullTextRebuildSql } from './full-text-rebuild-sql.ts';
 
 export interface FullTextPaths {
   readonly volume: string;
@@ -30,15 +30,15 @@ const textIn = (path: string): string => (existsSync(path) ? readFileSync(path, 
 
 export function writeFullTextRebuild(
   { volume, config }: FullTextPaths,
-  { clock, say }: Pick<Job, 'clock' | 'say'>,
+  { clock, say }: Pick<BackupJobContext, 'clock' | 'say'>,
 ): void {
   const at = (path: string) => join(volume, path);
   rmSync(at(SHARED.fullTextRebuild), { force: true });
-  const { lastSpace, tables } = listingIn(textIn(at(SHARED.fullTextTables)));
+  const { lastSpace, tables } = parseTableListing(textIn(at(SHARED.fullTextTables)));
   if (tables.length === 0 || !existsSync(at(SHARED.copy))) return;
   // Record the highest tablespace id before the rebuild. A rebuilt index gets a higher id, so the Mysql's
   // status can later name the tables that were not rebuilt.
-  const record = recovery.write({ at: clock().getTime() / 1_000, lastSpace });
+  const record = crashRecoveryCodec.write({ at: clock().getTime() / 1_000, lastSpace });
   writeFileSync(join(at(SHARED.copy), RECOVERY_FILE), record);
   const attempts = Number(textIn(at(SHARED.fullTextAttempts)));
   if (attempts >= MAX_ATTEMPTS) {
@@ -58,6 +58,6 @@ export function writeFullTextRebuild(
   writeFileSync(at(SHARED.fullTextSettings), `${[...settings, fileAccess].join('\n')}\n`);
   writeFileSync(
     at(SHARED.fullTextRebuild),
-    scriptFor(tables.filter(({ definition }) => definition === '' || needsRebuild(definition))),
+    fullTextRebuildSql(tables.filter(({ definition }) => definition === '' || needsRebuild(definition))),
   );
 }

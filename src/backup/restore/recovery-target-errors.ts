@@ -69,7 +69,7 @@ export const tooLate = (cutoff: Cutoff, { name, time }: Backup): Unusable =>
  * The error for a cutoff that the log after `backup` does not reach. `next` is the following backup, which is
  * offered as an alternative.
  */
-export function unreachable(
+export function logEndsBeforeCutoff(
   cutoff: Cutoff,
   backup: Backup,
   { reached = 0 }: Chain,

@@ -8,7 +8,7 @@ import { microsOf } from '../../api/timestamp.ts';
 import { contains, type GtidSet, parseGtidSet, sameGtids, subtract, union } from '../../mysql/gtid.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import type { Segment } from '../repository/segment-index.ts';
-import { type Cutoff, isAmong, isCutIn, mayBeLate } from './cutoff.ts';
+import { type Cutoff, isGtidInSet, mayBackupExceedCutoff, reachesPastCutoff } from './cutoff.ts';
 
 export interface Chain {
   /** The segments in replay order. */
@@ -77,7 +77,7 @@ export function chainFrom(
       const { segment, added } = next;
       unconnected = unconnected.filter((link) => link.segment !== segment);
       if (contains(base, added)) {
-        if (isCutIn(cutoff, added, micros(segment.last)) && mayBeLate(time, cutoff))
+        if (reachesPastCutoff(cutoff, added, micros(segment.last)) && mayBackupExceedCutoff(time, cutoff))
           return { segments, have, reached, end: { is: 'late' } };
         continue;
       }
@@ -86,7 +86,7 @@ export function chainFrom(
       reached = Math.max(reached ?? 0, last) || undefined;
       segments.push(segment);
       have = union(have, added);
-      if (isCutIn(cutoff, added, last)) return { segments, have, reached, end: { is: 'cut' } };
+      if (reachesPastCutoff(cutoff, added, last)) return { segments, have, reached, end: { is: 'cut' } };
     }
   }
   // The cutoff is exactly the time of the chain's last commit, so a gap after that commit does not matter.
@@ -107,7 +107,7 @@ export function chainFrom(
  */
 function lastAfter(base: GtidSet, { segment: { last, end }, added }: Link): number {
   if (sameGtids(subtract(added, base), added)) return micros(last);
-  return end && !isAmong(end.gtid, base) ? micros(end.committedAt) : 0;
+  return end && !isGtidInSet(end.gtid, base) ? micros(end.committedAt) : 0;
 }
 
 /**

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryFolder } from '../../../test/support/folder.ts';
-import { fixedIn, readFacts } from '../job/parse-server-facts-file.ts';
+import { initOnlyVariablesIn, readFacts } from '../job/parse-server-facts-file.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import { obstacleToOpening } from './server-compatibility.ts';
 
@@ -55,7 +55,7 @@ test('facts are lines of a file; a value may hold an equals sign', async () => {
   writeFileSync(file, 'VERSION=8.4.3\nGTID_EXECUTED=\nVAR_innodb_data_file_path=a=b:12M\n');
   const facts = await readFacts(file);
   assert.equal(facts.get('GTID_EXECUTED'), '');
-  assert.deepEqual(fixedIn(facts), { innodb_data_file_path: 'a=b:12M' });
+  assert.deepEqual(initOnlyVariablesIn(facts), { innodb_data_file_path: 'a=b:12M' });
   assert.throws(() => obstacleToOpening(backupOf('8.4.3'), new Map()), /have no VERSION/);
   await assert.rejects(readFacts(join(folder.path, 'none')), /did the container before this one/);
 });

@@ -1,7 +1,7 @@
 /** Checks, before any download, that the restoring server can open a backup and replay its binary log. */
 
-import { canOpen, stepsBetween } from '../../mysql/upgrade-paths.ts';
-import { factOf, fixedIn, type ServerFacts } from '../job/parse-server-facts-file.ts';
+import { canOpenDataVersion, stepsBetween } from '../../mysql/upgrade-paths.ts';
+import { factOf, initOnlyVariablesIn, type ServerFacts } from '../job/parse-server-facts-file.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import type { Segment } from '../repository/segment-index.ts';
 
@@ -11,12 +11,12 @@ export function obstacleToOpening(
   server: ServerFacts,
 ): string | undefined {
   const version = factOf(server, 'VERSION');
-  if (!canOpen(data, version)) {
+  if (!canOpenDataVersion(data, version)) {
     const [step] = stepsBetween(data, version);
     const advice = step ? `MySQL ${step}, and upgrade afterwards` : `MySQL ${data} or later`;
     return `MySQL ${version} cannot open backup ${name}, which holds data of MySQL ${data}: set spec.image to ${advice}`;
   }
-  const here = fixedIn(server);
+  const here = initOnlyVariablesIn(server);
   const differing = Object.entries(fixed).filter(([variable, value]) => (here[variable] ?? value) !== value);
   if (differing.length === 0) return undefined;
   const [there, now] = [fixed, here].map((values) =>
@@ -34,7 +34,7 @@ export function obstacleToReplay(
   server: ServerFacts,
 ): string | undefined {
   const version = factOf(server, 'VERSION');
-  const newer = segments.find((segment) => !canOpen(segment.server, version));
+  const newer = segments.find((segment) => !canOpenDataVersion(segment.server, version));
   return (
     newer &&
     `MySQL ${version} cannot replay a log of MySQL ${newer.server}: set spec.image to MySQL ${newer.server} or later`

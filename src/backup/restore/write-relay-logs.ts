@@ -13,7 +13,7 @@ import type { UnsafeTransaction } from '../../mysql/binlog/unsafe-to-replay.ts';
 import { formatGtidSet, parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
 import type { Progress } from '../job/progress.ts';
 import type { ArchiveReader } from './binlog-archive-reader.ts';
-import { mayBeLate, Selection } from './cutoff.ts';
+import { mayBackupExceedCutoff, Selection } from './cutoff.ts';
 import type { RestorePlan } from './plan.ts';
 import { tooLate } from './recovery-target-errors.ts';
 import { Unusable } from './unusable-error.ts';
@@ -53,7 +53,7 @@ export async function writeRelayLogs(
         segment.name,
         `binlog segment ${segment.name} is damaged: it has other transactions than its index says`,
       );
-    if (selection.isBaseLate && mayBeLate(backup.time, cutoff)) throw tooLate(cutoff, backup);
+    if (selection.isBaseLate && mayBackupExceedCutoff(backup.time, cutoff)) throw tooLate(cutoff, backup);
   }
   // Save the GTIDs of the transactions that may contain SQL statements, such as DDL. If replay.sh has to
   // filter out non-InnoDB tables, it stops at these transactions, because only they can change a table's

@@ -10,7 +10,7 @@ import type { UnsafeTransaction } from '../../mysql/binlog/unsafe-to-replay.ts';
 import { isGtidSet } from '../../mysql/gtid.ts';
 
 /** The uncompressed size of the backup and log that a restore to the latest point would fetch. */
-export interface Recovery {
+export interface RestoreSize {
   readonly backup: string;
   /** The MySQL version of the server that wrote the backup. */
   readonly server: string;
@@ -37,7 +37,7 @@ export interface ArchiverStatus {
   /** The start time of the last recorded run that archived every pending transaction. */
   readonly at: string;
   /** The size of a restore from the last backup. Absent until the Mysql's status names a backup. */
-  readonly recovery?: Recovery;
+  readonly recovery?: RestoreSize;
   /**
    * The name of the last successful backup, if it is missing from the bucket or damaged. `recovery` is absent
    * then.

@@ -5,7 +5,7 @@
 import { type Mysql, specSize } from '../../api/mysql.ts';
 import { durationOf, millisOf } from '../../api/timestamp.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
-import type { Recovery } from './archiver-status.ts';
+import type { RestoreSize } from './archiver-status.ts';
 
 const MIN_INTERVAL = '1h';
 /**
@@ -35,7 +35,7 @@ export const restoreCapacityBytes = (mysql: Mysql): number =>
  * Returns the time from which log growth makes a backup due, in milliseconds since 1970, or undefined if it
  * makes none due.
  */
-export function growthBackupDueAt(mysql: Mysql, recovery: Recovery | undefined): number | undefined {
+export function growthBackupDueAt(mysql: Mysql, recovery: RestoreSize | undefined): number | undefined {
   const { enabled = true, minInterval = MIN_INTERVAL } = mysql.spec.backup?.onLogGrowth ?? {};
   const { lastSuccessfulBackup: good, lastFailedBackup: bad } = mysql.status?.backup ?? {};
   if (!enabled || !recovery || recovery.backup !== good?.name) return undefined;

@@ -2,9 +2,9 @@
  * The result of a verification with spec.backup.compareRows. Each `time` is when the checksums of the live
  * data were taken.
  */
-import { andMore } from '../../util/abbreviate-list.ts';
+import { abbreviateList } from '../../util/abbreviate-list.ts';
 
-export interface Equal {
+export interface RowsEqualResult {
   readonly time: string;
   readonly tables: number;
   /**
@@ -40,7 +40,7 @@ export function firstNames(names: readonly string[]): readonly string[] {
 
 export function describeTableNames(first: readonly string[], count: number): string {
   if (first.length === 0) return `${count} ${count === 1 ? 'table' : 'tables'}`;
-  return andMore(first, count);
+  return abbreviateList(first, count);
 }
 
 export const describeDifference = ({ backup, time, tables, count }: Difference): string =>

@@ -2,7 +2,7 @@
  * The result of a backup, verification or restore Job, which Kubernetes keeps as the container's termination
  * message. The reconciler reads it from the pod, and so never needs to access the bucket.
  */
-import type { Difference, Equal } from './row-comparison-result.ts';
+import type { Difference, RowsEqualResult } from './row-comparison-result.ts';
 
 export interface BackupDone {
   readonly name: string;
@@ -46,7 +46,7 @@ export interface Verified {
    * Set if the restored rows equal the live data. With spec.backup.compareRows, either this or `notCompared`
    * is set.
    */
-  readonly equal?: Equal;
+  readonly equal?: RowsEqualResult;
   /** The reason why the rows could not be compared. */
   readonly notCompared?: string;
 }

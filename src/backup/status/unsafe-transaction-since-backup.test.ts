@@ -3,14 +3,16 @@ import { test } from 'node:test';
 import { SOURCE } from '../../../test/support/binlog.ts';
 import { newTimeline, UNMARKED } from '../../mysql/group/timeline-marker-gtids.ts';
 import { EMPTY } from '../../mysql/gtid.ts';
-import { unsafeSince } from './unsafe-transaction-since-backup.ts';
+import { unsafeTransactionSince } from './unsafe-transaction-since-backup.ts';
 
 const at = (time: string): string => `2026-12-17T${time}Z`;
 const unsafe = { kind: 'engine', gtid: `${SOURCE}:7`, committedAt: at('13:00:00'), foundAt: at('14:00:00') };
 const archiverStatus = { history: UNMARKED, since: '', last: '', gtids: '', at: '', unsafe };
 const lacks = (time: string, gtidExecuted?: string): boolean =>
-  unsafeSince({ time: at(time), seconds: 60, ...(gtidExecuted && { gtidExecuted }) }, archiverStatus) !==
-  undefined;
+  unsafeTransactionSince(
+    { time: at(time), seconds: 60, ...(gtidExecuted && { gtidExecuted }) },
+    archiverStatus,
+  ) !== undefined;
 
 test('the GTID set of a backup tells whether it has the transaction, whatever its time', () => {
   assert.deepEqual([lacks('15:00:00', `${SOURCE}:1-6`), lacks('12:00:00', `${SOURCE}:1-7`)], [true, false]);

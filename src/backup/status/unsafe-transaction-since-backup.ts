@@ -13,7 +13,7 @@ import type { BackupDone } from './termination-message.ts';
  * Returns the last archived transaction whose replay may not reproduce the original rows. Returns undefined
  * if there is none, or if the backup already contains it, so that a restore need not replay it.
  */
-export function unsafeSince(
+export function unsafeTransactionSince(
   { gtidExecuted, time, seconds }: Pick<BackupDone, 'gtidExecuted' | 'time' | 'seconds'>,
   { unsafe, history: timeline }: ArchiverStatus,
 ): UnsafeTransaction | undefined {

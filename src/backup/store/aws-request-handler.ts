@@ -53,7 +53,7 @@ export interface ExpectedResponse {
   readonly silence?: number;
 }
 
-export class Exchange {
+export class AwsRequestHandler {
   readonly #send: Send;
   readonly #expected: ExpectedResponse;
   readonly #signal: AbortSignal;

@@ -2,7 +2,7 @@
 
 import { credentialsSourceOf, type SettingsOrigin } from './error-advice.ts';
 import type { StoreResponse } from './http-client.ts';
-import { wellFormed } from './response-limits.ts';
+import { asErrorCodeOrRegion } from './response-limits.ts';
 import { StoreError, type StoreFailure } from './store.ts';
 
 /**
@@ -15,7 +15,7 @@ export function azureError(
   origin: SettingsOrigin,
   isSas: boolean,
 ): StoreError {
-  const code = wellFormed(headers['x-ms-error-code']);
+  const code = asErrorCodeOrRegion(headers['x-ms-error-code']);
   const reason = reasonOf(status, code);
   const summary = `${what}: ${status}${code ? ` ${code}` : ''}`;
   const advice = reason === 'refused' && adviceFor(code, origin, isSas);

@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { AzureStore } from './azure.ts';
 import { azureSettings } from './azure-settings.ts';
 import type { SettingsOrigin } from './error-advice.ts';
-import { sender } from './http-client.ts';
+import { createStoreHttpClient } from './http-client.ts';
 import { proxyFrom } from './http-proxy-settings.ts';
 import { S3Store } from './s3.ts';
 import { credentialsFrom } from './s3-credentials.ts';
@@ -59,7 +59,7 @@ export function storeFrom(
   };
   const common = {
     prefix: prefixOf(env.STORE_PREFIX ?? '', origin),
-    send: sender(toStore),
+    send: createStoreHttpClient(toStore),
     origin,
     giveUpAfter: 1_000 * Number(env.STORE_RETRY_SECONDS || GIVE_UP_AFTER_SECONDS),
     part,

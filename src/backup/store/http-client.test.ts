@@ -10,7 +10,7 @@ import { serve } from '../../../test/support/http.ts';
 import { serveStore } from '../../dev/fakes/store/index.ts';
 import { selfSigned } from '../../tools/build/self-signed-certificate.ts';
 import { storeFrom } from './from-env.ts';
-import { sender } from './http-client.ts';
+import { createStoreHttpClient } from './http-client.ts';
 import { StoreError } from './store.ts';
 
 const { signal } = new AbortController();
@@ -19,7 +19,7 @@ const MIB = 1024 * 1024;
 
 test('a server that says nothing is left after the time of silence', async () => {
   await using server = await serve(() => undefined);
-  const answer = sender({ origin })({ ...get(server.url), silence: 50 }, signal);
+  const answer = createStoreHttpClient({ origin })({ ...get(server.url), silence: 50 }, signal);
   await assert.rejects(answer, unavailable(/the connection was idle or too slow for 0.05 s/));
 });
 
@@ -27,7 +27,7 @@ test('so is one that stops in the middle of its answer', async () => {
   await using server = await serve((_, response) => {
     response.writeHead(200, { 'content-length': 10 }).write('half');
   });
-  const answer = await sender({ origin })({ ...get(server.url), silence: 1_000 }, signal);
+  const answer = await createStoreHttpClient({ origin })({ ...get(server.url), silence: 1_000 }, signal);
   await assert.rejects(buffer(answer.body), unavailable(/the connection was idle or too slow for 1 s/));
 });
 
@@ -39,7 +39,7 @@ test('and one whose answer trickles', async () => {
     }
     response.end();
   });
-  const answer = sender({ origin })({ ...get(server.url), silence: 300 }, signal);
+  const answer = createStoreHttpClient({ origin })({ ...get(server.url), silence: 300 }, signal);
   await assert.rejects(
     answer.then(({ body }) => buffer(body)),
     unavailable(/too slow for 0.3 s/),
@@ -50,14 +50,17 @@ test('a server that switches protocols is an error', async () => {
   await using server = await serve((_, response) => {
     response.writeHead(101, { connection: 'upgrade', upgrade: 'websocket' }).end();
   });
-  await assert.rejects(sender({ origin })(get(server.url), signal), unavailable(/switched protocols/));
+  await assert.rejects(
+    createStoreHttpClient({ origin })(get(server.url), signal),
+    unavailable(/switched protocols/),
+  );
 });
 
 test('a body that is shorter than its length is an error', async () => {
   await using server = await serve((_, response) => {
     response.writeHead(200, { 'content-length': 10 }).write('half', () => response.socket?.end());
   });
-  const answer = await sender({ origin })(get(server.url), signal);
+  const answer = await createStoreHttpClient({ origin })(get(server.url), signal);
   await assert.rejects(buffer(answer.body), unavailable(/aborted/));
 });
 
@@ -79,7 +82,7 @@ test('a slow connection has all the time that it needs, in both directions, and 
   });
   const url = new URL(server.url);
   const body = Buffer.alloc(16 * MIB);
-  const answer = await sender({ origin })(
+  const answer = await createStoreHttpClient({ origin })(
     { method: 'PUT', url, headers: {}, body, silence, progress: 1 },
     signal,
   );
@@ -97,7 +100,7 @@ test('a refusal that comes before all was sent is heard', async () => {
     response.writeHead(403).end('no');
   });
   const url = new URL(server.url);
-  const answer = await sender({ origin })(
+  const answer = await createStoreHttpClient({ origin })(
     { method: 'PUT', url, headers: {}, body: Buffer.alloc(64 * MIB) },
     signal,
   );
@@ -110,7 +113,7 @@ test('requests share a connection', async () => {
     sockets.add(request.socket);
     response.end('yes');
   });
-  const send = sender({ origin });
+  const send = createStoreHttpClient({ origin });
   for (let count = 0; count < 3; count += 1) await buffer((await send(get(server.url), signal)).body);
   assert.equal(sockets.size, 1);
 });
@@ -137,12 +140,15 @@ test('a store with a certificate of its own is trusted when its authority is giv
 
 test('https to a server that speaks http is refused at once', async () => {
   await using server = await serve((_, response) => void response.end());
-  await assert.rejects(sender({ origin })(get(server.url.replace('http', 'https')), signal), (error) => {
-    assert.ok(error instanceof StoreError);
-    assert.equal(error.reason, 'refused');
-    assert.match(error.message, /Does it speak TLS\? Correct spec\.backup\.store\.endpoint$/);
-    return true;
-  });
+  await assert.rejects(
+    createStoreHttpClient({ origin })(get(server.url.replace('http', 'https')), signal),
+    (error) => {
+      assert.ok(error instanceof StoreError);
+      assert.equal(error.reason, 'refused');
+      assert.match(error.message, /Does it speak TLS\? Correct spec\.backup\.store\.endpoint$/);
+      return true;
+    },
+  );
 });
 
 const get = (url: string) => ({ method: 'GET', url: new URL(url), headers: {} }) as const;

@@ -67,7 +67,7 @@ const KEEP_ALIVE_MS = 5_000;
 /** A request body is written in pieces of this many bytes, and each piece restarts the idle timeout. */
 const PIECE_BYTES = 256 * 1024;
 
-export function sender(options: SenderOptions): Send {
+export function createStoreHttpClient(options: SenderOptions): Send {
   const { ca, proxy: proxyEnv } = options;
   const secureContext = ca ? createSecureContext({ ca: [...getCACertificates('default'), ca] }) : undefined;
   const agents = {

@@ -3,10 +3,10 @@
  * Identity.
  */
 import { readFile } from 'node:fs/promises';
-import { CLIENT_SETTINGS, Exchange } from './aws-request-handler.ts';
+import { AwsRequestHandler, CLIENT_SETTINGS } from './aws-request-handler.ts';
 import type { Send } from './http-client.ts';
 import { MAX_RESPONSE_BYTES, readAtMost } from './response-limits.ts';
-import { refusedWith } from './s3-errors.ts';
+import { storeErrorWithAdvice } from './s3-errors.ts';
 import { StoreError } from './store.ts';
 
 export interface RoleKeys {
@@ -51,7 +51,7 @@ const cached =
 export const webIdentity = (roleArn: string, tokenFile: string, sts: URL, send: Send): Fetch =>
   cached(`${sts} ${tokenFile} ${roleArn}`, async (signal) => {
     const { fromWebToken } = await import('./aws-sdk.ts');
-    const exchange = new Exchange(send, { silence: IDLE_TIMEOUT_MS }, signal);
+    const exchange = new AwsRequestHandler(send, { silence: IDLE_TIMEOUT_MS }, signal);
     const assume = fromWebToken({
       roleArn,
       roleSessionName: 'mysql-operator',
@@ -62,7 +62,7 @@ export const webIdentity = (roleArn: string, tokenFile: string, sts: URL, send: 
       const { accessKeyId, secretAccessKey, sessionToken, expiration } = await assume();
       return checked(accessKeyId, secretAccessKey, sessionToken, Number(expiration));
     } catch (error) {
-      throw refusedWith(
+      throw storeErrorWithAdvice(
         `assume the role ${roleArn} at ${sts.origin}`,
         exchange.refusalOf(error),
         "Check the role's trust policy, and the service account's annotation eks.amazonaws.com/role-arn",
@@ -86,7 +86,7 @@ export const podIdentity = (tokenFile: string, agent: URL, send: Send): Fetch =>
       const { AccessKeyId, SecretAccessKey, Token, Expiration } = JSON.parse(String(json));
       return checked(AccessKeyId, SecretAccessKey, Token, Date.parse(Expiration));
     } catch {
-      throw refusedWith(
+      throw storeErrorWithAdvice(
         `get credentials from the Pod Identity agent at ${agent.origin}`,
         { status },
         "Check the role's trust policy, and the service account's Pod Identity association",

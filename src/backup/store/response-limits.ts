@@ -35,7 +35,7 @@ export async function readAtMost(
  * Returns the value if it looks like an error code or a region, and otherwise undefined. No other text of a
  * response may appear in a message.
  */
-export const wellFormed = (value: unknown): string | undefined =>
+export const asErrorCodeOrRegion = (value: unknown): string | undefined =>
   typeof value === 'string' && /^[A-Za-z][\w.-]{0,63}$/.test(value) ? value : undefined;
 
 export interface Page<T> {

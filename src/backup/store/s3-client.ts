@@ -1,7 +1,12 @@
 /** Sends commands of the AWS SDK to one bucket. */
 import { createHash } from 'node:crypto';
 import type { S3Client } from '@aws-sdk/client-s3';
-import { CLIENT_SETTINGS, Exchange, type ExpectedResponse, type SdkRequest } from './aws-request-handler.ts';
+import {
+  AwsRequestHandler,
+  CLIENT_SETTINGS,
+  type ExpectedResponse,
+  type SdkRequest,
+} from './aws-request-handler.ts';
 import type { SettingsOrigin } from './error-advice.ts';
 import type { Send, StoreResponse } from './http-client.ts';
 import type { Credentials, Keys } from './s3-credentials.ts';
@@ -53,7 +58,7 @@ export class BucketClient {
     // Fetch the credentials here, because the SDK would fetch them without the abort signal.
     const keys = await credentials(signal);
     if (this.#current?.keys !== keys) this.#current = { keys, client: clientFor(sdk, keys, this.#access) };
-    const exchange = new Exchange(send, expected, signal);
+    const exchange = new AwsRequestHandler(send, expected, signal);
     const options = { abortSignal: signal, exchange };
     try {
       const output = await this.#current.client.send(command(sdk) as never, options);
@@ -84,7 +89,8 @@ function clientFor(sdk: Sdk, keys: Keys, { bucket, region }: BucketAccess): S3Cl
     responseChecksumValidation: 'WHEN_REQUIRED',
     expectContinueHeader: false,
     requestHandler: {
-      handle: (request: SdkRequest, { exchange }: { exchange: Exchange }) => exchange.handle(request),
+      handle: (request: SdkRequest, { exchange }: { exchange: AwsRequestHandler }) =>
+        exchange.handle(request),
     },
   });
   client.middlewareStack.add(

@@ -4,7 +4,7 @@
  * node's role.
  */
 import { credentialsSourceOf, type SettingsOrigin } from './error-advice.ts';
-import { type SenderOptions, sender } from './http-client.ts';
+import { createStoreHttpClient, type SenderOptions } from './http-client.ts';
 import { isHeaderValue, podIdentity, webIdentity } from './iam-roles.ts';
 import { invalidSetting } from './store.ts';
 
@@ -58,13 +58,22 @@ function roleFrom(env: Environment, sts: string, toSts: SenderOptions): Credenti
   const { AWS_ROLE_ARN: arn, AWS_WEB_IDENTITY_TOKEN_FILE: webToken } = env;
   if (arn && webToken) {
     const setting = 'AWS_STS_ENDPOINT';
-    return webIdentity(arn, webToken, addressOf(setting, env[setting] || sts), sender({ ...toSts, setting }));
+    return webIdentity(
+      arn,
+      webToken,
+      addressOf(setting, env[setting] || sts),
+      createStoreHttpClient({ ...toSts, setting }),
+    );
   }
   const setting = 'AWS_CONTAINER_CREDENTIALS_FULL_URI';
   const { [setting]: agent, AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: podToken } = env;
   if (!agent || !podToken) return undefined;
   // Use no proxy: the Pod Identity agent runs on this node, and a proxy must not see the token.
-  const send = sender({ origin: toSts.origin, setting, toTrust: 'Put its CA in NODE_EXTRA_CA_CERTS' });
+  const send = createStoreHttpClient({
+    origin: toSts.origin,
+    setting,
+    toTrust: 'Put its CA in NODE_EXTRA_CA_CERTS',
+  });
   return podIdentity(podToken, addressOf(setting, agent), send);
 }
 

@@ -1,7 +1,7 @@
 /** Converts an error response of S3 or STS to a StoreError. */
 
 import { adviceFor, type SettingsOrigin } from './error-advice.ts';
-import { wellFormed } from './response-limits.ts';
+import { asErrorCodeOrRegion } from './response-limits.ts';
 import { StoreError, type StoreFailure } from './store.ts';
 
 /** The fields of an error response, as the server sent them and not yet validated. */
@@ -17,9 +17,13 @@ export interface ErrorResponse {
  * message.
  */
 export function toStoreError(what: string, refusal: ErrorResponse, origin: SettingsOrigin): StoreError {
-  const code = wellFormed(refusal.code);
+  const code = asErrorCodeOrRegion(refusal.code);
   const notS3Advice = `This is not an S3 response, or too large for one: is ${origin.field}.endpoint right?`;
-  return refusedWith(what, refusal, code ? adviceFor(code, origin, wellFormed(refusal.region)) : notS3Advice);
+  return storeErrorWithAdvice(
+    what,
+    refusal,
+    code ? adviceFor(code, origin, asErrorCodeOrRegion(refusal.region)) : notS3Advice,
+  );
 }
 
 /**
@@ -27,8 +31,12 @@ export function toStoreError(what: string, refusal: ErrorResponse, origin: Setti
  * message quotes no other text of the response, because the endpoint may be a server that the Mysql's owner
  * is not allowed to read.
  */
-export function refusedWith(what: string, refusal: ErrorResponse, advice: string | undefined): StoreError {
-  const code = wellFormed(refusal.code);
+export function storeErrorWithAdvice(
+  what: string,
+  refusal: ErrorResponse,
+  advice: string | undefined,
+): StoreError {
+  const code = asErrorCodeOrRegion(refusal.code);
   const reason = reasonOf(refusal.status, code);
   const summary = `${what}: ${refusal.status}${code ? ` ${code}` : ''}`;
   return new StoreError(

@@ -3,8 +3,8 @@
  * `WRITES` its implementation.
  */
 import type {
-  Announcement,
   Cluster,
+  EventToRecord,
   Identity,
   ImagePatch,
   Kind,
@@ -33,7 +33,7 @@ interface Writes {
   readonly annotate: {
     readonly target: Identity;
     readonly annotations: NonNullable<MetadataPatch['annotations']>;
-    readonly announcement?: Announcement;
+    readonly announcement?: EventToRecord;
   };
   readonly patchMetadata: { readonly target: Identity; readonly marks: MetadataPatch };
   readonly patchSpec: { readonly target: Identity; readonly patch: SpecPatch };

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import { aConvergedStage, REF, type Stage, signal } from '../../../test/support/stage.ts';
-import { ModelMembers } from '../../dev/fakes/mysql/index.ts';
+import { SimulatedMembersClient } from '../../dev/fakes/mysql/index.ts';
 import { Retryable } from '../../errors.ts';
 import { identityOf, type Named } from '../../kubernetes/client-interface.ts';
 import { formatGtidSet } from '../../mysql/gtid.ts';
@@ -154,7 +154,7 @@ describe('an action that fails', () => {
 
   test('with an unexpected error may be tried again', async () => {
     await using stage = await aConvergedStage();
-    class Broken extends ModelMembers {
+    class Broken extends SimulatedMembersClient {
       override async leave(): Promise<void> {
         throw new TypeError('a bug');
       }
@@ -258,7 +258,7 @@ describe('several commands to members', () => {
     await using stage = await aConvergedStage();
     const both = Promise.withResolvers<void>();
     let asked = 0;
-    class Slow extends ModelMembers {
+    class Slow extends SimulatedMembersClient {
       override async leave(): Promise<void> {
         asked += 1;
         if (asked === 2) both.resolve();

@@ -7,7 +7,7 @@
 import { statefulSetName } from '../../api/names.ts';
 import { type Failure, Permanent, Retryable } from '../../errors.ts';
 import type { EndedSessions } from '../../mysql/activity/end-overdue-sessions.ts';
-import { switchIn } from '../../mysql/config/validate-and-render-options.ts';
+import { booleanOptionIn } from '../../mysql/config/validate-and-render-options.ts';
 import { PREEMPTIVE_GC } from '../../mysql/group/certification-gc.ts';
 import { memberOf } from '../../mysql/member-from-pod.ts';
 import { messageOf } from '../../util/error-message.ts';
@@ -115,7 +115,7 @@ function commandContextOf(
     members,
     access,
     all: pods.flatMap((pod) => memberOf(mysql, pod) ?? []),
-    preemptiveGc: switchIn(mysql.spec.config, PREEMPTIVE_GC) ?? true,
+    preemptiveGc: booleanOptionIn(mysql.spec.config, PREEMPTIVE_GC) ?? true,
     namesOfTenants: () => readNamesOfTenants(mysql, cluster, signal),
     isAdminPortOpen: (member) => isAdminPortOpen(member, observed, { members, cluster }, signal),
   };

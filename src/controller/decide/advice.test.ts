@@ -3,16 +3,16 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, type ClusterBuilder, gtids, ownGtids } from '../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import type { Channel } from '../../mysql/agent-protocol/follower-channel-status-codec.ts';
-import { followerGroupName, promotionSource } from '../../mysql/group/follower-group-uuids.ts';
-import { whyBroken } from '../features/follow/decide-replication-error-messages.ts';
+import type { FollowerChannelStatus } from '../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import { followerGroupName, promotionGtidUuid } from '../../mysql/group/follower-group-uuids.ts';
+import { replicationErrorMessage } from '../features/follow/decide-replication-error-messages.ts';
 
 const DESTROYS = /delete (the|this|these|their) (Mysql|volume)|accept-data-loss|\/rebuild/i;
 
 const follow = { host: 'old', credentialsSecret: 'old' };
 const said = (cluster: ClusterBuilder) => cluster.decide().decision.message;
-const broken = (state: Channel['state'], error = '') =>
-  whyBroken(
+const broken = (state: FollowerChannelStatus['state'], error = '') =>
+  replicationErrorMessage(
     {
       state,
       error,
@@ -26,7 +26,7 @@ const broken = (state: Channel['state'], error = '') =>
   );
 const out = () => aCluster().bootstrapped().offline(0).offline(1).offline(2).unavailable(60);
 const errant = () => aCluster().inView('v', [0, 1], { primary: 0 }).offline(2, ownGtids(2, '1'));
-const PROMOTED = `${gtids('1-10')},${promotionSource(followerGroupName('mysql-uid'))}:1`;
+const PROMOTED = `${gtids('1-10')},${promotionGtidUuid(followerGroupName('mysql-uid'))}:1`;
 const GONE = { 'db-0': 'gone', 'db-1': 'gone', 'db-2': 'claim-2-uid' };
 
 const ADVICE: Readonly<Record<string, readonly [message: () => string, harmless: RegExp, loss: RegExp]>> = {

@@ -99,7 +99,7 @@ export const resumeWrites = (facts: Facts): readonly Action[] =>
  * primary accepts writes again. Its GTID set is dropped as soon as a primary runs, because the set is no
  * longer final.
  */
-export function keptShutdown(facts: Facts): ShutdownRecord | undefined {
+export function retainedShutdownRecord(facts: Facts): ShutdownRecord | undefined {
   const { primary, replicas, observed } = facts;
   const live = observed.mysql.status?.shutdown;
   if (!live || !primary || replicas === 0) return live;

@@ -21,7 +21,7 @@ import { switchingOver } from './switching-over.ts';
  * replaced meanwhile. Owned objects are still written, because a correction reaches the members through the
  * ConfigMap.
  */
-export const configuring: Rule = (facts) => {
+export const awaitingConfigValidation: Rule = (facts) => {
   const behind = facts.staying
     .filter(({ config }) => config?.is === 'pending' || config?.is === 'refused')
     // Do not wait for an outdated pod whose agent is failing, because replacing the pod may repair the agent.

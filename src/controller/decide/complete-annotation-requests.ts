@@ -3,7 +3,7 @@
  * facts/annotation-requests.ts).
  */
 
-import { type Requests, unusedValue } from '../../api/consent-annotations.ts';
+import { type Requests, withUnusedSuffix } from '../../api/consent-annotations.ts';
 import { isSourceDeclaredLost } from '../../api/follower-promotion.ts';
 import { isPromoted } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
@@ -11,24 +11,25 @@ import { identityOf } from '../../kubernetes/client-interface.ts';
 import type { Action } from '../actions/action.ts';
 import { objectOf } from '../actions/kubernetes-writes.ts';
 import { isCommand } from '../actions/member-commands.ts';
-import { withDone } from '../facts/annotation-requests.ts';
+import { withRequestsMarkedDone } from '../facts/annotation-requests.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isRequestServed } from '../facts/rebuild-eligibility.ts';
-import { followKeys } from '../features/follow/desired.ts';
-import { isAcceptanceOver } from './unsafe-settings.ts';
+import { followConfigMapEntries } from '../features/follow/desired.ts';
+import { canRemoveUnloggedAcceptance } from './unsafe-settings.ts';
 
 /** Returns the new value of status.requests, with the completed requests marked as done. */
-export function requestsAfter(facts: Facts): Requests {
+export function withCompletedRequests(facts: Facts): Requests {
   const { group, online, rebuildRequest, differing, requests, size, sizeBeforeStop, observed } = facts;
   if (requests.present.length === 0) return requests;
   const rebuilt =
     isRequestServed(facts) || online.some((one) => one.name === rebuildRequest && !differing.includes(one));
-  const awaitsPromotion = isSourceDeclaredLost(observed.mysql) && followKeys(observed.mysql) !== undefined;
+  const awaitsPromotion =
+    isSourceDeclaredLost(observed.mysql) && followConfigMapEntries(observed.mysql) !== undefined;
   const isAtRest = sizeBeforeStop !== undefined && (size === 0 || observed.sleepRecord !== undefined);
-  return withDone(requests, [
+  return withRequestsMarkedDone(requests, [
     ...((group || isAtRest) && !awaitsPromotion ? [ANNOTATION.acceptDataLoss] : []),
     ...(isPromoted(observed.mysql) ? [ANNOTATION.acceptDifferences] : []),
-    ...(isAcceptanceOver(facts) ? [ANNOTATION.acceptUnloggedWrites] : []),
+    ...(canRemoveUnloggedAcceptance(facts) ? [ANNOTATION.acceptUnloggedWrites] : []),
     ...(rebuilt ? [ANNOTATION.rebuild] : []),
   ]);
 }
@@ -46,7 +47,7 @@ export const ignoredRequestWarnings = ({
     .map(
       ({ annotation }) =>
         `The annotation ${annotation} is ignored, as it may be left over from an earlier request: remove it, also from the manifest.` +
-        ` To ask again, set it to ${unusedValue(annotation, annotations[annotation] ?? '', used)}.`,
+        ` To ask again, set it to ${withUnusedSuffix(annotation, annotations[annotation] ?? '', used)}.`,
     );
 
 /**

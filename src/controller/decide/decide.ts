@@ -8,13 +8,17 @@ import type { State } from '../../api/reasons.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import type { DesiredSettings } from '../desired/operator-settings-types.ts';
 import type { Facts } from '../facts/facts.ts';
-import { agentSentences } from '../features/agent/decide-failing.ts';
+import { failingAgentMessages } from '../features/agent/decide-failing.ts';
 import { agentRollout } from '../features/agent/decide-rollout.ts';
 import { agentWarnings } from '../features/agent/decide-unparsable-value-warnings.ts';
 import { lagMessage } from '../features/lag/decide.ts';
 import { digestWarnings, memoryTableWarnings } from '../features/unlogged/decide.ts';
-import { keptShutdown, resumeWrites } from './archive-before-shutdown.ts';
-import { copyUsedRequests, ignoredRequestWarnings, requestsAfter } from './complete-annotation-requests.ts';
+import { resumeWrites, retainedShutdownRecord } from './archive-before-shutdown.ts';
+import {
+  copyUsedRequests,
+  ignoredRequestWarnings,
+  withCompletedRequests,
+} from './complete-annotation-requests.ts';
 import { configWarnings } from './config-warnings.ts';
 import type { Decision } from './decision.ts';
 import { deferForSessions } from './delay-changes-for-sessions.ts';
@@ -23,12 +27,12 @@ import { idleLockWarnings } from './idle-lock-warnings.ts';
 import { databaseWarnings } from './missing-database-warnings.ts';
 import { hasCompletedAnnotations, nonDisruptiveActions } from './non-disruptive-steps.ts';
 import { rebuildsAfter, rebuildWarnings } from './rebuilding.ts';
-import { stateOf } from './report-planned-start.ts';
+import { stateConsideringPlannedStart } from './report-planned-start.ts';
 import { requeueOf } from './requeue.ts';
 import { rootWarnings } from './root-login-warnings.ts';
 import { firstOf } from './rule-types.ts';
 import { rules } from './rules.ts';
-import { policyHint } from './unreachable-member-messages.ts';
+import { networkPolicyHint } from './unreachable-member-messages.ts';
 import { unsafeSentences } from './unsafe-settings.ts';
 
 function warningsFor(state: State, facts: Facts): readonly string[] {
@@ -44,7 +48,7 @@ function warningsFor(state: State, facts: Facts): readonly string[] {
     ];
   const { isOfSleep, stopsMembers, namesUnsafe } = TRAITS[state];
   return [
-    ...(isOfSleep || stopsMembers ? [] : policyHint(facts)),
+    ...(isOfSleep || stopsMembers ? [] : networkPolicyHint(facts)),
     ...(namesUnsafe ? unsafeSentences(facts) : []),
   ];
 }
@@ -53,7 +57,7 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
   const conclusion = firstOf(rules, facts);
   if (!conclusion)
     throw new Error('no rule matches: the last ones cover every cluster with and without a group');
-  const state = stateOf(conclusion, facts);
+  const state = stateConsideringPlannedStart(conclusion, facts);
   const {
     message,
     unsure = false,
@@ -64,7 +68,7 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
   } = conclusion;
   const { membership = facts.membership, transitional: isUnderWay } = conclusion;
   const isRebuilding = actions.some((action) => action.do === 'rebuild');
-  const shutdown = conclusion.shutdown ?? keptShutdown(facts);
+  const shutdown = conclusion.shutdown ?? retainedShutdownRecord(facts);
   const resumed = conclusion.shutdown || allowedWork === 'none' ? [] : resumeWrites(facts);
   const transitional = isUnderWay || facts.awaitsController || hasCompletedAnnotations(facts, allowedWork);
   const agents = agentRollout(facts, conclusion);
@@ -76,7 +80,7 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
     ...actions,
   ]);
   const rebuilds = rebuildsAfter(facts, conclusion);
-  const requests = requestsAfter(facts);
+  const requests = withCompletedRequests(facts);
   const copies = allowedWork === 'all' ? copyUsedRequests(facts, sessions.actions) : [];
   // Append only the sentences that the message lacks, because a rule may reuse the previous status message.
   const sentences = [
@@ -85,7 +89,7 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
     ...sessions.messages,
     ...idleLockWarnings(facts),
     ...warningsFor(state, facts),
-    ...agentSentences(facts),
+    ...failingAgentMessages(facts),
     lagMessage(facts),
   ].filter((sentence) => !message.includes(sentence));
   return {

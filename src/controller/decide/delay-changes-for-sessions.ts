@@ -150,7 +150,7 @@ const endingSentences = ({ view, overdue }: Judged): readonly string[] =>
  */
 function handoverSentences(facts: Facts, gracePeriod: number): readonly string[] {
   const { primary, online } = facts;
-  const ended = endedByAgents(facts);
+  const ended = sessionsEndedByAgents(facts);
   if (ended.length > 0 || !primary?.deleting || !primary.agent || online.length < 2) return ended;
   const { awaited } = classifySessions(primary.report?.activities ?? [], 'demotion', {
     gracePeriod,
@@ -163,7 +163,7 @@ function handoverSentences(facts: Facts, gracePeriod: number): readonly string[]
     : [];
 }
 
-export const endedByAgents = ({ memberViews }: Facts): readonly string[] =>
+export const sessionsEndedByAgents = ({ memberViews }: Facts): readonly string[] =>
   memberViews.flatMap(
     ({ deleting, report }) => (deleting && readValue(report?.agent, 'ended_sessions')) || [],
   );

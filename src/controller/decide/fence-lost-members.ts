@@ -5,7 +5,7 @@
 import { ANNOTATION } from '../../api/names.ts';
 import { contains } from '../../mysql/gtid.ts';
 import type { Action } from '../actions/action.ts';
-import { changeTo } from '../desired/object-change.ts';
+import { objectChangeFor } from '../desired/object-change.ts';
 import type { Membership } from '../desired/operator-settings-types.ts';
 import { isOurs } from '../desired/owner-references.ts';
 import { type Claim, declaredLostNames } from '../facts/claims-and-lost-data.ts';
@@ -134,6 +134,6 @@ export function revokeRouting(
   const marked = declaredLostNames(claims);
   const pods = live?.rules?.find(({ resources }) => resources?.includes('pods'))?.resourceNames ?? [];
   if (!live || !isOurs(mysql, live) || !pods.some((name) => marked.includes(name))) return [];
-  const change = changeTo(mysql, 'Role', agentRole(mysql, membership, marked), live);
+  const change = objectChangeFor(mysql, 'Role', agentRole(mysql, membership, marked), live);
   return change ? [{ ...change, optional: true }] : [];
 }

@@ -10,15 +10,20 @@ import type { State } from '../../api/reasons.ts';
 import { firstTimeline, newTimeline, timelineOf, UNMARKED } from '../../mysql/group/timeline-marker-gtids.ts';
 import { contains, formatGtidSet, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import type { StartKind } from '../../mysql/members-interface.ts';
-import { type Facts, recordOf } from '../facts/facts.ts';
-import { isRepeatedlyRefused, mustWait } from '../facts/join-backoff.ts';
+import { type Facts, newBootstrapRecord } from '../facts/facts.ts';
+import { isInJoinBackoff, isRepeatedlyRefused } from '../facts/join-backoff.ts';
 import type { RespondingMember } from '../facts/member-view.ts';
 import { isWaking } from '../features/sleep/facts.ts';
 import { markLostVolumes } from './fence-lost-members.ts';
-import { AFTER_TOTAL_LOSS, acceptLossOf, names, troubles } from './message-parts.ts';
+import {
+  AFTER_TOTAL_LOSS,
+  acceptDataLossInstruction,
+  describeMemberProblems,
+  names,
+} from './message-parts.ts';
 import { adviceOnMissing } from './missing-member-advice.ts';
 import { stateWithoutGroup } from './not-bootstrapped.ts';
-import { replace } from './rolling-out.ts';
+import { replaceMemberPod } from './rolling-out.ts';
 import type { Rule } from './rule-types.ts';
 import { isStartingReplication, startsStandalone } from './standalone.ts';
 import { unknownAvailability } from './unreachable-member-messages.ts';
@@ -33,7 +38,7 @@ export const awaitingUnresponsiveMembers: Rule = (facts) => {
   const why = isWaking(facts.observed) ? 'The members start after their sleep' : `${finding} Still missing`;
   return {
     state: 'FullOutage',
-    message: `${why}: ${troubles(facts.unresponsive)}.${wayOut}`,
+    message: `${why}: ${describeMemberProblems(facts.unresponsive)}.${wayOut}`,
     transitional,
   };
 };
@@ -51,7 +56,7 @@ export const busyMembers: Rule = (facts) => {
     ? undefined
     : {
         state: stateWithoutGroup(facts),
-        message: `Waiting for ${names(busy)}: a clone or a deletion is under way.${cloning.length > 0 ? ` ${troubles(cloning)}.` : ''}`,
+        message: `Waiting for ${names(busy)}: a clone or a deletion is under way.${cloning.length > 0 ? ` ${describeMemberProblems(cloning)}.` : ''}`,
         transitional: true,
       };
 };
@@ -64,7 +69,7 @@ export const busyMembers: Rule = (facts) => {
 export const lostWrites: Rule = (facts) => {
   const { lost = [], isEmpty } = facts.bootstrapPlan ?? {};
   if (lost.length === 0) return undefined;
-  const acceptance = acceptLossOf(facts, lost);
+  const acceptance = acceptDataLossInstruction(facts, lost);
   const message = isEmpty
     ? `The data of this Mysql are gone: no volume in the cluster holds any. ${restoreAdvice(facts)} To begin with an empty database instead, ${acceptance}.`
     : `The last writes may have been on ${names(lost)} alone, whose data is gone. A restore of the backup under another name may still have them. To go on with what the others hold, and lose those writes, ${acceptance}.`;
@@ -81,7 +86,7 @@ function restoreAdvice({ spec, observed }: Facts): string {
 }
 
 /** Matches if there is no candidate for the bootstrap, because no member responds with usable data. */
-export const nothingLeft: Rule = (facts) => {
+export const noBootstrapCandidate: Rule = (facts) => {
   if (facts.bootstrapPlan?.counted.length !== 0) return undefined;
   const half = facts.members.filter((view) => view.halfCloned);
   const unasked = facts.claims.filter(
@@ -115,7 +120,7 @@ export const divergedMembers: Rule = (facts) => {
   );
   return {
     state: stateWithoutGroup(facts),
-    message: `No member has every transaction: ${lacks.join('; ')}. Save what you need from each. To go on and lose what only some members hold, name those members: ${acceptLossOf(facts, [{ name: '<member>,…' }])}.`,
+    message: `No member has every transaction: ${lacks.join('; ')}. Save what you need from each. To go on and lose what only some members hold, name those members: ${acceptDataLossInstruction(facts, [{ name: '<member>,…' }])}.`,
     transitional: false,
   };
 };
@@ -157,7 +162,7 @@ export const choosingBootstrapMember: Rule = (facts) => {
     message: `${bootstrapMember.name} has every transaction and is chosen to bootstrap the group.`,
     transitional: true,
     bootstrap: {
-      ...recordOf(bootstrapMember.report, facts.at),
+      ...newBootstrapRecord(bootstrapMember.report, facts.at),
       ...(timeline ? { history: timeline } : {}),
       ...(standalone ? { standalone } : {}),
       ...(record?.growth ? { growth: record.growth } : {}),
@@ -192,16 +197,16 @@ function isBehindArchive({ archive }: Facts, transactions: GtidSet): boolean {
  * Replication rejects a setting. A pod with an old template is replaced, because the new template may fix the
  * cause. Otherwise the bootstrap is retried with backoff.
  */
-export const refusedStart: Rule = (facts) => {
+export const bootstrapKeepsFailing: Rule = (facts) => {
   const bootstrapMember = facts.bootstrapPlan?.bootstrapMember;
   if (!bootstrapMember || !isRefused(bootstrapMember, facts)) return undefined;
   if (bootstrapMember.isNewest === false)
-    return replace(bootstrapMember, 'cannot bootstrap the group and is outdated: replacing it');
+    return replaceMemberPod(bootstrapMember, 'cannot bootstrap the group and is outdated: replacing it');
   return {
     state: stateWithoutGroup(facts),
-    message: `${facts.bootstrapRecord?.standalone ? 'The standalone server cannot start' : 'The group cannot be bootstrapped'}: ${troubles([bootstrapMember])}. Retrying every few minutes.`,
+    message: `${facts.bootstrapRecord?.standalone ? 'The standalone server cannot start' : 'The group cannot be bootstrapped'}: ${describeMemberProblems([bootstrapMember])}. Retrying every few minutes.`,
     transitional: false,
-    actions: mustWait(bootstrapMember.report) ? [] : [bootstrap(bootstrapMember, facts)],
+    actions: isInJoinBackoff(bootstrapMember.report) ? [] : [bootstrap(bootstrapMember, facts)],
   };
 };
 
@@ -220,11 +225,11 @@ export const startingGroup: Rule = (facts) => {
 
 /**
  * Returns a sentence on the last failed start, if there is one. Without it, a start that fails slowly would
- * show no error for minutes, until `refusedStart` matches.
+ * show no error for minutes, until `bootstrapKeepsFailing` matches.
  */
 const lastFailure = (bootstrapMember: RespondingMember, facts: Facts): string =>
   bootstrapMember.report.refused?.failed === kindOfStart(facts)
-    ? ` The last attempt failed: ${troubles([bootstrapMember])}.`
+    ? ` The last attempt failed: ${describeMemberProblems([bootstrapMember])}.`
     : '';
 
 const kindOfStart = ({ bootstrapRecord }: Facts): StartKind =>

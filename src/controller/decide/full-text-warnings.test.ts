@@ -2,12 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, gtids } from '../../../test/support/cluster.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
-import { recoveredTables } from '../../mysql/agent-protocol/incomplete-full-text-indexes-codec.ts';
+import { incompleteFullTextTables } from '../../mysql/agent-protocol/incomplete-full-text-indexes-codec.ts';
 import { factsOf } from '../facts/facts.ts';
 import { fullTextWarnings } from './full-text-warnings.ts';
 
 const afterCrash = {
-  recovered_full_text: recoveredTables.write({ count: 3, tables: [{ schema: 'blog', name: 'posts' }] }),
+  recovered_full_text: incompleteFullTextTables.write({
+    count: 3,
+    tables: [{ schema: 'blog', name: 'posts' }],
+  }),
 };
 const warningOf = (spec: Partial<MysqlSpec>, agent = afterCrash) =>
   fullTextWarnings(factsOf(aCluster(spec).online().offline(2, gtids('1-10'), { agent }).observed())).join();
@@ -32,7 +35,7 @@ test('the warning says why a restore has skipped a table', () => {
     { schema: 'blog', name: 'tags' },
   ];
   assert.match(
-    warningOf({}, { recovered_full_text: recoveredTables.write({ count: 2, tables }) }),
+    warningOf({}, { recovered_full_text: incompleteFullTextTables.write({ count: 2, tables }) }),
     /blog\.tags\. The restore could not rebuild blog\.posts \(error 1114: it is full\)\. To rebuild/,
   );
 });

@@ -5,7 +5,7 @@
 import { isFollower } from '../../api/mysql.ts';
 import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts';
 import { shownTable } from '../../mysql/sql/catalog.ts';
-import { andMore } from '../../util/abbreviate-list.ts';
+import { abbreviateList } from '../../util/abbreviate-list.ts';
 import type { Facts } from '../facts/facts.ts';
 import { names } from './message-parts.ts';
 
@@ -29,6 +29,6 @@ export function fullTextWarnings({ name, members, observed }: Facts): readonly s
     ? 'Rebuild the indexes on the source, or after the promotion with'
     : 'To rebuild the indexes:';
   return [
-    `After a crash or a clone, full-text searches on ${names(found)} may miss rows of ${andMore(tables.slice(0, MAX_NAMED), total)}.${ofRestore} ${where} kubectl mysql rebuild-full-text ${name}. A READ ONLY database must be made writable for that.`,
+    `After a crash or a clone, full-text searches on ${names(found)} may miss rows of ${abbreviateList(tables.slice(0, MAX_NAMED), total)}.${ofRestore} ${where} kubectl mysql rebuild-full-text ${name}. A READ ONLY database must be made writable for that.`,
   ];
 }

@@ -1,7 +1,7 @@
 /** The rule for the state Hibernating, which stops all members when `spec.size` is 0. */
 
 import { shutdownStep } from './archive-before-shutdown.ts';
-import { names, troubles } from './message-parts.ts';
+import { describeMemberProblems, names } from './message-parts.ts';
 import type { Rule } from './rule-types.ts';
 
 /**
@@ -38,7 +38,7 @@ export const hibernating: Rule = (facts) => {
   const stuck = memberViews.filter((view) => view.stuck);
   return {
     state: 'Hibernating',
-    message: `Waiting for ${names(memberViews)} to end${stuck.length > 0 ? `: ${troubles(stuck)}` : ''}.`,
+    message: `Waiting for ${names(memberViews)} to end${stuck.length > 0 ? `: ${describeMemberProblems(stuck)}` : ''}.`,
     transitional: stuck.length < memberViews.length,
   };
 };

@@ -2,7 +2,7 @@
 
 import { quantity } from '../../kubernetes/quantity.ts';
 import { unsafeByName } from '../../mysql/config/unsafe-settings.ts';
-import { refusedConfig, unsafeEntries } from '../../mysql/config/validate-and-render-options.ts';
+import { configValidationErrors, unsafeEntries } from '../../mysql/config/validate-and-render-options.ts';
 import { upgradeObstacle } from '../../mysql/upgrade-paths.ts';
 import { ipAddress } from '../desired/certificate-names.ts';
 import { isEnoughMemory, MIN_MEMORY, MIN_STANDALONE_MEMORY } from '../desired/minimum-memory.ts';
@@ -10,7 +10,7 @@ import { podTemplateConflicts } from '../desired/pod-template-conflicts.ts';
 import { metadataErrors } from '../desired/validate-metadata.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isRolledOut } from '../facts/unsafe-settings.ts';
-import { refusedFollow } from '../features/follow/decide-invalid-spec.ts';
+import { followSpecErrors } from '../features/follow/decide-invalid-spec.ts';
 import { firstOf, type Rule } from './rule-types.ts';
 
 /**
@@ -19,7 +19,7 @@ import { firstOf, type Rule } from './rule-types.ts';
  * such as reserved variables. Owned objects are not written, but the other non-disruptive steps continue. If
  * the cluster has lost its group, the `outage` rules still recover it.
  */
-export const invalidUnless =
+export const invalidSpecRule =
   (outage: readonly Rule[]): Rule =>
   (facts) => {
     const errors = specErrors(facts);
@@ -73,10 +73,10 @@ function specErrors(facts: Facts): readonly string[] {
       );
   return [
     ...errors,
-    ...refusedFollow(facts),
+    ...followSpecErrors(facts),
     ...refusedUpgrade(facts),
     ...refusedMemory(facts),
-    ...refusedConfig(spec.config),
+    ...configValidationErrors(spec.config),
     ...refusedUnsafe(facts),
     ...podTemplateConflicts(facts.observed.mysql),
     ...metadataErrors(spec),
@@ -119,7 +119,7 @@ function refusedMemory({ spec, memoryLimit, bootstrapRecord, standalone }: Facts
  * leads to the state Unsafe instead, because Invalid would stop all updates of the owned objects.
  */
 function refusedUnsafe(facts: Facts): readonly string[] {
-  const named = refusedFollow(facts).join();
+  const named = followSpecErrors(facts).join();
   return unsafeEntries(facts.spec.config)
     .filter((entry) => !isRolledOut(entry, facts.observed))
     .filter(({ line }) => !named.includes(`spec.config.${line.split(' ')[0]} `))

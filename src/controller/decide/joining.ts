@@ -3,10 +3,10 @@
 import { isLaterView } from '../../mysql/group/quorum.ts';
 import { isCloneUnderWay } from '../facts/clones-in-progress.ts';
 import type { Facts } from '../facts/facts.ts';
-import { isRepeatedlyRefused, isStuckApplying, mustWait } from '../facts/join-backoff.ts';
+import { isInJoinBackoff, isRepeatedlyRefused, isStuckApplying } from '../facts/join-backoff.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { canCloneFrom } from '../facts/rebuild-eligibility.ts';
-import { names, troubles } from './message-parts.ts';
+import { describeMemberProblems, names } from './message-parts.ts';
 import type { Rule } from './rule-types.ts';
 
 /**
@@ -54,7 +54,9 @@ export const removingStray: Rule = ({ group, selfReportedInGroup }) => {
  * cloned one at a time. The user's consent is not needed, since such a member has nothing left to save.
  */
 export const retryingClone: Rule = (facts) => {
-  const due = facts.staying.filter((view) => view.halfCloned && !view.deleting && !mustWait(view.report));
+  const due = facts.staying.filter(
+    (view) => view.halfCloned && !view.deleting && !isInJoinBackoff(view.report),
+  );
   for (const half of due) {
     const { member } = half;
     const donor = donorFor(half, facts)?.member;
@@ -89,7 +91,7 @@ export const joining: Rule = ({ group, staying, primary, follow }) => {
       ? undefined
       : { state: 'Joining', message: 'Waiting for the group to elect a primary.', transitional: true };
   }
-  const message = `Waiting for ${names(absent)} to be ONLINE: ${troubles(absent)}.`;
+  const message = `Waiting for ${names(absent)} to be ONLINE: ${describeMemberProblems(absent)}.`;
   if (primary && absent.every(({ listed, report }) => !listed && isStuckApplying(report)))
     return {
       state: 'Joining',

@@ -19,7 +19,7 @@ export function names(memberViews: readonly Named[]): string {
  * Lists each member with its problem, separated by semicolons. The caller adds the full stop, so one at the
  * end of a server's or kubelet's message is removed.
  */
-export const troubles = (memberViews: readonly MemberView[]): string =>
+export const describeMemberProblems = (memberViews: readonly MemberView[]): string =>
   memberViews
     .map(
       ({ name, state, trouble, progress }) =>
@@ -28,7 +28,7 @@ export const troubles = (memberViews: readonly MemberView[]): string =>
     .join('; ');
 
 /** Returns a sentence for each member that cannot commit, with the cause and the remedy. */
-export const blockers = (memberViews: readonly MemberView[]): string =>
+export const describeWriteBlockers = (memberViews: readonly MemberView[]): string =>
   memberViews
     .flatMap(({ name, blocker, report }) => (blocker ? `${name} ${blockedText(blocker, report)}.` : []))
     .join(' ');
@@ -37,7 +37,7 @@ export const blockers = (memberViews: readonly MemberView[]): string =>
  * Returns the instruction to accept the loss of the members in `more`. It shows the annotation's whole value,
  * so that pasting it keeps the losses accepted earlier.
  */
-export const acceptLossOf = ({ acceptance = [] }: Facts, more: readonly Named[]): string =>
+export const acceptDataLossInstruction = ({ acceptance = [] }: Facts, more: readonly Named[]): string =>
   `annotate with ${ANNOTATION.acceptDataLoss}: ${[...acceptance, ...more.map(({ name }) => name)].join(',')}`;
 
 /** The section of the manual on recovering data that no member has any more. */

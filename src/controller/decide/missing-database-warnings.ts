@@ -4,7 +4,7 @@
  * may create the database later.
  */
 import { fieldOf, grantedDatabasesOf, presentUsers } from '../../api/spec-users.ts';
-import { andMore } from '../../util/abbreviate-list.ts';
+import { abbreviateList } from '../../util/abbreviate-list.ts';
 import type { Facts } from '../facts/facts.ts';
 
 const MAX_NAMED = 5;
@@ -18,6 +18,6 @@ export function databaseWarnings({ spec, primary }: Facts): readonly string[] {
   );
   if (all.length === 0) return [];
   return [
-    `A user refers to a database that is neither declared nor present: ${andMore(all.slice(0, MAX_NAMED), all.length)}. Correct the name, or add it to spec.databases.`,
+    `A user refers to a database that is neither declared nor present: ${abbreviateList(all.slice(0, MAX_NAMED), all.length)}. Correct the name, or add it to spec.databases.`,
   ];
 }

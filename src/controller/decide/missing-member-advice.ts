@@ -5,7 +5,7 @@ import { holdsData, type MemberView } from '../facts/member-view.ts';
 import { isLongAgo, outageMs } from '../facts/outage-duration.ts';
 import { isServerPending, lacksImage } from '../facts/pod-trouble.ts';
 import { hasReadyPod, isOnlineForPeer } from '../facts/possibly-serving-members.ts';
-import { AFTER_TOTAL_LOSS, acceptLossOf, names } from './message-parts.ts';
+import { AFTER_TOTAL_LOSS, acceptDataLossInstruction, names } from './message-parts.ts';
 
 /**
  * Returns whether to keep requeueing for the `missing` members of a cluster that had a group, and the advice
@@ -82,7 +82,7 @@ const isOnItsWay = ({ pod, stuck, busy, silentSince }: MemberView, now: Date): b
 function adviceOnLoss(gone: readonly MemberView[], facts: Facts): string {
   const who = names(gone);
   const condition = ` Bring ${gone.length > 1 ? 'them' : 'it'} back if you can. If ${who} will not come back,`;
-  const acceptance = acceptLossOf(facts, gone);
+  const acceptance = acceptDataLossInstruction(facts, gone);
   const holders = facts.members.filter(holdsData);
   if (holders.length === 0)
     return `${condition} the data of this Mysql are lost, as no other member holds any: see ${AFTER_TOTAL_LOSS}. To begin with an empty database instead, ${acceptance}.`;

@@ -6,50 +6,50 @@
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import { ANNOTATION, bindingName, LABEL } from '../../api/names.ts';
+import { ANNOTATION, connectionSecretName, LABEL } from '../../api/names.ts';
 import { finishedAtMs } from '../../api/pod-termination.ts';
 import { fieldOf, presentUsers } from '../../api/spec-users.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { identityOf, type Live } from '../../kubernetes/client-interface.ts';
 import type { Action } from '../actions/action.ts';
 import { withTrackedMetadata } from '../desired/common-metadata.ts';
-import { binding, poolerServiceIn, withPoolerKeys } from '../desired/connection-secret.ts';
+import { poolerServiceIn, userConnectionSecret, withPoolerKeys } from '../desired/connection-secret.ts';
 import { withDigest } from '../desired/detect-object-drift.ts';
 import { mustAwaitRevision } from '../desired/equivalent-pod-revisions.ts';
-import { changeTo } from '../desired/object-change.ts';
+import { objectChangeFor } from '../desired/object-change.ts';
 import type { DesiredSettings, Membership } from '../desired/operator-settings-types.ts';
 import { type AllowedWork, owned } from '../desired/owned-objects-table.ts';
 import { isOurs } from '../desired/owner-references.ts';
-import { changes } from '../desired/plan-changes.ts';
+import { planObjectChanges } from '../desired/plan-changes.ts';
 import { declaredLostNames } from '../facts/claims-and-lost-data.ts';
 import { isCloneUnderWay, joinsByClone } from '../facts/clones-in-progress.ts';
 import type { Facts } from '../facts/facts.ts';
 import { runningPods } from '../facts/finished-job-outcomes.ts';
-import { isStuckApplying, mustWait } from '../facts/join-backoff.ts';
+import { isInJoinBackoff, isStuckApplying } from '../facts/join-backoff.ts';
 import { isErrant, type MemberView } from '../facts/member-view.ts';
 import { stuckPodOf } from '../facts/pending-jobs.ts';
-import { holdsBackPods } from '../facts/postpone-pod-creation.ts';
+import { mustPostponePodCreation } from '../facts/postpone-pod-creation.ts';
 import { isTakingOver } from '../facts/write-blockers.ts';
 import { renewToken } from '../features/agent/decide-token-renewal.ts';
 import {
   backupDueNow,
-  backupNow,
+  backupJobFromCronJob,
   isPremature,
 } from '../features/backup/desired-automatic-backup-triggers.ts';
 import { verificationDue } from '../features/backup/desired-recheck-after-mismatch.ts';
 import { annotateFollowSettings } from '../features/follow/decide.ts';
 import { readersOf } from '../features/lag/decide.ts';
 import { setUpPooler } from '../features/pooler/decide-member-commands.ts';
-import { route } from '../features/sleep/decide-service-selectors.ts';
-import { isHeldBack, removeSleepRecord } from '../features/sleep/decide-sleep-record.ts';
+import { serviceSelectorPatches } from '../features/sleep/decide-service-selectors.ts';
+import { isUpdatePostponedBySleep, removeSleepRecord } from '../features/sleep/decide-sleep-record.ts';
 import { isWakeUnrecorded } from '../features/sleep/facts.ts';
 import { annotateConfig } from './await-config-change.ts';
-import { requestsAfter } from './complete-annotation-requests.ts';
+import { withCompletedRequests } from './complete-annotation-requests.ts';
 import { setFence } from './enforce-read-only.ts';
 import { revokeRouting, unmarkRebuilt } from './fence-lost-members.ts';
 import { patchCommonMetadata } from './patch-common-metadata.ts';
 import { memberToRebuild, rebuildRequestRemovedEvent } from './rebuilding.ts';
-import { removeRestoredRuns } from './waiting-for-velero.ts';
+import { deleteRestoredJobPods } from './waiting-for-velero.ts';
 
 interface Plan {
   readonly membership: Membership;
@@ -109,14 +109,15 @@ function wantedLabels(facts: Facts, view: MemberView): Wanted | undefined {
  */
 const applyOwned: Step = (facts, { membership, settings }) => {
   const { mysql, children } = facts.observed;
-  return changes(facts.observed, membership, settings).filter(
+  return planObjectChanges(facts.observed, membership, settings).filter(
     (change) =>
       !facts.foreign.some(({ what }) => what === `${change.kind} ${change.object.metadata.name}`) &&
-      !isHeldBack(facts, change) &&
+      !isUpdatePostponedBySleep(facts, change) &&
       !(change.kind === 'Role' && revokeRouting(facts, { membership }).length > 0) &&
       !(
         change.kind === 'StatefulSet' &&
-        (holdsBackPods(facts) || mustAwaitRevision(mysql, children.statefulSet, change.object as StatefulSet))
+        (mustPostponePodCreation(facts) ||
+          mustAwaitRevision(mysql, children.statefulSet, change.object as StatefulSet))
       ),
   );
 };
@@ -152,7 +153,7 @@ const backUp: Step = ({ observed, protection, online }, { isUnderWay }) => {
   // Check again that the backup is due, because a backup Job may have finished since the status was written.
   const good = protection.status?.lastSuccessfulBackup;
   if (isRunning || backupDueNow(mysql, children.backupJob, good, at)?.name !== dueBackup.name) return [];
-  const object = children.backupJob && backupNow(mysql, children.backupJob, dueBackup.name);
+  const object = children.backupJob && backupJobFromCronJob(mysql, children.backupJob, dueBackup.name);
   return object ? [{ do: 'create', kind: 'Job', object }] : [];
 };
 
@@ -165,7 +166,7 @@ const verifyAgain: Step = ({ observed: { mysql, jobs, children }, protection, on
   const { verifyJob: cronJob } = children;
   if (!name || online.length === 0 || !cronJob || !isOurs(mysql, cronJob)) return [];
   if (jobs.names?.includes(name) || runningPods(jobs.pods, 'verify').length > 0) return [];
-  const object = backupNow(mysql, cronJob, name);
+  const object = backupJobFromCronJob(mysql, cronJob, name);
   return object ? [{ do: 'create', kind: 'Job', object }] : [];
 };
 
@@ -232,7 +233,7 @@ const join: Step = (facts, { isRebuilding }) => {
       !report.cloning &&
       !view.halfCloned &&
       view !== memberToRebuild(facts) &&
-      !mustWait(report) &&
+      !isInJoinBackoff(report) &&
       !isStuckApplying(report) &&
       !(report.applierError && view.blocker) &&
       !declaredLostNames(facts.claims).includes(view.name) &&
@@ -269,8 +270,14 @@ const writeConnectionSecrets: Step = ({ observed: { mysql, children, bindings },
   presentUsers(mysql).flatMap((user): Action[] => {
     const password = users?.wanted.users.find(({ name }) => name === user.name)?.password;
     if (!password) return [];
-    const live = bindings[bindingName(mysql.metadata.name, user.name)];
-    const wanted = binding(mysql, user, password, children.tls, poolerServiceIn(mysql, children, live));
+    const live = bindings[connectionSecretName(mysql.metadata.name, user.name)];
+    const wanted = userConnectionSecret(
+      mysql,
+      user,
+      password,
+      children.tls,
+      poolerServiceIn(mysql, children, live),
+    );
     // A Secret left by a deleted Mysql of the same name blocks the name for a few seconds. The create then
     // fails, and is retried until that Secret is gone.
     if (!live || !isOurs(mysql, live)) {
@@ -285,12 +292,14 @@ const writeConnectionSecrets: Step = ({ observed: { mysql, children, bindings },
     }
     const isTaken = users.areSet && !(fieldOf('users', user) in users.refused);
     const due = isTaken ? wanted : withPoolerKeys(mysql, children, live);
-    const change = due && changeTo(mysql, 'Secret', due, live);
+    const change = due && objectChangeFor(mysql, 'Secret', due, live);
     return change ? [change] : [];
   });
 
 const doneRequests = (facts: Facts): readonly string[] =>
-  requestsAfter(facts).present.flatMap(({ annotation, state }) => (state === 'Done' ? annotation : []));
+  withCompletedRequests(facts).present.flatMap(({ annotation, state }) =>
+    state === 'Done' ? annotation : [],
+  );
 
 const isWoken = ({ observed, group, size, annotations }: Facts): boolean =>
   ANNOTATION.wake in annotations && !observed.sleepRecord && (group !== undefined || size === 0);
@@ -316,7 +325,7 @@ const removeCompletedAnnotations: Step = (facts) => {
 const steps: readonly Step[] = [
   relabel,
   revokeRouting,
-  route,
+  serviceSelectorPatches,
   removeSleepRecord,
   applyOwned,
   renewToken,
@@ -327,7 +336,7 @@ const steps: readonly Step[] = [
   verifyAgain,
   deleteFinishedJobPods,
   abandonLostJobs,
-  removeRestoredRuns,
+  deleteRestoredJobPods,
   unmarkRebuilt,
   join,
   setFence,

@@ -5,10 +5,10 @@
 
 import { identityOf } from '../../kubernetes/client-interface.ts';
 import { isDiskBlocker } from '../../mysql/agent-protocol/write-blocker-reasons.ts';
-import { andMore } from '../../util/abbreviate-list.ts';
+import { abbreviateList } from '../../util/abbreviate-list.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { isReadOnlyPrimary } from '../facts/write-blockers.ts';
-import { blockers } from './message-parts.ts';
+import { describeWriteBlockers } from './message-parts.ts';
 import type { Rule } from './rule-types.ts';
 import { canSwitchTo, switchingOver } from './switching-over.ts';
 
@@ -43,7 +43,7 @@ export const notWritable: Rule = ({ primary, readOnly }) => {
   if (primary?.blocker)
     return {
       state: 'NotWritable',
-      message: `${blockers([primary])}${lockHolders(primary)}`,
+      message: `${describeWriteBlockers([primary])}${lockHolders(primary)}`,
       transitional: false,
     };
   return primary && !readOnly && isReadOnlyPrimary(primary.report)
@@ -67,7 +67,7 @@ function lockHolders({ blocker, report }: MemberView): string {
     .map(({ id, user }) => `${id} of ${user}`)
     .sort();
   return blocker === 'GlobalReadLock' && holders.length > 0
-    ? ` Sessions that hold or ask for locks: ${andMore(holders.slice(0, MAX_NAMED), holders.length)}.`
+    ? ` Sessions that hold or ask for locks: ${abbreviateList(holders.slice(0, MAX_NAMED), holders.length)}.`
     : '';
 }
 
@@ -79,5 +79,5 @@ export const storageDegraded: Rule = ({ online }) => {
   const failing = online.filter(({ blocker }) => isDiskBlocker(blocker));
   return failing.length === 0
     ? undefined
-    : { state: 'StorageDegraded', message: blockers(failing), transitional: false };
+    : { state: 'StorageDegraded', message: describeWriteBlockers(failing), transitional: false };
 };

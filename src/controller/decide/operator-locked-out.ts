@@ -1,6 +1,6 @@
 /** The rule for the state LockedOut, in which running members reject the operator's connections. */
 
-import { names, troubles } from './message-parts.ts';
+import { describeMemberProblems, names } from './message-parts.ts';
 import type { Rule } from './rule-types.ts';
 
 /**
@@ -16,7 +16,7 @@ export const lockedOut: Rule = ({ group, members }) => {
     : ' A changed Secret reaches a pod within two minutes; a pod that you delete gets it at its next start.';
   return {
     state: 'LockedOut',
-    message: `${names(closed)} cannot be queried, but may still be serving: ${troubles(closed)}.${hint}`,
+    message: `${names(closed)} cannot be queried, but may still be serving: ${describeMemberProblems(closed)}.${hint}`,
     transitional: true,
   };
 };

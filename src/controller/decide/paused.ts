@@ -1,6 +1,6 @@
 /** The rule for the state Paused. */
 
-import { route } from '../features/sleep/decide-service-selectors.ts';
+import { serviceSelectorPatches } from '../features/sleep/decide-service-selectors.ts';
 import { resumeWrites } from './archive-before-shutdown.ts';
 import type { Rule } from './rule-types.ts';
 
@@ -15,6 +15,6 @@ export const paused: Rule = (facts) => {
     allowedWork: 'none',
     // If the pause has cancelled a sleep or a hibernation, route the clients back to the members and allow
     // writes again.
-    actions: sleepRecord ? [] : [...route(facts), ...resumeWrites(facts)],
+    actions: sleepRecord ? [] : [...serviceSelectorPatches(facts), ...resumeWrites(facts)],
   };
 };

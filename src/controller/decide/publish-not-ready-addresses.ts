@@ -11,7 +11,7 @@ import { isOurs } from '../desired/owner-references.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 
-export const publishesUnready = ({ observed }: Facts): boolean =>
+export const isPublishingNotReadyAddresses = ({ observed }: Facts): boolean =>
   observed.children.readService?.spec?.publishNotReadyAddresses === true;
 
 export const isUnready = ({ pod }: MemberView): boolean =>
@@ -28,7 +28,7 @@ function hasOnlyUnreadySecondaries({ online, primary }: Facts): boolean {
   return secondaries.length > 0 && secondaries.every(isUnready) && !primaryServesReads;
 }
 
-export const needsUnreadyReaders = (facts: Facts): boolean =>
+export const needsNotReadyAddresses = (facts: Facts): boolean =>
   hasOnlyUnreadySecondaries(facts) ||
   facts.members.some(
     ({ agent, steady, deleting, pod }) =>
@@ -40,11 +40,11 @@ export const needsUnreadyReaders = (facts: Facts): boolean =>
  * cannot be applied. A Service that routes to the doorbell is left to
  * features/sleep/decide-service-selectors.ts.
  */
-export function publishUnready(facts: Facts, isWanted: boolean): readonly Action[] {
+export function setPublishNotReadyAddresses(facts: Facts, isWanted: boolean): readonly Action[] {
   const { mysql, children, sleepRecord } = facts.observed;
   const live = children.readService;
   if (!live || !isOurs(mysql, live) || sleepRecord || live.spec?.selector?.[LABEL.doorbell]) return [];
-  if (publishesUnready(facts) === isWanted) return [];
+  if (isPublishingNotReadyAddresses(facts) === isWanted) return [];
   const patch = { spec: { publishNotReadyAddresses: isWanted } };
   return [{ do: 'patchSpec', target: identityOf('Service', live), patch }];
 }

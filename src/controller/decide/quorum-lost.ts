@@ -3,7 +3,7 @@
 import { seesMajority } from '../../mysql/group/quorum.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { mayHaveServedUnseen } from '../facts/possibly-serving-members.ts';
-import { names, troubles } from './message-parts.ts';
+import { describeMemberProblems, names } from './message-parts.ts';
 import { adviceOnMissing } from './missing-member-advice.ts';
 import type { Rule } from './rule-types.ts';
 import { unknownAvailability } from './unreachable-member-messages.ts';
@@ -24,7 +24,7 @@ export const quorumLost: Rule = (facts) => {
     const finding = unknownAvailability(facts) ?? `${who}.`;
     return {
       state: 'QuorumLost',
-      message: `${finding} Still missing: ${troubles(unresponsive)}.${wayOut}`,
+      message: `${finding} Still missing: ${describeMemberProblems(unresponsive)}.${wayOut}`,
       transitional,
       unsure,
     };

@@ -5,10 +5,10 @@
 
 import { ANNOTATION, claimName } from '../../api/names.ts';
 import { timestamp } from '../../api/timestamp.ts';
-import type { Announcement } from '../../kubernetes/client-interface.ts';
+import type { EventToRecord } from '../../kubernetes/client-interface.ts';
 import { describeApplierError } from '../../mysql/group/applier-error.ts';
 import { isCloneUnderWay } from '../facts/clones-in-progress.ts';
-import { copyOf, isReplaced } from '../facts/differing-tables.ts';
+import { dataCopyIdOf, isDataCopyReplaced } from '../facts/differing-tables.ts';
 import type { Facts } from '../facts/facts.ts';
 import { keepsFailingToApply } from '../facts/join-backoff.ts';
 import { isErrant, isResponding, type MemberView, type RespondingMember } from '../facts/member-view.ts';
@@ -16,13 +16,13 @@ import {
   autoRebuildObstacle,
   canCloneFrom,
   cloneObstacle,
-  endOf,
   isRequestServed,
   lastRebuild,
-  nextCount,
+  nextRebuildCount,
   type Rebuild,
+  rebuildEndTime,
 } from '../facts/rebuild-eligibility.ts';
-import { troubles } from './message-parts.ts';
+import { describeMemberProblems } from './message-parts.ts';
 import type { Conclusion, Rule } from './rule-types.ts';
 
 /**
@@ -61,12 +61,14 @@ function recordFor(view: RespondingMember, facts: Facts): Rebuild | undefined {
   const about = {
     name,
     cause: describeApplierError(report.applierError),
-    ...copyOf(report),
+    ...dataCopyIdOf(report),
     ...(isRequested(view, facts) && { requested: true }),
   };
-  return last?.cause === about.cause && last.requested === about.requested && !isReplaced(last, [view])
+  return last?.cause === about.cause &&
+    last.requested === about.requested &&
+    !isDataCopyReplaced(last, [view])
     ? last
-    : { ...about, count: nextCount(view, facts), time: timestamp(facts.at) };
+    : { ...about, count: nextRebuildCount(view, facts), time: timestamp(facts.at) };
 }
 
 /**
@@ -81,7 +83,7 @@ function isReturning(view: MemberView, facts: Facts): boolean {
   const last = lastRebuild(facts, name);
   if (!last || steady) return false;
   if (report?.cloning) return true;
-  const isRecent = facts.at.getTime() - endOf(last, view) < REJOIN_TIMEOUT_MS;
+  const isRecent = facts.at.getTime() - rebuildEndTime(last, view) < REJOIN_TIMEOUT_MS;
   return !report?.applierError && (isRecent || state === 'RECOVERING');
 }
 
@@ -108,7 +110,7 @@ export const rebuilding: Rule = (facts) => {
   const cause = record ? `${rebuilt.name} ${record.cause}. ` : '';
   return {
     state: tables.record || unlogged.differences.length > 0 ? 'TablesDiffer' : 'Joining',
-    message: `${cause}Rebuilding ${rebuilt.name} as a clone of ${primary.name}${soFar}${isNeeded ? ` once the other members are ONLINE: ${troubles(awaited)}` : ''}.`,
+    message: `${cause}Rebuilding ${rebuilt.name} as a clone of ${primary.name}${soFar}${isNeeded ? ` once the other members are ONLINE: ${describeMemberProblems(awaited)}` : ''}.`,
     transitional: true,
     actions: isNeeded || isBusy ? [] : [{ do: 'rebuild', member: rebuilt.member, donor: primary.member }],
     rebuilt: { name: rebuilt.name, record: isNeeded || isTrying ? undefined : record },
@@ -129,7 +131,7 @@ export function rebuildsAfter({ observed, rebuildRequest }: Facts, { rebuilt }: 
  * Returns the Event that announces the removal of the `rebuild` annotation. An annotation has no timestamp,
  * so the Event gives the time of the last clone, from which the user can see whether the request caused one.
  */
-export function rebuildRequestRemovedEvent(facts: Facts): Announcement {
+export function rebuildRequestRemovedEvent(facts: Facts): EventToRecord {
   const { observed, members, rebuildRequest: name } = facts;
   const clonedAt = members.find((view) => view.name === name)?.report?.clonedAt;
   const last = clonedAt ? `was last cloned at ${timestamp(new Date(clonedAt))}` : 'was not cloned';

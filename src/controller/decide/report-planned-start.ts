@@ -16,7 +16,7 @@ import type { Conclusion } from './rule-types.ts';
  */
 const START_TIMEOUT_MS = 300_000;
 
-export function stateOf({ state, transitional }: Conclusion, facts: Facts): State {
+export function stateConsideringPlannedStart({ state, transitional }: Conclusion, facts: Facts): State {
   if (!transitional) return state;
   if (isWaking(facts.observed) && facts.size > 0) return 'Waking';
   return state === 'FullOutage' &&

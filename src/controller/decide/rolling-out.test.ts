@@ -5,7 +5,7 @@ import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import { revisionRecordOn } from '../../api/statefulset-revisions.ts';
 import { withDigest } from '../desired/detect-object-drift.ts';
-import type { Children } from '../desired/owned-objects-table.ts';
+import type { LiveOwnedObjects } from '../desired/owned-objects-table.ts';
 import { statefulSet } from '../desired/statefulset.ts';
 
 const outdated = (...ordinals: readonly number[]) => {
@@ -18,7 +18,11 @@ const outdated = (...ordinals: readonly number[]) => {
  * The StatefulSet as it is after an upgrade of the operator that has changed the template of pods with these
  * revisions.
  */
-function upgraded(mysql: Mysql, live: NonNullable<Children['statefulSet']>, alike: readonly string[]) {
+function upgraded(
+  mysql: Mysql,
+  live: NonNullable<LiveOwnedObjects['statefulSet']>,
+  alike: readonly string[],
+) {
   const note = JSON.stringify({ ...revisionRecordOn(live), alike });
   const noted = { ...live, metadata: { ...live.metadata, annotations: { [ANNOTATION.revisions]: note } } };
   const { annotations = {} } = withDigest(

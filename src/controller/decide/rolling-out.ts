@@ -2,7 +2,7 @@
 
 import { identityOf } from '../../kubernetes/client-interface.ts';
 import { isDiskBlocker } from '../../mysql/agent-protocol/write-blocker-reasons.ts';
-import { canHandOver } from '../../mysql/dialect-for-version.ts';
+import { supportsSetAsPrimary } from '../../mysql/dialect-for-version.ts';
 import { isAppliedFrom } from '../desired/detect-object-drift.ts';
 import { hasCurrentPodFields } from '../desired/equivalent-pod-revisions.ts';
 import { agentImageFor, statefulSet } from '../desired/statefulset.ts';
@@ -33,7 +33,7 @@ export const replacingBroken: Rule = (facts) => {
     if (!outdated) return isNewest === false && stuck;
     return state === 'NotReady' || (mayTouchRunning && !isServing(view) && !report?.cloning);
   });
-  return broken && replace(broken, 'does not serve and is outdated: replacing it');
+  return broken && replaceMemberPod(broken, 'does not serve and is outdated: replacing it');
 };
 
 /** True if every member that runs the new revision, or is about to, is serving. */
@@ -54,14 +54,14 @@ export const rollingOut: Rule = (facts) => {
   const outdated = facts.staying.filter((view) => view.outdated);
   if (!facts.group || outdated.length === 0) return undefined;
   const secondary = outdated.findLast((view) => view.ordinal !== primary?.ordinal);
-  if (secondary) return replace(secondary, `is outdated: replacing it (${outdated.length} to go)`);
+  if (secondary) return replaceMemberPod(secondary, `is outdated: replacing it (${outdated.length} to go)`);
   // Do not replace the primary while another member has a full or failing volume, because that member could
   // become the next primary. The rule `storageDegraded` reports the cause.
   if (facts.staying.some((view) => view !== primary && isDiskBlocker(view.blocker))) return undefined;
   const successor = successorOf(facts);
   if (successor && primary) {
     if (!canSwitchTo(facts, successor))
-      return replace(primary, `is outdated and ${whyNot(primary)}: replacing it`);
+      return replaceMemberPod(primary, `is outdated and ${whyNot(primary)}: replacing it`);
     return {
       state: 'RollingOut',
       message: `Only the primary ${primary.name} is outdated: switching over to ${successor.name} first.`,
@@ -70,12 +70,13 @@ export const rollingOut: Rule = (facts) => {
     };
   }
   return (
-    outdated[0] && replace(outdated[0], 'is outdated and has no other member to hand over to: replacing it')
+    outdated[0] &&
+    replaceMemberPod(outdated[0], 'is outdated and has no other member to hand over to: replacing it')
   );
 };
 
 const whyNot = ({ report }: MemberView): string =>
-  report && !canHandOver(report.version)
+  report && !supportsSetAsPrimary(report.version)
     ? `cannot hand over on command in MySQL ${report.version}`
     : 'cannot hand over to a newer version';
 
@@ -88,7 +89,7 @@ function successorOf({ staying, preferredPrimary }: Facts): MemberView | undefin
   return freshestOf(candidates.filter((view) => !view.outdated));
 }
 
-export function replace({ name, pod }: MemberView, why: string): Conclusion {
+export function replaceMemberPod({ name, pod }: MemberView, why: string): Conclusion {
   return {
     state: 'RollingOut',
     message: `${name} ${why}.`,
@@ -114,7 +115,7 @@ export const awaitingRevision: Rule = (facts) => (facts.awaitsController ? AWAIT
  * one. Only a changed spec counts: a StatefulSet that was edited by hand, or that the API server stores in a
  * different form, still carries the digest of the current spec.
  */
-export const newSpec: Rule = ({ membership, observed: { mysql, children, jobs, podDefaults } }) => {
+export const rollingOutNewSpec: Rule = ({ membership, observed: { mysql, children, jobs, podDefaults } }) => {
   const live = children.statefulSet;
   if (live && !agentImageFor(jobs.image, live) && !hasCurrentPodFields(mysql, live))
     return { state: 'RollingOut', message: UNKNOWN_AGENT_IMAGE, transitional: true };

@@ -9,20 +9,24 @@ import { following } from '../features/follow/decide.ts';
 import { applyingBacklog, replicaLagging } from '../features/lag/decide.ts';
 import { asleep, awake, fallingAsleep, startingToSleep, waking } from '../features/sleep/decide.ts';
 import { wakingForTenants } from '../features/sleep/decide-waking-for-tenants.ts';
-import { holdingUntilCompared, onceEvidenceIsRead, uncompared } from '../features/unlogged/decide.ts';
-import { configuring } from './await-config-change.ts';
+import {
+  holdingUntilCompared,
+  onceEvidenceIsRead,
+  reportingAcceptedUnloggedWrites,
+} from '../features/unlogged/decide.ts';
+import { awaitingConfigValidation } from './await-config-change.ts';
 import { fencing } from './enforce-read-only.ts';
 import { errant } from './errant-transactions.ts';
 import { fencingLost, stoppingRejoins, unmarkingBootstrapMember } from './fence-lost-members.ts';
 import {
   awaitingUnresponsiveMembers,
+  bootstrapKeepsFailing,
   busyMembers,
   choosingBootstrapMember,
   divergedMembers,
   lostWrites,
   markingLost,
-  nothingLeft,
-  refusedStart,
+  noBootstrapCandidate,
   startingGroup,
 } from './full-outage.ts';
 import { healthy } from './healthy.ts';
@@ -30,7 +34,7 @@ import { hibernated } from './hibernated.ts';
 import { hibernating } from './hibernating.ts';
 import { restartingHung } from './hung-members.ts';
 import { initializing, initSqlFailed } from './init-sql.ts';
-import { invalidUnless } from './invalid-spec.ts';
+import { invalidSpecRule } from './invalid-spec.ts';
 import { awaitingConsistentView, joining, removingStray, retryingClone } from './joining.ts';
 import { nameConflict } from './name-conflict.ts';
 import { notBootstrapped } from './not-bootstrapped.ts';
@@ -39,12 +43,12 @@ import { lockedOut } from './operator-locked-out.ts';
 import { paused } from './paused.ts';
 import { quorumLost } from './quorum-lost.ts';
 import { rebuilding } from './rebuilding.ts';
-import { awaitingRevision, newSpec, replacingBroken, rollingOut } from './rolling-out.ts';
+import { awaitingRevision, replacingBroken, rollingOut, rollingOutNewSpec } from './rolling-out.ts';
 import type { Rule } from './rule-types.ts';
-import { scalingDown, shrinkingUnstarted } from './scaling-down.ts';
-import { growingUnstarted, scalingUp, startingMembersWithVolumes } from './scaling-up.ts';
-import { growingStandalone } from './standalone.ts';
-import { givingUpGrowth } from './standalone-to-group-retries.ts';
+import { scalingDown, scalingDownBeforeBootstrap } from './scaling-down.ts';
+import { scalingUp, scalingUpBeforeBootstrap, startingMembersWithVolumes } from './scaling-up.ts';
+import { convertingStandaloneToGroup } from './standalone.ts';
+import { revertingToStandalone } from './standalone-to-group-retries.ts';
 import { switchingOver } from './switching-over.ts';
 import { tablesDiffer } from './tables-differ.ts';
 import { haltingRollout, unreadySidecars } from './unready-sidecars.ts';
@@ -64,14 +68,14 @@ const outage: readonly Rule[] = [
   awaitingUnresponsiveMembers,
   busyMembers,
   lostWrites,
-  nothingLeft,
+  noBootstrapCandidate,
   divergedMembers,
   markingLost,
   stoppingRejoins,
-  givingUpGrowth,
+  revertingToStandalone,
   choosingBootstrapMember,
   unmarkingBootstrapMember,
-  refusedStart,
+  bootstrapKeepsFailing,
   startingGroup,
 ];
 
@@ -94,7 +98,7 @@ export const rules: readonly Rule[] = [
   // The members serve again after a sleep, so route the clients back to them.
   awake,
   // If the spec is invalid, name the field and change nothing, except to recover from an outage.
-  invalidUnless(outage),
+  invalidSpecRule(outage),
   // Report an object that has a name which this Mysql needs but another owner, and leave it alone.
   nameConflict,
   // If spec.size is 0 and no pod is left, there is nothing to do.
@@ -112,9 +116,9 @@ export const rules: readonly Rule[] = [
   // Members that reject the operator's login may still be serving, so do not treat them as down.
   lockedOut,
   // Add members if spec.size was raised before the first bootstrap.
-  growingUnstarted,
+  scalingUpBeforeBootstrap,
   // Remove members without data if spec.size was lowered before the first bootstrap.
-  shrinkingUnstarted,
+  scalingDownBeforeBootstrap,
   // While a new primary applies its backlog, report how much is left.
   applyingBacklog,
   // During an outage, scale the StatefulSet up to include members that still have a volume, because they may
@@ -145,7 +149,7 @@ export const rules: readonly Rule[] = [
   // If the volumes with the latest writes are gone, let the user decide how to continue.
   lostWrites,
   // If no member has usable data, wait, or explain how to start again.
-  nothingLeft,
+  noBootstrapCandidate,
   // If no member has every transaction, let the user decide which transactions may be lost.
   divergedMembers,
   // Mark the volumes of members that were declared lost, before the new group reuses their GTIDs.
@@ -154,13 +158,13 @@ export const rules: readonly Rule[] = [
   stoppingRejoins,
   // Return a member to standalone mode if its conversion to a group has failed or is no longer
   // wanted.
-  givingUpGrowth,
+  revertingToStandalone,
   // Record the bootstrap member in the status.
   choosingBootstrapMember,
   // If the only member left was itself declared lost earlier, remove that annotation from its volume claim.
   unmarkingBootstrapMember,
   // If the bootstrap keeps failing, replace the pod if it is outdated, or else retry with backoff.
-  refusedStart,
+  bootstrapKeepsFailing,
   // Bootstrap the group on the recorded member.
   startingGroup,
 
@@ -198,7 +202,7 @@ export const rules: readonly Rule[] = [
   // Make the members beyond spec.size leave the group, and then remove their pods.
   onceEvidenceIsRead(scalingDown),
   // Wait until the running members have checked a changed spec.config, and report what they refuse.
-  configuring,
+  awaitingConfigValidation,
   // Add members up to spec.size, but only after any new image is rolled out.
   scalingUp,
   // Replace no further pod while a sidecar of an updated pod is not ready.
@@ -212,7 +216,7 @@ export const rules: readonly Rule[] = [
   // Switch over if spec.primary names another member.
   onceEvidenceIsRead(switchingOver),
   // If this reconcile applies a changed StatefulSet, report a rollout and requeue.
-  newSpec,
+  rollingOutNewSpec,
 
   // --- The remaining rules mostly report problems. They follow the planned changes, so that a spec which
   // fixes a problem is still applied.
@@ -226,13 +230,13 @@ export const rules: readonly Rule[] = [
   // Report a secondary whose volume is full or failing, with the remedy.
   storageDegraded,
   // To scale up a standalone member, start its group, or report the tables that prevent that.
-  growingStandalone,
+  convertingStandaloneToGroup,
   // Report an unready sidecar that keeps its member out of the read Service.
   unreadySidecars,
   // Report a setting that can lose writes, with the remedy.
   unsafe,
   // Keep reporting that writes may have bypassed the binary log, even after the user has accepted that risk.
-  uncompared,
+  reportingAcceptedUnloggedWrites,
   // Report an agent that crashes, hangs or whose image cannot be pulled, with the remedy.
   failingAgents,
   // For a follower, report the state of replication, or what its promotion waits for.

@@ -3,7 +3,7 @@
 import type { MemberView } from '../facts/member-view.ts';
 import { freshestOf } from '../features/lag/decide.ts';
 import { withPoolerAnnouncement } from '../features/pooler/decide-member-commands.ts';
-import { names, troubles } from './message-parts.ts';
+import { describeMemberProblems, names } from './message-parts.ts';
 import type { Rule } from './rule-types.ts';
 import { canSwitchTo, switchTo } from './switching-over.ts';
 
@@ -51,14 +51,14 @@ function adviceOnUnresponsive(listed: readonly MemberView[]): string {
   const unresponsive = listed.filter((view) => view.pod && !view.report);
   return unresponsive.length === 0
     ? ''
-    : `: ${troubles(unresponsive)}. If that stays so, delete the pod of ${names(unresponsive)}`;
+    : `: ${describeMemberProblems(unresponsive)}. If that stays so, delete the pod of ${names(unresponsive)}`;
 }
 
 /**
  * Scales down a cluster that has never had a group. A member whose volume is older than this Mysql stays
  * until it has been queried, because the volume may have transactions.
  */
-export const shrinkingUnstarted: Rule = (facts) => {
+export const scalingDownBeforeBootstrap: Rule = (facts) => {
   const { size, claims } = facts;
   if (facts.group || facts.bootstrapRecord) return undefined;
   const surplus = facts.members.filter((view) => view.ordinal >= size);

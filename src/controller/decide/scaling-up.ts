@@ -1,7 +1,7 @@
 /** The rules that add replicas to the StatefulSet, with the state ScalingUp. */
 
 import type { Facts } from '../facts/facts.ts';
-import { newSpec } from './rolling-out.ts';
+import { rollingOutNewSpec } from './rolling-out.ts';
 import type { Conclusion, Rule } from './rule-types.ts';
 
 /**
@@ -21,7 +21,7 @@ export const scalingUp: Rule = (facts) =>
  */
 function awaitsImage(facts: Facts): boolean {
   const others = facts.staying.filter(({ pod }) => pod?.spec?.containers[0]?.image !== facts.spec.image);
-  const isUnknown = () => facts.awaitsController || newSpec(facts) !== undefined;
+  const isUnknown = () => facts.awaitsController || rollingOutNewSpec(facts) !== undefined;
   return others.some(({ outdated }) => outdated) || (others.length > 0 && isUnknown());
 }
 
@@ -29,7 +29,7 @@ function awaitsImage(facts: Facts): boolean {
  * Scales up a cluster that has never had a group. This is always safe, because every member must respond
  * before the bootstrap.
  */
-export const growingUnstarted: Rule = (facts) =>
+export const scalingUpBeforeBootstrap: Rule = (facts) =>
   !facts.group && !facts.bootstrapRecord && facts.replicas > 0 && facts.size > facts.replicas
     ? growing(facts)
     : undefined;

@@ -61,7 +61,7 @@ export function backingOff(facts: Facts): Conclusion | undefined {
  * Abandons the attempt to start a group if the standalone member could not be made read-only within the
  * timeout. Each further try would block all writers for a second.
  */
-export const givingUpStop: Rule = (facts) =>
+export const abandoningOnReadOnlyTimeout: Rule = (facts) =>
   isOverdue(facts)
     ? failed(
         facts,
@@ -75,7 +75,7 @@ export const givingUpStop: Rule = (facts) =>
  * or is no longer wanted. The rules in full-outage.ts then start the member. If the group comes up after all,
  * it stays, because a member accepts no start command while another is running.
  */
-export const givingUpGrowth: Rule = (facts) => {
+export const revertingToStandalone: Rule = (facts) => {
   const { bootstrapRecord, size, bootstrapPlan, at } = facts;
   const bootstrapMember = bootstrapPlan?.bootstrapMember;
   if (

@@ -15,7 +15,12 @@ import { withPoolerAnnouncement } from '../features/pooler/decide-member-command
 import { startingToSleep } from '../features/sleep/decide.ts';
 import { healthy } from './healthy.ts';
 import type { Conclusion, Rule } from './rule-types.ts';
-import { backingOff, givingUpStop, hasAppliedAll, nextAttempt } from './standalone-to-group-retries.ts';
+import {
+  abandoningOnReadOnlyTimeout,
+  backingOff,
+  hasAppliedAll,
+  nextAttempt,
+} from './standalone-to-group-retries.ts';
 import { unreadySidecars } from './unready-sidecars.ts';
 import { unsafe } from './unsafe-settings.ts';
 
@@ -41,9 +46,9 @@ export const isStartingReplication = ({ bootstrapRecord, size, replicas, observe
 /**
  * Handles a standalone member, and converts it to a group when spec.size exceeds 1. The status first records
  * that the next start bootstraps a group. Then the member stops serving, and the rules in full-outage.ts
- * bootstrap it. The conversion can be abandoned until the group runs (`givingUpGrowth`).
+ * bootstrap it. The conversion can be abandoned until the group runs (`revertingToStandalone`).
  */
-export const growingStandalone: Rule = (facts) => {
+export const convertingStandaloneToGroup: Rule = (facts) => {
   const { primary, bootstrapRecord, size } = facts;
   if (!facts.standalone || !primary?.member || !bootstrapRecord) return undefined;
   const staying =
@@ -67,7 +72,7 @@ export const growingStandalone: Rule = (facts) => {
   } as const;
   if (standalone) return { ...starting, bootstrap: { ...rest, growth: nextAttempt(facts) } };
   return (
-    givingUpStop(facts) ?? {
+    abandoningOnReadOnlyTimeout(facts) ?? {
       ...starting,
       actions: [{ do: 'leave', member: withPoolerAnnouncement(facts, primary.member) }],
     }

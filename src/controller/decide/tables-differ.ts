@@ -1,7 +1,7 @@
 /** The rule for members whose table definitions differ from the primary's (state TablesDiffer). */
 
 import { ANNOTATION } from '../../api/names.ts';
-import type { Tables } from '../facts/differing-tables.ts';
+import type { TableDefinitionFacts } from '../facts/differing-tables.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { canCloneFrom } from '../facts/rebuild-eligibility.ts';
 import { joining } from './joining.ts';
@@ -34,7 +34,7 @@ export const tablesDiffer: Rule = (facts) => {
   };
 };
 
-const counts = ({ record = [] }: Tables): string =>
+const counts = ({ record = [] }: TableDefinitionFacts): string =>
   [...Map.groupBy(record, ({ digest }) => digest).values()]
     .map((alike) => `tables on ${names(alike)}: ${alike[0]?.tables}`)
     .join('; ');

@@ -22,7 +22,7 @@ export function unknownAvailability(facts: Facts): string | undefined {
  * Suggests a NetworkPolicy as the reason why members do not respond, unless the state of their pods or nodes
  * explains it.
  */
-export function policyHint({ spec, members, observed }: Facts): readonly string[] {
+export function networkPolicyHint({ spec, members, observed }: Facts): readonly string[] {
   if (!observed.mayBeIsolated || !members.some(({ state }) => state === 'Unanswering')) return [];
   const remedy = spec.networkPolicy
     ? "check the policies of the operator's namespace"

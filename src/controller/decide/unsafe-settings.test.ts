@@ -7,7 +7,7 @@ import type { SuccessfulReport } from '../../mysql/members-interface.ts';
 import type { ServerSettings } from '../../mysql/server-settings-types.ts';
 import { configDigest } from '../desired/config-digest.ts';
 import { factsOf } from '../facts/facts.ts';
-import { outdatedBy } from '../features/backup/desired-detect-outdated-backup.ts';
+import { unreplayableChangeSinceBackup } from '../features/backup/desired-detect-outdated-backup.ts';
 import { statusOf } from '../report/status.ts';
 import { decide } from './decide.ts';
 
@@ -173,7 +173,7 @@ describe('Protected', () => {
     assert.equal(protection(cluster), 'Fresh');
     assert.equal(protection(cluster, FILTERING), 'UnloggedWrites');
     assert.equal(protection(cluster), 'BackupOutdated');
-    assert.ok(outdatedBy(cluster.observed().mysql, good, undefined));
+    assert.ok(unreplayableChangeSinceBackup(cluster.observed().mysql, good, undefined));
     const later = { ...good, time: secondsAgo(0) };
     assert.equal(protection(cluster.status({ backup: { lastSuccessfulBackup: later } })), 'Fresh');
   });

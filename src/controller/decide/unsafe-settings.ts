@@ -6,9 +6,9 @@ import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import { unsafeByName } from '../../mysql/config/unsafe-settings.ts';
 import type { Facts } from '../facts/facts.ts';
-import { type Finding, harmOf, isSame } from '../facts/unsafe-settings.ts';
+import { type Finding, harmOf, isSameSetting } from '../facts/unsafe-settings.ts';
 import { following } from '../features/follow/decide.ts';
-import type { Unlogged } from '../features/unlogged/facts.ts';
+import type { UnloggedWriteFacts } from '../features/unlogged/facts.ts';
 import { names } from './message-parts.ts';
 import { notWritable, storageDegraded } from './not-writable.ts';
 import { type Conclusion, firstOf, type Rule } from './rule-types.ts';
@@ -45,7 +45,7 @@ export const unsafe: Rule = (facts) => {
     : undefined;
 };
 
-const isSettled = ({ isSuspected, unread, status }: Unlogged, mysql: Mysql): boolean =>
+const isSettled = ({ isSuspected, unread, status }: UnloggedWriteFacts, mysql: Mysql): boolean =>
   !isSuspected &&
   unread.length === 0 &&
   status?.signs?.length === mysql.status?.unloggedWrites?.signs?.length;
@@ -54,7 +54,7 @@ const isSettled = ({ isSuspected, unread, status }: Unlogged, mysql: Mysql): boo
  * True if the annotation that accepts unlogged writes can be removed. The stored status must first stop
  * saying that members may differ, or it would block changes of the primary again.
  */
-export const isAcceptanceOver = ({ settings, unlogged, observed: { mysql } }: Facts): boolean =>
+export const canRemoveUnloggedAcceptance = ({ settings, unlogged, observed: { mysql } }: Facts): boolean =>
   settings.isAccepted &&
   !settings.membersMayDiffer &&
   !mysql.status?.settings?.membersMayDiffer &&
@@ -77,7 +77,9 @@ function unsafeConclusion(facts: Facts, ...more: readonly string[]): Conclusion 
  */
 export function unsafeSentences(facts: Facts): readonly string[] {
   const { findings, entries } = facts.settings;
-  const ofSql = findings.filter((one) => one.persisted || !entries.some((entry) => isSame(entry, one)));
+  const ofSql = findings.filter(
+    (one) => one.persisted || !entries.some((entry) => isSameSetting(entry, one)),
+  );
   const alike = Map.groupBy(ofSql, ({ name, value, persisted }) => `${name} ${value} ${persisted}`);
   return [
     ...entries.map(({ key, name }) => `spec.config.${key} ${unsafeByName(name)?.effect}: remove it.`),

@@ -6,7 +6,7 @@ import { needsClone } from '../../mysql/group/start-diagnosis.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { canCloneFrom, hasJustFailedToClone } from '../facts/rebuild-eligibility.ts';
-import { configuring } from './await-config-change.ts';
+import { awaitingConfigValidation } from './await-config-change.ts';
 import { initializing } from './init-sql.ts';
 import { rollingOut } from './rolling-out.ts';
 import { firstOf, type Rule } from './rule-types.ts';
@@ -24,7 +24,7 @@ export const upgradingDonor: Rule = (facts) => {
   const staying = facts.staying.filter(({ steady }) => steady);
   if (!staying.every(({ outdated }) => outdated)) return undefined;
   const group = { ...facts, staying, preferredPrimary: undefined };
-  return firstOf([initializing, configuring, haltingRollout, rollingOut], group);
+  return firstOf([initializing, awaitingConfigValidation, haltingRollout, rollingOut], group);
 };
 
 /**

@@ -6,14 +6,18 @@ import type { Facts } from '../facts/facts.ts';
 import type { Conclusion } from './rule-types.ts';
 
 export const createdAt = ({ metadata }: Live): number => millisOf(metadata.creationTimestamp);
-export const listOf = (objects: readonly Live[]): string =>
+export const joinedObjectNames = (objects: readonly Live[]): string =>
   objects.map(({ metadata }) => metadata.name).join(', ');
 
 /**
  * Returns the state WaitingForVelero, in which the operator changes nothing. The kubectl command with which
  * the user can end the wait is appended to the message.
  */
-export const waiting = ({ name, observed }: Facts, message: string, transitional = false): Conclusion => ({
+export const waitingForVeleroConclusion = (
+  { name, observed }: Facts,
+  message: string,
+  transitional = false,
+): Conclusion => ({
   state: 'WaitingForVelero',
   message: `${message}: kubectl label mysql ${name} -n ${observed.mysql.metadata.namespace} ${RESTORE_LABEL}-`,
   transitional,

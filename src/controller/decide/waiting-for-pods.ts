@@ -1,7 +1,7 @@
 /** The rule for the state WaitingForPods. */
 
-import { waitsForLeftovers } from '../facts/postpone-pod-creation.ts';
-import { names, troubles } from './message-parts.ts';
+import { waitsForLeftoverPods } from '../facts/postpone-pod-creation.ts';
+import { describeMemberProblems, names } from './message-parts.ts';
 import type { Rule } from './rule-types.ts';
 
 export const UNKNOWN_AGENT_IMAGE =
@@ -14,7 +14,7 @@ export const UNKNOWN_AGENT_IMAGE =
  */
 export const waitingForPods: Rule = (facts) => {
   const { group, bootstrapRecord, replicas, staying, members, acceptedLosses, observed } = facts;
-  if (waitsForLeftovers(facts)) {
+  if (waitsForLeftoverPods(facts)) {
     return {
       state: 'WaitingForPods',
       message: `Waiting for the pods of the deleted Mysql of this name to end: ${names(observed.leftoverPods.map((name) => ({ name })))}.`,
@@ -33,7 +33,7 @@ export const waitingForPods: Rule = (facts) => {
     ? undefined
     : {
         state: 'WaitingForPods',
-        message: `Waiting for ${names(waiting)}: ${troubles(waiting)}.`,
+        message: `Waiting for ${names(waiting)}: ${describeMemberProblems(waiting)}.`,
         transitional: !waiting.some(({ stuck }) => stuck),
       };
 };

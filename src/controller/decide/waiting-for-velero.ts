@@ -11,9 +11,9 @@ import { identityOf } from '../../kubernetes/client-interface.ts';
 import type { Action } from '../actions/action.ts';
 import { isOwnedBy } from '../desired/owner-references.ts';
 import type { Facts } from '../facts/facts.ts';
-import { displacedClaims } from './legacy/detect-empty-velero-claims.ts';
+import { emptyVeleroClaims } from './legacy/detect-empty-velero-claims.ts';
 import type { Rule } from './rule-types.ts';
-import { createdAt, listOf, waiting } from './velero-wait-message.ts';
+import { createdAt, joinedObjectNames, waitingForVeleroConclusion } from './velero-wait-message.ts';
 
 /**
  * How long after the Mysql's creation the reconciler polls for restored Secrets and claims, which send no
@@ -35,7 +35,7 @@ export const waitingForVelero: Rule = (facts) => {
   const { mysql, children } = facts.observed;
   if (!isUnstarted(facts) || (children.statefulSet && isOwnedBy(mysql, children.statefulSet)))
     return undefined;
-  return displacedClaims(facts) ?? unfinishedCopy(facts) ?? missingObjects(facts);
+  return emptyVeleroClaims(facts) ?? unfinishedCopy(facts) ?? missingObjects(facts);
 };
 
 /**
@@ -45,9 +45,9 @@ export const waitingForVelero: Rule = (facts) => {
 const unfinishedCopy: Rule = (facts) => {
   const marked = facts.observed.claims.filter(({ metadata }) => metadata.annotations?.[ANNOTATION.restoring]);
   if (marked.length === 0) return undefined;
-  return waiting(
+  return waitingForVeleroConclusion(
     facts,
-    `${listOf(marked)} was backed up before it had its first data. Restore a later backup. To copy the data ` +
+    `${joinedObjectNames(marked)} was backed up before it had its first data. Restore a later backup. To copy the data ` +
       'again and lose what the volume holds',
   );
 };
@@ -66,7 +66,7 @@ const missingObjects: Rule = (facts) => {
     ...pods.filter(awaitsFiles).map(({ metadata }) => `the files of ${metadata.name}`),
   ];
   if (missing.length === 0) return undefined;
-  return waiting(
+  return waitingForVeleroConclusion(
     facts,
     `Waiting for Velero to restore ${missing.join(', ')}. To go on with new passwords, a new CA or empty ` +
       'volumes in place of what is missing',
@@ -89,7 +89,7 @@ const awaitsFiles = ({ spec, status }: Pod): boolean =>
  */
 export const restoredEmpty: Rule = (facts) =>
   isUnstarted(facts) && facts.bootstrapPlan?.isEmpty && facts.bootstrapPlan.allTransactions.size === 0
-    ? waiting(
+    ? waitingForVeleroConclusion(
         facts,
         'Velero has restored this Mysql, but its volumes are empty. Restore it with its volumes, or from its ' +
           'own backup (docs/user/velero.md). To begin with an empty database instead',
@@ -100,7 +100,7 @@ export const restoredEmpty: Rule = (facts) =>
  * A non-disruptive step that deletes Job pods which Velero has restored. No Job adopts such a pod and it
  * cannot use its scratch claim, so it would count as running forever.
  */
-export const removeRestoredRuns = ({ observed }: Facts): readonly Action[] =>
+export const deleteRestoredJobPods = ({ observed }: Facts): readonly Action[] =>
   observed.jobs.pods
     .filter((pod) => isFromVelero(pod) && !controllerOf(pod) && !pod.metadata.deletionTimestamp)
     .map((pod) => ({ do: 'delete', target: identityOf('Pod', pod) }));

@@ -7,7 +7,7 @@ import { WAITS } from '../../api/state-wait-descriptions.ts';
 import { EMPTY } from '../../mysql/gtid.ts';
 import type { SuccessfulReport } from '../../mysql/members-interface.ts';
 import { factsOf } from '../facts/facts.ts';
-import { progressOf } from '../facts/join-progress.ts';
+import { describeJoinProgress } from '../facts/join-progress.ts';
 import { decide } from './decide.ts';
 
 function messageWhen(
@@ -47,7 +47,12 @@ test('a server that takes long to start points to its log', () => {
   const server = { name: 'mysqld', image: '', imageID: '', ready: false, restartCount: 0, state };
   const report = { answered: false, name: 'db-0', why: '', busy: 'restarting' } as const;
   const after = (seconds: number) =>
-    progressOf(report, { status: { containerStatuses: [server] } }, EMPTY, new Date(seconds * 1_000));
+    describeJoinProgress(
+      report,
+      { status: { containerStatuses: [server] } },
+      EMPTY,
+      new Date(seconds * 1_000),
+    );
   assert.equal(after(20), undefined);
   assert.match(after(70) ?? '', /kubectl logs db-0 -c mysqld/);
 });

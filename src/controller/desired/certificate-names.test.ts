@@ -3,16 +3,16 @@ import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
 import { aMysql } from '../../../test/support/settings.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
-import { issue } from '../certificate-issuer.ts';
-import { hasNames, namesOf } from './certificate-names.ts';
+import { issueTlsCertificate } from '../certificate-issuer.ts';
+import { certificateNamesOf, hasNames } from './certificate-names.ts';
 
 type Asked = readonly [certificate?: MysqlSpec['certificate'], domain?: string];
 const mysqlOf = ([certificate]: Asked) => aMysql(certificate && { certificate });
 
 async function issued(asked: Asked) {
-  const names = namesOf(mysqlOf(asked), asked[1]);
+  const names = certificateNamesOf(mysqlOf(asked), asked[1]);
   return new X509Certificate(
-    (await issue({ name: 'db', ...names, authority: undefined, now: new Date() })).certificate,
+    (await issueTlsCertificate({ name: 'db', ...names, authority: undefined, now: new Date() })).certificate,
   );
 }
 
@@ -41,7 +41,7 @@ test('a certificate is issued again exactly when the names have changed', async 
     const certificate = await issued(before);
     for (const now of ASKED)
       assert.equal(
-        hasNames(certificate, mysqlOf(now), namesOf(mysqlOf(now), now[1])),
+        hasNames(certificate, mysqlOf(now), certificateNamesOf(mysqlOf(now), now[1])),
         now === before,
         JSON.stringify([before, now]),
       );

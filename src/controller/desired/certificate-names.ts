@@ -12,7 +12,7 @@ const DEFAULT_DOMAIN = 'cluster.local';
  * Returns all DNS names and IP addresses by which clients can reach the members, whatever their DNS search
  * path.
  */
-export function namesOf(mysql: Mysql, domain: string = DEFAULT_DOMAIN): Names {
+export function certificateNamesOf(mysql: Mysql, domain: string = DEFAULT_DOMAIN): Names {
   const { dnsNames = [], ipAddresses = [] } = mysql.spec.certificate ?? {};
   const hosts = [
     ...defaultHosts(mysql),

@@ -5,8 +5,8 @@ import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { aMysql } from '../../../test/support/settings.ts';
 import type { Live } from '../../api/kubernetes-object.ts';
 import { knownCertificates, textIn } from '../../api/secret-keys-and-values.ts';
-import { issue } from '../certificate-issuer.ts';
-import { duePair, tlsChange } from './certificate-secret.ts';
+import { issueTlsCertificate } from '../certificate-issuer.ts';
+import { neededCertificateUpdate, tlsChange } from './certificate-secret.ts';
 import { ownerReference } from './owner-references.ts';
 import type { TlsKeyPair } from './validate-tls-key-pair.ts';
 
@@ -22,8 +22,8 @@ async function reconcile(
   user?: Secret,
   now = NOW,
 ): Promise<Live<Secret> | undefined> {
-  const due = duePair(mysql, live, user, now);
-  const pair = due && ('issue' in due ? await issue(due.issue) : due.take);
+  const due = neededCertificateUpdate(mysql, live, user, now);
+  const pair = due && ('issue' in due ? await issueTlsCertificate(due.issue) : due.take);
   const change = tlsChange(mysql, live, pair);
   if (!change) return live;
   assert.equal(change.do, live ? 'apply' : 'create');
@@ -34,7 +34,7 @@ async function reconcile(
 }
 
 const newPair = (now = NOW): Promise<TlsKeyPair> =>
-  issue({ name: 'mine', hosts: ['db'], authority: undefined, now });
+  issueTlsCertificate({ name: 'mine', hosts: ['db'], authority: undefined, now });
 const secretWith = ({ certificate, key, authority }: TlsKeyPair): Secret => ({
   data: Object.fromEntries(
     Object.entries({ 'tls.crt': certificate, 'tls.key': key, 'ca.crt': authority }).map(([name, text]) => [

@@ -17,10 +17,15 @@ import {
   textIn,
 } from '../../api/secret-keys-and-values.ts';
 import { identityOf } from '../../kubernetes/client-interface.ts';
-import { hasNames, namesOf } from './certificate-names.ts';
-import { asCreated, livesAsLongAsData, livingAsLongAsData } from './credentials-secret.ts';
+import { certificateNamesOf, hasNames } from './certificate-names.ts';
+import { livesAsLongAsData, withCreationMetadata, withOwnerUnlessRetained } from './credentials-secret.ts';
 import type { ObjectChange } from './object-change.ts';
-import { type IssueRequest, matchesPrivateKey, pairIn, type TlsKeyPair } from './validate-tls-key-pair.ts';
+import {
+  type IssueRequest,
+  matchesPrivateKey,
+  type TlsKeyPair,
+  tlsKeyPairIn,
+} from './validate-tls-key-pair.ts';
 
 const DAY_MS = 86_400_000;
 /**
@@ -45,27 +50,27 @@ const MAX_EARLIER_CERTIFICATES = 5;
  * The update that the certificate Secret needs: `take` the user's certificate, or `issue` a new one.
  * Undefined if the current one can stay.
  */
-export type DuePair = { readonly take: TlsKeyPair } | { readonly issue: IssueRequest } | undefined;
+export type CertificateUpdate = { readonly take: TlsKeyPair } | { readonly issue: IssueRequest } | undefined;
 
 /**
  * Decides whether the members need a new certificate. `given` is the Secret that spec.tlsSecret names. While
  * that Secret is unusable, the current certificate stays for as long as it is valid.
  */
-export function duePair(
+export function neededCertificateUpdate(
   mysql: Mysql,
   live: Secret | undefined,
   given: Secret | undefined,
   now: Date,
   clusterDomain?: string,
-): DuePair {
-  const wanted = given && pairIn(given, now);
+): CertificateUpdate {
+  const wanted = given && tlsKeyPairIn(given, now);
   if (typeof wanted === 'object') return holds(live, wanted) ? undefined : { take: wanted };
   const lasts = (pem: string, milliseconds: number) =>
     (certificateIn(pem)?.validToDate.getTime() ?? 0) - now.getTime() > milliseconds;
   const authority = { certificate: textIn(live, PAIR_KEY.authority), key: textIn(live, AUTHORITY_KEY) };
   const isOwn = authority.key !== '';
-  const names = namesOf(mysql, clusterDomain);
-  if (live && typeof pairIn(live, now) === 'object') {
+  const names = certificateNamesOf(mysql, clusterDomain);
+  if (live && typeof tlsKeyPairIn(live, now) === 'object') {
     const pem = textIn(live, PAIR_KEY.certificate);
     const mayStay = isOwn
       ? lasts(pem, RENEW_BEFORE_MS) && hasNames(certificateIn(pem), mysql, names)
@@ -105,13 +110,18 @@ export function tlsChange(
   const kind = 'Secret';
   if (!live)
     return (
-      pair && { do: 'create', kind, object: asCreated(mysql, secretWith(mysql, pair, [])), live: undefined }
+      pair && {
+        do: 'create',
+        kind,
+        object: withCreationMetadata(mysql, secretWith(mysql, pair, [])),
+        live: undefined,
+      }
     );
   if (!pair && livesAsLongAsData(mysql, live)) return undefined;
   const object = pair
     ? secretWith(mysql, pair, knownCertificates(live).slice(0, MAX_EARLIER_CERTIFICATES))
     : { ...secretOf(mysql), data: live.data ?? {} };
-  return { do: 'apply', kind, object: livingAsLongAsData(mysql, object), live: identityOf(kind, live) };
+  return { do: 'apply', kind, object: withOwnerUnlessRetained(mysql, object), live: identityOf(kind, live) };
 }
 
 const secretOf = ({ metadata: { name, namespace } }: Mysql): Named<Secret> => ({

@@ -25,7 +25,7 @@ export const startCommand = (script: string): string[] => ['bash', `/etc/mysql-o
  * Returns the command that runs a probe or hook from the pod's own copy of the scripts. The copy keeps
  * working when another version of the operator rewrites the ConfigMap.
  */
-export const ownCopyCommand = (script: string): string[] => ['bash', `${OWN_COPY}/${script}`];
+export const podLocalScriptCommand = (script: string): string[] => ['bash', `${OWN_COPY}/${script}`];
 
 const forEach = (names: readonly string[], text: (name: string) => string): Scripts =>
   Object.fromEntries(names.map((name) => [name, `${text(name)}\n`]));

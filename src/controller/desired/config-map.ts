@@ -11,7 +11,7 @@ import { GRACE_PERIOD_KEY } from '../../mysql/activity/session-grace-period.ts';
 import { REPLICATION_KEY, replicationSettings } from '../../mysql/agent-protocol/replica-lag-codecs.ts';
 import { REPLICAS_KEY } from '../../mysql/config/follow-settings-codec.ts';
 import { initCnf, myCnf, storageSettings } from '../../mysql/config/my-cnf.ts';
-import { followKeys } from '../features/follow/desired.ts';
+import { followConfigMapEntries } from '../features/follow/desired.ts';
 import { idleSettings } from '../features/sleep/desired-idle-settings.ts';
 import { configStamp } from './config-digest.ts';
 import { type LegacyScriptReaders, scriptKeys } from './config-map-scripts.ts';
@@ -32,7 +32,7 @@ export function configMap(
   const { name } = mysql.metadata;
   const comparison = mysql.status?.unloggedWrites?.request;
   const gracePeriod = mysql.spec.transactionGracePeriodSeconds;
-  const follow = followKeys(mysql);
+  const follow = followConfigMapEntries(mysql);
   const volume = bytesOf(largest(specSize(mysql), mysql.status?.storage?.size));
   return {
     apiVersion: 'v1',

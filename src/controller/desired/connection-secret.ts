@@ -7,7 +7,7 @@ import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Named } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import {
-  bindingName,
+  connectionSecretName,
   FIELD_MANAGER,
   poolerName,
   primaryServiceName,
@@ -16,7 +16,7 @@ import {
 } from '../../api/names.ts';
 import { PAIR_KEY, textIn } from '../../api/secret-keys-and-values.ts';
 import { databasesOf, type User } from '../../api/spec-users.ts';
-import { type Children, hasOwnPooler } from './owned-objects-table.ts';
+import { hasOwnPooler, type LiveOwnedObjects } from './owned-objects-table.ts';
 import { bareMetadata } from './owner-references.ts';
 
 /**
@@ -25,7 +25,7 @@ import { bareMetadata } from './owner-references.ts';
  */
 export function poolerServiceIn(
   mysql: Mysql,
-  children: Children,
+  children: LiveOwnedObjects,
   live: Secret | undefined,
 ): string | undefined {
   const { name } = mysql.metadata;
@@ -37,16 +37,20 @@ export function poolerServiceIn(
  * Returns the live Secret with only its pooler keys updated, or undefined if they are correct. It is used
  * while the password and database cannot change yet, as on a read-only Mysql.
  */
-export function withPoolerKeys(mysql: Mysql, children: Children, live: Secret): Named<Secret> | undefined {
+export function withPoolerKeys(
+  mysql: Mysql,
+  children: LiveOwnedObjects,
+  live: Secret,
+): Named<Secret> | undefined {
   const service = poolerServiceIn(mysql, children, live);
   if (!service || textIn(live, 'pooler-host').startsWith(`${service}.`)) return undefined;
   const user = { name: textIn(live, 'username'), owner: [textIn(live, 'database')] };
-  const wanted = binding(mysql, user, textIn(live, 'password'), children.tls, service);
+  const wanted = userConnectionSecret(mysql, user, textIn(live, 'password'), children.tls, service);
   return wanted.metadata.name === live.metadata?.name ? wanted : undefined;
 }
 
 /** Builds a user's connection Secret. `certificate` is the Secret that holds the members' CA. */
-export function binding(
+export function userConnectionSecret(
   mysql: Mysql,
   user: User,
   password: string,
@@ -78,7 +82,7 @@ export function binding(
     apiVersion: 'v1',
     kind: 'Secret',
     type: 'servicebinding.io/mysql',
-    metadata: bareMetadata(mysql, bindingName(name, user.name)),
+    metadata: bareMetadata(mysql, connectionSecretName(name, user.name)),
     data: {
       ...Object.fromEntries(
         Object.entries(values).map(([key, value]) => [key, Buffer.from(value).toString('base64')]),

@@ -34,14 +34,14 @@ const encoded = (values: Values): Values =>
     Object.entries(values).map(([key, text]) => [key, Buffer.from(text).toString('base64')]),
   );
 
-export const holdsAll = (live: Secret | undefined, values: Values): boolean =>
+export const secretHasValues = (live: Secret | undefined, values: Values): boolean =>
   Object.entries(values).every(([key, text]) => textIn(live, key) === text);
 
 /**
  * Returns the passwords from the users' passwordSecrets, under their keys in the credentials Secret. They are
  * copied there so that the members can read them.
  */
-export const givenValues = (passwords: Readonly<Record<string, GivenPassword>> = {}): Values =>
+export const suppliedPasswordEntries = (passwords: Readonly<Record<string, GivenPassword>> = {}): Values =>
   Object.fromEntries(
     Object.entries(passwords).flatMap(([user, { password }]) =>
       password ? [[passwordKey(user), password]] : [],
@@ -84,9 +84,9 @@ export function secretChange(
  * an apply could not remove an owner that the create had set.
  */
 export const newSecret = (mysql: Mysql, newPassword: () => string, given: Values = {}): Named<Secret> =>
-  asCreated(mysql, secretWith(encoded(given), mysql, newPassword));
+  withCreationMetadata(mysql, secretWith(encoded(given), mysql, newPassword));
 
-export const asCreated = (mysql: Mysql, secret: Named<Secret>): Named<Secret> => ({
+export const withCreationMetadata = (mysql: Mysql, secret: Named<Secret>): Named<Secret> => ({
   ...secret,
   metadata: withTrackedMetadata(mysql, { ...secret.metadata, annotations: NEVER_PRUNED }),
 });
@@ -103,12 +103,12 @@ export function updatedSecret(
   given: Values = {},
 ): Named<Secret> | undefined {
   if (
-    holdsAll(live, given) &&
+    secretHasValues(live, given) &&
     keysFor(mysql).every((key) => live.data?.[key]) &&
     livesAsLongAsData(mysql, live)
   )
     return undefined;
-  return livingAsLongAsData(mysql, secretWith({ ...live.data, ...encoded(given) }, mysql, newPassword));
+  return withOwnerUnlessRetained(mysql, secretWith({ ...live.data, ...encoded(given) }, mysql, newPassword));
 }
 
 const isDeletedWithMysql = ({ spec }: Mysql): boolean => spec.storage?.whenDeleted === 'Delete';
@@ -116,7 +116,7 @@ const isDeletedWithMysql = ({ spec }: Mysql): boolean => spec.storage?.whenDelet
 export const livesAsLongAsData = (mysql: Mysql, live: Secret): boolean =>
   isOwnedBy(mysql, live) === isDeletedWithMysql(mysql);
 
-export const livingAsLongAsData = (mysql: Mysql, object: Named<Secret>): Named<Secret> =>
+export const withOwnerUnlessRetained = (mysql: Mysql, object: Named<Secret>): Named<Secret> =>
   isDeletedWithMysql(mysql)
     ? { ...object, metadata: { ...object.metadata, ownerReferences: [ownerReference(mysql)] } }
     : object;

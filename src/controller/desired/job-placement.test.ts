@@ -7,7 +7,7 @@ import { LABEL } from '../../api/names.ts';
 import { backupJob, verifyJob } from '../features/backup/desired-cronjobs.ts';
 import { restoreId, restoreJob } from '../features/backup/desired-restore.ts';
 import type { JobKind } from './job-step-types.ts';
-import { apartFromMembers } from './pod-template.ts';
+import { memberAntiAffinity } from './pod-template.ts';
 import { NATIVE_SIDECARS } from './service-mesh-annotations.ts';
 
 const backup = { store: { bucket: 'backups' } };
@@ -53,7 +53,7 @@ test('a restore is placed as a member, without waiting for one; other Jobs take 
   };
   const pods = podsOf({ podTemplate: { affinity } });
   assert.deepEqual(pods.restore.spec?.affinity, { ...affinity, podAffinity: { [REQUIRED]: [web] } });
-  assert.deepEqual(pods.backup.spec?.affinity, { ...apartFromMembers('db'), nodeAffinity });
+  assert.deepEqual(pods.backup.spec?.affinity, { ...memberAntiAffinity('db'), nodeAffinity });
 });
 
 test('a malformed affinity is left for the API server to refuse', () => {

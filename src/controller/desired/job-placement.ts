@@ -3,7 +3,7 @@ import type { Affinity, PodAffinityTerm } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { LABEL } from '../../api/names.ts';
 import type { JobKind } from './job-step-types.ts';
-import { apartFromMembers, withoutOperatorKeys } from './pod-template.ts';
+import { memberAntiAffinity, withoutOperatorKeys } from './pod-template.ts';
 import { NATIVE_SIDECARS } from './service-mesh-annotations.ts';
 
 type Marks = Readonly<Record<string, string>>;
@@ -17,7 +17,7 @@ export function jobAffinity({ metadata: { name }, spec }: Mysql, kind: JobKind):
     // Prefer nodes without members. Copying the data occupies a core and a disk, and would halve the speed of
     // a member that shares them.
     return {
-      ...apartFromMembers(name),
+      ...memberAntiAffinity(name),
       ...(members?.nodeAffinity && { nodeAffinity: members.nodeAffinity }),
     };
   }

@@ -18,7 +18,7 @@ import {
 } from '../../api/names.ts';
 import { credentialKeys, storeEnv } from '../../api/object-store-env.ts';
 import { NOT_BACKED_UP } from '../../api/velero-labels.ts';
-import type { Mounted } from '../features/follow/desired.ts';
+import type { VolumesAndMounts } from '../features/follow/desired.ts';
 import { digest } from './detect-object-drift.ts';
 import { jobAffinity, jobAnnotations, jobLabels } from './job-placement.ts';
 import { jobResources } from './job-resources.ts';
@@ -44,7 +44,7 @@ export interface JobInput {
   readonly encryptionSecret: string | undefined;
   readonly defaults?: PodDefaults | undefined;
   /** Additional volumes, which every step mounts. */
-  readonly mounted?: Mounted;
+  readonly mounted?: VolumesAndMounts;
 }
 
 /**

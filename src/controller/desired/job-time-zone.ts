@@ -5,7 +5,7 @@
 import { posix } from 'node:path';
 import type { EnvVar } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
-import type { Mounted } from '../features/follow/desired.ts';
+import type { VolumesAndMounts } from '../features/follow/desired.ts';
 
 const ZONE_FILES = /^\/(etc\/localtime|usr\/share\/zoneinfo)\//;
 /**
@@ -16,7 +16,7 @@ const SHAREABLE = ['hostPath', 'configMap', 'secret', 'projected'];
 
 export function timeZoneParts({
   podTemplate = {},
-}: MysqlSpec): Mounted & { readonly env: readonly EnvVar[] } {
+}: MysqlSpec): VolumesAndMounts & { readonly env: readonly EnvVar[] } {
   const { env = [], volumes = [], volumeMounts = [] } = podTemplate;
   const shareable = volumes.filter((volume) => SHAREABLE.some((kind) => kind in volume));
   const mounts = volumeMounts.filter(

@@ -4,7 +4,7 @@ import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import { aCluster } from '../../../test/support/cluster.ts';
 import { someSettings } from '../../../test/support/settings.ts';
 import { verifyJob } from '../features/backup/desired-cronjobs.ts';
-import { changes } from './plan-changes.ts';
+import { planObjectChanges } from './plan-changes.ts';
 import { podTemplate } from './pod-template.ts';
 
 /** Returns the pod of a backup while `old` members have pods without the certificate volume. */
@@ -16,7 +16,7 @@ function podBeside(old: number) {
     spec: index < old ? { ...spec, volumes: [] } : spec,
   }));
   const found = { ...observed, pods, jobs: { image: 'operator:2' } };
-  for (const change of changes(found, { replicas: 3 }, someSettings()))
+  for (const change of planObjectChanges(found, { replicas: 3 }, someSettings()))
     if (change.kind === 'CronJob' && 'object' in change)
       return (change.object as CronJob).spec?.jobTemplate.spec?.template.spec;
   return assert.fail('no CronJob');

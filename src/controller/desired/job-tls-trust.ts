@@ -6,7 +6,7 @@ import type { JobTemplateSpec } from 'kubernetes-types/batch/v1.d.ts';
 import { certificateName } from '../../api/names.ts';
 import { EARLIER_CERTIFICATES_KEY, PAIR_KEY } from '../../api/secret-keys-and-values.ts';
 
-export function withTrust(cluster: string, template: JobTemplateSpec): JobTemplateSpec {
+export function withTlsTrustMount(cluster: string, template: JobTemplateSpec): JobTemplateSpec {
   const job = structuredClone(template);
   const pod = job.spec?.template.spec;
   pod?.volumes?.push({

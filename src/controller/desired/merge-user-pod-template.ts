@@ -7,7 +7,7 @@ import type { MysqlSpec } from '../../api/mysql.ts';
 import { SERVER_CONTAINER } from '../../api/names.ts';
 import { unprivileged } from './pod-security.ts';
 
-export function withAdditions(own: PodSpec, { podTemplate: user = {} }: MysqlSpec): PodSpec {
+export function mergeUserPodTemplate(own: PodSpec, { podTemplate: user = {} }: MysqlSpec): PodSpec {
   const { containers = [], initContainers = [], env = [], volumes = [], volumeMounts = [] } = user;
   const extended = (container: Container): Container =>
     container.name === SERVER_CONTAINER

@@ -18,7 +18,7 @@ export interface ObjectChange<K extends Kind = Kind> {
 }
 
 /** Returns the apply that makes the live object match `wanted`, or undefined if it already matches. */
-export function changeTo<K extends Kind>(
+export function objectChangeFor<K extends Kind>(
   mysql: Mysql,
   kind: K,
   wanted: Named<Kinds[K]>,

@@ -39,11 +39,11 @@ import { awakeService, doorbell, hasDoorbell } from '../features/sleep/desired-d
 import { tlsChange } from './certificate-secret.ts';
 import { configMap } from './config-map.ts';
 import type { LegacyScriptReaders } from './config-map-scripts.ts';
-import { givenValues, secretChange } from './credentials-secret.ts';
+import { secretChange, suppliedPasswordEntries } from './credentials-secret.ts';
 import { disruptionBudget } from './disruption-budget.ts';
-import { replicationPolicy } from './legacy/rollback-network-policy.ts';
+import { rollbackNetworkPolicy } from './legacy/rollback-network-policy.ts';
 import { networkPolicy } from './network-policies.ts';
-import { changeTo, type ObjectChange } from './object-change.ts';
+import { type ObjectChange, objectChangeFor } from './object-change.ts';
 import type { DesiredSettings, Membership } from './operator-settings-types.ts';
 import { isOurs } from './owner-references.ts';
 import { nodesService, primaryService, readService } from './services.ts';
@@ -131,7 +131,7 @@ const appliedObject = <K extends Kind>(
 ): Owned<K> => ({
   kind,
   name,
-  change: (input, live) => changeTo(input.mysql, kind, build(input, live), live),
+  change: (input, live) => objectChangeFor(input.mysql, kind, build(input, live), live),
   whenForeign,
 });
 
@@ -153,7 +153,7 @@ const scheduled = (
     const { backup } = mysql.spec;
     if (!backup || !image) return undefined;
     const wanted = build(mysql, backup, image, settings.podDefaults, canVerify);
-    return changeTo(
+    return objectChangeFor(
       mysql,
       'CronJob',
       isStopped && isSuspendedInSleep(mysql) ? suspended(wanted) : wanted,
@@ -184,7 +184,7 @@ const ofAgent = <K extends Kind>(
   change: ({ mysql, membership, settings, declaredLost }, live) => {
     const change =
       hasAgent(mysql, settings.memberRouting) &&
-      changeTo(mysql, kind, build(mysql, membership, declaredLost), live);
+      objectChangeFor(mysql, kind, build(mysql, membership, declaredLost), live);
     return change ? { ...change, optional: true } : undefined;
   },
   whenForeign: 'noObjects',
@@ -205,7 +205,7 @@ const ofPooler = <K extends Kind>(
   name: poolerName,
   change: (input, live) => {
     const wanted = input.forPooler && build(input, input.forPooler);
-    return wanted && changeTo(input.mysql, kind, wanted, live);
+    return wanted && objectChangeFor(input.mysql, kind, wanted, live);
   },
   mayExist: mayHavePooler,
 });
@@ -217,7 +217,7 @@ const policyFor = (pods: PodKind): Owned<'NetworkPolicy'> => ({
   name: (cluster) => networkPolicyName(cluster, pods),
   change: ({ mysql, settings }, live) =>
     hasPolicies(mysql)
-      ? changeTo(mysql, 'NetworkPolicy', networkPolicy(pods, mysql, settings), live)
+      ? objectChangeFor(mysql, 'NetworkPolicy', networkPolicy(pods, mysql, settings), live)
       : undefined,
   whenForeign: 'all',
   isWanted: hasPolicies,
@@ -229,7 +229,7 @@ const OWNED = {
     kind: 'Secret',
     name: secretName,
     change: ({ mysql, settings, groupName, passwords }: BuildInput, live: Live<Secret> | undefined) =>
-      secretChange(mysql, live, settings.newPassword, groupName, givenValues(passwords)),
+      secretChange(mysql, live, settings.newPassword, groupName, suppliedPasswordEntries(passwords)),
     whenForeign: 'none',
   },
   tls: {
@@ -244,7 +244,7 @@ const OWNED = {
     name: replicationPolicyName,
     change: ({ mysql, membersPolicy }: BuildInput, live: Live<NetworkPolicy> | undefined) =>
       hasPolicies(mysql) && membersPolicy && isOurs(mysql, membersPolicy)
-        ? changeTo(mysql, 'NetworkPolicy', replicationPolicy(mysql, membersPolicy), live)
+        ? objectChangeFor(mysql, 'NetworkPolicy', rollbackNetworkPolicy(mysql, membersPolicy), live)
         : undefined,
   },
   membersPolicy: policyFor('members'),
@@ -280,7 +280,7 @@ const OWNED = {
       live: Live<StatefulSet> | undefined,
     ) => {
       const wanted = statefulSet(mysql, membership, live, image, settings.podDefaults, podRefusal);
-      return wanted && changeTo(mysql, 'StatefulSet', wanted, live);
+      return wanted && objectChangeFor(mysql, 'StatefulSet', wanted, live);
     },
     whenForeign: 'none',
   },
@@ -289,7 +289,7 @@ const OWNED = {
     name: doorbellName,
     change: ({ mysql, image, settings }: BuildInput, live: Live<Deployment> | undefined) =>
       hasDoorbell(mysql) && image
-        ? changeTo(mysql, 'Deployment', doorbell(mysql, image, settings), live)
+        ? objectChangeFor(mysql, 'Deployment', doorbell(mysql, image, settings), live)
         : undefined,
     whenForeign: 'all',
     isWanted: hasDoorbell,
@@ -300,7 +300,7 @@ const OWNED = {
     name: awakeServiceName,
     change: ({ mysql, liveDoorbell }: BuildInput, live: Live<Service> | undefined) =>
       hasDoorbell(mysql) && liveDoorbell
-        ? changeTo(mysql, 'Service', awakeService(mysql, liveDoorbell), live)
+        ? objectChangeFor(mysql, 'Service', awakeService(mysql, liveDoorbell), live)
         : undefined,
     whenForeign: 'all',
     mayExist: mayHaveDoorbell,
@@ -323,30 +323,30 @@ const OWNED = {
   verifyJob: scheduled(verifyName, verifyJob),
 } satisfies Readonly<Record<string, Owned>>;
 
-export type Child = keyof typeof OWNED;
-type KindOf<C extends Child> = (typeof OWNED)[C]['kind'];
+export type OwnedObjectKey = keyof typeof OWNED;
+type KindOf<C extends OwnedObjectKey> = (typeof OWNED)[C]['kind'];
 
 /** The live objects that have the names of a Mysql's owned objects, including any that have another owner. */
-export type Children = { readonly [C in Child]: Live<Kinds[KindOf<C>]> | undefined };
+export type LiveOwnedObjects = { readonly [C in OwnedObjectKey]: Live<Kinds[KindOf<C>]> | undefined };
 
 /** The entries of `OWNED`. The cast is needed because Object.entries loses the type of the keys. */
-export const owned = Object.entries(OWNED) as unknown as readonly (readonly [Child, Owned])[];
+export const owned = Object.entries(OWNED) as unknown as readonly (readonly [OwnedObjectKey, Owned])[];
 
 /**
  * Returns the kind and name of a pooler object that has another owner, such as `Service db-pooler` if another
  * Mysql is named `db-pooler`.
  */
-export function foreignPoolerObject(mysql: Mysql, children: Children): string | undefined {
+export function foreignPoolerObject(mysql: Mysql, children: LiveOwnedObjects): string | undefined {
   const objects = [children.pooler, children.poolerService, children.poolerBudget];
   const foreign = objects.find((live) => live && !isOurs(mysql, live));
   return foreign && `${foreign.kind} ${foreign.metadata.name}`;
 }
 
-export const hasOwnPooler = (mysql: Mysql, children: Children): boolean =>
+export const hasOwnPooler = (mysql: Mysql, children: LiveOwnedObjects): boolean =>
   mysql.spec.pooler !== undefined && !foreignPoolerObject(mysql, children);
 
 export const mayHavePolicies = (
   mysql: Mysql,
-  { membersPolicy, jobsPolicy, poolerPolicy }: Children,
+  { membersPolicy, jobsPolicy, poolerPolicy }: LiveOwnedObjects,
 ): boolean =>
   hasPolicies(mysql) || [membersPolicy, jobsPolicy, poolerPolicy].some((live) => live && isOurs(mysql, live));

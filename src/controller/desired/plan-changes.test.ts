@@ -4,18 +4,18 @@ import { aCluster, settings } from '../../../test/support/cluster.ts';
 import { PAIR } from '../../../test/support/pair.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import type { Observed } from '../observe/observed.ts';
-import type { Children } from './owned-objects-table.ts';
-import { changes } from './plan-changes.ts';
+import type { LiveOwnedObjects } from './owned-objects-table.ts';
+import { planObjectChanges } from './plan-changes.ts';
 
 const membership = { replicas: 3 };
 const inWords = (observed: Observed) =>
-  changes(observed, membership, settings).map(
+  planObjectChanges(observed, membership, settings).map(
     (change) => `${change.do} ${change.kind} ${change.object.metadata.name}`,
   );
 
 const converged = (): Observed => aCluster().observed();
 
-const NONE: Children = {
+const NONE: LiveOwnedObjects = {
   statefulSet: undefined,
   primaryService: undefined,
   readService: undefined,
@@ -68,7 +68,7 @@ describe('a converged Mysql', () => {
 
 describe('an applied object', () => {
   test('says from which generation of the spec it was made', () => {
-    const [change] = changes({ ...converged(), children: NONE }, membership, settings).filter(
+    const [change] = planObjectChanges({ ...converged(), children: NONE }, membership, settings).filter(
       ({ kind }) => kind === 'StatefulSet',
     );
     assert.equal(change?.object.metadata?.annotations?.[ANNOTATION.generation], '1');
@@ -76,8 +76,8 @@ describe('an applied object', () => {
 });
 
 describe('one write is made for', () => {
-  type Made = { readonly [C in keyof Children]: NonNullable<Children[C]> };
-  const edited = (change: (children: Made) => Partial<Children>): Observed => {
+  type Made = { readonly [C in keyof LiveOwnedObjects]: NonNullable<LiveOwnedObjects[C]> };
+  const edited = (change: (children: Made) => Partial<LiveOwnedObjects>): Observed => {
     const observed = converged();
     return { ...observed, children: { ...observed.children, ...change(observed.children as Made) } };
   };
@@ -92,7 +92,7 @@ describe('one write is made for', () => {
     }));
     assert.deepEqual(inWords(observed), ['apply StatefulSet db']);
     assert.equal(
-      changes(observed, membership, settings)[0]?.live?.uid,
+      planObjectChanges(observed, membership, settings)[0]?.live?.uid,
       observed.children.statefulSet?.metadata?.uid,
     );
   });
@@ -117,7 +117,7 @@ describe('one write is made for', () => {
       secret: { ...secret, data: { ...secret.data, 'root-password': '' } },
     }));
     assert.deepEqual(inWords(observed), ['apply Secret db-credentials']);
-    assert.ok(changes(observed, membership, settings)[0]?.live);
+    assert.ok(planObjectChanges(observed, membership, settings)[0]?.live);
   });
 
   test('each volume that is too small', () => {
@@ -139,7 +139,7 @@ describe('a group name that the user chose', () => {
     const data = { 'group-name': Buffer.from(custom).toString('base64') };
     const secret = observed.children.secret && { ...observed.children.secret, data };
     const children = { ...observed.children, secret };
-    const [, configMap] = changes({ ...observed, children }, membership, settings);
+    const [, configMap] = planObjectChanges({ ...observed, children }, membership, settings);
     assert.match(JSON.stringify(configMap?.object), new RegExp(custom));
   });
 });

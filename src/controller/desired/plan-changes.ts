@@ -14,7 +14,7 @@ import { legacyScriptReaders } from './config-map-scripts.ts';
 import { groupNameOf } from './credentials-secret.ts';
 import type { ObjectChange } from './object-change.ts';
 import type { DesiredSettings, Membership } from './operator-settings-types.ts';
-import { type BuildInput, type Children, hasOwnPooler, owned } from './owned-objects-table.ts';
+import { type BuildInput, hasOwnPooler, type LiveOwnedObjects, owned } from './owned-objects-table.ts';
 import { isOurs } from './owner-references.ts';
 import { updatedClaim } from './update-volume-claims.ts';
 import type { TlsKeyPair } from './validate-tls-key-pair.ts';
@@ -22,7 +22,7 @@ import { volumeSize } from './volume-size.ts';
 
 interface Found extends Pick<BuildInput, 'passwords'> {
   readonly mysql: Mysql;
-  readonly children: Children;
+  readonly children: LiveOwnedObjects;
   readonly claims: readonly Live<PersistentVolumeClaim>[];
   readonly pods?: readonly Live<Pod>[];
   readonly reports?: readonly MemberReport[];
@@ -36,7 +36,7 @@ interface Found extends Pick<BuildInput, 'passwords'> {
  * Returns the necessary writes in the order in which to execute them. The list is empty if everything is up
  * to date.
  */
-export function changes(
+export function planObjectChanges(
   { mysql, children, claims, pods = [], reports = [], jobs, pair, sleepRecord, warnings, passwords }: Found,
   membership: Membership,
   settings: DesiredSettings,

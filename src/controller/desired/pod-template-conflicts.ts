@@ -6,7 +6,7 @@ import { posix } from 'node:path';
 import type { Container } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { listOf } from './job-placement.ts';
-import { ownPod } from './pod-template.ts';
+import { baseMemberPodSpec } from './pod-template.ts';
 
 const FIELD = 'spec.podTemplate';
 
@@ -28,7 +28,7 @@ export function podTemplateConflicts(mysql: Mysql): readonly string[] {
   const { env = [], volumes = [], volumeMounts = [] } = user;
   // Build the pod with its /etc/passwd mount and init container, so that they are reserved in every
   // installation.
-  const own = ownPod(mysql, 'any-image', { platformIds: true });
+  const own = baseMemberPodSpec(mysql, 'any-image', { platformIds: true });
   const ownContainers = [...own.containers, ...(own.initContainers ?? [])];
   const [server] = own.containers;
   const ownVolumes = ['data', ...namesOf(own.volumes)];

@@ -29,13 +29,13 @@ import {
 } from '../../api/names.ts';
 import { PAIR_KEY } from '../../api/secret-keys-and-values.ts';
 import { agentContainer } from '../features/agent/desired-container.ts';
-import { followParts } from '../features/follow/desired.ts';
+import { followVolumesAndMounts } from '../features/follow/desired.ts';
 import { configDigest, NO_CONFIG } from './config-digest.ts';
-import { ownCopyCommand, startCommand } from './config-map-scripts.ts';
+import { podLocalScriptCommand, startCommand } from './config-map-scripts.ts';
 import { spreadAmongMembers } from './exclude-doorbell-from-selectors.ts';
 import { exporter } from './exporter.ts';
 import { initSqlParts } from './init-sql-volume.ts';
-import { withAdditions } from './merge-user-pod-template.ts';
+import { mergeUserPodTemplate } from './merge-user-pod-template.ts';
 import type { PodDefaults } from './operator-settings-types.ts';
 import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-security.ts';
 import { NATIVE_SIDECARS } from './service-mesh-annotations.ts';
@@ -54,7 +54,7 @@ const GRACE_SECONDS = 120;
  * written.
  */
 const PROBE: Probe = {
-  exec: { command: ownCopyCommand('probe.sh') },
+  exec: { command: podLocalScriptCommand('probe.sh') },
   timeoutSeconds: 2,
   successThreshold: 1,
 };
@@ -82,7 +82,7 @@ export function podTemplate(mysql: Mysql, agentImage: string, defaults: PodDefau
     [ANNOTATION.agentImage]: agentImage,
     ...(config === NO_CONFIG ? {} : { [ANNOTATION.config]: config }),
   };
-  const pod = withAdditions(ownPod(mysql, agentImage, defaults), mysql.spec);
+  const pod = mergeUserPodTemplate(baseMemberPodSpec(mysql, agentImage, defaults), mysql.spec);
   return {
     metadata: {
       labels: { ...withoutOperatorKeys(user.labels), ...ownedLabels(name) },
@@ -96,7 +96,7 @@ export function podTemplate(mysql: Mysql, agentImage: string, defaults: PodDefau
  * Builds the operator's part of a member's pod, without the user's containers, environment variables and
  * volumes.
  */
-export function ownPod(mysql: Mysql, agentImage: string, defaults: PodDefaults): PodSpec {
+export function baseMemberPodSpec(mysql: Mysql, agentImage: string, defaults: PodDefaults): PodSpec {
   const {
     metadata: { name },
     spec,
@@ -110,7 +110,7 @@ export function ownPod(mysql: Mysql, agentImage: string, defaults: PodDefaults):
     terminationGracePeriodSeconds: GRACE_SECONDS,
     securityContext: podSecurity(spec, defaults),
     // The CRD does not validate these fields. The API server does so when the StatefulSet is applied.
-    affinity: (user.affinity as Affinity | undefined) ?? apartFromMembers(name, [NODE, ZONE]),
+    affinity: (user.affinity as Affinity | undefined) ?? memberAntiAffinity(name, [NODE, ZONE]),
     ...placement(mysql, defaults),
     ...(user.topologySpreadConstraints
       ? { topologySpreadConstraints: user.topologySpreadConstraints as unknown as TopologySpreadConstraint[] }
@@ -123,7 +123,7 @@ export function ownPod(mysql: Mysql, agentImage: string, defaults: PodDefaults):
       POD_INFO,
       agentVolume(name),
       ...initSqlParts(spec).volumes,
-      ...followParts(spec).volumes,
+      ...followVolumesAndMounts(spec).volumes,
     ],
   };
 }
@@ -285,14 +285,14 @@ function container(mysql: Mysql): Container {
       failureThreshold: NEVER,
     },
     readinessProbe: { ...PROBE, periodSeconds: 30, failureThreshold: 1 },
-    lifecycle: { preStop: { exec: { command: ownCopyCommand('stop.sh') } } },
+    lifecycle: { preStop: { exec: { command: podLocalScriptCommand('stop.sh') } } },
     securityContext: restricted,
     volumeMounts: [
       ...memberMounts,
       { name: 'tls', mountPath: '/etc/mysql-tls', readOnly: true },
       { name: POD_INFO.name, mountPath: '/etc/mysql-pod', readOnly: true },
       ...initSqlParts(mysql.spec).mounts,
-      ...followParts(mysql.spec).mounts,
+      ...followVolumesAndMounts(mysql.spec).mounts,
     ],
   };
 }
@@ -304,7 +304,7 @@ const ZONE = 'topology.kubernetes.io/zone';
  * Returns a preferred anti-affinity to the members. Members use it to spread across nodes and zones, and
  * backup Jobs to avoid only the members' nodes.
  */
-export const apartFromMembers = (name: string, topologyKeys: readonly string[] = [NODE]): Affinity => ({
+export const memberAntiAffinity = (name: string, topologyKeys: readonly string[] = [NODE]): Affinity => ({
   podAntiAffinity: {
     preferredDuringSchedulingIgnoredDuringExecution: topologyKeys.map((topologyKey) => ({
       weight: 100,

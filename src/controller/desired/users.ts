@@ -2,15 +2,15 @@
  * Translates spec.databases and spec.users into the databases, accounts and grants to set up on the primary.
  */
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
-import { dropsOf } from '../../api/drop-requests.ts';
+import { ensureAbsentRequestIds } from '../../api/drop-requests.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { bindingName } from '../../api/names.ts';
+import { connectionSecretName } from '../../api/names.ts';
 import { passwordKey, SECRET_KEY, valueIn } from '../../api/secret-keys-and-values.ts';
 import { databasesOf, fieldOf, presentUsers, type User } from '../../api/spec-users.ts';
 import type { Grant, RefusedEntries, WantedUser, WantedUsers } from '../../mysql/members-interface.ts';
 import { keyedDigest } from './detect-object-drift.ts';
 
-export interface Requested {
+export interface RequestedUsers {
   readonly wanted: WantedUsers;
   /** The entries that the reconciler rejects without sending them to MySQL, each with its reason. */
   readonly refused: RefusedEntries;
@@ -24,7 +24,7 @@ export function requestedUsers(
   mysql: Mysql,
   secret: Secret | undefined,
   isTaken: (secret: string) => boolean,
-): Requested | undefined {
+): RequestedUsers | undefined {
   const key = valueIn(secret, SECRET_KEY.operator);
   if (!key) return undefined;
   const digestOf = (value: unknown) => keyedDigest(key, value);
@@ -48,7 +48,7 @@ export function requestedUsers(
   for (const user of users) {
     const { name } = user;
     const isPresent = present.includes(user);
-    const secretName = bindingName(mysql.metadata.name, name);
+    const secretName = connectionSecretName(mysql.metadata.name, name);
     const other = secrets.get(secretName);
     if (isPresent && (other || isTaken(secretName))) {
       refused[fieldOf('users', user)] =
@@ -63,7 +63,7 @@ export function requestedUsers(
     const digest = digestOf([password, grants, ...(maxConnections ? [maxConnections] : [])]);
     wantedUsers.push({ name, password, grants, ...(maxConnections && { maxConnections }), digest });
   }
-  const drops = dropsOf(mysql);
+  const drops = ensureAbsentRequestIds(mysql);
   const entries = { databases: wantedDatabases, users: wantedUsers };
   const digest = drops ? `${digestOf(entries)} ${digestOf(drops)}` : digestOf(entries);
   const isCopy = Boolean(mysql.spec.restore ?? mysql.spec.follow);

@@ -5,11 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
-import { issue } from '../certificate-issuer.ts';
-import { pairIn, type TlsKeyPair } from './validate-tls-key-pair.ts';
+import { issueTlsCertificate } from '../certificate-issuer.ts';
+import { type TlsKeyPair, tlsKeyPairIn } from './validate-tls-key-pair.ts';
 
 const now = new Date('2026-01-02T03:04:05Z');
-const newPair = (at = now) => issue({ name: 'db', hosts: ['db'], authority: undefined, now: at });
+const newPair = (at = now) =>
+  issueTlsCertificate({ name: 'db', hosts: ['db'], authority: undefined, now: at });
 
 /** Builds a TLS Secret as cert-manager writes it. */
 const secretOf = (
@@ -49,14 +50,14 @@ function chain(): Record<'root' | 'between' | 'own' | 'key', string> {
 describe('the certificate in a Secret', () => {
   test('is good with its key and its CA', async () => {
     const { authorityKey: _, ...pair } = await newPair();
-    assert.deepEqual(pairIn(secretOf(pair), now), pair);
+    assert.deepEqual(tlsKeyPairIn(secretOf(pair), now), pair);
   });
 
   test('is not good when a part is missing or belongs to another one, and this is told in words', async () => {
     const pair = await newPair();
     const other = await newPair();
     const expired = await newPair(new Date('2025-06-01T00:00:00Z'));
-    const reported = (secret: Secret) => pairIn(secret, now);
+    const reported = (secret: Secret) => tlsKeyPairIn(secret, now);
     assert.equal(typeof reported(secretOf(pair)), 'object', 'a check that has passed excuses no later one');
     assert.equal(reported({}), 'has no tls.crt');
     assert.equal(reported(secretOf(pair, { 'tls.key': '' })), 'has no tls.key');
@@ -76,10 +77,10 @@ describe('the certificate in a Secret', () => {
   test('brings the CAs between it and the root to where mysqld looks for them', () => {
     const { root, between, own, key } = chain();
     const today = new Date();
-    const pair = pairIn(secretOf({ certificate: `${own}${between}`, key, authority: root }), today);
+    const pair = tlsKeyPairIn(secretOf({ certificate: `${own}${between}`, key, authority: root }), today);
     assert.deepEqual(pair, { certificate: `${own}${between}`, key, authority: `${root}${between}` });
     assert.equal(
-      pairIn(secretOf({ certificate: own, key, authority: root }), today),
+      tlsKeyPairIn(secretOf({ certificate: own, key, authority: root }), today),
       'has a ca.crt without the root CA of its tls.crt',
     );
   });

@@ -42,7 +42,7 @@ export type IssueCertificate = (request: IssueRequest) => Promise<TlsKeyPair>;
  * Returns the certificate, key and CA in a Secret. If a server could not use them, returns the reason as a
  * phrase to follow the Secret's name, such as "has no tls.key".
  */
-export function pairIn(secret: Secret, now: Date): TlsKeyPair | string {
+export function tlsKeyPairIn(secret: Secret, now: Date): TlsKeyPair | string {
   const missing = Object.values(PAIR_KEY).find((key) => textIn(secret, key).trim() === '');
   if (missing) return `has no ${missing}`;
   const key = textIn(secret, PAIR_KEY.key);

@@ -42,7 +42,7 @@ export const isExpanding = (claim: Claim): boolean =>
  * Returns the report of the member that uses the claim, or undefined if no pod runs on it. The expansion of
  * an unused claim cannot finish, because a file system grows only while it is mounted.
  */
-export function reportOn(
+export function memberReportForClaim(
   mysql: Mysql,
   claim: Claim,
   reports: readonly MemberReport[],
@@ -65,9 +65,9 @@ export function withinSpec(mysql: Mysql, size: Size): string {
  * Earlier growth is read from the claims' own requests.
  */
 export function volumeSize(mysql: Mysql, claims: readonly Claim[], reports: readonly MemberReport[]): string {
-  const isPending = claims.some((claim) => isExpanding(claim) && reportOn(mysql, claim, reports));
+  const isPending = claims.some((claim) => isExpanding(claim) && memberReportForClaim(mysql, claim, reports));
   const needed = claims.map((claim) => {
-    const usage = usageIn(reportOn(mysql, claim, reports));
+    const usage = usageIn(memberReportForClaim(mysql, claim, reports));
     const has = bytesOf(capacityOf(claim));
     const isTooSmall =
       usage && usage.usedPercent >= NEARLY_FULL_PERCENT && usage.bytes >= has * MIN_USABLE_FRACTION;

@@ -4,12 +4,13 @@ import { aCluster, gtids, NOW, secondsAgo } from '../../../test/support/cluster.
 import { requestId } from '../../api/consent-annotations.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import { followKeys } from '../features/follow/desired.ts';
+import { followConfigMapEntries } from '../features/follow/desired.ts';
 import type { Observed } from '../observe/observed.ts';
 import { factsOf } from './facts.ts';
 
 const follow = { host: 'old', credentialsSecret: 'old' };
-const modeOf = (observed: Observed) => followKeys(factsOf(observed).observed.mysql)?.follow.split(' ')[0];
+const modeOf = (observed: Observed) =>
+  followConfigMapEntries(factsOf(observed).observed.mysql)?.follow.split(' ')[0];
 const stateOf = (observed: Observed) => factsOf(observed).requests.present[0]?.state;
 
 /** Sets up a request annotation that has been open for a minute. */

@@ -70,7 +70,7 @@ const isImperative = ({ metadata: { managedFields = [], creationTimestamp } }: M
       (fieldsV1 as OwnedFields | undefined)?.['f:metadata']?.['f:annotations']?.[`f:${key}`] !== undefined,
   );
 
-export const withDone = ({ present, used }: Requests, keys: readonly string[]): Requests => ({
+export const withRequestsMarkedDone = ({ present, used }: Requests, keys: readonly string[]): Requests => ({
   present: present.map((one) =>
     one.state === 'Open' && keys.includes(one.annotation) ? { ...one, state: 'Done' } : one,
   ),

@@ -4,7 +4,7 @@ import { describe, test } from 'node:test';
 import { aCluster } from '../../../test/support/cluster.ts';
 import { PAIR } from '../../../test/support/pair.ts';
 import { timestamp } from '../../api/timestamp.ts';
-import { certificateOf } from './certificate-expiry.ts';
+import { certificateExpiryStatus } from './certificate-expiry.ts';
 
 const end = new X509Certificate(PAIR.certificate).validToDate;
 const notAfter = timestamp(end);
@@ -12,7 +12,7 @@ const daysBefore = (days: number): Date => new Date(end.getTime() - days * 86_40
 
 describe('the status tells of the certificate', () => {
   const reportedAt = (at: Date, tlsSecret?: string) =>
-    certificateOf({ ...aCluster(tlsSecret ? { tlsSecret } : {}).observed(), at });
+    certificateExpiryStatus({ ...aCluster(tlsSecret ? { tlsSecret } : {}).observed(), at });
 
   test('when it ends, and nothing else until a week before', () => {
     assert.deepEqual(reportedAt(daysBefore(8)), { notAfter });

@@ -4,7 +4,7 @@ import type { MysqlStatus } from '../../api/mysql.ts';
 import { certificateName } from '../../api/names.ts';
 import { certificateIn, PAIR_KEY, textIn } from '../../api/secret-keys-and-values.ts';
 import { timestamp } from '../../api/timestamp.ts';
-import { pairIn } from '../desired/validate-tls-key-pair.ts';
+import { tlsKeyPairIn } from '../desired/validate-tls-key-pair.ts';
 import type { Observed } from '../observe/observed.ts';
 
 /**
@@ -17,11 +17,11 @@ const EXPIRY_WARNING_MS = 7 * 86_400_000;
  * Returns `status.tls`, or undefined if there is neither a certificate nor a warning. The warning's text
  * changes only when the problem does, so that each problem causes one Event.
  */
-export function certificateOf({ mysql, children, givenTls, at }: Observed): MysqlStatus['tls'] {
+export function certificateExpiryStatus({ mysql, children, givenTls, at }: Observed): MysqlStatus['tls'] {
   const { name } = mysql.metadata;
   const { tlsSecret } = mysql.spec;
   const end = certificateIn(textIn(children.tls, PAIR_KEY.certificate))?.validToDate;
-  const given = givenTls ? pairIn(givenTls, at) : 'does not exist';
+  const given = givenTls ? tlsKeyPairIn(givenTls, at) : 'does not exist';
   const warnings = [
     ...(tlsSecret && typeof given === 'string'
       ? [

@@ -16,7 +16,7 @@ import { isResponding, type MemberView, type RespondingMember } from './member-v
 type Entry = NonNullable<MysqlStatus['differingTables']>[number];
 type Scanned = TableDigest & { readonly memberView: RespondingMember };
 
-export interface Tables {
+export interface TableDefinitionFacts {
   /**
    * The value for `status.differingTables`: a digest of each member's table definitions. Undefined unless
    * they were found to differ.
@@ -39,7 +39,7 @@ interface Input {
   readonly size: number;
 }
 
-export function tablesOf({ members, primary, status, size }: Input): Tables {
+export function tableDefinitionFactsOf({ members, primary, status, size }: Input): TableDefinitionFacts {
   const scanned = members.filter(isResponding).flatMap((view): Scanned[] => {
     const digest = view.steady && tableDigest(view.report);
     return digest ? [{ ...digest, memberView: view }] : [];
@@ -49,7 +49,7 @@ export function tablesOf({ members, primary, status, size }: Input): Tables {
     (one) => one.digest === reference?.digest || provablyDiffer(one, reference),
   );
   const before = (status?.differingTables ?? []).filter(
-    (entry) => (parsePodName(entry.name)?.ordinal ?? size) < size && !isReplaced(entry, members),
+    (entry) => (parsePodName(entry.name)?.ordinal ?? size) < size && !isDataCopyReplaced(entry, members),
   );
   const isSuperseded = before.every(({ name }) =>
     compared.some(({ memberView: view }) => view.name === name),
@@ -71,13 +71,13 @@ const areAlike = (all: readonly ({ readonly digest: string } | undefined)[]): bo
 type Copy = Pick<Entry, 'uuid' | 'clonedAt'>;
 
 /** Identifies a member's copy of the data by its server UUID and the time of its last clone. */
-export const copyOf = ({ uuid, clonedAt }: SuccessfulReport): Copy => ({
+export const dataCopyIdOf = ({ uuid, clonedAt }: SuccessfulReport): Copy => ({
   uuid,
   ...(clonedAt ? { clonedAt: Math.floor(clonedAt) } : {}),
 });
 
 /** True if a new volume or a clone has replaced the recorded copy of the member's data. */
-export function isReplaced(
+export function isDataCopyReplaced(
   { name, uuid, clonedAt = 0 }: Copy & Pick<Entry, 'name'>,
   members: readonly MemberView[],
 ): boolean {
@@ -101,6 +101,6 @@ function entriesOf(compared: readonly Scanned[]): Entry[] {
         .slice(0, MAX_DATABASES)
         .map((database) => `${databases?.get(database)?.count ?? 0} in ${database}`)
         .join(', ') + more || `${count} in total`,
-    ...copyOf(report),
+    ...dataCopyIdOf(report),
   }));
 }

@@ -5,7 +5,7 @@ import { aCluster, secondsAgo } from '../../../test/support/cluster.ts';
 import { aRun } from '../../../test/support/jobs.ts';
 import type { Live } from '../../api/kubernetes-object.ts';
 import { restoreJob } from '../features/backup/desired-restore.ts';
-import { runningPods, runOf } from './finished-job-outcomes.ts';
+import { jobOutcomeOfPod, runningPods } from './finished-job-outcomes.ts';
 import { pendingJobsOf } from './pending-jobs.ts';
 
 const observed = aCluster().observed();
@@ -36,8 +36,8 @@ test('a Job does not count evictions, and asks Karpenter for none', () => {
 });
 
 test('a drained pod is no failed backup, but one that the kubelet has ended is', () => {
-  assert.equal(runOf(evicted('Failed', 0)), undefined);
-  assert.ok('failed' in (runOf(evicted('Failed'))?.outcome ?? {}));
+  assert.equal(jobOutcomeOfPod(evicted('Failed', 0)), undefined);
+  assert.ok('failed' in (jobOutcomeOfPod(evicted('Failed'))?.outcome ?? {}));
 });
 
 test('the pause after an eviction is no obstacle', () => {

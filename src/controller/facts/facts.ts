@@ -4,7 +4,7 @@
  */
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
-import { type Requests, requested } from '../../api/consent-annotations.ts';
+import { openRequestValue, type Requests } from '../../api/consent-annotations.ts';
 import type { BootstrapRecord, MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
 import { ANNOTATION, LOST_SOURCE, parsePodName } from '../../api/names.ts';
 import { timestamp } from '../../api/timestamp.ts';
@@ -23,13 +23,17 @@ import { type Protection, protectionOf } from '../features/backup/facts-protecte
 import { type Restore, restoreOf } from '../features/backup/facts-restore.ts';
 import { type Follow, followOf } from '../features/follow/facts.ts';
 import { type Pooler, poolerOf } from '../features/pooler/facts.ts';
-import { protectionWithUnloggedWrites, type Unlogged, unloggedOf } from '../features/unlogged/facts.ts';
+import {
+  protectionWithUnloggedWrites,
+  type UnloggedWriteFacts,
+  unloggedWriteFactsOf,
+} from '../features/unlogged/facts.ts';
 import type { Observed } from '../observe/observed.ts';
-import { requestsOf, withDone, withOpenRequests } from './annotation-requests.ts';
+import { requestsOf, withOpenRequests, withRequestsMarkedDone } from './annotation-requests.ts';
 import { type BootstrapPlan, bootstrapPlanOf } from './bootstrap-plan.ts';
-import { certificateOf } from './certificate-expiry.ts';
+import { certificateExpiryStatus } from './certificate-expiry.ts';
 import { type Claim, claimFrom, lostMembers, withoutLostGroups } from './claims-and-lost-data.ts';
-import { type Tables, tablesOf } from './differing-tables.ts';
+import { type TableDefinitionFacts, tableDefinitionFactsOf } from './differing-tables.ts';
 import { expiredRequests } from './expired-annotation-requests.ts';
 import { type ForeignObject, foreignObjects } from './foreign-objects.ts';
 import { initSqlOf } from './init-sql-progress.ts';
@@ -38,11 +42,11 @@ import { membershipOf, sizeBeforeStopOn } from './member-count.ts';
 import { type MemberContext, type MemberView, memberViewOf, transactionsOf } from './member-view.ts';
 import { isLongOutage } from './outage-duration.ts';
 import { type PendingJob, pendingJobsOf } from './pending-jobs.ts';
-import { withEndRecorded } from './preferred-bootstrap-member.ts';
-import { type SettingsFacts, settingsOf } from './unsafe-settings.ts';
-import { type Users, usersOf } from './user-sync-state.ts';
+import { withBootstrapMarkedDone } from './preferred-bootstrap-member.ts';
+import { type SettingsFacts, unsafeSettingsFactsOf } from './unsafe-settings.ts';
+import { type UserSyncState, userSyncStateOf } from './user-sync-state.ts';
 import { storageOf } from './volume-usage-status.ts';
-import { writtenOf } from './written-transactions.ts';
+import { knownWrittenGtids } from './written-transactions.ts';
 
 export interface Facts {
   /** The objects and reports that the facts were derived from. Rules read it for what no fact covers. */
@@ -125,8 +129,8 @@ export interface Facts {
   /** The new `status.storage`, which describes the volumes' usage and expansion. */
   readonly storage: MysqlStatus['storage'];
   readonly agentRelease: AgentRelease;
-  readonly tables: Tables;
-  readonly unlogged: Unlogged;
+  readonly tables: TableDefinitionFacts;
+  readonly unlogged: UnloggedWriteFacts;
   /** The members whose tables or rows are known to differ from the primary's. */
   readonly differing: readonly MemberView[];
   readonly settings: SettingsFacts;
@@ -137,7 +141,7 @@ export interface Facts {
    * The state of `spec.databases` and `spec.users`. Undefined if both are empty, or while a password is
    * missing.
    */
-  readonly users: Users | undefined;
+  readonly users: UserSyncState | undefined;
   readonly pooler: Pooler;
   readonly mayHavePolicies: boolean;
   /**
@@ -178,7 +182,7 @@ export interface Facts {
 export function factsOf(observed: Observed): Facts {
   const facts = factsWith(observed, requestsOf(observed));
   const expired = expiredRequests(facts);
-  return expired.length > 0 ? factsWith(observed, withDone(facts.requests, expired)) : facts;
+  return expired.length > 0 ? factsWith(observed, withRequestsMarkedDone(facts.requests, expired)) : facts;
 }
 
 function factsWith(live: Observed, requests: Requests): Facts {
@@ -207,20 +211,20 @@ function factsWith(live: Observed, requests: Requests): Facts {
   const online = memberViews.filter((view) => view.inGroup && view.state === 'ONLINE');
   const primary = online.find((view) => view.role === 'PRIMARY');
   const present = { members, primary, size: Math.max(replicas, sizeBeforeStop ?? 0) };
-  const tables = tablesOf({ ...present, status });
-  const settings = settingsOf(observed);
-  const unlogged = unloggedOf({ ...present, observed, staying, claims, tables, settings });
+  const tables = tableDefinitionFactsOf({ ...present, status });
+  const settings = unsafeSettingsFactsOf(observed);
+  const unlogged = unloggedWriteFactsOf({ ...present, observed, staying, claims, tables, settings });
   const differing = [...tables.differing, ...unlogged.differing];
   const pendingJobs = pendingJobsOf(observed);
   const donors = online.filter((view) => view.steady && !differing.includes(view));
-  const acceptance = namesIn(requested(mysql, ANNOTATION.acceptDataLoss));
+  const acceptance = namesIn(openRequestValue(mysql, ANNOTATION.acceptDataLoss));
   const acceptedLosses = new Set([
     ...(acceptance ?? []).filter((name) => name !== LOST_SOURCE),
     ...memberViews.filter((view) => view.declaredLost).map((view) => view.name),
   ]);
   const follow = followOf(observed, memberViews, primary);
   const readOnly = spec.readOnly === true || (follow !== undefined && !follow.isPromoted);
-  const written = writtenOf(observed, members, group && groupTransactions);
+  const written = knownWrittenGtids(observed, members, group && groupTransactions);
   const archive = archiveOf(observed, written, primary?.agent?.failure !== undefined);
   return {
     observed,
@@ -249,7 +253,7 @@ function factsWith(live: Observed, requests: Requests): Facts {
       group || members.length === 0
         ? undefined
         : bootstrapPlanOf({ members, claims, acceptedLosses, status, primary: spec.primary }),
-    bootstrapRecord: withEndRecorded(
+    bootstrapRecord: withBootstrapMarkedDone(
       group
         ? afterBootstrap(status?.bootstrap ?? recordFor(primary, observed.at), standalone)
         : status?.bootstrap,
@@ -260,7 +264,7 @@ function factsWith(live: Observed, requests: Requests): Facts {
     foreign: foreignObjects(observed),
     archive,
     protection: protectionWithUnloggedWrites(unlogged, protectionOf(observed, written, archive)),
-    certificate: certificateOf(observed),
+    certificate: certificateExpiryStatus(observed),
     storage: storageOf(
       observed,
       members.map(({ name }) => name),
@@ -281,21 +285,24 @@ function factsWith(live: Observed, requests: Requests): Facts {
       readOnly,
       mayDiffer: unlogged.isSuspected,
     }),
-    users: usersOf(observed, primary, online),
+    users: userSyncStateOf(observed, primary, online),
     initSql: initSqlOf(observed, primary, readOnly),
     follow,
     readOnly,
     awaitsController: isUnobserved(children.statefulSet),
     requests,
     annotations: { ...live.mysql.metadata.annotations },
-    rebuildRequest: requested(mysql, ANNOTATION.rebuild),
+    rebuildRequest: openRequestValue(mysql, ANNOTATION.rebuild),
     acceptance,
     acceptedLosses,
   };
 }
 
 /** Returns the `status.bootstrap` record that names this member as the bootstrap member. */
-export const recordOf = ({ name, executed, standalone }: SuccessfulReport, at: Date): BootstrapRecord => ({
+export const newBootstrapRecord = (
+  { name, executed, standalone }: SuccessfulReport,
+  at: Date,
+): BootstrapRecord => ({
   member: name,
   executed,
   at: timestamp(at),
@@ -307,7 +314,7 @@ export const recordOf = ({ name, executed, standalone }: SuccessfulReport, at: D
  * without a status. Without a record, the members would be taken for new ones after a full outage.
  */
 const recordFor = (primary: MemberView | undefined, at: Date): BootstrapRecord | undefined =>
-  primary?.report && recordOf(primary.report, at);
+  primary?.report && newBootstrapRecord(primary.report, at);
 
 /**
  * Returns `status.bootstrap` without the fields that are obsolete once the members serve. `history`, the ID

@@ -38,7 +38,7 @@ const isDisplaced = ({ metadata, status }: Live<Pod>): boolean =>
  * Returns the outcome of a Job's pod. Undefined while the pod runs, if a disruption such as a drain deleted
  * it, and for a restore that succeeded without a termination message.
  */
-export function runOf(pod: Live<Pod>): JobRun | undefined {
+export function jobOutcomeOfPod(pod: Live<Pod>): JobRun | undefined {
   const { metadata, status } = pod;
   const job = metadata.labels?.[LABEL.job] ?? '';
   const endedAt = finishedAtMs(pod);

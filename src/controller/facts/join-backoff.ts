@@ -19,7 +19,7 @@ export const isRepeatedlyRefused = (report: SuccessfulReport | undefined): boole
   (report?.refused?.times ?? 0) > IMMEDIATE_RETRIES;
 
 /** True if the member has repeatedly failed to join, and the delay after its last attempt has not elapsed. */
-export function mustWait(report: SuccessfulReport | undefined): boolean {
+export function isInJoinBackoff(report: SuccessfulReport | undefined): boolean {
   const { times, secondsAgo } = report?.refused ?? { times: 0, secondsAgo: 0 };
   return (
     times > IMMEDIATE_RETRIES &&

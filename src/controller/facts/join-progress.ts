@@ -13,7 +13,7 @@ const STEP_PERCENT = 5;
 const MIN_TRANSACTIONS = 1_000;
 const USUAL_START_MS = 60_000;
 
-export const inSteps = (percent: number): number => percent - (percent % STEP_PERCENT);
+export const roundPercentDown = (percent: number): number => percent - (percent % STEP_PERCENT);
 
 /** Rounds down to one significant digit. */
 const roughly = (value: number): number => value - (value % 10 ** (String(value).length - 1));
@@ -22,7 +22,7 @@ const roughly = (value: number): number => value - (value % 10 ** (String(value)
  * Describes the progress of a member that is starting or joining, or returns undefined if there is nothing to
  * report.
  */
-export function progressOf(
+export function describeJoinProgress(
   report: MemberReport,
   pod: Pod,
   groupTransactions: GtidSet,
@@ -36,7 +36,7 @@ export function progressOf(
       ? `a crash recovery or upgrade shows in kubectl logs ${report.name} -c ${SERVER_CONTAINER}`
       : undefined;
   }
-  if (report.cloning) return `${inSteps(report.clonedPercent ?? 0)} % cloned`;
+  if (report.cloning) return `${roundPercentDown(report.clonedPercent ?? 0)} % cloned`;
   if (report.state !== 'RECOVERING') return undefined;
   const left = count(subtract(groupTransactions, parseGtidSet(report.executed)));
   return left >= MIN_TRANSACTIONS ? `at least ${roughly(left)} transactions to apply` : undefined;

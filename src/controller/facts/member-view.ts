@@ -18,13 +18,13 @@ import type {
   Peer,
   SuccessfulReport,
 } from '../../mysql/members-interface.ts';
-import { agentOf, hasPublished, type MemberAgent } from '../features/agent/facts.ts';
+import { agentHealthOf, hasPublished, type MemberAgent } from '../features/agent/facts.ts';
 import { lagOf } from '../features/lag/facts.ts';
 import type { Observed } from '../observe/observed.ts';
-import { progressOf } from './join-progress.ts';
+import { describeJoinProgress } from './join-progress.ts';
 import { type MemberConfig, memberConfig } from './member-config-state.ts';
 import { podTrouble } from './pod-trouble.ts';
-import { type Silence, silenceInOutage } from './unresponsive-member.ts';
+import { type Unresponsiveness, unresponsivenessInOutage } from './unresponsive-member.ts';
 import { blockedText, blockerOf } from './write-blockers.ts';
 
 /**
@@ -34,7 +34,7 @@ import { blockedText, blockerOf } from './write-blockers.ts';
  */
 export type MemberViewState = 'Missing' | 'NotReady' | 'Unanswering' | MemberState;
 
-export interface MemberView extends Silence {
+export interface MemberView extends Unresponsiveness {
   readonly ordinal: number;
   readonly name: string;
   readonly pod: Live<Pod> | undefined;
@@ -155,7 +155,7 @@ export function memberViewOf(ordinal: number, context: MemberContext): MemberVie
   const lastStatus = observed.mysql.status?.members?.find((one) => one.name === name);
   const isStuck = trouble?.stuck ?? false;
   const anyPublishes = reports.some((one) => one.answered && hasPublished(one));
-  const agent = pod && agentOf(pod, report, observed.at, anyPublishes);
+  const agent = pod && agentHealthOf(pod, report, observed.at, anyPublishes);
   const blocker = queryResult && blockerOf(queryResult, observed, agent);
   // `busy` says that the server is only restarting or leaving its group. A crashing container refuses
   // connections in the same way, so ignore `busy` if the pod has a problem.
@@ -171,7 +171,7 @@ export function memberViewOf(ordinal: number, context: MemberContext): MemberVie
     agent,
     version: report?.version ?? lastStatus?.version,
     lockedOut: queryResult?.answered === false && queryResult.lockedOut === true,
-    ...(!group && !report && silenceInOutage(busy, lastStatus, observed)),
+    ...(!group && !report && unresponsivenessInOutage(busy, lastStatus, observed)),
     blocker,
     state: pod ? (peer?.state ?? report?.state ?? (trouble ? 'NotReady' : 'Unanswering')) : 'Missing',
     role: peer?.role,
@@ -187,7 +187,7 @@ export function memberViewOf(ordinal: number, context: MemberContext): MemberVie
     trouble: trouble?.why ?? reportedTrouble(queryResult, blocker),
     progress:
       queryResult && pod && !trouble
-        ? progressOf(queryResult, pod, groupTransactions, observed.at)
+        ? describeJoinProgress(queryResult, pod, groupTransactions, observed.at)
         : undefined,
     stuck: isStuck,
     crashed: trouble?.crashed ?? false,

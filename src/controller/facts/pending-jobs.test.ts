@@ -5,8 +5,8 @@ import { aCluster } from '../../../test/support/cluster.ts';
 import { aRun } from '../../../test/support/jobs.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 import { restoreJob } from '../features/backup/desired-restore.ts';
-import { readIdleJobs } from '../observe/find-stalled-jobs.ts';
-import { runOf } from './finished-job-outcomes.ts';
+import { findStalledJobs } from '../observe/find-stalled-jobs.ts';
+import { jobOutcomeOfPod } from './finished-job-outcomes.ts';
 import { pendingJobsOf } from './pending-jobs.ts';
 
 const container = (name: string, state: ContainerState): ContainerStatus => ({
@@ -51,7 +51,7 @@ test('the exit code of a native sidecar does not hide why a step failed', () => 
     ...pod.status,
     initContainerStatuses: [container('proxy', { terminated: { exitCode: 137 } })],
   };
-  assert.deepEqual(runOf({ ...pod, spec, status }), runOf(pod));
+  assert.deepEqual(jobOutcomeOfPod({ ...pod, spec, status }), jobOutcomeOfPod(pod));
 });
 
 test('a program reports for the server beside it, unless the kernel has killed that', () => {
@@ -59,7 +59,8 @@ test('a program reports for the server beside it, unless the kernel has killed t
     const containerStatuses = Object.entries({ seed, server }).map(([name, end]) =>
       container(name, { terminated: { exitCode: 0, ...end } }),
     );
-    return runOf({ ...aRun({ job: 'restore', ended: 5 }), status: { phase, containerStatuses } })?.outcome;
+    return jobOutcomeOfPod({ ...aRun({ job: 'restore', ended: 5 }), status: { phase, containerStatuses } })
+      ?.outcome;
   };
   const done = { restored: { message: 'Copied old.' } };
   const failure = (message: string) => ({ failed: { reason: 'RestoreFailed', message } });
@@ -80,7 +81,7 @@ test('a restore keeps its report when the scripts of an earlier release end it b
     initContainerStatuses: [ended('adopt', JSON.stringify(done)), ended('full-text')],
     containerStatuses: [ended('finish')],
   };
-  assert.deepEqual(runOf({ ...aRun({ job: 'restore', ended: 5 }), status })?.outcome, done);
+  assert.deepEqual(jobOutcomeOfPod({ ...aRun({ job: 'restore', ended: 5 }), status })?.outcome, done);
 });
 
 test('a seed that runs is idle while its server lacks the image', async () => {
@@ -90,7 +91,7 @@ test('a seed that runs is idle while its server lacks the image', async () => {
   const idleWith = async (state: ContainerState) => {
     const containerStatuses = [container('seed', { running: {} }), container('server', state)];
     const pod = { metadata, spec: { nodeName: 'node', containers: [] }, status: { containerStatuses } };
-    return (await readIdleJobs([job], [pod], {} as Cluster, at, new AbortController().signal)).length;
+    return (await findStalledJobs([job], [pod], {} as Cluster, at, new AbortController().signal)).length;
   };
   assert.equal(await idleWith({ waiting: { reason: 'ImagePullBackOff' } }), 1);
   assert.equal(await idleWith({ running: {} }), 0);

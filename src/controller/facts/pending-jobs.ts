@@ -6,7 +6,7 @@ import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { controllerOf, type Live } from '../../api/kubernetes-object.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { containerStatusesOf, terminationDeadlineMs } from '../../api/pod-termination.ts';
-import { hasNode, type IdleJob, stepsOf, USUAL_WAIT_MS } from '../observe/find-stalled-jobs.ts';
+import { hasNode, type StalledJob, stepsOf, USUAL_WAIT_MS } from '../observe/find-stalled-jobs.ts';
 import type { Observed } from '../observe/observed.ts';
 import { sentence } from './format-sentence.ts';
 import { STARTING_REASONS } from './pod-trouble.ts';
@@ -30,7 +30,7 @@ export const pendingJobsOf = (observed: Observed): readonly PendingJob[] =>
 export const awaitsJobs = ({ jobs, at }: Observed): boolean =>
   jobs.idle.some(({ since, cause }) => !cause && at.getTime() - since < 2 * USUAL_WAIT_MS);
 
-function obstacleOf({ job, pod, since, cause }: IdleJob, observed: Observed): string | undefined {
+function obstacleOf({ job, pod, since, cause }: StalledJob, observed: Observed): string | undefined {
   const { at, warnings } = observed;
   if (!pod && cause) return `cannot create its pod: ${withoutPodName(cause, job.metadata.name)}`;
   const [failure] = pod ? containerStatusesOf(pod).flatMap((container) => failureOf(container) ?? []) : [];
@@ -54,7 +54,7 @@ function obstacleOf({ job, pod, since, cause }: IdleJob, observed: Observed): st
  * period.
  */
 export const stuckPodOf = (
-  { metadata }: IdleJob['job'],
+  { metadata }: StalledJob['job'],
   { at, jobs }: Observed,
   overdueMs: number,
 ): Live<Pod> | undefined =>
@@ -64,7 +64,7 @@ export const stuckPodOf = (
       at.getTime() - overdueMs > (terminationDeadlineMs(pod) ?? Infinity),
   );
 
-function whyNoPod(job: IdleJob['job'], observed: Observed): string | undefined {
+function whyNoPod(job: StalledJob['job'], observed: Observed): string | undefined {
   const { spec, status = {} } = job;
   // A Job with a pod failure policy does not count an evicted pod, and replaces a pod only after it has
   // terminated.

@@ -4,7 +4,7 @@ import { aCluster, type ClusterBuilder, NOW, settings } from '../../../test/supp
 import { conditionOf, type MysqlStatus } from '../../api/mysql.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import { decide } from '../decide/decide.ts';
-import { announcements } from '../report/kubernetes-events.ts';
+import { kubernetesEventsOf } from '../report/kubernetes-events.ts';
 import { statusOf } from '../report/status.ts';
 import { factsOf } from './facts.ts';
 
@@ -25,7 +25,7 @@ function after(timeline: Readonly<Record<number, ClusterBuilder>>) {
     const facts = factsOf({ ...cluster.status(status).observed(), at: timeAt(Number(second)) });
     const decision = decide(facts, settings);
     status = statusOf(facts, decision, []);
-    const events = announcements(facts, decision, status);
+    const events = kubernetesEventsOf(facts, decision, status);
     return { facts, decision, status, events, available: conditionOf(status, 'Available') };
   });
   return outcomes.at(-1) ?? assert.fail();

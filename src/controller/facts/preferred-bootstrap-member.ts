@@ -20,7 +20,7 @@ interface RecordInput {
  * the group or no pod is left. Only then may the member in `spec.primary` replace the recorded one for the
  * next bootstrap, so the flag is not set without `spec.primary`.
  */
-export function withEndRecorded(
+export function withBootstrapMarkedDone(
   record: BootstrapRecord | undefined,
   { spec, replicas, memberViews }: RecordInput,
 ): BootstrapRecord | undefined {

@@ -8,7 +8,7 @@ import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts'
 import { canClone, compareVersions } from '../../mysql/dialect-for-version.ts';
 import { isResourceError, showsExtraData } from '../../mysql/group/applier-error.ts';
 import { contains, parseGtidSet } from '../../mysql/gtid.ts';
-import { isReplaced } from './differing-tables.ts';
+import { isDataCopyReplaced } from './differing-tables.ts';
 import type { Facts } from './facts.ts';
 import type { MemberView, RespondingMember } from './member-view.ts';
 import { harmOf } from './unsafe-settings.ts';
@@ -35,17 +35,17 @@ export const lastRebuild = ({ observed }: Facts, member: string | undefined): Re
  * Returns when a rebuild's clone ended, or else when it began, in milliseconds since 1970. The backoff counts
  * from the end, because a clone may take longer than the backoff.
  */
-export const endOf = ({ time }: Rebuild, { report }: MemberView): number =>
+export const rebuildEndTime = ({ time }: Rebuild, { report }: MemberView): number =>
   Math.max(millisOf(time), report?.clonedAt ?? 0);
 
 /**
  * Returns how many consecutive rebuilds the member will have had with the next one. The count restarts after
  * two days without a rebuild.
  */
-export function nextCount(view: RespondingMember, facts: Facts): number {
+export function nextRebuildCount(view: RespondingMember, facts: Facts): number {
   const last = lastRebuild(facts, view.name);
-  if (!last || facts.at.getTime() - endOf(last, view) > 2 * MAX_BACKOFF_MS) return 1;
-  return last.count + Number(isReplaced(last, [view]));
+  if (!last || facts.at.getTime() - rebuildEndTime(last, view) > 2 * MAX_BACKOFF_MS) return 1;
+  return last.count + Number(isDataCopyReplaced(last, [view]));
 }
 
 /**
@@ -54,7 +54,7 @@ export function nextCount(view: RespondingMember, facts: Facts): number {
  */
 export function isRequestServed(facts: Facts): boolean {
   const last = lastRebuild(facts, facts.rebuildRequest);
-  return last?.requested === true && isReplaced(last, facts.members);
+  return last?.requested === true && isDataCopyReplaced(last, facts.members);
 }
 
 /**
@@ -104,8 +104,8 @@ export function autoRebuildObstacle(view: RespondingMember, facts: Facts): strin
     return 'the primary has not applied all of its transactions';
   if (primary?.blocker === 'DiskError') return 'the volume of the primary fails';
   const last = lastRebuild(facts, view.name);
-  if (!last || !isReplaced(last, [view])) return undefined;
-  const due = endOf(last, view) + (BACKOFFS_MS[last.count - 1] ?? MAX_BACKOFF_MS);
+  if (!last || !isDataCopyReplaced(last, [view])) return undefined;
+  const due = rebuildEndTime(last, view) + (BACKOFFS_MS[last.count - 1] ?? MAX_BACKOFF_MS);
   return at.getTime() < due
     ? `it has failed again after a clone, so the next one waits until ${timestamp(new Date(due))}`
     : undefined;

@@ -8,7 +8,7 @@ import type { FailedReport } from '../../mysql/members-interface.ts';
 import type { Observed } from '../observe/observed.ts';
 import { countsAsUnavailable } from './outage-duration.ts';
 
-export interface Silence {
+export interface Unresponsiveness {
   /** The temporary reason why the member does not respond: it is restarting or leaving its group. */
   readonly busy?: FailedReport['busy'];
   /** When the member stopped responding, if that was during the current outage. */
@@ -22,11 +22,11 @@ const SILENT: readonly string[] = ['Missing', 'NotReady', 'Unanswering'];
  */
 const MAX_LEAVE_MS = 180_000;
 
-export function silenceInOutage(
-  busy: Silence['busy'],
+export function unresponsivenessInOutage(
+  busy: Unresponsiveness['busy'],
   before: MemberStatus | undefined,
   { mysql, at }: Observed,
-): Silence {
+): Unresponsiveness {
   if (!before || !countsAsUnavailable(conditionOf(mysql.status, 'Available'))) return { busy };
   const isNew = !SILENT.includes(before.state) || (busy === 'leaving' && !before.silentSince);
   const silentSince = isNew ? timestamp(at) : before.silentSince;

@@ -4,7 +4,7 @@
  * because removing the setting brings those writes neither to the other members nor into a backup.
  */
 
-import { requested } from '../../api/consent-annotations.ts';
+import { openRequestValue } from '../../api/consent-annotations.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { ANNOTATION, podName } from '../../api/names.ts';
 import type { ProtectionReason } from '../../api/reasons.ts';
@@ -13,10 +13,10 @@ import { BINLOG_OPTIONS } from '../../mysql/config/read-safety-settings.ts';
 import { currentName, type Harm, isUnsafe, unsafeByName } from '../../mysql/config/unsafe-settings.ts';
 import { type Entry, unsafeEntries } from '../../mysql/config/validate-and-render-options.ts';
 import type { ServerSettings } from '../../mysql/server-settings-types.ts';
-import { shorten } from '../../util/truncate-text.ts';
+import { truncateText } from '../../util/truncate-text.ts';
 import { configDigest } from '../desired/config-digest.ts';
 import type { LastSuccessfulBackup } from '../features/backup/desired-next-backup-deadline.ts';
-import { unloggedAfter } from '../features/unlogged/desired-detect-outdated-backup.ts';
+import { outdatedBySettingUntil } from '../features/unlogged/desired-detect-outdated-backup.ts';
 import type { Observed } from '../observe/observed.ts';
 import { configOn } from './member-config-state.ts';
 import { sizeBeforeStopOn } from './member-count.ts';
@@ -62,7 +62,7 @@ export function isRolledOut({ line }: Entry, { mysql, children }: Observed): boo
   );
 }
 
-export function settingsOf(observed: Observed): SettingsFacts {
+export function unsafeSettingsFactsOf(observed: Observed): SettingsFacts {
   const { mysql, children, reports, sleepRecord, at } = observed;
   const before = mysql.status?.settings ?? {};
   const set = children.statefulSet;
@@ -79,14 +79,14 @@ export function settingsOf(observed: Observed): SettingsFacts {
   // Find the unsafe entries of `spec.config` that no member has reported, so that they still count. A server
   // does not show a filter option, such as binlog_do_db, whose value is empty, and a sleeping Mysql has no
   // running server to report anything.
-  const unseen = entries.filter((entry) => !findings.some((finding) => isSame(finding, entry)));
+  const unseen = entries.filter((entry) => !findings.some((finding) => isSameSetting(finding, entry)));
   const bypassing = [
     ...members.flatMap(({ said: reported, findings }) =>
       findings.filter((finding) => isBypassing(finding, reported)),
     ),
     ...unseen,
   ].find((one) => harmOf(one) === 'unlogged');
-  const isAccepted = requested(mysql, ANNOTATION.acceptUnloggedWrites) === 'true';
+  const isAccepted = openRequestValue(mysql, ANNOTATION.acceptUnloggedWrites) === 'true';
   const isOver = isAccepted && ![...findings, ...entries].some((one) => harmOf(one) === 'unlogged');
   const membersMayDiffer = isOver ? undefined : (before.membersMayDiffer ?? bypassing?.name);
   // Returns the name of a setting because of which a restore may lack writes. That includes a setting that
@@ -98,7 +98,7 @@ export function settingsOf(observed: Observed): SettingsFacts {
   const unloggedUntil = hasEnded ? timestamp(at) : before.unloggedUntil;
   const unsafe = [
     ...findings,
-    ...unseen.map(({ name, value }) => ({ name, value: shorten(value, MAX_VALUE_CHARS) })),
+    ...unseen.map(({ name, value }) => ({ name, value: truncateText(value, MAX_VALUE_CHARS) })),
   ];
   const status = {
     ...(unsafe.length > 0 && { unsafe }),
@@ -116,7 +116,7 @@ export function settingsOf(observed: Observed): SettingsFacts {
   };
 }
 
-export const isSame = (a: { readonly name: string }, b: { readonly name: string }): boolean =>
+export const isSameSetting = (a: { readonly name: string }, b: { readonly name: string }): boolean =>
   currentName(a.name) === currentName(b.name);
 
 const breaksRestores = (setting: { readonly name: string }): boolean =>
@@ -137,7 +137,7 @@ function findingsOn(
   const unsafeIn = (values: ServerSettings['running']): readonly Finding[] =>
     Object.entries(values)
       .filter(([name, value]) => isUnsafe(name, value))
-      .map(([name, value]) => ({ member, name, value: shorten(value, MAX_VALUE_CHARS) }));
+      .map(([name, value]) => ({ member, name, value: truncateText(value, MAX_VALUE_CHARS) }));
   const all = [
     ...unsafeIn(reported.persisted).map((finding) => ({ ...finding, persisted: true })),
     ...unsafeIn(reported.running),
@@ -148,7 +148,7 @@ function findingsOn(
   // Remove duplicates, because SET PERSIST also stores a variable under its deprecated name.
   return all
     .sort((a, b) => a.name.localeCompare(b.name))
-    .filter((finding, index) => all.findIndex((one) => isSame(one, finding)) === index);
+    .filter((finding, index) => all.findIndex((one) => isSameSetting(one, finding)) === index);
 }
 
 /**
@@ -158,12 +158,12 @@ export function troubleWithSettings(
   observed: Observed,
   good: LastSuccessfulBackup,
 ): { readonly reason: ProtectionReason; readonly message: string } | undefined {
-  const { unprotectedBy, status } = settingsOf(observed);
+  const { unprotectedBy, status } = unsafeSettingsFactsOf(observed);
   if (unprotectedBy)
     return {
       reason: 'UnloggedWrites',
       message: `Because of ${unprotectedBy}, a restore may lack writes. The condition Ready says what to do while the members run; a new backup follows.`,
     };
-  const outdated = good && unloggedAfter(status?.unloggedUntil, good);
+  const outdated = good && outdatedBySettingUntil(status?.unloggedUntil, good);
   return outdated && { reason: 'BackupOutdated', message: `${outdated.message} The next backup is due now.` };
 }

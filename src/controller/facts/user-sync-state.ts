@@ -2,14 +2,14 @@
 
 import { fieldOf } from '../../api/spec-users.ts';
 import type { RefusedEntries, WantedUser, WantedUsers } from '../../mysql/members-interface.ts';
-import { givenValues, holdsAll } from '../desired/credentials-secret.ts';
+import { secretHasValues, suppliedPasswordEntries } from '../desired/credentials-secret.ts';
 import { isLeftOver, isOurs } from '../desired/owner-references.ts';
 import { requestedUsers } from '../desired/users.ts';
 import type { Observed } from '../observe/observed.ts';
 import { type UserLocks, userLocksOf } from './locks-blocking-user-changes.ts';
 import type { MemberView } from './member-view.ts';
 
-export interface Users extends Pick<UserLocks, 'isDue' | 'isPostponed'> {
+export interface UserSyncState extends Pick<UserLocks, 'isDue' | 'isPostponed'> {
   readonly wanted: WantedUsers;
   /** True if the primary has processed the current databases and users, although it may have refused some. */
   readonly areSet: boolean;
@@ -21,7 +21,10 @@ export interface Users extends Pick<UserLocks, 'isDue' | 'isPostponed'> {
  * Returns the users that the server has not refused, or none while the primary has yet to process them.
  * Without a primary, as during sleep, the server's refusals are unknown and are not taken into account.
  */
-export const acceptedUsers = (users: Users | undefined, hasPrimary: boolean): readonly WantedUser[] =>
+export const acceptedUsers = (
+  users: UserSyncState | undefined,
+  hasPrimary: boolean,
+): readonly WantedUser[] =>
   users && (users.areSet || !hasPrimary)
     ? users.wanted.users.filter((user) => !(fieldOf('users', user) in users.refused))
     : [];
@@ -30,13 +33,16 @@ export const acceptedUsers = (users: Users | undefined, hasPrimary: boolean): re
  * Returns the state of the spec's databases and users. Undefined if the spec has none, or while a password is
  * missing.
  */
-export function usersOf(
+export function userSyncStateOf(
   { mysql, children, bindings, passwords = {}, at }: Observed,
   primary: MemberView | undefined,
   online: readonly MemberView[],
-): Users | undefined {
+): UserSyncState | undefined {
   const { users = [], databases = [] } = mysql.spec;
-  if (users.length + databases.length === 0 || !holdsAll(children.secret, givenValues(passwords)))
+  if (
+    users.length + databases.length === 0 ||
+    !secretHasValues(children.secret, suppliedPasswordEntries(passwords))
+  )
     return undefined;
   const isTaken = (name: string) => {
     const live = bindings[name];

@@ -7,7 +7,14 @@ import { specSize } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import type { BinlogHoldReason } from '../../mysql/agent-protocol/volume-settings-and-usage-codecs.ts';
 import { NEARLY_FULL_PERCENT, type Usage, usageIn } from '../../mysql/report/volume-usage.ts';
-import { bytesOf, capacityOf, isExpanding, largest, reportOn, requestOf } from '../desired/volume-size.ts';
+import {
+  bytesOf,
+  capacityOf,
+  isExpanding,
+  largest,
+  memberReportForClaim,
+  requestOf,
+} from '../desired/volume-size.ts';
 import type { Observed } from '../observe/observed.ts';
 
 type Storage = NonNullable<MysqlStatus['storage']>;
@@ -37,7 +44,9 @@ export function storageOf(
     return usage ? memberUsage(name, usage) : (before?.members?.find((one) => one.name === name) ?? []);
   });
   const size = largest(specSize(mysql), ...claims.map(capacityOf));
-  const expanding = claims.filter((claim) => isExpanding(claim) && reportOn(mysql, claim, reports));
+  const expanding = claims.filter(
+    (claim) => isExpanding(claim) && memberReportForClaim(mysql, claim, reports),
+  );
   const expandingSince = expanding.length > 0 ? (before?.expandingSince ?? timestamp(at)) : undefined;
   const isStuck = at.getTime() - millisOf(expandingSince) > STUCK_AFTER_MS;
   const [trouble] = expanding.flatMap((claim) => expansionTrouble(claim, isStuck) ?? []);

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { aCluster, type ClusterBuilder, settings } from '../../../test/support/cluster.ts';
 import { conditionOf } from '../../api/mysql.ts';
 import { decide } from '../decide/decide.ts';
-import { announcements } from '../report/kubernetes-events.ts';
+import { kubernetesEventsOf } from '../report/kubernetes-events.ts';
 import { statusOf } from '../report/status.ts';
 import { factsOf } from './facts.ts';
 
@@ -14,7 +14,9 @@ function reconcile(cluster: ClusterBuilder, agent: Readonly<Record<string, strin
   const status = statusOf(facts, decision, []);
   cluster.status(status);
   assert.equal(conditionOf(status, 'Ready')?.status, 'True');
-  const events = announcements(facts, decision, status).filter(({ reason }) => reason === 'WritesRejected');
+  const events = kubernetesEventsOf(facts, decision, status).filter(
+    ({ reason }) => reason === 'WritesRejected',
+  );
   return { condition: conditionOf(status, 'WritesRejected'), events: events.length };
 }
 

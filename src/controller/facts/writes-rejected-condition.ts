@@ -13,7 +13,7 @@ interface Rejection {
   readonly message: string;
 }
 
-export function rejectionOf({ primary, observed: { mysql } }: Facts): Rejection | undefined {
+export function writesRejectedConditionOf({ primary, observed: { mysql } }: Facts): Rejection | undefined {
   const rejected = rejectedWrites(primary?.report);
   const before =
     primary?.name === mysql.status?.primary ? conditionOf(mysql.status, 'WritesRejected') : undefined;

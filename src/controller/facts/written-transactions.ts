@@ -7,7 +7,7 @@ import { type GtidSet, isGtidSet, parseGtidSet, union } from '../../mysql/gtid.t
 import type { Observed } from '../observe/observed.ts';
 import type { MemberView } from './member-view.ts';
 
-export interface WrittenTransactions {
+export interface WrittenGtids {
   readonly transactions: GtidSet;
   /** False if members that cannot be queried may have further transactions. */
   readonly isComplete: boolean;
@@ -19,11 +19,11 @@ export interface WrittenTransactions {
  * Returns the GTIDs that the Mysql is known to have written. `ofGroup` is the group's GTID set, or undefined
  * while there is no group.
  */
-export function writtenOf(
+export function knownWrittenGtids(
   { mysql: { spec, status }, children, sleepRecord }: Observed,
   members: readonly MemberView[],
   ofGroup: GtidSet | undefined,
-): WrittenTransactions {
+): WrittenGtids {
   const isDown = !children.statefulSet?.spec?.replicas && (spec.size === 0 || isStopped(sleepRecord));
   if (ofGroup && !isDown) return { transactions: ofGroup, isComplete: true, isStopped: false };
   const last = status?.shutdown?.executed;

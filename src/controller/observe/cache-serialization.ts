@@ -7,7 +7,7 @@ import type { Observed } from './observed.ts';
 
 export type RelatedObjects = Pick<Observed, 'children' | 'claims' | 'givenTls' | 'bindings' | 'passwords'>;
 
-export interface Packed {
+export interface SerializedObjects {
   readonly json: string;
   /**
    * The ConfigMap's scripts, by key. They make up most of its size and are the same for all Mysqls, so they
@@ -20,10 +20,10 @@ export interface Packed {
  * Serialises the objects without their `managedFields`, which no reconcile reads. `own` are the scripts that
  * this process already holds.
  */
-export function pack(
+export function serializeForCache(
   { children, claims, givenTls, bindings, passwords }: RelatedObjects,
   own: readonly string[],
-): Packed {
+): SerializedObjects {
   const data = children.configMap?.data;
   const scripts: Record<string, string> = {};
   for (const [key, text] of Object.entries(data ?? {})) {
@@ -37,7 +37,7 @@ export function pack(
   return { json: JSON.stringify({ children, claims, givenTls, bindings, passwords }, replacer), scripts };
 }
 
-export function unpack({ json, scripts }: Packed): RelatedObjects {
+export function deserializeFromCache({ json, scripts }: SerializedObjects): RelatedObjects {
   const objects: RelatedObjects = JSON.parse(json);
   Object.assign(objects.children.configMap?.data ?? {}, scripts);
   return objects;

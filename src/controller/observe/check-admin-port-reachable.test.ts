@@ -7,11 +7,11 @@ import { LABEL, selectorLabels } from '../../api/names.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 import type { Member, Members } from '../../mysql/members-interface.ts';
 import { networkPolicy } from '../desired/network-policies.ts';
-import { admitAdminPort, isAdminPortOpen } from './check-admin-port-reachable.ts';
+import { isAdminPortOpen, policiesAllowAdminPort } from './check-admin-port-reachable.ts';
 
 type Spec = Partial<NetworkPolicySpec>;
 const isOpen = (...specs: Spec[]) =>
-  admitAdminPort(
+  policiesAllowAdminPort(
     specs.map((spec) => ({ spec: { podSelector: {}, policyTypes: ['Ingress'], ...spec } })),
     'shop',
     [selectorLabels('db')],

@@ -10,7 +10,7 @@ import type {
 } from 'kubernetes-types/networking/v1.d.ts';
 import { ADMIN_PORT, LABEL } from '../../api/names.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
-import { type Labels, selects } from '../../kubernetes/match-label-selector.ts';
+import { type Labels, matchesLabelSelector } from '../../kubernetes/match-label-selector.ts';
 import { compareVersions } from '../../mysql/dialect-for-version.ts';
 import { memberOf } from '../../mysql/member-from-pod.ts';
 import type { Member, MemberReport, Members } from '../../mysql/members-interface.ts';
@@ -73,7 +73,7 @@ function policiesAdmit({ mysql, pods }: Observed, cluster: Cluster, signal: Abor
   return list()
     .catch(list)
     .then(
-      (policies) => admitAdminPort(policies, namespace, members),
+      (policies) => policiesAllowAdminPort(policies, namespace, members),
       () => false,
     );
 }
@@ -82,7 +82,7 @@ function policiesAdmit({ mysql, pods }: Observed, cluster: Cluster, signal: Abor
  * True if the policies allow traffic on the administrative port between any two members, whatever their
  * roles.
  */
-export function admitAdminPort(
+export function policiesAllowAdminPort(
   policies: readonly NetworkPolicy[],
   namespace: string,
   members: readonly Labels[],
@@ -94,7 +94,8 @@ export function admitAdminPort(
   ]);
   function admits(type: 'Ingress' | 'Egress', pod: Labels): boolean {
     const isolating = specs.filter(
-      ({ podSelector = {}, policyTypes = [type] }) => policyTypes.includes(type) && selects(podSelector, pod),
+      ({ podSelector = {}, policyTypes = [type] }) =>
+        policyTypes.includes(type) && matchesLabelSelector(podSelector, pod),
     );
     const rules = isolating.flatMap(({ ingress = [], egress = [] }) =>
       type === 'Ingress' ? ingress : egress.map(({ to = [], ...rule }) => ({ ...rule, from: to })),
@@ -123,6 +124,6 @@ const matchesPod = (
   pod: Labels,
 ): boolean =>
   !ipBlock &&
-  selects(podSelector, pod) &&
-  selects(namespaceSelector, { [NAMESPACE_LABEL]: namespace }) &&
+  matchesLabelSelector(podSelector, pod) &&
+  matchesLabelSelector(namespaceSelector, { [NAMESPACE_LABEL]: namespace }) &&
   (namespaceSelector.matchExpressions ?? []).every(({ key }) => key === NAMESPACE_LABEL);

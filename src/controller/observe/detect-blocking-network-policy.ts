@@ -1,6 +1,6 @@
 /** Finds out whether a NetworkPolicy could be the reason why no member responds. */
 import type { Cluster } from '../../kubernetes/client-interface.ts';
-import { selects } from '../../kubernetes/match-label-selector.ts';
+import { matchesLabelSelector } from '../../kubernetes/match-label-selector.ts';
 import type { MemberReport } from '../../mysql/members-interface.ts';
 import type { Observed } from './observed.ts';
 
@@ -17,7 +17,7 @@ const hasReplied = (report: MemberReport): boolean =>
   Boolean(report.answered || report.lockedOut || report.busy || report.slow);
 
 /** True if no member has replied and a policy restricts ingress to their pods. It never rejects. */
-export async function mayBeIsolated(
+export async function mayBeBlockedByNetworkPolicy(
   { mysql, pods, reports }: Pick<Observed, 'mysql' | 'pods' | 'reports'>,
   cluster: Cluster,
   signal: AbortSignal,
@@ -30,5 +30,7 @@ export async function mayBeIsolated(
   return policies
     .flatMap(({ spec }) => spec ?? [])
     .filter(({ policyTypes = ['Ingress'] }) => policyTypes.includes('Ingress'))
-    .some(({ podSelector = {} }) => pods.some(({ metadata }) => selects(podSelector, metadata.labels ?? {})));
+    .some(({ podSelector = {} }) =>
+      pods.some(({ metadata }) => matchesLabelSelector(podSelector, metadata.labels ?? {})),
+    );
 }

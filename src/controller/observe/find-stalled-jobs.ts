@@ -9,7 +9,7 @@ import { containerStatusesOf, finishedAtMs, terminationDeadlineMs } from '../../
 import { millisOf } from '../../api/timestamp.ts';
 import type { Cluster, Kind, Live } from '../../kubernetes/client-interface.ts';
 
-export interface IdleJob {
+export interface StalledJob {
   readonly job: Live<Job>;
   /** The Job's unfinished pod, if it has one. */
   readonly pod: Live<Pod> | undefined;
@@ -28,13 +28,13 @@ export const USUAL_WAIT_MS = 20_000;
 const MAX_JOBS = 3;
 const FINAL_CONDITIONS: ReadonlySet<string> = new Set(['Complete', 'Failed', 'SuccessCriteriaMet']);
 
-export function readIdleJobs(
+export function findStalledJobs(
   jobs: readonly Live<Job>[],
   pods: readonly Live<Pod>[],
   cluster: Cluster,
   now: Date,
   signal: AbortSignal,
-): Promise<readonly IdleJob[]> {
+): Promise<readonly StalledJob[]> {
   const idle = jobs.flatMap((job) => idleOf(job, pods) ?? []).slice(0, MAX_JOBS);
   return Promise.all(idle.map(async (one) => ({ ...one, cause: await causeOf(one, cluster, now, signal) })));
 }
@@ -51,7 +51,7 @@ export function stepsOf({ spec }: Job, pod: Pod): readonly ContainerStatus[] {
 
 export const hasNode = ({ spec, status }: Pod): boolean => Boolean(spec?.nodeName ?? status?.startTime);
 
-function idleOf(job: Live<Job>, pods: readonly Live<Pod>[]): IdleJob | undefined {
+function idleOf(job: Live<Job>, pods: readonly Live<Pod>[]): StalledJob | undefined {
   const { metadata, status } = job;
   const own = pods.filter((pod) => controllerOf(pod)?.uid === metadata.uid);
   // A Job past its deadline has the condition FailureTarget, but fails only once its pods have terminated.
@@ -77,7 +77,7 @@ function idleOf(job: Live<Job>, pods: readonly Live<Pod>[]): IdleJob | undefined
 }
 
 async function causeOf(
-  { job, pod, since }: IdleJob,
+  { job, pod, since }: StalledJob,
   cluster: Cluster,
   now: Date,
   signal: AbortSignal,

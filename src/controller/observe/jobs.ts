@@ -6,14 +6,14 @@ import { FIELD_MANAGER, jobSelector, LABEL, restoreName } from '../../api/names.
 import { isFromVelero } from '../../api/velero-labels.ts';
 import type { Cluster, Live } from '../../kubernetes/client-interface.ts';
 import { backupDueNow, type DueBackup } from '../features/backup/desired-automatic-backup-triggers.ts';
-import { type IdleJob, readIdleJobs } from './find-stalled-jobs.ts';
-import { downloaderOf, type QueryRestoreProgress } from './restore-progress.ts';
+import { findStalledJobs, type StalledJob } from './find-stalled-jobs.ts';
+import { downloadingPodAddress, type QueryRestoreProgress } from './restore-progress.ts';
 
 export interface Jobs {
   /** All remaining pods of these Jobs, including finished ones. */
   readonly pods: readonly Live<Pod>[];
   readonly restore: Live<Job> | undefined;
-  readonly idle: readonly IdleJob[];
+  readonly idle: readonly StalledJob[];
   /** The names of the backup and verification Jobs. There are none without `spec.backup`. */
   readonly names?: readonly string[];
   /** The percentage of a restore that has been downloaded, or undefined if it is unknown. */
@@ -68,10 +68,10 @@ export async function readJobs(
   ]);
   const downloader = pods
     .filter(({ metadata }) => metadata.labels?.[LABEL.job] === 'restore')
-    .flatMap((pod) => downloaderOf(pod) ?? [])[0];
+    .flatMap((pod) => downloadingPodAddress(pod) ?? [])[0];
   const percent = downloader && restores ? await progress?.(downloader, signal) : undefined;
   const backups = listed.filter(({ metadata }) => metadata.labels?.[LABEL.job] !== 'restore');
-  const idle = await readIdleJobs(restore ? [restore, ...backups] : backups, pods, cluster, now, signal);
+  const idle = await findStalledJobs(restore ? [restore, ...backups] : backups, pods, cluster, now, signal);
   return { pods, restore, idle, names: backups.map(({ metadata }) => metadata.name), percent, image };
 }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, REF, signal } from '../../../test/support/stage.ts';
 import { readScripts } from '../../mysql/load-and-minify-scripts.ts';
-import { pack } from './cache-serialization.ts';
+import { serializeForCache } from './cache-serialization.ts';
 import { CAPACITY_CHARS, ObjectCache } from './object-cache.ts';
 import { observe } from './observe.ts';
 
@@ -37,7 +37,7 @@ describe('what was just read', () => {
     const observed = (await observe(REF, stage.ports, signal())) ?? assert.fail('no Mysql');
     const { mysql, at } = observed;
     const all = ['a', 'b', 'c'].map((uid) => ({ ...mysql, metadata: { ...mysql.metadata, uid } }));
-    const recent = new ObjectCache({}, 2 * pack(observed, []).json.length);
+    const recent = new ObjectCache({}, 2 * serializeForCache(observed, []).json.length);
     const keptOf = (mysqls: typeof all, now: Date) => {
       for (const one of mysqls) recent.store({ ...observed, at: now }, one);
       return all.filter((one) => recent.get(one, now)).map(({ metadata }) => metadata.uid);

@@ -5,10 +5,15 @@
  */
 import type { Mysql } from '../../api/mysql.ts';
 import type { Scripts } from '../../mysql/load-and-minify-scripts.ts';
-import { type Packed, pack, type RelatedObjects, unpack } from './cache-serialization.ts';
+import {
+  deserializeFromCache,
+  type RelatedObjects,
+  type SerializedObjects,
+  serializeForCache,
+} from './cache-serialization.ts';
 import type { Observed } from './observed.ts';
 
-interface CacheEntry extends Packed {
+interface CacheEntry extends SerializedObjects {
   /** The Mysql's resource version when this process last read or wrote it. */
   readonly resourceVersion: string;
   /** When the entry expires, in milliseconds since 1970. */
@@ -43,7 +48,9 @@ export class ObjectCache {
    */
   get({ metadata: { uid, resourceVersion } }: Mysql, now: Date): RelatedObjects | undefined {
     const entry = this.#entries.get(uid);
-    return entry?.resourceVersion === resourceVersion && isFresh(entry, now) ? unpack(entry) : undefined;
+    return entry?.resourceVersion === resourceVersion && isFresh(entry, now)
+      ? deserializeFromCache(entry)
+      : undefined;
   }
 
   /**
@@ -58,7 +65,7 @@ export class ObjectCache {
       if (isFresh(entry, at)) break;
       this.evict(other);
     }
-    const packed = pack(observed, this.#scripts);
+    const packed = serializeForCache(observed, this.#scripts);
     if (packed.json.length > this.#freeChars) return;
     this.#freeChars -= packed.json.length;
     this.#entries.set(uid, { ...packed, resourceVersion, expiresAt: at.getTime() + TTL_MS });

@@ -10,8 +10,8 @@ import { isOlderThan } from '../../api/applied-generation.ts';
 import { controllerOf } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import {
-  bindingName,
   claimName,
+  connectionSecretName,
   type MysqlRef,
   parsePodName,
   selectorLabels,
@@ -20,22 +20,22 @@ import {
 import { isStopped, sleepRecordOn } from '../../api/sleep-state-annotation.ts';
 import { presentUsers } from '../../api/spec-users.ts';
 import type { Cluster, Live } from '../../kubernetes/client-interface.ts';
-import { accessOf } from '../../mysql/accounts/credentials-from-secrets.ts';
+import { accessFromSecrets } from '../../mysql/accounts/credentials-from-secrets.ts';
 import { memberOf } from '../../mysql/member-from-pod.ts';
 import type { Access, MemberReport, Members } from '../../mysql/members-interface.ts';
-import { duePair } from '../desired/certificate-secret.ts';
+import { neededCertificateUpdate } from '../desired/certificate-secret.ts';
 import type { DesiredSettings } from '../desired/operator-settings-types.ts';
 import { isOurs } from '../desired/owner-references.ts';
 import type { IssueCertificate, TlsKeyPair } from '../desired/validate-tls-key-pair.ts';
-import { type PoolerSources, readPoolerPods, tryPoolers } from '../features/pooler/observe.ts';
+import { type PoolerSources, readPoolerPods, testPoolerPodLogins } from '../features/pooler/observe.ts';
 import { type QueryDoorbell, readDoorbells } from '../features/sleep/observe-doorbells.ts';
 import type { RelatedObjects } from './cache-serialization.ts';
-import { mayBeIsolated } from './detect-blocking-network-policy.ts';
+import { mayBeBlockedByNetworkPolicy } from './detect-blocking-network-policy.ts';
 import { type JobSources, readDueBackup, readJobs } from './jobs.ts';
 import { reportOptionsFor } from './member-report-options.ts';
 import type { ObjectCache } from './object-cache.ts';
 import type { Observed, Operator } from './observed.ts';
-import { readChildren } from './owned-objects.ts';
+import { readOwnedObjects } from './owned-objects.ts';
 import { wasSteady } from './partial-member-reports.ts';
 import { readPasswords } from './read-password-secrets.ts';
 import { warningsOf } from './warning-events.ts';
@@ -81,7 +81,7 @@ export async function observe(
   if (!mysql) return undefined;
 
   const pods = ownPods(name, allPods, children.statefulSet);
-  const access = accessOf(children.secret, children.tls);
+  const access = accessFromSecrets(children.secret, children.tls);
   const set = children.statefulSet;
   const sleepRecord = set && isOurs(mysql, set) ? sleepRecordOn(set) : undefined;
   const [warnings, reports, dueBackup, pair] = await Promise.all([
@@ -93,7 +93,7 @@ export async function observe(
   ]);
   const [doorbells, poolers] = await Promise.all([
     readDoorbells({ pods: allPods, sleepRecord, reports }, sources.doorbell, signal),
-    tryPoolers(poolerPods, { mysql, reports, access, sleepRecord }, sources, signal),
+    testPoolerPodLogins(poolerPods, { mysql, reports, access, sleepRecord }, sources, signal),
   ]);
   return {
     mysql,
@@ -106,7 +106,7 @@ export async function observe(
     givenTls,
     pair,
     reports,
-    mayBeIsolated: await mayBeIsolated({ mysql, pods, reports }, cluster, signal),
+    mayBeIsolated: await mayBeBlockedByNetworkPolicy({ mysql, pods, reports }, cluster, signal),
     access,
     warnings,
     jobs,
@@ -129,12 +129,12 @@ async function readRelatedObjects(
   const { namespace, name } = mysql.metadata;
   const { tlsSecret } = mysql.spec;
   const [children, claims, givenTls, bindings, passwords] = await Promise.all([
-    readChildren(mysql, cluster, settings?.memberRouting ?? false, signal),
+    readOwnedObjects(mysql, cluster, settings?.memberRouting ?? false, signal),
     cluster.list('PersistentVolumeClaim', namespace, selectorLabels(name), signal),
     tlsSecret ? cluster.get('Secret', namespace, tlsSecret, signal) : undefined,
     Promise.all(
       presentUsers(mysql).map((user) =>
-        cluster.get('Secret', namespace, bindingName(name, user.name), signal),
+        cluster.get('Secret', namespace, connectionSecretName(name, user.name), signal),
       ),
     ),
     readPasswords(
@@ -158,7 +158,7 @@ async function newPair(
   given: Live<Secret> | undefined,
   { issue, clock, settings }: Sources,
 ): Promise<TlsKeyPair | undefined> {
-  const due = duePair(mysql, live, given, clock(), settings?.clusterDomain);
+  const due = neededCertificateUpdate(mysql, live, given, clock(), settings?.clusterDomain);
   return due && 'issue' in due ? issue(due.issue) : due?.take;
 }
 

@@ -9,7 +9,7 @@ import type { GivenPassword } from '../../api/spec-users.ts';
 import type { Live } from '../../kubernetes/client-interface.ts';
 import type { Access, MemberReport } from '../../mysql/members-interface.ts';
 import type { PodDefaults } from '../desired/operator-settings-types.ts';
-import type { Children } from '../desired/owned-objects-table.ts';
+import type { LiveOwnedObjects } from '../desired/owned-objects-table.ts';
 import type { TlsKeyPair } from '../desired/validate-tls-key-pair.ts';
 import type { SeenPooler } from '../features/pooler/observe.ts';
 import type { SeenDoorbell } from '../features/sleep/observe-doorbells.ts';
@@ -24,7 +24,7 @@ export interface Operator {
 
 export interface Observed {
   readonly mysql: Mysql;
-  readonly children: Children;
+  readonly children: LiveOwnedObjects;
   /**
    * The pods of the live StatefulSet and orphaned pods with a member's name, sorted by ordinal. Terminating
    * pods are included.

@@ -3,7 +3,7 @@
 import type { Mysql } from '../../api/mysql.ts';
 import { selectorLabels } from '../../api/names.ts';
 import type { Cluster, Kind, Live } from '../../kubernetes/client-interface.ts';
-import { type Children, owned } from '../desired/owned-objects-table.ts';
+import { type LiveOwnedObjects, owned } from '../desired/owned-objects-table.ts';
 
 /**
  * The kinds that are read with a list request. The others are read by name: permission to list Secrets, for
@@ -11,12 +11,12 @@ import { type Children, owned } from '../desired/owned-objects-table.ts';
  */
 const LISTED: ReadonlySet<Kind> = new Set(['Service', 'CronJob']);
 
-export async function readChildren(
+export async function readOwnedObjects(
   mysql: Mysql,
   cluster: Cluster,
   memberRouting: boolean,
   signal: AbortSignal,
-): Promise<Children> {
+): Promise<LiveOwnedObjects> {
   const { namespace, name } = mysql.metadata;
   const possible = owned.filter(([, { mayExist }]) => mayExist?.(mysql, memberRouting) ?? true);
   const read = [...Map.groupBy(possible, ([, { kind }]) => kind)].map(async ([kind, ofKind]) => {
@@ -35,5 +35,5 @@ export async function readChildren(
     );
   });
   // The cast is needed because Object.fromEntries loses the type of each key's value.
-  return Object.fromEntries((await Promise.all(read)).flat()) as unknown as Children;
+  return Object.fromEntries((await Promise.all(read)).flat()) as unknown as LiveOwnedObjects;
 }

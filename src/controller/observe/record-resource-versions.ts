@@ -2,7 +2,7 @@
  * Builds `status.observedVersions`: the versions of the unwatched objects, such as Secrets, that a reconcile
  * has read or found missing.
  */
-import { bindingName } from '../../api/names.ts';
+import { connectionSecretName } from '../../api/names.ts';
 import { presentUsers } from '../../api/spec-users.ts';
 import {
   COMPARED_KINDS,
@@ -13,7 +13,7 @@ import {
 import { owned } from '../desired/owned-objects-table.ts';
 import type { Observed } from './observed.ts';
 
-export function versionsOf(observed: Observed, memberRouting = false): Versions {
+export function observedVersionsOf(observed: Observed, memberRouting = false): Versions {
   const { mysql, children, bindings, givenTls, passwords = {} } = observed;
   const { name: cluster } = mysql.metadata;
   const { tlsSecret } = mysql.spec;
@@ -23,7 +23,7 @@ export function versionsOf(observed: Observed, memberRouting = false): Versions 
       .filter(([, { mayExist }]) => mayExist?.(mysql, memberRouting) ?? true)
       .map(([child, { kind, name }]) => versionEntry(kind, name(cluster), children[child]?.metadata)),
     ...presentUsers(mysql)
-      .map((user) => bindingName(cluster, user.name))
+      .map((user) => connectionSecretName(cluster, user.name))
       .map((name) => versionEntry('Secret', name, bindings[name]?.metadata)),
     ...Object.values(passwords).map(({ versions }) => versions),
     tlsSecret ? versionEntry('Secret', tlsSecret, givenTls?.metadata) : undefined,

@@ -27,7 +27,7 @@ export async function queryProgressAt(
 }
 
 /** Returns the restore pod's address while its download container runs, and otherwise undefined. */
-export const downloaderOf = ({ status }: Pod): string | undefined =>
+export const downloadingPodAddress = ({ status }: Pod): string | undefined =>
   status?.initContainerStatuses?.some(({ name, state }) => name === 'fetch' && state?.running)
     ? status.podIP
     : undefined;

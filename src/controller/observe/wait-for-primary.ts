@@ -18,7 +18,7 @@ interface Polling {
  * Resolves when `bootstrapping` has ended, or as soon as the member reports itself ONLINE and writable. That
  * report is only a hint, which the caller must confirm by querying all members.
  */
-export async function untilPrimary(
+export async function pollBootstrapUntilWritable(
   member: Member,
   bootstrapping: Promise<unknown>,
   { members, access, pause }: Polling,

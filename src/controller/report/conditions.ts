@@ -11,14 +11,14 @@ import { timestamp } from '../../api/timestamp.ts';
 import type { Failure } from '../../errors.ts';
 import { isDiskBlocker } from '../../mysql/agent-protocol/write-blocker-reasons.ts';
 import type { Decision } from '../decide/decision.ts';
-import { blockers } from '../decide/message-parts.ts';
+import { describeWriteBlockers } from '../decide/message-parts.ts';
 import { unknownAvailability } from '../decide/unreachable-member-messages.ts';
 import type { Facts } from '../facts/facts.ts';
 import { sentence } from '../facts/format-sentence.ts';
 import { countsAsUnavailable, hasBlockedPrimary } from '../facts/outage-duration.ts';
 import { mayHaveServedUnseen } from '../facts/possibly-serving-members.ts';
 import { isCatchingUp, isTakingOver } from '../facts/write-blockers.ts';
-import { rejectionOf } from '../facts/writes-rejected-condition.ts';
+import { writesRejectedConditionOf } from '../facts/writes-rejected-condition.ts';
 import { lagMessage } from '../features/lag/decide.ts';
 
 /**
@@ -35,7 +35,7 @@ export function conditions(
   // During a restore, the Ready condition reports the pending Job, so Protected does not repeat it.
   const pending = facts.restore ? [] : facts.pendingJobs.map(({ message }) => message);
   const refused = refusal(facts, failures);
-  const rejection = rejectionOf(facts);
+  const rejection = writesRejectedConditionOf(facts);
   const { health, isOfSleep } = TRAITS[decision.state];
   // Members that are not ONLINE make the Mysql Degraded only if it has a group or is paused. Otherwise they
   // may just be waiting for the bootstrap, which a paused Mysql never gets.
@@ -110,7 +110,7 @@ function availability(facts: Facts, { state }: Decision): Draft {
   const { primary, members, observed } = facts;
   if (observed.sleepRecord?.phase === 'Asleep') return ['Available', false, 'Asleep', 'No member runs.'];
   if (!primary && state === 'Waking') return ['Available', false, state, 'Connections are held.'];
-  if (primary?.blocker) return ['Available', false, primary.blocker, blockers([primary])];
+  if (primary?.blocker) return ['Available', false, primary.blocker, describeWriteBlockers([primary])];
   const isIntended = (primary?.report?.fenced && !isTakingOver(primary.report)) || TRAITS[state].stopsMembers;
   if (primary && (primary.report ? isIntended && primary.report.superReadOnly : facts.readOnly))
     return ['Available', true, 'ReadOnly', `${primary.name} serves reads and refuses writes.`];
@@ -121,7 +121,7 @@ function availability(facts: Facts, { state }: Decision): Draft {
   // If the last known primary cannot commit, report why. This never replaces the reason of an ongoing outage,
   // because the status names no primary during one.
   const last = members.find(({ name }) => name === observed.mysql.status?.primary);
-  if (last?.blocker) return ['Available', false, last.blocker, blockers([last])];
+  if (last?.blocker) return ['Available', false, last.blocker, describeWriteBlockers([last])];
   const holds = previousStatus(facts, 'Available') === 'False' ? false : undefined;
   const before = conditionOf(observed.mysql.status, 'Available');
   const hadGroup = hasBlockedPrimary(before?.reason);
@@ -137,7 +137,7 @@ function availability(facts: Facts, { state }: Decision): Draft {
 }
 
 function withoutPrimary(facts: Facts): Draft {
-  const causes = blockers(facts.members.filter(({ blocker }) => isDiskBlocker(blocker)));
+  const causes = describeWriteBlockers(facts.members.filter(({ blocker }) => isDiskBlocker(blocker)));
   const unknown = unknownAvailability(facts);
   const message = `${unknown ?? 'No member accepts writes.'} ${causes}`.trim();
   return ['Available', unknown ? undefined : false, 'NoPrimary', message];

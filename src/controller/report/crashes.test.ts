@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { aCluster, type ClusterBuilder, settings } from '../../../test/support/cluster.ts';
 import { decide } from '../decide/decide.ts';
 import { factsOf } from '../facts/facts.ts';
-import { announcements } from './kubernetes-events.ts';
+import { kubernetesEventsOf } from './kubernetes-events.ts';
 import { statusOf } from './status.ts';
 
 /**
@@ -27,7 +27,9 @@ function reconcile(cluster: ClusterBuilder, crashes: string, killedAt?: number) 
   const decision = decide(facts, settings);
   const status = statusOf(facts, decision, []);
   cluster.status(status);
-  const events = announcements(facts, decision, status).filter(({ reason }) => reason === 'MemberCrashed');
+  const events = kubernetesEventsOf(facts, decision, status).filter(
+    ({ reason }) => reason === 'MemberCrashed',
+  );
   return [status.crashes?.map((one) => Object.values(one).join(' ')).join(), events.length];
 }
 

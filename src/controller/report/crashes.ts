@@ -3,7 +3,7 @@
  */
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
-import type { Announcement } from '../../kubernetes/client-interface.ts';
+import type { EventToRecord } from '../../kubernetes/client-interface.ts';
 import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts';
 import type { Crash } from '../../mysql/agent-protocol/crash-history-codec.ts';
 import type { Facts } from '../facts/facts.ts';
@@ -48,7 +48,7 @@ export function crashesStatus({ observed, memberViews }: Facts): Pick<MysqlStatu
 export function crashEvents(
   { observed: { mysql }, memberViews }: Facts,
   status: MysqlStatus,
-): Announcement[] {
+): EventToRecord[] {
   return (status.crashes ?? []).flatMap(({ name, count, lastTime, lastReason }) => {
     if (mysql.status?.crashes?.some((before) => before.name === name && before.count === count)) return [];
     const pod = memberViews.find((view) => view.name === name)?.pod;

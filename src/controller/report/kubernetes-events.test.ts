@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { aCluster, type ClusterBuilder, secondsAgo } from '../../../test/support/cluster.ts';
 import { aRun } from '../../../test/support/jobs.ts';
 import { type Failure, Permanent } from '../../errors.ts';
-import { announcements } from './kubernetes-events.ts';
+import { kubernetesEventsOf } from './kubernetes-events.ts';
 import { statusOf } from './status.ts';
 
 const statusAfter = (cluster: ClusterBuilder, ...failures: Failure[]) => {
@@ -15,7 +15,7 @@ const statusAfter = (cluster: ClusterBuilder, ...failures: Failure[]) => {
 function news(before: ClusterBuilder | undefined, now: ClusterBuilder, ...failures: Failure[]) {
   const cluster = before ? now.status(statusAfter(before)) : now;
   const { facts, decision } = cluster.decide();
-  return announcements(facts, decision, statusOf(facts, decision, failures));
+  return kubernetesEventsOf(facts, decision, statusOf(facts, decision, failures));
 }
 const inWords = (...args: Parameters<typeof news>) =>
   news(...args).map(({ type, reason }) => `${type} ${reason}`);

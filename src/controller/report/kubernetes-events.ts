@@ -4,21 +4,24 @@ import { remarksAfterPromotion } from '../../api/follower-promotion.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { conditionOf, isPromoted } from '../../api/mysql.ts';
 import { TRAITS } from '../../api/state-traits.ts';
-import type { Announcement } from '../../kubernetes/client-interface.ts';
+import type { EventToRecord } from '../../kubernetes/client-interface.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
 import { hasBlockedPrimary } from '../facts/outage-duration.ts';
 import { backupEvents, restoreEvents } from '../features/backup/report.ts';
-import { isBeingAccepted, whyHeld } from '../features/follow/decide-promotion-wait-messages.ts';
+import {
+  areDifferencesAccepted,
+  promotionBlockedMessage,
+} from '../features/follow/decide-promotion-wait-messages.ts';
 import { endedBlockerEvents } from '../features/lag/report.ts';
 import { crashEvents } from './crashes.ts';
 import { agentKillEvents } from './killed-session-events.ts';
 
-export function announcements(
+export function kubernetesEventsOf(
   facts: Facts,
   decision: Decision,
   status: MysqlStatus,
-): readonly Announcement[] {
+): readonly EventToRecord[] {
   return [
     ...crashEvents(facts, status),
     ...stateEvents(facts, decision),
@@ -32,10 +35,10 @@ export function announcements(
   ];
 }
 
-function stateEvents(facts: Facts, decision: Decision): Announcement[] {
+function stateEvents(facts: Facts, decision: Decision): EventToRecord[] {
   const { mysql } = facts.observed;
   const stateBefore = conditionOf(mysql.status, 'Ready')?.reason;
-  const all: Announcement[] = [];
+  const all: EventToRecord[] = [];
   const { mayLast, isOutage } = TRAITS[decision.state];
   const needsPerson = !decision.transitional && !mayLast;
   const progress = conditionOf(mysql.status, 'Progressing');
@@ -55,9 +58,9 @@ function stateEvents(facts: Facts, decision: Decision): Announcement[] {
 }
 
 /** Returns the Events for a new primary, and for a follower's completed or held promotion. */
-function roleEvents(facts: Facts, decision: Decision, status: MysqlStatus): Announcement[] {
+function roleEvents(facts: Facts, decision: Decision, status: MysqlStatus): EventToRecord[] {
   const { mysql } = facts.observed;
-  const all: Announcement[] = [];
+  const all: EventToRecord[] = [];
   const before = mysql.status?.primary ?? mysql.status?.lastPrimary;
   if (status.primary && status.primary !== before && decision.state !== 'Waking') {
     all.push({
@@ -75,17 +78,17 @@ function roleEvents(facts: Facts, decision: Decision, status: MysqlStatus): Anno
     all.push({ regarding: mysql, type: 'Normal', reason: 'Promoted', action: 'Promote', note });
   }
   const comparison = status.follow?.comparison;
-  const isHeld = comparison?.state === 'Different' && !isBeingAccepted(comparison, mysql);
+  const isHeld = comparison?.state === 'Different' && !areDifferencesAccepted(comparison, mysql);
   if (isHeld && comparison.id !== mysql.status?.follow?.comparison?.id) {
-    const note = whyHeld(comparison);
+    const note = promotionBlockedMessage(comparison);
     all.push({ regarding: mysql, type: 'Warning', reason: 'PromotionHeld', action: 'Promote', note });
   }
   return all;
 }
 
-function warningEvents(facts: Facts, status: MysqlStatus): Announcement[] {
+function warningEvents(facts: Facts, status: MysqlStatus): EventToRecord[] {
   const { mysql } = facts.observed;
-  const all: Announcement[] = [];
+  const all: EventToRecord[] = [];
   const refused = refusedIn(status);
   if (refused && refused !== refusedIn(mysql.status)) {
     all.push({ regarding: mysql, type: 'Warning', reason: 'Refused', action: 'Apply', note: refused });
@@ -118,7 +121,7 @@ function warningEvents(facts: Facts, status: MysqlStatus): Announcement[] {
 function rebuildEvents(
   { observed: { mysql } }: Facts,
   { rebuilds = [], primary }: MysqlStatus,
-): Announcement[] {
+): EventToRecord[] {
   return rebuilds
     .filter(
       ({ name, time }) => !mysql.status?.rebuilds?.some((one) => one.name === name && one.time === time),

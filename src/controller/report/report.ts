@@ -5,7 +5,7 @@ import { asFailure, type Failure } from '../../errors.ts';
 import { type Cluster, identityOf } from '../../kubernetes/client-interface.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
-import { announcements } from './kubernetes-events.ts';
+import { kubernetesEventsOf } from './kubernetes-events.ts';
 import { sameStatus, statusOf } from './status.ts';
 
 export interface ReportResult {
@@ -35,7 +35,7 @@ export async function report(
   try {
     mysql = await cluster.applyStatus(identityOf('Mysql', mysql), status, signal);
     writes += 1;
-    for (const announcement of announcements(facts, decision, status)) {
+    for (const announcement of kubernetesEventsOf(facts, decision, status)) {
       await cluster.announce(announcement, signal);
       writes += 1;
     }

@@ -4,12 +4,12 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { dropsOf } from '../../api/drop-requests.ts';
+import { ensureAbsentRequestIds } from '../../api/drop-requests.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
-import { bindingName, selectorLabels } from '../../api/names.ts';
+import { connectionSecretName, selectorLabels } from '../../api/names.ts';
 import { presentUsers } from '../../api/spec-users.ts';
 import type { Failure } from '../../errors.ts';
-import { shorten } from '../../util/truncate-text.ts';
+import { truncateText } from '../../util/truncate-text.ts';
 import type { Decision } from '../decide/decision.ts';
 import { isPlannedStart } from '../facts/detect-planned-start.ts';
 import type { Facts } from '../facts/facts.ts';
@@ -62,8 +62,8 @@ const operationsStatus: StatusFragment = (facts, decision) => ({
 const databasesStatus: StatusFragment = ({ name, observed, initSql, sharing }) => {
   const [firstUser] = presentUsers(observed.mysql);
   return {
-    binding: firstUser && { name: bindingName(name, firstUser.name) },
-    drops: dropsOf(observed.mysql),
+    binding: firstUser && { name: connectionSecretName(name, firstUser.name) },
+    drops: ensureAbsentRequestIds(observed.mysql),
     sharing,
     ...initSqlStatus(initSql),
   };
@@ -107,7 +107,7 @@ const MAX_TEXT_CHARS = 4_096;
  */
 const normalize = (status: Fields<MysqlStatus>): MysqlStatus =>
   JSON.parse(JSON.stringify(status), (key, value: unknown) =>
-    typeof value === 'string' && key !== 'executed' ? shorten(value, MAX_TEXT_CHARS) : value,
+    typeof value === 'string' && key !== 'executed' ? truncateText(value, MAX_TEXT_CHARS) : value,
   );
 
 /** Returns true if the live status needs no write. Undefined values in `next` count as absent. */

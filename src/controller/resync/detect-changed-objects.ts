@@ -34,7 +34,7 @@ interface Compared {
   failure?: Failure;
 }
 
-export class VersionSurvey {
+export class UnwatchedChangeDetector {
   readonly #recorded: Recorded[] = [];
 
   add(object: Mysql, databases: readonly MysqlDatabase[] = []): void {

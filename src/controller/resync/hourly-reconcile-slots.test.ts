@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hasTurn } from './hourly-reconcile-slots.ts';
+import { isHourlyReconcileSlot } from './hourly-reconcile-slots.ts';
 
 const uids = Array.from(
   { length: 1_000 },
@@ -13,7 +13,7 @@ for (const period of [1, 5, 7, 15, 60]) {
     const turns = new Map<string, number>();
     const sizes: number[] = [];
     for (let minute = 0; minute + period <= 60; minute += period) {
-      const due = uids.filter((uid) => hasTurn(uid, at(minute, 4), period));
+      const due = uids.filter((uid) => isHourlyReconcileSlot(uid, at(minute, 4), period));
       sizes.push(due.length);
       for (const uid of due) turns.set(uid, (turns.get(uid) ?? 0) + 1);
     }
@@ -28,6 +28,6 @@ for (const period of [1, 5, 7, 15, 60]) {
 }
 
 test('a resync that starts late, but within its period, takes the same share of the Mysqls', () => {
-  const due = (minute: number) => uids.filter((uid) => hasTurn(uid, at(minute), 5));
+  const due = (minute: number) => uids.filter((uid) => isHourlyReconcileSlot(uid, at(minute), 5));
   assert.deepEqual(due(10), due(14));
 });

@@ -10,7 +10,7 @@ const MINUTES_PER_HOUR = 60;
  * True if the resync run that begins now is the one in each hour that reconciles this Mysql even if it seems
  * converged. `periodMinutes` is the interval of the CronJob's schedule.
  */
-export function hasTurn(uid: string, now: Date, periodMinutes: number): boolean {
+export function isHourlyReconcileSlot(uid: string, now: Date, periodMinutes: number): boolean {
   const shares = Math.max(1, Math.floor(MINUTES_PER_HOUR / periodMinutes));
   const share = Math.min(shares - 1, Math.floor(now.getUTCMinutes() / periodMinutes));
   return hash(uid) % shares === share;

@@ -15,7 +15,7 @@ import { unreconciledEdit } from './unreconciled-edits.ts';
 export const PAGE_SIZE = 200;
 
 /** Queues every Mysql that has an unreconciled edit. Throws Retryable or Permanent if the list fails. */
-export async function findMissed(
+export async function enqueueMissedEdits(
   cluster: Cluster,
   enqueue: (ref: MysqlRef) => void,
   signal: AbortSignal,

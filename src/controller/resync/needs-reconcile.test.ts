@@ -9,7 +9,7 @@ import { deleteObject, editObject, runNow } from '../../../test/support/hands.ts
 import { aProtectedStage, STORE } from '../../../test/support/protected.ts';
 import { aConvergedStage, isWrite, REF, type Stage } from '../../../test/support/stage.ts';
 import { LABEL } from '../../api/names.ts';
-import { issue } from '../certificate-issuer.ts';
+import { issueTlsCertificate } from '../certificate-issuer.ts';
 import { resyncStatus } from '../report/resync-status.ts';
 
 const BACKUP = { store: STORE, schedule: '0 1 * * *', continuous: false };
@@ -50,7 +50,7 @@ const CHANGES: Readonly<Record<string, (stage: Stage) => void>> = {
 for (const [what, change] of Object.entries(CHANGES))
   test(`both decisions agree throughout ${what}, also after failed writes`, async () => {
     await using stage = await aConvergedStage();
-    Object.assign(stage.ports, { issue });
+    Object.assign(stage.ports, { issue: issueTlsCertificate });
     change(stage);
     assert.ok(doubtOf(stage));
     // A failed status write leaves the same objects behind as a crash before the report.

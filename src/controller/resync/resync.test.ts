@@ -9,7 +9,7 @@ import { applyMysql } from '../../../test/support/hands.ts';
 import { aStage, signal } from '../../../test/support/stage.ts';
 import { API_VERSION, KIND } from '../../api/names.ts';
 import { serveCluster } from '../../dev/fakes/serve-cluster.ts';
-import { dispatchTenants } from '../tenants/enqueue-changed-mysqls.ts';
+import { enqueueMysqlsWithChangedTenants } from '../tenants/enqueue-changed-mysqls.ts';
 import { resync } from './resync.ts';
 
 test('the resync calls for the archive of each Mysql whose binary log is late, and of no other', async () => {
@@ -74,7 +74,7 @@ for (const plural of ['mysqldatabases', 'namespaces'])
 test('without the namespaces, an event refuses no MysqlDatabase, and the other Mysqls get their work', async () => {
   await using stage = await unableToList('namespaces');
   const queued: string[] = [];
-  const { writes, failure } = await dispatchTenants(
+  const { writes, failure } = await enqueueMysqlsWithChangedTenants(
     stage.ports,
     ({ metadata }) => queued.push(metadata.name),
     signal(),

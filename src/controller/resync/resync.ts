@@ -16,10 +16,10 @@ import { asFailure, type Failure } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 import type { Post } from '../../runtime/event/post.ts';
 import { TENANT_SCAN_SUBJECT } from '../../runtime/event/queue-job-types.ts';
-import { VersionSurvey } from './detect-changed-objects.ts';
-import { hasTurn } from './hourly-reconcile-slots.ts';
+import { UnwatchedChangeDetector } from './detect-changed-objects.ts';
+import { isHourlyReconcileSlot } from './hourly-reconcile-slots.ts';
 import { reasonToReconcile } from './needs-reconcile.ts';
-import { TenantSurvey } from './tenant-changes.ts';
+import { TenantChangeDetector } from './tenant-changes.ts';
 import { WorkloadSummaries } from './workload-summary.ts';
 
 export interface ResyncOptions {
@@ -73,7 +73,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
   const tally = { mysqls: 0, settled: 0, delivered: 0, undelivered: 0 };
   let failure: Failure | undefined;
   const [survey] = await Promise.all([
-    TenantSurvey.begin(cluster, signal).catch((error: unknown): undefined => {
+    TenantChangeDetector.begin(cluster, signal).catch((error: unknown): undefined => {
       failure = asFailure(error);
     }),
     each(cluster.pages('StatefulSet', { labels: OPERATOR_LABELS, limit: PAGE_SIZE }, signal), (set) =>
@@ -86,7 +86,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
 
   const needsReconcile = (mysql: Mysql): boolean =>
     all ||
-    hasTurn(mysql.metadata.uid ?? '', now, period) ||
+    isHourlyReconcileSlot(mysql.metadata.uid ?? '', now, period) ||
     reasonToReconcile(mysql, summaries.get(refKey(refOf(mysql))), now, options.agentBuild) !== undefined;
   const deliver = async (ref: MysqlRef): Promise<void> => {
     const why = await post(ref, signal);
@@ -99,7 +99,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
     underWay.add(one);
     if (underWay.size >= concurrency) await Promise.race(underWay);
   };
-  const versions = new VersionSurvey();
+  const versions = new UnwatchedChangeDetector();
   const late: MysqlRef[] = [];
   for await (const page of cluster.pages('Mysql', { limit: PAGE_SIZE }, signal)) {
     for (const mysql of page) {

@@ -2,7 +2,7 @@
  * Compares all MysqlDatabases with what their Mysqls have last reconciled. All are needed, because the event
  * of a deleted or moved MysqlDatabase does not name the Mysql that it has left.
  */
-import { fingerprintOf, type MysqlDatabase, mysqlOf, readyOf } from '../../api/database.ts';
+import { currentReadyCondition, fingerprintOf, type MysqlDatabase, mysqlOf } from '../../api/database.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { refKey, refOf } from '../../api/names.ts';
 import { isAsleep } from '../../api/sleep-state-annotation.ts';
@@ -10,7 +10,7 @@ import { asFailure, type Failure } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 import { readDatabases, splitByAdmission } from '../../kubernetes/list-and-admit-mysql-databases.ts';
 
-export class TenantSurvey {
+export class TenantChangeDetector {
   readonly #cluster: Cluster;
   /** The MysqlDatabases, grouped by the Mysql that they refer to. */
   readonly #byMysql: Map<string, readonly MysqlDatabase[]>;
@@ -26,9 +26,9 @@ export class TenantSurvey {
    * Lists all MysqlDatabases, and returns an object with which each Mysql can be checked for changed tenants.
    * Returns undefined if their CRD or RBAC rules are missing.
    */
-  static async begin(cluster: Cluster, signal: AbortSignal): Promise<TenantSurvey | undefined> {
+  static async begin(cluster: Cluster, signal: AbortSignal): Promise<TenantChangeDetector | undefined> {
     const all = await readDatabases(cluster, {}, signal);
-    return all && new TenantSurvey(cluster, all);
+    return all && new TenantChangeDetector(cluster, all);
   }
 
   /** The error with which listing the namespaces for a `spec.sharing.namespaceSelector` failed, if it did. */
@@ -64,7 +64,7 @@ export class TenantSurvey {
     for (const one of admitted) this.#admitted.add(one);
     const { sharing } = mysql.status ?? {};
     if (!sharing && admitted.length === 0) return undefined;
-    const reasons = new Set(admitted.map((one) => readyOf(one)?.reason));
+    const reasons = new Set(admitted.map((one) => currentReadyCondition(one)?.reason));
     if (sharing?.observed !== fingerprintOf(admitted) || reasons.has('NotShared')) return 'changed';
     if (reasons.has('Pending') && !isAsleep(mysql)) return 'waiting';
     return reasons.has('PasswordMissing') || reasons.has('SecretFailed') ? 'waiting' : undefined;
@@ -82,6 +82,6 @@ export class TenantSurvey {
   get newlyRefused(): readonly MysqlDatabase[] {
     return [...this.#byMysql.values()]
       .flat()
-      .filter((one) => !this.#admitted.has(one) && readyOf(one)?.reason !== 'NotShared');
+      .filter((one) => !this.#admitted.has(one) && currentReadyCondition(one)?.reason !== 'NotShared');
   }
 }

@@ -1,5 +1,5 @@
 /** Applies the tenants' databases and accounts to the MySQL servers, as far as the Mysql's state allows. */
-import { readyOf } from '../../api/database.ts';
+import { currentReadyCondition } from '../../api/database.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import type { Blocker } from '../../mysql/agent-protocol/write-blocker-reasons.ts';
 import { dialectFor } from '../../mysql/dialect-for-version.ts';
@@ -56,7 +56,7 @@ function waitingFor(lock: MemberLock | undefined): TenantOutcome | undefined {
  */
 export const afterFailure = (failure: unknown): ServerResult => ({
   outcomeOf: ({ object }) =>
-    readyOf(object)
+    currentReadyCondition(object)
       ? undefined
       : failed('NotChecked', 'The Mysql has not answered. The operator tries again.'),
   progress: 'underWay',
@@ -68,7 +68,7 @@ export const afterFailure = (failure: unknown): ServerResult => ({
  * change on the server.
  */
 function lastOutcome({ object, request }: Tenant): TenantOutcome | undefined {
-  const ready = readyOf(object);
+  const ready = currentReadyCondition(object);
   if (ready?.status !== 'True') return undefined;
   const [, ...warnings] = ready.message.split(/(?<=\.) /);
   return { users: request?.users.flatMap(({ name, password }) => (password ? name : [])) ?? [], warnings };
@@ -117,7 +117,10 @@ export async function applyOnServer(
     return { outcomeOf: lastOutcome, progress: 'applied' };
   if (decision.state === 'Asleep') {
     if (mayWrite) return { outcomeOf: () => undefined, progress: 'needsWake' };
-    return { outcomeOf: ({ object }) => (readyOf(object) ? undefined : NO_CHANGES), progress: 'blocked' };
+    return {
+      outcomeOf: ({ object }) => (currentReadyCondition(object) ? undefined : NO_CHANGES),
+      progress: 'blocked',
+    };
   }
   if (!primary && decision.state !== 'LockedOut' && possiblyServing(facts).length === 0)
     return blocked(failed('Unavailable', 'The Mysql has no primary.'));

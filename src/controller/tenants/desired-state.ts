@@ -3,16 +3,16 @@
  * does no I/O.
  */
 import {
+  currentReadyCondition,
   type DatabaseUser,
   databaseName,
-  dropOf,
+  dropStatusOf,
   fitsGrant,
   type MysqlDatabase,
-  readyOf,
   wasAbsent,
 } from '../../api/database.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { bindingName } from '../../api/names.ts';
+import { connectionSecretName } from '../../api/names.ts';
 import { databasesOf, type GivenPassword } from '../../api/spec-users.ts';
 import type { WantedUser } from '../../mysql/members-interface.ts';
 import { DEFAULT_CONNECTIONS } from '../../mysql/tenants/divide-connection-quota.ts';
@@ -44,7 +44,7 @@ export const DROPPED: TenantProblem = {
  * because it may name users that remain.
  */
 function asDropped(object: MysqlDatabase): TenantProblem {
-  const ready = readyOf(object);
+  const ready = currentReadyCondition(object);
   return ready?.reason === 'Dropped' ? { ...DROPPED, message: ready.message } : DROPPED;
 }
 
@@ -119,7 +119,12 @@ export function tenantsOf(
         users.push({ name, password: undefined, grants: [], digest: '' });
         continue;
       }
-      if (users.some((other) => other.password && bindingName('', other.name) === bindingName('', name))) {
+      if (
+        users.some(
+          (other) =>
+            other.password && connectionSecretName('', other.name) === connectionSecretName('', name),
+        )
+      ) {
         leaveOut('SecretFailed', 'another user has a Secret of the same name: rename one');
         continue;
       }
@@ -144,7 +149,7 @@ export function tenantsOf(
     const database = databaseName(object);
     // A refused drop stays refused. Otherwise, deleting another MysqlDatabase that uses the same database
     // would let the drop go ahead.
-    const decided = dropOf(object);
+    const decided = dropStatusOf(object);
     if (decided === 'Dropped') return { object, trouble: asDropped(object) };
     if (decided) return refusedDrop(object);
     if (!fitsGrant(database))

@@ -5,19 +5,19 @@ import type { ReconcileResult } from '../../runtime/server/reconcile-result.ts';
 import { forEachConcurrently } from '../../util/for-each-concurrently.ts';
 import type { Sources } from '../observe/observe.ts';
 import { PAGE_SIZE } from '../resync/missed-events.ts';
-import { TenantSurvey } from '../resync/tenant-changes.ts';
+import { TenantChangeDetector } from '../resync/tenant-changes.ts';
 import { notShared, writeStatus } from './status.ts';
 
 /**
  * Queues the Mysqls whose tenants have changed, and sets NotShared on the MysqlDatabases that no Mysql
  * admits. Throws Retryable or Permanent if either kind cannot be listed.
  */
-export async function dispatchTenants(
+export async function enqueueMysqlsWithChangedTenants(
   sources: Pick<Sources, 'cluster' | 'clock'>,
   enqueue: (mysql: Mysql) => void,
   signal: AbortSignal,
 ): Promise<ReconcileResult> {
-  const survey = await TenantSurvey.begin(sources.cluster, signal);
+  const survey = await TenantChangeDetector.begin(sources.cluster, signal);
   let changed = 0;
   let writes = 0;
   for await (const page of survey ? sources.cluster.pages('Mysql', { limit: PAGE_SIZE }, signal) : [])

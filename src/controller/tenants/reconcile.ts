@@ -2,7 +2,7 @@
  * Reconciles a Mysql's tenants (MysqlDatabases). This runs after the actions on members, so that no tenant
  * can delay those or make them fail.
  */
-import { fingerprintOf, type MysqlDatabase, mysqlOf, readyOf } from '../../api/database.ts';
+import { currentReadyCondition, fingerprintOf, type MysqlDatabase, mysqlOf } from '../../api/database.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { refKey, refOf } from '../../api/names.ts';
 import { SECRET_KEY, SHARING_KEY, valueIn } from '../../api/secret-keys-and-values.ts';
@@ -30,7 +30,7 @@ import { readPasswords } from '../observe/read-password-secrets.ts';
 import { afterFailure, applyOnServer, NO_CHANGES } from './apply-on-server.ts';
 import { withChangedSecrets } from './changed-secrets.ts';
 import { isPresent, type Tenant, tenantsOf, wantedTenants } from './desired-state.ts';
-import { publish } from './write-secrets-and-status.ts';
+import { writeSecretsAndStatus } from './write-secrets-and-status.ts';
 
 export interface TenantPorts extends Sources {
   readonly settings: DesiredSettings;
@@ -160,7 +160,7 @@ async function applyTenants(
   const digest = keyedDigest(key, wanted);
   const fingerprint = fingerprintOf(admitted);
   const awaitsOutcome = ({ object, request }: Tenant): boolean => {
-    const { status, reason } = readyOf(object) ?? {};
+    const { status, reason } = currentReadyCondition(object) ?? {};
     return (
       request !== undefined &&
       status !== 'True' &&
@@ -189,7 +189,7 @@ async function applyTenants(
     (request?.users ?? []).filter(({ name }) => outcome?.users.some((user) => user === name)),
   );
   sendPasswords(observed, served, ports.poolerPasswords);
-  const published = await publish(
+  const published = await writeSecretsAndStatus(
     { observed, key, tenants: outcomes, refused, passwords, stale },
     ports,
     signal,
@@ -220,6 +220,6 @@ const awaitsPassword = ({ object, request }: Tenant, now: Date): boolean =>
  * drop last only seconds, and the resync retries after longer ones.
  */
 function awaitsLock({ object }: Tenant, now: Date): boolean {
-  const ready = readyOf(object);
+  const ready = currentReadyCondition(object);
   return ready?.reason === 'Pending' && now.getTime() - millisOf(ready.lastTransitionTime) < 30_000;
 }

@@ -2,11 +2,11 @@
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { databaseName, type MysqlDatabase } from '../../api/database.ts';
 import { controllerOf, type Live, type Named } from '../../api/kubernetes-object.ts';
-import { API_VERSION, bindingName, DATABASE_KIND, FIELD_MANAGER, LABEL } from '../../api/names.ts';
+import { API_VERSION, connectionSecretName, DATABASE_KIND, FIELD_MANAGER, LABEL } from '../../api/names.ts';
 import { Permanent } from '../../errors.ts';
 import { type Cluster, identityOf } from '../../kubernetes/client-interface.ts';
 import type { WantedUser } from '../../mysql/members-interface.ts';
-import { binding, poolerServiceIn } from '../desired/connection-secret.ts';
+import { poolerServiceIn, userConnectionSecret } from '../desired/connection-secret.ts';
 import { isSubsetOf } from '../desired/detect-object-drift.ts';
 import type { Observed } from '../observe/observed.ts';
 
@@ -19,10 +19,16 @@ export function secretOf(
   const { namespace, name, uid } = object.metadata;
   const pooler = poolerServiceIn(mysql, children, live);
   return {
-    ...binding(mysql, { name: user, owner: [databaseName(object)] }, password, children.tls, pooler),
+    ...userConnectionSecret(
+      mysql,
+      { name: user, owner: [databaseName(object)] },
+      password,
+      children.tls,
+      pooler,
+    ),
     metadata: {
       namespace,
-      name: bindingName(name, user),
+      name: connectionSecretName(name, user),
       labels: { [LABEL.managedBy]: FIELD_MANAGER },
       ownerReferences: [{ apiVersion: API_VERSION, kind: DATABASE_KIND, name, uid, controller: true }],
     },
@@ -63,7 +69,7 @@ export async function writeSecrets(
   const own: Live<Secret>[] = [];
   const foreign: string[] = [];
   for (const user of users) {
-    const live = await cluster.get('Secret', namespace, bindingName(name, user.name), signal);
+    const live = await cluster.get('Secret', namespace, connectionSecretName(name, user.name), signal);
     const wanted = secretOf(observed, object, user, live);
     if (live && !isOurs(object, live, wanted)) foreign.push(live.metadata.name);
     else if (live && isSubsetOf(wanted, live)) own.push(live);

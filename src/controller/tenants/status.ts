@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
   databaseName,
-  dropOf,
+  dropStatusOf,
   type MysqlDatabase,
   type MysqlDatabaseStatus,
   mysqlOf,
@@ -37,8 +37,8 @@ export async function writeStatus(
     reason === 'Ready' || reason === 'Dropped' ? 'True' : reason === 'NotChecked' ? 'Unknown' : 'False';
   const before = object.status?.conditions?.find(({ type }) => type === 'Ready');
   const lastTransitionTime = before?.status === holds ? before.lastTransitionTime : timestamp(clock());
-  const drop = reason === 'Dropped' || reason === 'DropRefused' ? reason : dropOf(object);
-  const dropId = dropOf(object) && object.status?.dropId;
+  const drop = reason === 'Dropped' || reason === 'DropRefused' ? reason : dropStatusOf(object);
+  const dropId = dropStatusOf(object) && object.status?.dropId;
   const status: MysqlDatabaseStatus = {
     observedGeneration,
     database: databaseName(object),

@@ -5,14 +5,14 @@ import { deleteObject, editObject } from '../../../test/support/hands.ts';
 import { condition } from '../../../test/support/protected.ts';
 import { assertResyncedOnce, resyncOn } from '../../../test/support/resync.ts';
 import { aStage, isWrite, REF, signal } from '../../../test/support/stage.ts';
-import { databaseName, fitsGrant, type MysqlDatabase, readyOf } from '../../api/database.ts';
+import { currentReadyCondition, databaseName, fitsGrant, type MysqlDatabase } from '../../api/database.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { API_VERSION, DATABASE_KIND, KIND } from '../../api/names.ts';
 import { textIn } from '../../api/secret-keys-and-values.ts';
 import { modelledTenants } from '../../dev/fakes/mysql/index.ts';
 import type { ServerState, TenantStep } from '../../mysql/tenants/plan-types.ts';
 import { resync } from '../resync/resync.ts';
-import { dispatchTenants } from './enqueue-changed-mysqls.ts';
+import { enqueueMysqlsWithChangedTenants } from './enqueue-changed-mysqls.ts';
 
 const refAt = (path: string) => aDatabase(path).metadata;
 const aSecret = (path: string, password: string) => ({
@@ -41,7 +41,7 @@ async function shared(spec: Partial<MysqlSpec> | 'none' = {}) {
     async dispatch() {
       cluster.settle();
       let isQueued = false;
-      await dispatchTenants(
+      await enqueueMysqlsWithChangedTenants(
         stage.ports,
         () => {
           isQueued = true;
@@ -68,10 +68,10 @@ async function shared(spec: Partial<MysqlSpec> | 'none' = {}) {
       return stage.converged();
     },
     object: (path: string): MysqlDatabase => find(API_VERSION, DATABASE_KIND, path),
-    reason: (path: string) => readyOf(site.object(path))?.reason,
+    reason: (path: string) => currentReadyCondition(site.object(path))?.reason,
     secret: (path: string, key = 'password') => textIn(find('v1', 'Secret', path), key),
     databases: () => [...states.values()].flatMap(({ databases }) => databases),
-    message: (path: string) => readyOf(site.object(path))?.message ?? '',
+    message: (path: string) => currentReadyCondition(site.object(path))?.message ?? '',
     /** The limits of the accounts that can log in. */
     limits: () =>
       Object.fromEntries(
@@ -232,7 +232,7 @@ test('a Secret without an owner is adopted only if it was written for that accou
   const rotate = (passwordVersion: number) =>
     site.put(aDatabase('a/one', { users: users.map((name) => ({ name, passwordVersion })) }));
   const passwords = () => users.map((user) => site.secret(`a/${secretOf(user).name}`));
-  const named = () => readyOf(site.object('a/one'))?.message.match(/one-[\w-]+/g);
+  const named = () => currentReadyCondition(site.object('a/one'))?.message.match(/one-[\w-]+/g);
   await rotate(1);
   const before = passwords();
   for (const [user, change] of Object.entries(changes))
@@ -441,7 +441,10 @@ test('limits count for each namespace, also the databases of deleted objects', a
   assert.deepEqual([site.reason('b/two'), site.unlocked()], ['QuotaExceeded', ['one', 'x', 'y']]);
   await site.remove('a/one');
   await site.put(aDatabase('a/three'));
-  assert.match(readyOf(site.object('a/three'))?.message ?? '', /may have 1 databases, and has one/);
+  assert.match(
+    currentReadyCondition(site.object('a/three'))?.message ?? '',
+    /may have 1 databases, and has one/,
+  );
 });
 
 const withQuota = (maxConnections: number) => ({

@@ -1,6 +1,6 @@
 /** Writes the connection Secrets and the status of each of a Mysql's MysqlDatabases. */
-import { type DatabaseUser, type MysqlDatabase, readyOf } from '../../api/database.ts';
-import { bindingName } from '../../api/names.ts';
+import { currentReadyCondition, type DatabaseUser, type MysqlDatabase } from '../../api/database.ts';
+import { connectionSecretName } from '../../api/names.ts';
 import type { GivenPassword } from '../../api/spec-users.ts';
 import { Permanent, Retryable } from '../../errors.ts';
 import {
@@ -10,7 +10,7 @@ import {
 } from '../../kubernetes/track-unwatched-object-versions.ts';
 import type { TenantOutcome, TenantProblem } from '../../mysql/tenants/tenants-interface.ts';
 import { forEachConcurrently } from '../../util/for-each-concurrently.ts';
-import { shorten } from '../../util/truncate-text.ts';
+import { truncateText } from '../../util/truncate-text.ts';
 import { keyedDigest } from '../desired/detect-object-drift.ts';
 import type { Sources } from '../observe/observe.ts';
 import type { Observed } from '../observe/observed.ts';
@@ -20,7 +20,7 @@ import { DROPPED, type Tenant } from './desired-state.ts';
 import { NAME_CONFLICT_MESSAGE, secretOf, writeSecrets } from './secrets.ts';
 import { notShared, type TenantReport, writeStatus } from './status.ts';
 
-export interface Publication {
+export interface SecretsAndStatusInput {
   readonly observed: Observed;
   readonly key: string;
   /** Each tenant with its outcome on the server. A tenant without an outcome is left unchanged. */
@@ -42,8 +42,8 @@ const READY: TenantProblem = { reason: 'Ready', message: 'Each user has logged i
 const unlessEmpty = (observedVersions: Versions) =>
   Object.keys(observedVersions).length > 0 && { observedVersions };
 
-export async function publish(
-  { observed, key, tenants, refused, passwords, stale }: Publication,
+export async function writeSecretsAndStatus(
+  { observed, key, tenants, refused, passwords, stale }: SecretsAndStatusInput,
   sources: Pick<Sources, 'cluster' | 'clock'>,
   signal: AbortSignal,
 ): Promise<{ readonly writes: number; readonly isComplete: boolean }> {
@@ -59,7 +59,7 @@ export async function publish(
     const verdict = outcome.trouble ?? trouble ?? (request?.absent ? DROPPED : READY);
     const users = request?.users.filter(({ name }) => outcome.users.includes(name)) ?? [];
     const first = object.spec.users.find(({ ensure }) => ensure !== 'absent')?.name ?? '';
-    const name = bindingName(object.metadata.name, first);
+    const name = connectionSecretName(object.metadata.name, first);
     // Keep `status.binding` while a login fails, so that workloads stay bound to the Secret.
     const isBound =
       outcome.users.includes(first) || (object.status?.binding?.name === name && !request?.absent);
@@ -72,7 +72,7 @@ export async function publish(
       users.map((user) => secretOf(observed, object, user)),
       object.metadata.annotations,
     ]);
-    const names = users.map((user) => bindingName(object.metadata.name, user.name));
+    const names = users.map((user) => connectionSecretName(object.metadata.name, user.name));
     const recorded = recordedVersions(object, names);
     if (recorded && !stale.has(object) && secretsDigest === object.status?.secretsDigest)
       return { ...report, secretsDigest, observedVersions: { ...recorded, ...given } };
@@ -93,13 +93,13 @@ export async function publish(
         error instanceof Retryable && error.code === 500 && secretsDigest !== object.status?.secretsDigest;
       if (!(error instanceof Permanent || mayLast)) throw error;
       // Keep the previous message, because a webhook's error may contain a new request ID each time.
-      const before = readyOf(object);
+      const before = currentReadyCondition(object);
       const isRepeated =
         before?.reason === 'SecretFailed' &&
         ![before, error].some(({ message }) => message.startsWith(NAME_CONFLICT_MESSAGE));
       return {
         reason: 'SecretFailed',
-        message: isRepeated ? before.message : shorten(error.message, 1_000),
+        message: isRepeated ? before.message : truncateText(error.message, 1_000),
         ...unlessEmpty({ ...(await liveVersions(object, names, sources.cluster, signal)), ...given }),
       };
     }

@@ -12,14 +12,14 @@ import type { Member } from '../../mysql/members-interface.ts';
 import type { EmbeddedCluster } from './embedded-cluster.ts';
 import type { GroupModel } from './mysql/index.ts';
 
-export const archiveOn = ({
+export const simulatedArchiverPorts = ({
   members,
   model,
   buckets,
 }: EmbeddedCluster): Pick<ArchiverPorts, 'members' | 'read' | 'open' | 'env'> => ({
   members,
   read: (member, _access, have, limit) =>
-    logOf(member, model, { have, limit, committedAt: (gtid) => model.committedAt(gtid) }),
+    simulatedBinlogOf(member, model, { have, limit, committedAt: (gtid) => model.committedAt(gtid) }),
   open: (env) => buckets.open(env),
   env: {},
 });
@@ -41,7 +41,7 @@ export interface LogReadOptions {
   readonly each?: number;
 }
 
-export function logOf(
+export function simulatedBinlogOf(
   { name, address }: Member,
   model: GroupModel,
   { have, limit, committedAt, each }: LogReadOptions,

@@ -5,8 +5,8 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { CRD, DATABASE_CRD } from '../paths.ts';
-import { ModelledAgents } from './agent/index.ts';
-import { Buckets, ModelledJobs } from './backup/index.ts';
+import { SimulatedAgentManager } from './agent/index.ts';
+import { Buckets, JobPodRuntime } from './backup/index.ts';
 import {
   copy,
   earliest,
@@ -16,8 +16,8 @@ import {
   parseManifest,
   type Runtime,
 } from './kubernetes/index.ts';
-import { ModelledServers } from './member-pod-runtime.ts';
-import { GroupModel, ModelMembers, type ModelOptions } from './mysql/index.ts';
+import { MemberPodRuntime } from './member-pod-runtime.ts';
+import { GroupModel, type ModelOptions, SimulatedMembersClient } from './mysql/index.ts';
 import { ModelledClients } from './mysql-clients-and-doorbell.ts';
 
 export interface EmbeddedOptions
@@ -34,26 +34,26 @@ let crd: readonly JsonObject[] | undefined;
 
 export class EmbeddedCluster extends KubernetesCluster {
   readonly model: GroupModel;
-  readonly jobs: ModelledJobs;
+  readonly jobs: JobPodRuntime;
   readonly buckets: Buckets;
-  readonly members: ModelMembers;
+  readonly members: SimulatedMembersClient;
   readonly clients: ModelledClients;
-  readonly agents: ModelledAgents;
+  readonly agents: SimulatedAgentManager;
   readonly #clock: () => Date;
 
   constructor(options: EmbeddedOptions = {}) {
     const { clock = () => new Date(), uid = randomUUID } = options;
     const model = new GroupModel({ ...options, uuid: uid, now: clock().getTime() });
     const { buckets = new Buckets(), processes } = options;
-    const jobs = new ModelledJobs({ ...options, model, buckets });
+    const jobs = new JobPodRuntime({ ...options, model, buckets });
     const clients = new ModelledClients(model, () => this.api);
-    const agents = new ModelledAgents(model, () => this.api);
+    const agents = new SimulatedAgentManager(model, () => this.api);
     super({
       ...options,
       clock,
       runtime: combineRuntimes(
         ...(processes ? [processes] : []),
-        new ModelledServers(model, agents),
+        new MemberPodRuntime(model, agents),
         clients,
         jobs,
       ),
@@ -61,7 +61,7 @@ export class EmbeddedCluster extends KubernetesCluster {
     this.model = model;
     this.jobs = jobs;
     this.buckets = buckets;
-    this.members = new ModelMembers(model);
+    this.members = new SimulatedMembersClient(model);
     this.clients = clients;
     this.agents = agents;
     agents.watchMounts();

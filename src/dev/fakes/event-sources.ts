@@ -8,7 +8,7 @@ import { API_VERSION, DATABASE_KIND, KIND, type MysqlRef } from '../../api/names
 import { eventHeaders } from '../../runtime/event/headers.ts';
 import { NOTIFICATION } from '../../runtime/event/route-to-mysql.ts';
 import { WATCHED } from '../../runtime/event/watched-kinds.ts';
-import type { ModelledAgents } from './agent/index.ts';
+import type { SimulatedAgentManager } from './agent/index.ts';
 import type { EmbeddedCluster } from './embedded-cluster.ts';
 import { Forwarder, type ForwarderOptions } from './knative/index.ts';
 
@@ -27,7 +27,7 @@ export interface EventSourcesOptions extends Omit<ForwarderOptions, 'api' | 'res
 
 export class EventSources {
   readonly #forwarder: Forwarder;
-  readonly #agents: ModelledAgents;
+  readonly #agents: SimulatedAgentManager;
   #stopped = false;
 
   constructor(

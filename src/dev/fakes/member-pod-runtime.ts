@@ -5,29 +5,29 @@
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { agentContainerOf } from '../../api/find-agent-container.ts';
 import { LABEL, nodesServiceName, podHost } from '../../api/names.ts';
-import type { ModelledAgents } from './agent/index.ts';
+import type { SimulatedAgentManager } from './agent/index.ts';
 import {
   type JsonObject,
   nameOf,
   namespaceOf,
   objectsAt,
-  type Running,
+  type RunningContainers,
   type Runtime,
   textAt,
   uidOf,
 } from './kubernetes/index.ts';
 import type { GroupModel } from './mysql/index.ts';
 
-export class ModelledServers implements Runtime {
+export class MemberPodRuntime implements Runtime {
   readonly #model: GroupModel;
-  readonly #agents: ModelledAgents;
+  readonly #agents: SimulatedAgentManager;
 
-  constructor(model: GroupModel, agents: ModelledAgents) {
+  constructor(model: GroupModel, agents: SimulatedAgentManager) {
     this.#model = model;
     this.#agents = agents;
   }
 
-  start(pod: JsonObject, address: string, volumes: readonly string[]): Running | undefined {
+  start(pod: JsonObject, address: string, volumes: readonly string[]): RunningContainers | undefined {
     const namespace = namespaceOf(pod);
     const name = nameOf(pod);
     const cluster = textAt(pod, 'metadata', 'labels', LABEL.cluster);

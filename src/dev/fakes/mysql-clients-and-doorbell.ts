@@ -9,7 +9,7 @@ import {
   endpointsOf,
   type JsonObject,
   namespaceOf,
-  type Running,
+  type RunningContainers,
   type Runtime,
   textAt,
 } from './kubernetes/index.ts';
@@ -94,7 +94,7 @@ export class ModelledClients implements Runtime {
     };
   }
 
-  start(pod: JsonObject, address: string): Running | undefined {
+  start(pod: JsonObject, address: string): RunningContainers | undefined {
     if (!textAt(pod, 'metadata', 'labels', LABEL.doorbell)) return undefined;
     const name = textAt(pod, 'metadata', 'labels', LABEL.cluster) ?? '';
     this.#doorbells.set(address, { mysql: { namespace: namespaceOf(pod), name }, held: 0 });

@@ -13,7 +13,7 @@ import { InvalidConfig, readConfig } from '../../runtime/config.ts';
 import { HELP, InvalidOption, parseOptions, type StartOptions } from './options.ts';
 import { Printer } from './output/printer.ts';
 import { applyFile, startEmbedded } from './start-embedded-operator.ts';
-import { introduction } from './startup-banner.ts';
+import { startupBanner } from './startup-banner.ts';
 import { whenInterrupted } from './wait-for-interrupt.ts';
 
 const interrupted = whenInterrupted();
@@ -33,7 +33,7 @@ async function main(): Promise<number> {
 async function onThisMachine(options: StartOptions, show: Printer): Promise<number> {
   await using embedded = await startEmbedded(options, show);
   const { sink, kubeconfig, page } = embedded;
-  show.say(introduction(embedded, options.format), { sink, kubeconfig, page });
+  show.say(startupBanner(embedded, options.format), { sink, kubeconfig, page });
   const mysqls = options.file ? applyFile(embedded.cluster, options.file) : [];
   if (!options.once) {
     await interrupted;

@@ -6,19 +6,19 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
-import { type MysqlDatabase, readyOf } from '../../api/database.ts';
+import { currentReadyCondition, type MysqlDatabase } from '../../api/database.ts';
 import { API_VERSION, DATABASE_KIND, KIND, type MysqlRef, poolerName, secretName } from '../../api/names.ts';
 import { SECRET_KEY, valueIn } from '../../api/secret-keys-and-values.ts';
-import { startArchive } from '../../backup/archiver/start-server.ts';
+import { startArchiverServer } from '../../backup/archiver/start-server.ts';
 import { startReconciler } from '../../controller/reconciler.ts';
 import { KubernetesClient } from '../../kubernetes/client.ts';
 import { kubeconfigCredentials } from '../../kubernetes/credentials.ts';
 import { sender } from '../../kubernetes/request.ts';
 import { readArchiveConfig, readConfig } from '../../runtime/config.ts';
-import { poster } from '../../runtime/event/post.ts';
+import { cloudEventPoster } from '../../runtime/event/post.ts';
 import { NOTIFICATION } from '../../runtime/event/route-to-mysql.ts';
 import { messageOf } from '../../util/error-message.ts';
-import { archiveOn } from '../fakes/archiver-binlog-source.ts';
+import { simulatedArchiverPorts } from '../fakes/archiver-binlog-source.ts';
 import { Buckets } from '../fakes/backup/index.ts';
 import { persistTo, type Restored, restoreFrom } from '../fakes/cluster-state-file.ts';
 import type { EmbeddedCluster } from '../fakes/embedded-cluster.ts';
@@ -37,8 +37,8 @@ import { resyncEvery } from '../fakes/resync-job.ts';
 import { serveCluster } from '../fakes/serve-cluster.ts';
 import { lock } from './lock-state-file.ts';
 import { InvalidOption, type StartOptions } from './options.ts';
-import { writeOf } from './output/describe-api-writes.ts';
-import { stepEnds } from './output/describe-job-outcomes.ts';
+import { describeApiWrite } from './output/describe-api-writes.ts';
+import { newJobStepOutcomes } from './output/describe-job-outcomes.ts';
 import type { Printer } from './output/printer.ts';
 import { servePage } from './page/server.ts';
 import { realServers, type Servers } from './start-real-mysql-servers.ts';
@@ -108,7 +108,7 @@ export async function startEmbedded(options: StartOptions, show: Printer): Promi
       instance: 'local',
       send: async (request, signal) => {
         const response = await send(request, signal);
-        const write = writeOf(request);
+        const write = describeApiWrite(request);
         if (write) {
           counts.writes += 1;
           show.write(write);
@@ -126,10 +126,10 @@ export async function startEmbedded(options: StartOptions, show: Printer): Promi
   cleanup.defer(async () => void (await server.close()));
   const sink = `http://127.0.0.1:${server.port}/`;
 
-  const archive = await startArchive({
+  const archive = await startArchiverServer({
     ...(servers
       ? { members: servers.members, read: servers.read, open: (env) => buckets.open(env), env: {} }
-      : archiveOn(cluster)),
+      : simulatedArchiverPorts(cluster)),
     config: { ...readArchiveConfig({ NUDGE_URL: sink }, undefined), port: 0 },
     log: show.log,
     clock,
@@ -139,7 +139,7 @@ export async function startEmbedded(options: StartOptions, show: Printer): Promi
   cleanup.defer(async () => void (await archive.close()));
   const archiveSink = `http://127.0.0.1:${archive.port}/`;
   servers?.connect(cluster.api, { [config.notifyUrl]: sink, [config.archiveUrl]: archiveSink });
-  const callArchive = poster({
+  const callArchive = cloudEventPoster({
     sink: new URL(archiveSink),
     type: NOTIFICATION,
     from: 'watch',
@@ -267,7 +267,9 @@ function showReadiness({ api }: EmbeddedCluster, show: Printer, servers: Servers
 function showDatabases({ api }: EmbeddedCluster, show: Printer): () => void {
   return api.onChange(({ type, before, stored: { object, namespace, name } }) => {
     if (object.kind !== DATABASE_KIND || type === 'DELETED') return;
-    const [was, is] = [before, object].map((one) => one && readyOf(one as unknown as MysqlDatabase));
+    const [was, is] = [before, object].map(
+      (one) => one && currentReadyCondition(one as unknown as MysqlDatabase),
+    );
     if (is && is.message !== was?.message) show.database(`${namespace}/${name}`, is);
   });
 }
@@ -276,7 +278,8 @@ function showDatabases({ api }: EmbeddedCluster, show: Printer): () => void {
 function showSteps({ api, jobs }: EmbeddedCluster, show: Printer): () => void {
   return api.onChange(({ before, stored: { object } }) => {
     if (object.kind !== 'Pod') return;
-    for (const end of stepEnds(object, before, (...container) => jobs.logOf(...container))) show.step(end);
+    for (const end of newJobStepOutcomes(object, before, (...container) => jobs.logOf(...container)))
+      show.step(end);
   });
 }
 

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type MysqlRef, poolerName, primaryServiceName, readServiceName } from '../../api/names.ts';
 import type { ArchiverPorts as ArchivePorts } from '../../backup/archiver/run.ts';
-import { readFrom } from '../../backup/archiver/start-server.ts';
+import { memberBinlogReader } from '../../backup/archiver/start-server.ts';
 import type { PoolerPasswords, TestPoolerLogin } from '../../controller/features/pooler/observe.ts';
 import { poolerPasswords } from '../../controller/features/pooler/observe-and-send-passwords.ts';
 import { type QueryDoorbell, queryDoorbellAt } from '../../controller/features/sleep/observe-doorbells.ts';
@@ -20,8 +20,8 @@ import {
   type Installation,
   installationIn,
   LOOPBACK_HOST,
+  LocalProcessRuntime,
   membersHere,
-  Processes,
   podsFolder,
   portsOf,
   type ServicePort,
@@ -36,7 +36,7 @@ export interface Servers extends AsyncDisposable {
   readonly version: string;
   /** The path of the `mysql` client from the same installation as the servers. */
   readonly client: string;
-  readonly processes: Processes;
+  readonly processes: LocalProcessRuntime;
   readonly members: Members;
   readonly tenants: Tenants;
   readonly progress: QueryRestoreProgress;
@@ -86,8 +86,8 @@ async function startServers(
     ports.set(key, port);
     return (await port).port;
   };
-  const processes: Processes = cleanup.use(
-    new Processes({
+  const processes: LocalProcessRuntime = cleanup.use(
+    new LocalProcessRuntime({
       installation,
       folder,
       volumes: data ? resolve(`${data}.volumes`) : join(folder, 'volumes'),
@@ -124,7 +124,10 @@ async function startServers(
       return { host: LOOPBACK_HOST, sql, status: progress };
     }),
     read: (member, ...rest) =>
-      readFrom(() => processes.book.of(member.address).sql)({ ...member, address: LOOPBACK_HOST }, ...rest),
+      memberBinlogReader(() => processes.book.of(member.address).sql)(
+        { ...member, address: LOOPBACK_HOST },
+        ...rest,
+      ),
     connect(served, known) {
       api = served;
       names = known;

@@ -12,7 +12,7 @@ interface Addresses {
 /** A shell expression for the name of the sample's primary pod. */
 const PRIMARY = `"$(kubectl get mysql mysql-sample -o jsonpath='{.status.primary}')"`;
 
-export const introduction = (addresses: Addresses, format: Format): string => `
+export const startupBanner = (addresses: Addresses, format: Format): string => `
 See it live              ${addresses.page}
 Reconciler listens on    ${addresses.sink}
 kubectl works with       export KUBECONFIG=${addresses.kubeconfig}

@@ -16,7 +16,7 @@ export function storedDigests(wanted: WantedUsers): { digest: string; dropsDiges
   return { digest, dropsDigest };
 }
 
-export function parseSetUsers(json: string | null | undefined): SetUsersResult | undefined {
+export function parseAppliedUsersRecord(json: string | null | undefined): SetUsersResult | undefined {
   const stored = jsonIn<SetUsersResult & { readonly dropsDigest?: string }>(json);
   return stored?.dropsDigest ? { ...stored, digest: `${stored.digest} ${stored.dropsDigest}` } : stored;
 }

@@ -7,9 +7,14 @@ import type { Grant, WantedUser, WantedUsers } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { jsonIn } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
-import { readMentions } from './cross-database-references.ts';
-import { describeObjects, endangered, REDEFINE_ADVICE, type StoredObjects } from './definers.ts';
-import { type Grantee, grantsWith, setGrants, setLimit } from './grants.ts';
+import { readCrossDatabaseReferences } from './cross-database-references.ts';
+import {
+  describeObjects,
+  objectsAtRiskFromGrantChange,
+  REDEFINE_ADVICE,
+  type StoredObjects,
+} from './definers.ts';
+import { type Grantee, setConnectionLimit, setGrants, unionOfGrants } from './grants.ts';
 import { setPassword } from './set-password.ts';
 
 /** Tries a login, and returns true if the server accepts the password. */
@@ -111,12 +116,14 @@ export async function keepDefinerGrants(
   own: readonly StoredObjects[],
 ): Promise<{ readonly allowed: AllowedUser; readonly why?: string }> {
   const change = { defined: own, before: given?.grants ?? [], after: user.grants };
-  const defined = [...own, ...(await readMentions(session.server, [change]))];
-  const kept = given?.grants.filter((grant) => endangered(defined, [grant], user.grants).length > 0) ?? [];
+  const defined = [...own, ...(await readCrossDatabaseReferences(session.server, [change]))];
+  const kept =
+    given?.grants.filter((grant) => objectsAtRiskFromGrantChange(defined, [grant], user.grants).length > 0) ??
+    [];
   if (kept.length === 0) return { allowed: user };
   return {
     allowed: { ...user, digest: '', kept },
-    why: `it keeps its privileges, as it is the definer of ${describeObjects(endangered(defined, kept, user.grants))}: ${REDEFINE_ADVICE}. ${RETRY_ADVICE}`,
+    why: `it keeps its privileges, as it is the definer of ${describeObjects(objectsAtRiskFromGrantChange(defined, kept, user.grants))}: ${REDEFINE_ADVICE}. ${RETRY_ADVICE}`,
   };
 }
 
@@ -126,7 +133,7 @@ export async function keepDefinerGrants(
  */
 type AllowedUser = WantedUser & { readonly kept?: readonly Grant[] };
 
-export async function setUser(
+export async function applyUserAccount(
   { name: user, password = '', grants, kept = [], maxConnections, digest }: AllowedUser,
   account: DeclaredAccount,
   { keyId, givenOnCopy = [] }: WantedUsers,
@@ -142,9 +149,9 @@ export async function setUser(
   // Record the grants before granting them, so that they are still known as the operator's after a crash. The
   // digest stays cleared until the update is complete.
   await mergeAttribute(session, account.name, {
-    given: { digest: null, grants: grantsWith(before, grants), ...(maxConnections && { limited: true }) },
+    given: { digest: null, grants: unionOfGrants(before, grants), ...(maxConnections && { limited: true }) },
   });
-  if (maxConnections || given?.limited) await setLimit(account, maxConnections);
+  if (maxConnections || given?.limited) await setConnectionLimit(account, maxConnections);
   await setGrants(
     account,
     grants,
@@ -155,7 +162,7 @@ export async function setUser(
       digest,
       keyId,
       locked: null,
-      grants: grantsWith(kept, grants),
+      grants: unionOfGrants(kept, grants),
       ...(given?.limited && !maxConnections && { limited: null }),
     },
   });

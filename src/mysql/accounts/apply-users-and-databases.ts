@@ -7,16 +7,16 @@ import type { WantedDatabase, WantedUsers } from '../members-interface.ts';
 import { isLockTimeout, serverError } from '../sql/classify-errors.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
-import { parseSetUsers, readAppliedOptions, storedDigests } from './applied-users-record.ts';
+import { parseAppliedUsersRecord, readAppliedOptions, storedDigests } from './applied-users-record.ts';
 import {
   accountsOf,
+  applyUserAccount,
   dropUser,
   keepDefinerGrants,
   lockIfDeclared,
   mergeAttribute,
   type PasswordCheck,
   RETRY_ADVICE,
-  setUser,
 } from './apply-user-account.ts';
 import { alterIfDifferent, charsetClausesOf, createIfMissing, DatabaseLocked } from './database-ddl.ts';
 import { DatabaseDrops } from './database-drops.ts';
@@ -50,7 +50,7 @@ export async function setUsers(
   }
   const refused: Record<string, string> = {};
   const [last] = await server.rows(dialect.users);
-  const before = parseSetUsers(last?.users);
+  const before = parseAppliedUsersRecord(last?.users);
   const digests = storedDigests(wanted);
   const guard = await guardOfTenants(session, wanted);
   const record = (users: object, more = {}) =>
@@ -127,7 +127,7 @@ export async function setUsers(
       // Report the refusal under the field `.grants`. If it were reported for the whole user, the reconciler
       // would not write a changed password to the user's connection Secret.
       if (why) refused[`${fieldOf('users', user)}.grants`] = why;
-      await set('user', name, () => setUser(allowed, account, wanted)).catch(
+      await set('user', name, () => applyUserAccount(allowed, account, wanted)).catch(
         postponing(fieldOf('users', user), TABLE_LOCKED),
       );
     }

@@ -2,7 +2,7 @@
 
 import { serverError } from '../sql/classify-errors.ts';
 import type { Target } from '../sql/connect.ts';
-import { onMember } from '../sql/member-session.ts';
+import { withMemberSession } from '../sql/member-session.ts';
 import { quoteName } from '../sql/quote.ts';
 
 /** MySQL's error number for a wrong user name or password (ER_ACCESS_DENIED_ERROR). */
@@ -21,7 +21,7 @@ const LOGIN_TIMEOUT_MS = 5_000;
  * success.
  */
 export const logIn = (target: Target, database?: string): Promise<void> =>
-  onMember(target, LOGIN_TIMEOUT_MS, undefined, async ({ server }) => {
+  withMemberSession(target, LOGIN_TIMEOUT_MS, undefined, async ({ server }) => {
     if (database) await server.query(`USE ${quoteName(database)}`);
   }).catch((error: unknown) => {
     if (!AT_LIMIT.has(serverError(error) ?? 0)) throw error;

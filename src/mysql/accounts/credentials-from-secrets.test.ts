@@ -5,14 +5,14 @@ import { aMysql, someSettings } from '../../../test/support/settings.ts';
 import { SECRET_KEY } from '../../api/secret-keys-and-values.ts';
 import { tlsChange } from '../../controller/desired/certificate-secret.ts';
 import { newSecret } from '../../controller/desired/credentials-secret.ts';
-import { accessOf } from './credentials-from-secrets.ts';
+import { accessFromSecrets } from './credentials-from-secrets.ts';
 
 const secret = newSecret(aMysql(), someSettings().newPassword);
 const tls = tlsChange(aMysql(), undefined, PAIR)?.object;
 
 describe('the access to the members', () => {
   test('is two accounts, the group’s name, and the certificate of the members', () => {
-    const access = accessOf(secret, tls);
+    const access = accessFromSecrets(secret, tls);
     assert.deepEqual(access?.operator, { user: 'mysql_operator', password: 'password-1' });
     assert.deepEqual(access?.replication, { user: 'mysql_replication', password: 'password-2' });
     assert.match(access?.groupName ?? '', /^[0-9a-f-]{36}$/);
@@ -20,21 +20,21 @@ describe('the access to the members', () => {
   });
 
   test('is missing without a Secret, or without one of their keys', () => {
-    assert.equal(accessOf(undefined, tls), undefined);
+    assert.equal(accessFromSecrets(undefined, tls), undefined);
     for (const key of [SECRET_KEY.operator, SECRET_KEY.replication, SECRET_KEY.groupName]) {
-      assert.equal(accessOf({ ...secret, data: { ...secret.data, [key]: '' } }, tls), undefined);
+      assert.equal(accessFromSecrets({ ...secret, data: { ...secret.data, [key]: '' } }, tls), undefined);
     }
   });
 
   test('does not need root’s password, which belongs to the user', () => {
     assert.deepEqual(
-      accessOf({ ...secret, data: { ...secret.data, [SECRET_KEY.root]: '' } }, tls),
-      accessOf(secret, tls),
+      accessFromSecrets({ ...secret, data: { ...secret.data, [SECRET_KEY.root]: '' } }, tls),
+      accessFromSecrets(secret, tls),
     );
   });
 
   test('does not take a line break at the end of the file for a part of the password', () => {
     const data = { ...secret.data, [SECRET_KEY.operator]: Buffer.from('typed\n').toString('base64') };
-    assert.equal(accessOf({ ...secret, data }, tls)?.operator.password, 'typed');
+    assert.equal(accessFromSecrets({ ...secret, data }, tls)?.operator.password, 'typed');
   });
 });

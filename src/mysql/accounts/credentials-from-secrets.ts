@@ -8,7 +8,7 @@ import type { Access } from '../members-interface.ts';
  * Builds the `Access` from the credentials Secret and the TLS Secret. Returns undefined if a password or the
  * group name is missing, in which case no member can be queried.
  */
-export function accessOf(secret: Secret | undefined, tls: Secret | undefined): Access | undefined {
+export function accessFromSecrets(secret: Secret | undefined, tls: Secret | undefined): Access | undefined {
   const operator = valueIn(secret, SECRET_KEY.operator);
   const replication = valueIn(secret, SECRET_KEY.replication);
   const groupName = valueIn(secret, SECRET_KEY.groupName);

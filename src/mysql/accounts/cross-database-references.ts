@@ -6,7 +6,7 @@ import type { Grant } from '../members-interface.ts';
 import { serverError } from '../sql/classify-errors.ts';
 import type { Sql } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
-import { endangered, STORED_OBJECT_KINDS, type StoredObjects } from './definers.ts';
+import { objectsAtRiskFromGrantChange, STORED_OBJECT_KINDS, type StoredObjects } from './definers.ts';
 
 /** A change of one account's grants. */
 export interface GrantChange {
@@ -19,7 +19,7 @@ export interface GrantChange {
 type Server = Pick<Sql, 'rows'>;
 
 /**
- * The total time for the searches of one `readMentions`. It leaves most of the session's deadline to other
+ * The total time for the searches of one `readCrossDatabaseReferences`. It leaves most of the session's deadline to other
  * work.
  */
 const BUDGET_MS = 2_000;
@@ -28,7 +28,7 @@ const BUDGET_MS = 2_000;
  * Returns the objects that mention a database on which their definer is about to lose a privilege, with
  * `uses` set to that database. Nothing is read unless a definer loses a privilege.
  */
-export async function readMentions(
+export async function readCrossDatabaseReferences(
   server: Server,
   changes: readonly GrantChange[],
 ): Promise<StoredObjects[]> {
@@ -45,7 +45,7 @@ export async function readMentions(
     for (const ofKind of Map.groupBy(running, ({ kind }) => kind).values()) {
       const lost = databases.filter((uses) => {
         const outside = ofKind.find(({ database }) => database !== uses);
-        return outside && endangered([{ ...outside, uses }], before, after).length > 0;
+        return outside && objectsAtRiskFromGrantChange([{ ...outside, uses }], before, after).length > 0;
       });
       found.push((await search(server, ofKind, lost, end)) ?? presumed(ofKind, lost));
     }

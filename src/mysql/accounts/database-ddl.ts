@@ -3,7 +3,7 @@
  * it changes nothing, and logins queue behind it. So the catalogue is read first, which takes no such lock.
  */
 import { holderIn } from '../activity/describe-lock-holders.ts';
-import { readLastingLocks } from '../locks/long-held.ts';
+import { readLongHeldLocks } from '../locks/long-held.ts';
 import type { WantedDatabase } from '../members-interface.ts';
 import { isLockTimeout } from '../sql/classify-errors.ts';
 import { LOCK_TIMEOUT_SECONDS } from '../sql/lock-timeouts.ts';
@@ -79,7 +79,7 @@ export async function alterIfDifferent(
   );
   if (!differs) return;
   // ALTER DATABASE locks the tables one by one, so even short transactions would stall or deadlock with it.
-  if (isLockedElsewhere || holderIn(wanted.name, await readLastingLocks(session.server)))
+  if (isLockedElsewhere || holderIn(wanted.name, await readLongHeldLocks(session.server)))
     throw new DatabaseLocked();
   await send(session, `ALTER DATABASE ${quoteName(wanted.name)} ${charsetClausesOf(wanted)}`);
 }
@@ -95,7 +95,7 @@ export async function dropDatabase(
 ): Promise<undefined> {
   if (!(await hasDatabase(session, name))) return;
   // Do not send a DROP that would most likely time out, because it would stall the database while it waits.
-  if (holderIn(name, await readLastingLocks(session.server), LOCK_TIMEOUT_SECONDS))
+  if (holderIn(name, await readLongHeldLocks(session.server), LOCK_TIMEOUT_SECONDS))
     throw new DatabaseLocked();
   await beforehand?.();
   await send(session, `DROP DATABASE IF EXISTS ${quoteName(name)}`);

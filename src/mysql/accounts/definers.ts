@@ -3,7 +3,7 @@
  * break. They run with their definer's privileges, and fail once the definer lacks them.
  */
 
-import { andMore } from '../../util/abbreviate-list.ts';
+import { abbreviateList } from '../../util/abbreviate-list.ts';
 import type { Grant } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 
@@ -27,7 +27,7 @@ export interface StoredObjects {
    */
   readonly lacks?: 'account' | 'privilege' | undefined;
   /**
-   * Another database that the objects' definitions mention. If it is set, `endangered` checks the grants on
+   * Another database that the objects' definitions mention. If it is set, `objectsAtRiskFromGrantChange` checks the grants on
    * that database instead of those on the objects' own.
    */
   readonly uses?: string | undefined;
@@ -127,7 +127,7 @@ const MAY_USE: Readonly<Record<StoredObjects['kind'], readonly string[]>> = {
 };
 
 /** Returns the stored objects that may fail when their definer's grants change from `before` to `after`. */
-export const endangered = (
+export const objectsAtRiskFromGrantChange = (
   defined: readonly StoredObjects[],
   before: readonly Grant[],
   after: readonly Grant[],
@@ -159,7 +159,7 @@ function nameOf({ kind, database, name, uses, isPresumed }: StoredObjects): stri
 export function describeObjects(all: readonly StoredObjects[]): string {
   const named = all.slice(0, MAX_NAMED).map(nameOf);
   const total = all.reduce((sum, { count }) => sum + count, 0);
-  return andMore(named, total);
+  return abbreviateList(named, total);
 }
 
 export const REDEFINE_ADVICE = 'drop these, or create them again as another user';

@@ -21,12 +21,15 @@ export interface Grantee {
   readonly grantSchema: (name: string) => string;
 }
 
-export const grantsWith = (before: readonly Grant[], grants: readonly Grant[]): readonly Grant[] => [
+export const unionOfGrants = (before: readonly Grant[], grants: readonly Grant[]): readonly Grant[] => [
   ...before,
   ...grants.filter((grant) => !before.some((one) => isDeepStrictEqual(one, grant))),
 ];
 
-export async function setLimit({ session: { server }, name }: Grantee, connections = 0): Promise<void> {
+export async function setConnectionLimit(
+  { session: { server }, name }: Grantee,
+  connections = 0,
+): Promise<void> {
   const [now] = await server.rows(
     `SELECT max_user_connections AS most FROM mysql.user WHERE User = ${name} AND Host = '%'`,
   );

@@ -1,9 +1,9 @@
 /** Logs in through a pooler pod, to check that the pod works or to let it learn a user's password. */
-import { shorten } from '../../util/truncate-text.ts';
+import { truncateText } from '../../util/truncate-text.ts';
 import type { Access } from '../members-interface.ts';
 import { serverError } from '../sql/classify-errors.ts';
 import { sessionOptionsOf, type Target } from '../sql/connect.ts';
-import { onMember } from '../sql/member-session.ts';
+import { withMemberSession } from '../sql/member-session.ts';
 import { Session } from '../sql/session.ts';
 
 export type PoolerLogin =
@@ -45,7 +45,7 @@ export async function logInThrough(
 ): Promise<PoolerLogin> {
   const target = targetOf({ host, port, certificates }, operator, CHECK_TIMEOUT_MS);
   try {
-    await onMember(target, CHECK_TIMEOUT_MS, signal, async ({ server }) => {
+    await withMemberSession(target, CHECK_TIMEOUT_MS, signal, async ({ server }) => {
       // MySQL Router would keep the session in its pool, even after a switchover, because a demoted primary
       // does not end the operator's sessions.
       if (mayBeRouter) await server.query('KILL CONNECTION_ID()').catch(() => undefined);
@@ -54,7 +54,7 @@ export async function logInThrough(
   } catch (error) {
     return serverError(error) === undefined
       ? { is: 'unanswered' }
-      : { is: 'refused', why: shorten((error as Error).message, 500) };
+      : { is: 'refused', why: truncateText((error as Error).message, 500) };
   }
 }
 

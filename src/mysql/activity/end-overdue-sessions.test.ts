@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Activity, describeActivities } from './describe-session-activity.ts';
-import { endOverdue, killBlockersDuring, type ServerSessions } from './end-overdue-sessions.ts';
+import { killBlockersDuring, killOverdueBlockers, type ServerSessions } from './end-overdue-sessions.ts';
 import type { GraceWait, PlannedChange } from './session-grace-period.ts';
 
 const activity = (id: number, kind: Activity['kind'], seconds: number, more: Partial<Activity> = {}) => ({
@@ -36,11 +36,11 @@ function aServer(
 }
 
 /**
- * Runs `endOverdue`, and returns whether the change `goes` ahead or `waits`, with the sessions that were
+ * Runs `killOverdueBlockers`, and returns whether the change `goes` ahead or `waits`, with the sessions that were
  * killed.
  */
 async function outcome(servers: readonly ReturnType<typeof aServer>[], wait: Partial<GraceWait> = {}) {
-  const { isClear, ended } = await endOverdue(
+  const { isClear, ended } = await killOverdueBlockers(
     servers,
     { gracePeriod: 30, waited: 0, ...wait },
     async () => {},

@@ -5,9 +5,9 @@
 
 import { type Activity, describeActivities } from './describe-session-activity.ts';
 import {
+  activitiesBlocking,
   classifySessions,
   type GraceWait,
-  inTheWayOf,
   overdueBlockers,
   type PlannedChange,
   SHORT_WORK_SECONDS,
@@ -55,7 +55,7 @@ const POLL_INTERVAL_MS = 50;
  * the sessions that block that work are killed. `servers` must list the next primary first, because its
  * applier may have to catch up afterwards.
  */
-export async function endOverdue(
+export async function killOverdueBlockers(
   servers: readonly ChangingServer[],
   wait: GraceWait,
   sleep: Sleep,
@@ -113,7 +113,7 @@ export async function killBlockersDuring<Value>(
   sessions: ServerSessions,
 ): Promise<Value> {
   const end = async (): Promise<void> => {
-    const late = inTheWayOf(change, await sessions.activities());
+    const late = activitiesBlocking(change, await sessions.activities());
     await sessions.kill(
       late.filter(({ isOwn, kind }) => !isOwn && !(kind === 'ddl' && change === 'readOnly')),
     );

@@ -64,7 +64,7 @@ export function classifySessions(
 ): GraceVerdict {
   const blockersOf = (waiters: readonly Activity[]) =>
     all.filter(({ blocks }) => waiters.some(({ id }) => blocks?.includes(id)));
-  const inTheWay = inTheWayOf(change, all);
+  const inTheWay = activitiesBlocking(change, all);
   const staying = inTheWay.filter((one) => one.isOwn || isAwaited(one, wait));
   const concerned = [...new Set([...inTheWay, ...blockersOf(staying)])];
   const awaited = concerned.filter((one) => isAwaited(one, wait));
@@ -81,7 +81,7 @@ export const overdueBlockers = ({ overdue, blocking }: GraceVerdict): readonly A
 export const isLongDdl = ({ kind, seconds }: Activity, { gracePeriod }: GraceWait): boolean =>
   kind === 'ddl' && seconds >= Math.max(gracePeriod, LONG_DDL_SECONDS);
 
-export function inTheWayOf(change: PlannedChange, all: readonly Activity[]): readonly Activity[] {
+export function activitiesBlocking(change: PlannedChange, all: readonly Activity[]): readonly Activity[] {
   switch (change) {
     case 'demotion':
       return all.filter(({ kind }) => kind !== 'backlog');

@@ -7,17 +7,17 @@
 import { type Codec, oneOf, plainText, wholeNumber, wordList } from './agent-value-codecs.ts';
 import { configReport } from './config-result-codec.ts';
 import { crashes } from './crash-history-codec.ts';
-import { follow } from './follower-channel-status-codec.ts';
-import { uses } from './idle-detection-codecs.ts';
-import { idleHolder } from './idle-lock-holder-codec.ts';
-import { recoveredTables } from './incomplete-full-text-indexes-codec.ts';
+import { followerChannelStatusCodec } from './follower-channel-status-codec.ts';
+import { notIdleReasonsCodec } from './idle-detection-codecs.ts';
+import { idleLockHolderCodec } from './idle-lock-holder-codec.ts';
+import { incompleteFullTextTables } from './incomplete-full-text-indexes-codec.ts';
 import { initSqlProgress } from './init-sql-progress-codec.ts';
 import { comparison } from './promotion-comparison-codec.ts';
 import { endedBlockers, lag } from './replica-lag-codecs.ts';
 import { rootLogin } from './root-login-result-codec.ts';
 import { datedDefinitions, ddlCount, incompatible, rejected } from './table-check-codecs.ts';
 import { agentEvidence, comparisonReport } from './unlogged-writes-codecs.ts';
-import { held, volumeUsage } from './volume-settings-and-usage-codecs.ts';
+import { binlogHoldReasonCodec, volumeUsage } from './volume-settings-and-usage-codecs.ts';
 import { BLOCKERS } from './write-blocker-reasons.ts';
 
 const CODECS = {
@@ -25,7 +25,7 @@ const CODECS = {
   init_sql: initSqlProgress,
   /** Checksums of the server settings that the reconciler checks. They only serve to detect a change. */
   settings: plainText,
-  follow,
+  follow: followerChannelStatusCodec,
   comparison,
   /**
    * Set while members must not join, because the follower's channel has parallel workers or is about to.
@@ -43,12 +43,12 @@ const CODECS = {
    */
   sleep: plainText,
   idle: oneOf('yes'),
-  used_by: uses,
+  used_by: notIdleReasonsCodec,
   archive: oneOf('late'),
   storage: volumeUsage,
-  binlog_held: held,
+  binlog_held: binlogHoldReasonCodec,
   blocker: oneOf('none', ...BLOCKERS),
-  idle_holder: idleHolder,
+  idle_holder: idleLockHolderCodec,
   /**
    * The value of max_connections that the user has configured. It is published while the agent may
    * temporarily raise the server's variable, which then no longer shows that value.
@@ -67,7 +67,7 @@ const CODECS = {
   /** The size limit in bytes that a transaction's write set has exceeded (error 3231). */
   rejected_write_set: wholeNumber,
   crashes,
-  recovered_full_text: recoveredTables,
+  recovered_full_text: incompleteFullTextTables,
   awaits_restart: wordList,
   /**
    * The results of the agent's attempts to reach other members' administrative ports

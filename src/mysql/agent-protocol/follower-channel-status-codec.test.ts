@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { follow } from './follower-channel-status-codec.ts';
+import { followerChannelStatusCodec } from './follower-channel-status-codec.ts';
 
 const GTID = '3e11fa47-71ca-11e1-9e33-c80aa9429562:tag:23';
 
@@ -13,18 +13,26 @@ test('the lines of released agents are read, and written as they were', () => {
     'applier:13121: 0 - - -',
     `applier:3100:${GTID} 86400 1767225600 applying -`,
   ];
-  for (const line of lines) assert.equal(follow.write(follow.read(line) ?? assert.fail(line)), line);
-  assert.deepEqual(follow.read(`applier:3100:${GTID} 60 1767225600 applying 6140C3BC,0A4025`), {
-    state: 'applier',
-    error: '3100',
-    gtid: GTID,
-    lagSeconds: 60,
-    caughtUpAt: new Date('2026-01-01T00:00:00Z'),
-    awaited: 'applying',
-    differingAccounts: ['a@ü', '?@%'],
-  });
+  for (const line of lines)
+    assert.equal(
+      followerChannelStatusCodec.write(followerChannelStatusCodec.read(line) ?? assert.fail(line)),
+      line,
+    );
+  assert.deepEqual(
+    followerChannelStatusCodec.read(`applier:3100:${GTID} 60 1767225600 applying 6140C3BC,0A4025`),
+    {
+      state: 'applier',
+      error: '3100',
+      gtid: GTID,
+      lagSeconds: 60,
+      caughtUpAt: new Date('2026-01-01T00:00:00Z'),
+      awaited: 'applying',
+      differingAccounts: ['a@ü', '?@%'],
+    },
+  );
 });
 
 test('an unknown state and a line that is cut short do not parse', () => {
-  for (const line of ['resting 0 - - -', 'running 0']) assert.equal(follow.read(line), undefined);
+  for (const line of ['resting 0 - - -', 'running 0'])
+    assert.equal(followerChannelStatusCodec.read(line), undefined);
 });

@@ -22,7 +22,7 @@ const AWAITED = ['writable', 'replica', 'follower', 'member', 'moving', 'applyin
 
 export const MAX_DIFFERING_ACCOUNTS = 5;
 
-export interface Channel {
+export interface FollowerChannelStatus {
   readonly state: (typeof STATES)[number];
   /**
    * `error` is the MySQL error number, and `gtid` the transaction that fails to apply. Both are also reported
@@ -51,7 +51,7 @@ const LINE = /^([a-z]+)(?::(\d+):([\w:-]*))? (\d+) (\d{1,10}|-) (\S+) (\S+)$/;
  */
 const shownFromHex = (hex: string): string => fromHex(hex).replace(/\p{C}/gu, '?');
 
-export const follow: Codec<Channel> = {
+export const followerChannelStatusCodec: Codec<FollowerChannelStatus> = {
   write: ({ state, error, gtid, lagSeconds, caughtUpAt, awaited, differingAccounts }) =>
     [
       error ? `${state}:${error}:${gtid}` : state,

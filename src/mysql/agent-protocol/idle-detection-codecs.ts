@@ -24,9 +24,9 @@ const NAMELESS = ['local', 'lost', 'unknown'] as const;
  * - lost: a user that performance_schema had no room to track
  * - unknown: performance_schema is off
  */
-export type Use = { readonly user: string } | (typeof NAMELESS)[number];
+export type NotIdleReason = { readonly user: string } | (typeof NAMELESS)[number];
 
-export const uses: Codec<readonly Use[]> = {
+export const notIdleReasonsCodec: Codec<readonly NotIdleReason[]> = {
   write: (all) => all.map((use) => (typeof use === 'string' ? use : toHex(use.user))).join(' '),
   read(text) {
     const all = text

@@ -6,7 +6,7 @@ import { isRecord } from '../../util/is-record.ts';
 import type { IdleHolder } from '../activity/describe-lock-holders.ts';
 import { type Codec, json } from './agent-value-codecs.ts';
 
-export const idleHolder: Codec<IdleHolder> = json(
+export const idleLockHolderCodec: Codec<IdleHolder> = json(
   ({ holder, object }) =>
     typeof object === 'string' &&
     (holder === 'xa' ||

@@ -15,7 +15,7 @@ interface RecoveredTable {
   readonly reason?: string | undefined;
 }
 
-export interface RecoveredTables {
+export interface IncompleteFullTextTables {
   readonly count: number;
   /** The first few of the `count` affected tables. */
   readonly tables: readonly RecoveredTable[];
@@ -24,7 +24,7 @@ export interface RecoveredTables {
 const written = ({ schema, name, reason }: RecoveredTable): string =>
   `${toHex(schema)}.${toHex(name)}${reason ? `:${toHex(reason)}` : ''}`;
 
-export const recoveredTables: Codec<RecoveredTables> = {
+export const incompleteFullTextTables: Codec<IncompleteFullTextTables> = {
   write: ({ count, tables }) => `${count} ${tables.map(written)}`,
   read(text) {
     const [, count, list = ''] = /^(\d+) (\S+)$/.exec(text) ?? [];

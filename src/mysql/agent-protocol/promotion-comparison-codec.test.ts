@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Comparison, comparison, IDLE, listed } from './promotion-comparison-codec.ts';
+import { abbreviateDifferences, type Comparison, comparison, IDLE } from './promotion-comparison-codec.ts';
 
 test('the text of this release is read, and written as it was', () => {
   const text =
@@ -12,7 +12,11 @@ test('the text of this release is read, and written as it was', () => {
 
 test('the longest value is read whole, without control characters', () => {
   const all = Array(500).fill({ kind: 'account', name: `\n${'n'.repeat(999)}`, detail: 'd'.repeat(999) });
-  const longest: Comparison = { ...IDLE, differences: listed(all), unknown: listed(all) };
+  const longest: Comparison = {
+    ...IDLE,
+    differences: abbreviateDifferences(all),
+    unknown: abbreviateDifferences(all),
+  };
   assert.ok(comparison.write(longest).length < 16_000);
   assert.match(longest.differences.first[0]?.name ?? '', /^\?n+$/);
 });

@@ -20,7 +20,7 @@ export const MAX_LISTED = 10;
 const MAX_NAME_CHARS = 140;
 const MAX_DETAIL_CHARS = 400;
 
-export interface Listed {
+export interface AbbreviatedDifferences {
   readonly count: number;
   readonly first: readonly Difference[];
 }
@@ -43,8 +43,8 @@ export interface Comparison {
    * empty or still incomplete.
    */
   readonly id: string;
-  readonly differences: Listed;
-  readonly unknown: Listed;
+  readonly differences: AbbreviatedDifferences;
+  readonly unknown: AbbreviatedDifferences;
 }
 
 /**
@@ -53,7 +53,10 @@ export interface Comparison {
  */
 const sanitize = (text: string, length: number): string => text.slice(0, length).replace(/\p{C}/gu, '?');
 
-export const listed = (all: readonly Difference[], count = all.length): Listed => ({
+export const abbreviateDifferences = (
+  all: readonly Difference[],
+  count = all.length,
+): AbbreviatedDifferences => ({
   count,
   first: all.slice(0, MAX_LISTED).map(({ kind, name, detail }) => ({
     kind,
@@ -67,8 +70,8 @@ export const IDLE: Comparison = {
   percent: 0,
   validUntil: undefined,
   id: '',
-  differences: listed([]),
-  unknown: listed([]),
+  differences: abbreviateDifferences([]),
+  unknown: abbreviateDifferences([]),
 };
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -82,10 +85,10 @@ function isDifference(value: unknown): value is Difference {
   return KINDS.some((one) => one === kind) && typeof name === 'string' && typeof detail === 'string';
 }
 
-function readListed(value: unknown): Listed | undefined {
+function readListed(value: unknown): AbbreviatedDifferences | undefined {
   const { count, first } = fieldsOf(value);
   return isCount(count) && Array.isArray(first) && first.every(isDifference)
-    ? listed(first, count)
+    ? abbreviateDifferences(first, count)
     : undefined;
 }
 

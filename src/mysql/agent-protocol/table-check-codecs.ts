@@ -98,13 +98,13 @@ export const faultyTablesIn = (list: string): FaultyTable[] =>
     }),
   );
 
-export interface Incompatible {
+export interface IncompatibleTablesValue {
   readonly count: number;
   /** The first few of the `count` incompatible tables. */
   readonly tables: readonly FaultyTable[];
 }
 
-export const incompatible: Codec<Incompatible> = {
+export const incompatible: Codec<IncompatibleTablesValue> = {
   write: ({ count, tables }) => `${count} ${tables.map(writeTable).join(',')}`.trimEnd(),
   read(text) {
     const [, count, list = ''] = /^(\d+)(?: (\S*))?$/.exec(text) ?? [];
@@ -113,7 +113,7 @@ export const incompatible: Codec<Incompatible> = {
 };
 
 /** Why Group Replication has rejected writes. */
-export interface Rejected {
+export interface RejectedWritesValue {
   /** The tables on which writes have failed with error 3098, for lack of a primary key or of InnoDB. */
   readonly tables: readonly FaultyTable[];
   /**
@@ -123,7 +123,7 @@ export interface Rejected {
   readonly size: { readonly megabytes: number; readonly limit: number } | undefined;
 }
 
-export const rejected: Codec<Rejected> = {
+export const rejected: Codec<RejectedWritesValue> = {
   write: ({ size, tables }) => [size?.megabytes ?? 0, size?.limit ?? 0, ...tables.map(writeTable)].join(' '),
   read(text) {
     const [, megabytes, limit, list] = /^(\d+) (\d+)(.*)$/.exec(text) ?? [];

@@ -30,10 +30,10 @@ export type ServerIndicator = (typeof SERVER_INDICATORS)[number];
  * Maps each observed indicator of unlogged writes, such as a `SET sql_log_bin`, to an opaque token. The token
  * changes whenever the indicator occurs again, which distinguishes a new occurrence from a known one.
  */
-export type Marks = { readonly [Indicator in ServerIndicator]?: string };
+export type IndicatorTokens = { readonly [Indicator in ServerIndicator]?: string };
 
 export interface ServerEvidence {
-  readonly marks: Marks;
+  readonly marks: IndicatorTokens;
   /**
    * Set while a session has sql_log_bin off. `local` means that all such sessions use the pod's local
    * account, which the operator's scripts also use.

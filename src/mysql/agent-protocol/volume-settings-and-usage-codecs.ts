@@ -57,4 +57,10 @@ export const volumeUsage: Codec<VolumeUsage> = {
 /** The reason why the agent keeps binary logs that are due to be purged. */
 export type BinlogHoldReason = 'retention' | 'archive' | 'recovery' | 'version' | 'refused';
 
-export const held: Codec<BinlogHoldReason> = oneOf('retention', 'archive', 'recovery', 'version', 'refused');
+export const binlogHoldReasonCodec: Codec<BinlogHoldReason> = oneOf(
+  'retention',
+  'archive',
+  'recovery',
+  'version',
+  'refused',
+);

@@ -14,7 +14,7 @@ import { CERTIFICATES } from '../../../test/support/pair.ts';
 import { scriptedServer } from '../../../test/support/scripted-server.ts';
 import { Retryable } from '../../errors.ts';
 import { EMPTY, formatGtidSet } from '../gtid.ts';
-import { Dump, type DumpResult, Purged } from './dump.ts';
+import { BinlogDump, type DumpResult, Purged } from './dump.ts';
 import { BOUNDARY_EVENTS, MAGIC } from './event-format.ts';
 
 const END = Buffer.of(0xfe, 0, 0, 2, 0);
@@ -38,7 +38,12 @@ async function dumped(
     password: 's',
     certificates: CERTIFICATES,
   };
-  const dump = new Dump({ ...target, connectTimeout: 20_000 }, EMPTY, limit, new AbortController().signal);
+  const dump = new BinlogDump(
+    { ...target, connectTimeout: 20_000 },
+    EMPTY,
+    limit,
+    new AbortController().signal,
+  );
   const file = await buffer(dump.chunks());
   return { file, read: dump.result() };
 }

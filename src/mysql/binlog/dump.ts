@@ -4,11 +4,11 @@ import type { GtidSet } from '../gtid.ts';
 import { toFailure } from '../sql/classify-errors.ts';
 import type { Target } from '../sql/connect.ts';
 import { BOUNDARY_EVENTS, isTransaction, MAGIC, typeOf, versionIn } from './event-format.ts';
-import { Scanner } from './event-stream-filter.ts';
-import { lengthIn, type Transaction, transactionIn } from './gtid-event.ts';
+import { EventStreamFilter } from './event-stream-filter.ts';
+import { type Transaction, transactionIn, transactionLengthIn } from './gtid-event.ts';
 import { GtidSetBuilder } from './gtid-set-builder.ts';
-import { eventsOf } from './read-events.ts';
-import { type UnsafeTransaction, unsafeIn } from './unsafe-to-replay.ts';
+import { streamBinlogEvents } from './read-events.ts';
+import { detectUnsafeTransaction, type UnsafeTransaction } from './unsafe-to-replay.ts';
 
 /** A summary of the binlog file that a dump has produced. */
 export interface DumpResult {
@@ -57,12 +57,12 @@ const MAX_INTERVALS = 10_000;
  * holds only whole transactions. It ends at the current end of the member's log, or after the transaction in
  * which it reaches `limit` bytes. If there is no such transaction, the dump yields no chunks.
  */
-export class Dump {
+export class BinlogDump {
   readonly #target: Target;
   readonly #have: GtidSet;
   readonly #limit: number;
   readonly #signal: AbortSignal;
-  readonly #scanner = new Scanner(
+  readonly #scanner = new EventStreamFilter(
     (event) => this.#shouldKeep(event),
     (event) => this.#onStatement(event),
   );
@@ -99,7 +99,7 @@ export class Dump {
   async *chunks(): AsyncGenerator<Uint8Array> {
     let isBegun = false;
     try {
-      for await (const events of eventsOf(this.#target, this.#have, this.#signal)) {
+      for await (const events of streamBinlogEvents(this.#target, this.#have, this.#signal)) {
         for (const chunk of this.#scanner.scan(events)) {
           if (!isBegun) yield this.#head;
           isBegun = true;
@@ -172,13 +172,13 @@ export class Dump {
     const { source, number, committedAt } = this.#end;
     this.#added.add(source, number);
     if (this.#added.intervals > MAX_INTERVALS) throw new Error(`its GTIDs exceed ${MAX_INTERVALS} intervals`);
-    this.#transactionEnd = this.#scanner.bytes + lengthIn(event);
+    this.#transactionEnd = this.#scanner.bytes + transactionLengthIn(event);
     this.#first = Math.min(this.#first ?? committedAt, committedAt);
     this.#last = Math.max(this.#last ?? committedAt, committedAt);
   }
 
   #onStatement(event: Buffer): void {
-    this.#unsafe = (this.#end && unsafeIn(event, this.#end)) ?? this.#unsafe;
+    this.#unsafe = (this.#end && detectUnsafeTransaction(event, this.#end)) ?? this.#unsafe;
   }
 }
 

@@ -13,7 +13,7 @@ const MAX_EVENT_BYTES = 1024 * 1024;
  * A streaming filter for binlog events. An event can be a gigabyte long, so the scanner buffers only the
  * small control events, such as GTID and rotate events, and the beginning of each statement.
  */
-export class Scanner {
+export class EventStreamFilter {
   readonly #shouldKeep: (event: Buffer) => boolean;
   readonly #onStatement: (event: Buffer) => void;
   #isKeeping = true;

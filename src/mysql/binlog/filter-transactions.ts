@@ -1,8 +1,8 @@
 /** Filters the transactions of a binlog file as it streams. */
 import { isTransaction, MAGIC } from './event-format.ts';
-import { Scanner } from './event-stream-filter.ts';
+import { EventStreamFilter } from './event-stream-filter.ts';
 import { type Transaction, transactionIn } from './gtid-event.ts';
-import { type UnsafeTransaction, unsafeIn } from './unsafe-to-replay.ts';
+import { detectUnsafeTransaction, type UnsafeTransaction } from './unsafe-to-replay.ts';
 
 /**
  * Yields the binlog file without the transactions for which `keep` returns false. `keep` is called once for
@@ -15,14 +15,14 @@ export async function* filterTransactions(
   onUnsafe?: (unsafe: UnsafeTransaction) => void,
 ): AsyncGenerator<Uint8Array> {
   let current: Transaction | undefined;
-  const scanner = new Scanner(
+  const scanner = new EventStreamFilter(
     (event) => {
       if (!isTransaction(event)) return true;
       current = transactionIn(event);
       return keep(current, event);
     },
     (event) => {
-      const unsafe = onUnsafe && current && unsafeIn(event, current);
+      const unsafe = onUnsafe && current && detectUnsafeTransaction(event, current);
       if (unsafe) onUnsafe(unsafe);
     },
   );

@@ -29,7 +29,7 @@ export const mayHaveStatement = (event: Buffer): boolean => (fieldsOf(event).fla
  * Returns the size in bytes of the transaction that a GTID event starts, including that event. Returns 0 for
  * MySQL 5.7, which does not record the size.
  */
-export const lengthIn = (event: Buffer): number => fieldsOf(event).length;
+export const transactionLengthIn = (event: Buffer): number => fieldsOf(event).length;
 
 type Fields = Omit<Transaction, 'origin'> & { readonly length: number; readonly flags: number };
 

@@ -23,7 +23,11 @@ const IDLE_TIMEOUT_MS = 30_000;
  * Yields the member's binlog events up to the current end of its log, skipping the transactions in `have`.
  * The connection closes after the last event, or when the caller stops iterating.
  */
-export async function* eventsOf(target: Target, have: GtidSet, signal: AbortSignal): AsyncGenerator<Buffer> {
+export async function* streamBinlogEvents(
+  target: Target,
+  have: GtidSet,
+  signal: AbortSignal,
+): AsyncGenerator<Buffer> {
   using server = await Session.open({ ...sessionOptionsOf(target, signal), timeout: IDLE_TIMEOUT_MS });
   const { socket } = server.driver;
   try {

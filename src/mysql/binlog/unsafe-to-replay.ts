@@ -58,7 +58,7 @@ const WRITES = ['INSERT', 'REPLACE', 'UPDATE', 'DELETE', 'WITH', 'SELECT'];
  * Returns why an event is unsafe to replay, or undefined if it is safe. `event` has a type in
  * STATEMENT_EVENTS, and may be truncated.
  */
-export function unsafeIn(
+export function detectUnsafeTransaction(
   event: Buffer,
   { source, number, committedAt }: Transaction,
 ): UnsafeTransaction | undefined {

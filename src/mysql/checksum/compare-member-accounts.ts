@@ -5,11 +5,11 @@
  */
 
 import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../api/operator-account-names.ts';
-import { readTenants } from '../source/lock-copied-tenant-accounts.ts';
+import { readTenantAccountNames } from '../source/lock-copied-tenant-accounts.ts';
 import { LOCAL_HOSTS } from '../sql/local-account.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
-import { all, CATCH_UP_SECONDS, catchUp, type Servers } from './compare-range.ts';
+import { CATCH_UP_SECONDS, catchUp, type Servers, settleAllOrThrow } from './compare-range.ts';
 
 export interface AccountOutcome {
   /** The account name, as `user@host`. */
@@ -64,7 +64,7 @@ const ATTRIBUTES = "CONCAT(JSON_REMOVE(User_attributes, '$.Restrictions'), LENGT
 
 async function digestQuery(sessions: readonly Queryable[]): Promise<string> {
   const queryAll = (sql: string) =>
-    all(sessions.map(async (db) => (await db.query(sql, QUERY_TIMEOUT_MS)).map(String)));
+    settleAllOrThrow(sessions.map(async (db) => (await db.query(sql, QUERY_TIMEOUT_MS)).map(String)));
   const [own = [], ...theirs] = await queryAll(COLUMNS);
   const common = own.filter((column) => theirs.every((their) => their.includes(column)));
   // Dynamic privileges are not compared between different MySQL versions, because an upgrade grants new ones
@@ -104,7 +104,7 @@ export async function compareAccounts(
 ): Promise<AccountOutcome[]> {
   const query = await digestQuery([servers.original, ...servers.copies].map(({ db }) => db));
   const copied = new Set(
-    (await readTenants(servers.original.db, IS_COPIED_TENANT)).map((user) => `${user}@%`),
+    (await readTenantAccountNames(servers.original.db, IS_COPIED_TENANT)).map((user) => `${user}@%`),
   );
   let suspects = [...(await mismatches(servers, query))].filter(([, { account }]) => !copied.has(account));
   const changing = new Set<string>();

@@ -9,8 +9,8 @@ import { parseGtidSet, subtract, union } from '../gtid.ts';
 import type { Table } from '../sql/catalog.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
-import { executedOf } from './prepare-session.ts';
-import { addSums, NO_ROWS, type Sum, sameSum, sumOf } from './row-checksum.ts';
+import { queryGtidExecuted } from './prepare-session.ts';
+import { addChecksums, checksumOfRange, NO_ROWS, type RowChecksum, sameChecksum } from './row-checksum.ts';
 import { type Range, ranges } from './split-key-ranges.ts';
 
 export interface Server {
@@ -38,12 +38,13 @@ const PARTS = 16;
 /** The maximum number of rows to lock at once in a range that cannot be split by its key. */
 const MAX_UNSPLITTABLE_ROWS = 100_000;
 
-const agree = (sums: readonly Sum[]): boolean => sums.every((sum) => sameSum(sum, sums[0] ?? sum));
-export const addEach = (a: readonly Sum[], b: readonly Sum[]): Sum[] =>
-  b.map((sum, at) => addSums(a[at] ?? NO_ROWS, sum));
+const agree = (sums: readonly RowChecksum[]): boolean =>
+  sums.every((sum) => sameChecksum(sum, sums[0] ?? sum));
+export const addChecksumsPairwise = (a: readonly RowChecksum[], b: readonly RowChecksum[]): RowChecksum[] =>
+  b.map((sum, at) => addChecksums(a[at] ?? NO_ROWS, sum));
 
 /** Like Promise.all, but waits for every promise before it rejects, so that no session is left busy. */
-export async function all<Value>(work: readonly Promise<Value>[]): Promise<Value[]> {
+export async function settleAllOrThrow<Value>(work: readonly Promise<Value>[]): Promise<Value[]> {
   await Promise.allSettled(work);
   return Promise.all(work);
 }
@@ -53,8 +54,8 @@ export async function all<Value>(work: readonly Promise<Value>[]): Promise<Value
  * Undecided if a copy takes longer than `seconds`.
  */
 export async function catchUp({ original, copies }: Servers, seconds: number): Promise<string> {
-  const executed = await executedOf(original.db);
-  await all(
+  const executed = await queryGtidExecuted(original.db);
+  await settleAllOrThrow(
     copies.map(async ({ name, db }) => {
       const [[late] = []] = await db.query(
         `SELECT WAIT_FOR_EXECUTED_GTID_SET(${quoteText(executed)}, ${seconds})`,
@@ -80,39 +81,43 @@ export async function compareRange(
   table: Table,
   range: Range,
   differing: Set<Server>,
-): Promise<Sum[]> {
+): Promise<RowChecksum[]> {
   const { original, copies } = servers;
-  const sums = await sumsOf(servers, table, range);
+  const sums = await rangeChecksumsOf(servers, table, range);
   const open = { original, copies: copies.filter((copy) => !differing.has(copy)) };
   const everyone = [original, ...copies];
   if (agree(sums.filter((_, at) => !differing.has(everyone[at] ?? original)))) return sums;
   await catchUp(open, CATCH_UP_SECONDS.unlocked);
   const rows = sums[0]?.rows ?? 0;
-  const prove = async (): Promise<Sum[]> => {
+  const prove = async (): Promise<RowChecksum[]> => {
     const exactly =
       table.engine === 'InnoDB' && rows <= MAX_UNSPLITTABLE_ROWS ? compareLocked : compareWhileIdle;
     const [own = NO_ROWS, ...theirs] = await exactly(open, table, range);
     for (const [at, copy] of open.copies.entries()) {
       const sum = theirs[at] ?? NO_ROWS;
       sums[everyone.indexOf(copy)] = sum;
-      if (!sameSum(sum, own)) differing.add(copy);
+      if (!sameChecksum(sum, own)) differing.add(copy);
     }
     return sums.with(0, own);
   };
   if (rows <= MAX_LOCKED_ROWS || !table.key) return prove();
 
-  let total: Sum[] = [];
+  let total: RowChecksum[] = [];
   const size = Math.max(MAX_LOCKED_ROWS, Math.ceil(rows / PARTS));
   for await (const part of ranges(original.db, table, size, range)) {
     // The range cannot be split if all its rows have the same value in the usable key columns.
     if (part.condition === range.condition) return prove();
-    total = addEach(total, await compareRange(servers, table, part, differing));
+    total = addChecksumsPairwise(total, await compareRange(servers, table, part, differing));
   }
   return total;
 }
 
-export const sumsOf = ({ original, copies }: Servers, table: Table, range: Range): Promise<Sum[]> =>
-  all([original, ...copies].map(({ db }) => sumOf(db, table, range)));
+export const rangeChecksumsOf = (
+  { original, copies }: Servers,
+  table: Table,
+  range: Range,
+): Promise<RowChecksum[]> =>
+  settleAllOrThrow([original, ...copies].map(({ db }) => checksumOfRange(db, table, range)));
 
 /**
  * Throws Undecided if a replica has transactions that the original server lacks, because a checksum mismatch
@@ -121,8 +126,10 @@ export const sumsOf = ({ original, copies }: Servers, table: Table, range: Range
  * mark a follower's timelines.
  */
 async function assertNoCopyAhead({ original, copies }: Servers): Promise<void> {
-  const theirs = union(...(await all(copies.map(({ db }) => executedOf(db)))).map(parseGtidSet));
-  const own = parseGtidSet(await executedOf(original.db));
+  const theirs = union(
+    ...(await settleAllOrThrow(copies.map(({ db }) => queryGtidExecuted(db)))).map(parseGtidSet),
+  );
+  const own = parseGtidSet(await queryGtidExecuted(original.db));
   if ([...subtract(theirs, own).keys()].some((source) => own.has(source)))
     throw new Undecided(`another server is ahead of ${original.name}`);
 }
@@ -139,27 +146,30 @@ async function awaitCommits({ db }: Server): Promise<void> {
   if (gtids) await db.query(`SELECT WAIT_FOR_EXECUTED_GTID_SET(${quoteText(gtids)}, 1)`, QUERY_TIMEOUT_MS);
 }
 
-async function compareWhileIdle(servers: Servers, table: Table, range: Range): Promise<Sum[]> {
+async function compareWhileIdle(servers: Servers, table: Table, range: Range): Promise<RowChecksum[]> {
   const before = await catchUp(servers, CATCH_UP_SECONDS.unlocked);
-  const sums = await sumsOf(servers, table, range);
+  const sums = await rangeChecksumsOf(servers, table, range);
   if (agree(sums)) return sums;
   await assertNoCopyAhead(servers);
   await awaitCommits(servers.original);
-  if ((await executedOf(servers.original.db)) === before) return sums;
+  if ((await queryGtidExecuted(servers.original.db)) === before) return sums;
   throw new Undecided('it may be taking writes, and no small part of it can be locked');
 }
 
-async function compareLocked(servers: Servers, table: Table, range: Range): Promise<Sum[]> {
+async function compareLocked(servers: Servers, table: Table, range: Range): Promise<RowChecksum[]> {
   const { db } = servers.original;
   const run = (sql: string) => db.query(sql, QUERY_TIMEOUT_MS);
   // A short wait_timeout releases the locks if this program is suspended or loses its connection.
   await run('SET wait_timeout = 10');
   await run('START TRANSACTION');
   try {
-    const own = await sumOf(db, table, range, true);
-    const read = async (): Promise<Sum[]> => {
+    const own = await checksumOfRange(db, table, range, true);
+    const read = async (): Promise<RowChecksum[]> => {
       await catchUp(servers, CATCH_UP_SECONDS.locked);
-      return [own, ...(await all(servers.copies.map((copy) => sumOf(copy.db, table, range))))];
+      return [
+        own,
+        ...(await settleAllOrThrow(servers.copies.map((copy) => checksumOfRange(copy.db, table, range)))),
+      ];
     };
     const sums = await read();
     if (agree(sums)) return sums;

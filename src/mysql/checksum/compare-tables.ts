@@ -14,20 +14,20 @@ import {
 } from '../sql/catalog.ts';
 import { serverError } from '../sql/classify-errors.ts';
 import {
-  addEach,
-  all,
+  addChecksumsPairwise,
   CATCH_UP_SECONDS,
   catchUp,
   compareRange,
+  rangeChecksumsOf,
   type Server,
   type Servers,
-  sumsOf,
+  settleAllOrThrow,
   Undecided,
 } from './compare-range.ts';
 import { isDiscarded, TABLESPACE_DISCARDED } from './discarded-tablespace.ts';
 import { prefetchDefinitions } from './prefetch-definitions.ts';
 import { prepareSession } from './prepare-session.ts';
-import { type Sum, sumOfTable, Unreadable } from './row-checksum.ts';
+import { checksumOfTable, type RowChecksum, Unreadable } from './row-checksum.ts';
 import { type Range, ranges } from './split-key-ranges.ts';
 
 export type { Server, Servers } from './compare-range.ts';
@@ -42,7 +42,7 @@ export type Outcome =
        * the table, or if not all rows were read. Checksums can also differ through replica lag, so only
        * `servers` says which replicas really differ.
        */
-      readonly sums: readonly (Sum | undefined)[];
+      readonly sums: readonly (RowChecksum | undefined)[];
       /**
        * The names of the copies that are proven to differ from the original. The other copies are equal,
        * unless the table also has an `unknown` outcome.
@@ -99,9 +99,10 @@ const LOCK_ERRORS: readonly (number | undefined)[] = [1205, 1213];
  */
 export async function compareServers(request: CompareRequest): Promise<TablesComparison> {
   const sessions = [request.original, ...request.copies].map(({ db }) => db);
-  await all(sessions.map(prepareSession));
+  await settleAllOrThrow(sessions.map(prepareSession));
   await catchUp(request, CATCH_UP_SECONDS.unlocked);
-  const listed = request.only ?? (await all(sessions.map((db) => listTables(db, request)))).flat();
+  const listed =
+    request.only ?? (await settleAllOrThrow(sessions.map((db) => listTables(db, request)))).flat();
   const tables = [...new Map(listed.map((table) => [quoteTable(table), table])).values()];
 
   const others: TableOutcome[] = [];
@@ -223,12 +224,12 @@ async function compareOnce(
   const sums = [original, ...copies].map(async (server, at) => {
     const own = tables[at];
     if (!own || !completesSums) return undefined;
-    return total[[original, ...alike.copies].indexOf(server)] ?? sumOfTable(server.db, own);
+    return total[[original, ...alike.copies].indexOf(server)] ?? checksumOfTable(server.db, own);
   });
   const different: Outcome = {
     result: 'different',
     in: unlike.length === 0 ? 'rows' : tables.includes(undefined) ? 'existence' : 'columns',
-    sums: await all(sums),
+    sums: await settleAllOrThrow(sums),
     servers: copies.filter((copy) => differing.has(copy)).map(({ name }) => name),
   };
   const rest = copies.filter((copy) => !differing.has(copy)).map(({ name }) => name);
@@ -242,7 +243,7 @@ interface RowsRead {
    * The checksum of the rows read on each server that has the original's table definition, the original
    * first.
    */
-  readonly total: readonly Sum[];
+  readonly total: readonly RowChecksum[];
   /**
    * Set if an error ended the comparison after one replica was found to differ. It says why there is no
    * result for the remaining replicas.
@@ -256,7 +257,8 @@ async function unlessAllDiscarded(
   name: TableName,
 ): Promise<RowsRead> {
   if (serverError(error) !== TABLESPACE_DISCARDED) throw error;
-  if ((await all([original, ...copies].map(({ db }) => isDiscarded(db, name)))).includes(false)) throw error;
+  if ((await settleAllOrThrow([original, ...copies].map(({ db }) => isDiscarded(db, name)))).includes(false))
+    throw error;
   return { total: [] };
 }
 
@@ -273,10 +275,10 @@ async function compareRows(
 ): Promise<RowsRead> {
   const { original, copies, completesSums } = request;
   if (request.skipsMemoryRows && table.engine === 'MEMORY') return { total: [] };
-  let total: Sum[] = [];
+  let total: RowChecksum[] = [];
   let doubt: string | undefined;
   const isOpen = (): boolean => !doubt && differing.size < copies.length;
-  const read = async (range: Range): Promise<Sum[]> => {
+  const read = async (range: Range): Promise<RowChecksum[]> => {
     try {
       if (isOpen())
         return await retried(request, isTransient, () => compareRange(alike, table, range, differing));
@@ -284,12 +286,12 @@ async function compareRows(
       if (differing.size === 0 || !isTableError(error)) throw error;
       doubt = reasonOf(error);
     }
-    return completesSums ? sumsOf(alike, table, range) : [];
+    return completesSums ? rangeChecksumsOf(alike, table, range) : [];
   };
   if (!completesSums && !isOpen()) return { total };
   for await (const range of ranges(original.db, table)) {
     const sums = await read(range);
-    total = addEach(total, sums);
+    total = addChecksumsPairwise(total, sums);
     await advance(sums[0]?.rows ?? 0);
     if (!completesSums && !isOpen()) break;
   }
@@ -307,7 +309,8 @@ const areAlike = (tables: Definitions): boolean => new Set(layouts(tables)).size
  * the copies have caught up. Throws Undecided if they change between reads and still differ.
  */
 async function definitionsOf(servers: Servers, name: TableName): Promise<Definitions> {
-  const read = () => all([servers.original, ...servers.copies].map(({ db }) => describeTable(db, name)));
+  const read = () =>
+    settleAllOrThrow([servers.original, ...servers.copies].map(({ db }) => describeTable(db, name)));
   let tables = await read();
   for (let attempt = 0; attempt < 2 && !areAlike(tables); attempt++) {
     const before = tables;

@@ -5,7 +5,7 @@
 import { describeTables, layoutOf, type Table, type TableName } from '../sql/catalog.ts';
 import { serverError } from '../sql/classify-errors.ts';
 import type { Queryable } from '../sql/queryable.ts';
-import { all } from './compare-range.ts';
+import { settleAllOrThrow } from './compare-range.ts';
 
 const BATCH_TABLES = 25;
 const VALID_MS = 5_000;
@@ -25,7 +25,7 @@ export function prefetchDefinitions(
     if (index >= batch.end || now() - batch.readAt > VALID_MS) {
       const next = tables.slice(index, index + BATCH_TABLES).filter((table) => table.schema === schema);
       const names = next.map((table) => table.name);
-      const byServer = await all(sessions.map((db) => describeTables(db, schema, names))).catch(
+      const byServer = await settleAllOrThrow(sessions.map((db) => describeTables(db, schema, names))).catch(
         (error: unknown) => {
           if (serverError(error) === undefined) throw error;
           return [];

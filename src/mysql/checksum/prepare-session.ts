@@ -33,7 +33,7 @@ export async function keepOutOfDigests(db: Queryable): Promise<void> {
   });
 }
 
-export async function executedOf(db: Queryable): Promise<string> {
+export async function queryGtidExecuted(db: Queryable): Promise<string> {
   const [[executed] = []] = await db.query('SELECT @@GLOBAL.gtid_executed', QUERY_TIMEOUT_MS);
   return (executed ?? '').replace(/\s/g, '');
 }

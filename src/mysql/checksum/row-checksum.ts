@@ -9,21 +9,22 @@ import type { Queryable } from '../sql/queryable.ts';
 import { quoteName } from '../sql/quote.ts';
 import { type Range, ranges, WHOLE } from './split-key-ranges.ts';
 
-export interface Sum {
+export interface RowChecksum {
   readonly rows: number;
   /** The sum of the row hashes modulo 2^64, as 16 hexadecimal digits. */
   readonly checksum: string;
 }
 
-const toSum = (rows: number, sum: bigint): Sum => ({
+const toSum = (rows: number, sum: bigint): RowChecksum => ({
   rows,
   checksum: BigInt.asUintN(64, sum).toString(16).padStart(16, '0'),
 });
 
-export const NO_ROWS: Sum = toSum(0, 0n);
-export const addSums = (a: Sum, b: Sum): Sum =>
+export const NO_ROWS: RowChecksum = toSum(0, 0n);
+export const addChecksums = (a: RowChecksum, b: RowChecksum): RowChecksum =>
   toSum(a.rows + b.rows, BigInt(`0x${a.checksum}`) + BigInt(`0x${b.checksum}`));
-export const sameSum = (a: Sum, b: Sum): boolean => a.rows === b.rows && a.checksum === b.checksum;
+export const sameChecksum = (a: RowChecksum, b: RowChecksum): boolean =>
+  a.rows === b.rows && a.checksum === b.checksum;
 
 /** The timeouts of a checksum query in milliseconds: for one range, and for a table that cannot be split. */
 const TIMEOUT_MS = { range: 600_000, table: 86_400_000 };
@@ -105,7 +106,12 @@ export class Unreadable extends Error {
  * Returns the row count and checksum of a range. With `lock`, other sessions cannot change or insert rows in
  * the range until the caller's transaction ends.
  */
-export async function sumOf(db: Queryable, table: Table, range: Range = WHOLE, lock = false): Promise<Sum> {
+export async function checksumOfRange(
+  db: Queryable,
+  table: Table,
+  range: Range = WHOLE,
+  lock = false,
+): Promise<RowChecksum> {
   // Force the range's index for a locking read, because a scan of another index would lock all rows.
   const index = lock && table.key ? `FORCE INDEX (${quoteName(table.key.index)})` : '';
   const from = `FROM ${quoteTable(table)} ${index} WHERE ${range.condition}`;
@@ -126,14 +132,14 @@ export async function sumOf(db: Queryable, table: Table, range: Range = WHOLE, l
  * Returns the row count and checksum of a whole table. The session must have a snapshot, or the server must
  * take no writes. `onProgress` receives the number of rows read so far, and may pause or throw.
  */
-export async function sumOfTable(
+export async function checksumOfTable(
   db: Queryable,
   table: Table,
   onProgress: (rows: number) => unknown = () => undefined,
-): Promise<Sum> {
+): Promise<RowChecksum> {
   let sum = NO_ROWS;
   for await (const range of ranges(db, table)) {
-    sum = addSums(sum, await sumOf(db, table, range));
+    sum = addChecksums(sum, await checksumOfRange(db, table, range));
     await onProgress(sum.rows);
   }
   return sum;

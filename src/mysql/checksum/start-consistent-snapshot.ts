@@ -6,12 +6,12 @@
 
 import { describeHolder, LONG_HELD_SECONDS } from '../activity/describe-lock-holders.ts';
 import { lockWithDeadline } from '../locks/lock-tables-with-deadline.ts';
-import { readLastingLocks } from '../locks/long-held.ts';
+import { readLongHeldLocks } from '../locks/long-held.ts';
 import { listTables, quoteTable, type SchemaFilter, type TableName } from '../sql/catalog.ts';
 import { serverError } from '../sql/classify-errors.ts';
 import { lockTimeoutFor } from '../sql/lock-timeouts.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
-import { executedOf } from './prepare-session.ts';
+import { queryGtidExecuted } from './prepare-session.ts';
 
 export interface SnapshotRequest extends SchemaFilter {
   /**
@@ -81,7 +81,7 @@ async function snapshotUnder(lock: string, request: SnapshotRequest): Promise<Sn
   // Skip the attempt if another session has held a conflicting lock for long. LOCK TABLES would keep the
   // other tables locked while it waits for that one.
   const conflicts = lock === 'READ' ? "held.LOCK_TYPE NOT IN ('SHARED_READ', 'SHARED_READ_ONLY')" : 'TRUE';
-  const locks = await readLastingLocks(locker, `held.OBJECT_TYPE = 'TABLE' AND ${conflicts}`);
+  const locks = await readLongHeldLocks(locker, `held.OBJECT_TYPE = 'TABLE' AND ${conflicts}`);
   const held = locks.find(
     ({ database, seconds }) =>
       seconds >= LONG_HELD_SECONDS && tables.some(({ schema }) => schema === database),
@@ -96,7 +96,7 @@ async function snapshotUnder(lock: string, request: SnapshotRequest): Promise<Sn
         readers[0] ?? locker,
         `LOCK TABLES ${tables.map((table) => `${quoteTable(table)} ${lock}`)}`,
       );
-    executed = await executedOf(locker);
+    executed = await queryGtidExecuted(locker);
     await Promise.all(
       readers.map((reader) =>
         reader.query('START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY', QUERY_TIMEOUT_MS),

@@ -10,7 +10,7 @@ import {
   probeResult,
   requestProbe,
 } from '../group/admin-port-probe-sql.ts';
-import { readPublished } from '../report/agent-values.ts';
+import { readAgentValues } from '../report/agent-values.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 
 const POLL_MS = 100;
@@ -18,7 +18,7 @@ const POLL_MS = 100;
 /**
  * True if this member's agent can log in at the address. Polls until the agent responds or the session ends.
  */
-export async function agentReaches(session: MemberSession, address: HostAndPort): Promise<boolean> {
+export async function agentReachesPeer(session: MemberSession, address: HostAndPort): Promise<boolean> {
   const { server } = session;
   const id = String(await server.value('SELECT CONNECTION_ID()'));
   await server.query(requestProbe(address));
@@ -27,7 +27,7 @@ export async function agentReaches(session: MemberSession, address: HostAndPort)
     // session's request may have held the lock until now.
     await server.query(ANNOUNCE_PROBE);
     await sleep(POLL_MS);
-    const results = readValue(await readPublished(session), 'probes') ?? [];
+    const results = readValue(await readAgentValues(session), 'probes') ?? [];
     for (const isOpen of [true, false]) if (results.includes(probeResult(id, isOpen))) return isOpen;
   }
 }

@@ -8,8 +8,8 @@ import { ACCOUNTS_REPLY_LIMIT_BYTES, setUsers } from '../accounts/apply-users-an
 import { acceptsPassword } from '../accounts/check-login.ts';
 import {
   type EndSessionsResult,
-  endOverdue,
   killBlockersDuring,
+  killOverdueBlockers,
   type ServerSessions,
 } from '../activity/end-overdue-sessions.ts';
 import { hasPreemptiveGc, setPreemptiveGc } from '../group/certification-gc.ts';
@@ -17,7 +17,7 @@ import { cloneThreshold, lastClone } from '../group/clone-status-and-threshold.t
 import { type CommunicationStack, currentStack, newestStack } from '../group/communication-stack.ts';
 import { isFollowerGroup } from '../group/follower-group-uuids.ts';
 import { fenceBeforeStart, fencePrimary } from '../group/keep-primary-read-only.ts';
-import { holdChannel } from '../group/pause-follower-channel.ts';
+import { pauseFollowerChannel } from '../group/pause-follower-channel.ts';
 import { recordingFailure } from '../group/record-failed-start.ts';
 import {
   adminEndpointOf,
@@ -27,7 +27,7 @@ import {
 } from '../group/replicate-on-admin-port.ts';
 import { isStandalone, startStandalone, stopStandalone } from '../group/standalone.ts';
 import { JOIN_OR_LEAVE, START, STOP } from '../group/start-stop-sql.ts';
-import { readLastingLocks } from '../locks/long-held.ts';
+import { readLongHeldLocks } from '../locks/long-held.ts';
 import type {
   Access,
   BootstrapOptions,
@@ -42,23 +42,23 @@ import type {
   SuccessfulReport,
   WantedUsers,
 } from '../members-interface.ts';
-import { type Announcement, announceChange } from '../pooler/announce-switchover.ts';
+import { announceSwitchover, type SwitchoverLockSession } from '../pooler/announce-switchover.ts';
 import { grantProbeIfProven } from '../pooler/grant-execute-on-probe.ts';
 import { setUpPooler } from '../pooler/install-procedures-and-account.ts';
 import { withPrimaryDetails } from '../report/pooler-setup-and-missing-databases.ts';
 import { compactGtids, isStarting, ownState, readReport } from '../report/read-report.ts';
-import { reserveRows } from '../report/reserve-statement-digests.ts';
+import { reserveDigestRows } from '../report/reserve-statement-digests.ts';
 import { OWN_LOG_OFF, readEvidence } from '../report/unlogged-writes.ts';
-import { endMatching } from '../sessions/kill.ts';
-import { readActivities, serverSessions } from '../sessions/switchover-blockers.ts';
+import { killMatchingSessions } from '../sessions/kill.ts';
+import { readSwitchoverBlockers, serverSessions } from '../sessions/switchover-blockers.ts';
 import { failedReportOf, serverError, toFailure } from '../sql/classify-errors.ts';
 import { connectionDetailsOf, sessionOptionsOf, type Target } from '../sql/connect.ts';
 import { loadDriver } from '../sql/driver.ts';
 import { lockTimeoutFor } from '../sql/lock-timeouts.ts';
-import { type MemberSession, onMember } from '../sql/member-session.ts';
+import { type MemberSession, withMemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
 import { Session } from '../sql/session.ts';
-import { agentReaches } from './admin-port-probe.ts';
+import { agentReachesPeer } from './admin-port-probe.ts';
 import { loadAwareTimeout, MAX_TIMEOUT_FACTOR } from './load-aware-timeout.ts';
 
 export interface MysqlMembersOptions {
@@ -144,12 +144,12 @@ export class MysqlMembers implements Members {
         if (isBusy || report.peers.some(({ state }) => state === 'UNREACHABLE'))
           return { ...report, unlogged: 'late' };
         report = await withPrimaryDetails(report, session, details);
-        report = { ...report, lastingLocks: await readLastingLocks(session.server) };
+        report = { ...report, lastingLocks: await readLongHeldLocks(session.server) };
         if (allowPartial && report.agent?.unlogged) return { ...report, isPartial: true };
         const queryRows = (query: string) => session.server.rows(query);
         report = { ...report, unlogged: (await readEvidence(queryRows)).evidence };
         if (report.applierError) return report;
-        return { ...report, activities: await readActivities(queryRows) };
+        return { ...report, activities: await readSwitchoverBlockers(queryRows) };
       });
     } catch (error) {
       if (!report) return { ...failedReportOf(member.name, error), ...(error instanceof Retryable && login) };
@@ -166,8 +166,8 @@ export class MysqlMembers implements Members {
     const target = this.#target(member, access);
     const admin = { ...target, port: adminPortOf(target.port) };
     const reaches = (peer: Member) =>
-      onMember(this.#target(peer, access), this.#deadline + PROBE_WAIT_MS, signal, (session) =>
-        agentReaches(session, admin),
+      withMemberSession(this.#target(peer, access), this.#deadline + PROBE_WAIT_MS, signal, (session) =>
+        agentReachesPeer(session, admin),
       );
     try {
       const own = await this.#inShortSession(member, access, signal, (session) =>
@@ -175,7 +175,7 @@ export class MysqlMembers implements Members {
       );
       if (!own) return false;
       if (peers.length > 0) return (await Promise.all(peers.map(reaches))).every(Boolean);
-      return await onMember(admin, this.#deadline, signal, async () => true);
+      return await withMemberSession(admin, this.#deadline, signal, async () => true);
     } catch {
       return false;
     }
@@ -295,7 +295,7 @@ export class MysqlMembers implements Members {
 
   cancel(member: Member, access: Access, signal: AbortSignal): Promise<void> {
     return this.#inShortSession(member, access, signal, async ({ server }) => {
-      await endMatching(server, JOIN_OR_LEAVE);
+      await killMatchingSessions(server, JOIN_OR_LEAVE);
     }).catch((error: unknown) => {
       // Ignore connection errors, because the member's agent may already have restarted the server.
       if (serverError(error) !== undefined) throw toFailure(member.name, error);
@@ -308,7 +308,7 @@ export class MysqlMembers implements Members {
       change,
       sessions: this.#sessionsOf(member, access, signal),
     }));
-    return endOverdue(servers, wait, sleep).catch((error: unknown) => {
+    return killOverdueBlockers(servers, wait, sleep).catch((error: unknown) => {
       throw toFailure(servers.map(({ name }) => name).join(' or '), error);
     });
   }
@@ -321,7 +321,8 @@ export class MysqlMembers implements Members {
           `MySQL ${dialect.versions} cannot switch its primary on request: restart the primary instead`,
         );
       }
-      if (isFollowerGroup(access.groupName)) await holdChannel((statement) => server.query(statement));
+      if (isFollowerGroup(access.groupName))
+        await pauseFollowerChannel((statement) => server.query(statement));
       using _ = await this.#announce(via, access);
       // Kill the sessions that block the switchover only if this statement runs on the old primary. If it
       // runs on the next primary, the clients that read there must stay connected.
@@ -357,15 +358,15 @@ export class MysqlMembers implements Members {
     return this.#command('setUpPooler', primary, access, signal, (session) => setUpPooler(session, request));
   }
 
-  async #announce({ announceOn }: Member, access: Access): Promise<Announcement | undefined> {
+  async #announce({ announceOn }: Member, access: Access): Promise<SwitchoverLockSession | undefined> {
     if (!announceOn) return undefined;
     const target = this.#target(announceOn, access);
-    return announceChange(() => Session.open({ ...sessionOptionsOf(target), timeout: this.#deadline }));
+    return announceSwitchover(() => Session.open({ ...sessionOptionsOf(target), timeout: this.#deadline }));
   }
 
   #sessionsOf(member: Member, access: Access, signal?: AbortSignal): ServerSessions {
     return serverSessions((work) =>
-      onMember(this.#target(member, access), this.#deadline + this.#timeout, signal, ({ server }) =>
+      withMemberSession(this.#target(member, access), this.#deadline + this.#timeout, signal, ({ server }) =>
         work((query) => server.rows(query)),
       ),
     );
@@ -439,7 +440,7 @@ export class MysqlMembers implements Members {
     using limit = loadAwareTimeout(this.#deadline);
     const longest = MAX_TIMEOUT_FACTOR * this.#deadline;
     const target = { ...this.#target(member, access), connectTimeout: longest };
-    return await onMember(
+    return await withMemberSession(
       target,
       longest,
       AbortSignal.any([limit.signal, ...(signal ? [signal] : [])]),
@@ -465,7 +466,7 @@ export class MysqlMembers implements Members {
   async #reserveDigests(member: Member, access: Access): Promise<void> {
     const reserve = async ({ server }: MemberSession) => {
       const queryRows = (query: string) => server.rows(query);
-      await reserveRows(queryRows, await readEvidence(queryRows));
+      await reserveDigestRows(queryRows, await readEvidence(queryRows));
     };
     // Ignore errors, so that they do not delay the start. Without the digest rows, the operator may be unable
     // to rule out unlogged writes, and then compares the members' data by checksum.
@@ -516,7 +517,7 @@ export class MysqlMembers implements Members {
     if (earlier === command) return;
     if (earlier) throw new Retryable(`${member.name} is still running an earlier command (${earlier})`);
     this.#running.set(key, command);
-    const done = onMember(target, COMMAND_TIMEOUT_MS, undefined, work).finally(() =>
+    const done = withMemberSession(target, COMMAND_TIMEOUT_MS, undefined, work).finally(() =>
       this.#running.delete(key),
     );
     // An error that arrives after the wait can be ignored: a failed start shows in the next report, and any

@@ -26,7 +26,7 @@ export interface FollowSettings {
    * Requests a comparison with the source before the promotion. It is set in `promote` mode, unless the user
    * has turned the comparison off.
    */
-  readonly proof?: ProofRequest;
+  readonly proof?: SourceComparisonRequest;
   /**
    * The value of spec.follow.writersStoppedSeconds: how long a source that cannot be made read-only must be
    * without writes before the promotion.
@@ -49,7 +49,7 @@ export function parseFollowSettings(line: string): FollowSettings | undefined {
   return { mode, host, port: Number(port), verifies: tls === 'verify' };
 }
 
-export interface ProofRequest {
+export interface SourceComparisonRequest {
   /** The id of the set of differences that the user has accepted, or an empty string. */
   readonly accepted: string;
   /** The names of the users that spec.users declares. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { FIXED, initCnf, myCnf } from './my-cnf.ts';
-import { contradictions, optionLines, refusedConfig } from './validate-and-render-options.ts';
+import { configValidationErrors, contradictions, optionLines } from './validate-and-render-options.ts';
 
 const GROUP = 'aaaaaaaa-aaaa-5aaa-8aaa-aaaaaaaaaaaa';
 
@@ -14,8 +14,8 @@ describe('spec.config', () => {
       long_query_time: '0.5',
       'validate_password.policy': 'LOW',
     };
-    assert.deepEqual(refusedConfig(config), []);
-    assert.deepEqual(refusedConfig(undefined), []);
+    assert.deepEqual(configValidationErrors(config), []);
+    assert.deepEqual(configValidationErrors(undefined), []);
   });
 
   test('may not hold a variable that the operator sets itself, in any spelling', () => {
@@ -41,7 +41,7 @@ describe('spec.config', () => {
       'skip_networking',
       'plugin-load',
     ]) {
-      const [sentence = ''] = refusedConfig({ [name]: '7' });
+      const [sentence = ''] = configValidationErrors({ [name]: '7' });
       assert.ok(sentence.startsWith(`spec.config.${name} `), name);
       assert.match(sentence, /remove it/);
     }
@@ -57,7 +57,7 @@ describe('spec.config', () => {
       'skip-mysqlx': true,
       'skip-networking': false,
     };
-    assert.deepEqual([refusedConfig(same), optionLines(same)], [[], []]);
+    assert.deepEqual([configValidationErrors(same), optionLines(same)], [[], []]);
     for (const name of [
       'skip-log-bin',
       'disable_log_bin',
@@ -65,27 +65,28 @@ describe('spec.config', () => {
       'skip-skip-name-resolve',
       'read_only',
     ])
-      for (const value of [true, null, '', 1]) assert.equal(refusedConfig({ [name]: value }).length, 1, name);
+      for (const value of [true, null, '', 1])
+        assert.equal(configValidationErrors({ [name]: value }).length, 1, name);
   });
 
   test('reserves no variable for the beginning of its name', () => {
     const names =
       'log_bin_trust_function_creators group_replication_consistency skip_show_database clone_max_concurrency';
-    for (const name of names.split(' ')) assert.deepEqual(refusedConfig({ [name]: 1 }), []);
+    for (const name of names.split(' ')) assert.deepEqual(configValidationErrors({ [name]: 1 }), []);
   });
 
   test('takes every scalar, and nothing that would arrive as something else', () => {
     const lines = optionLines({ a: 0.5, b: true, c: false, d: null, partial_revokes: '', skip_e: 'OFF' });
     assert.deepEqual(lines, ['a = 0.5', 'b = ON', 'c = OFF', 'd', 'partial_revokes = ON', 'skip_e = 0']);
     for (const a of [['x'], { b: 1 }, 2 ** 64, 'x'.repeat(4_097)])
-      assert.match(refusedConfig({ a }).join(), /^spec.config.a /);
+      assert.match(configValidationErrors({ a }).join(), /^spec.config.a /);
     assert.deepEqual(contradictions({ a_b: 5, 'a-b': 6, c_d: true, 'c-d': 'ON' }), [['a_b', 'a-b']]);
   });
 
   test('may not hold a name or a value that would write another setting', () => {
-    assert.match(refusedConfig({ 'a b': '1' })[0] ?? '', /no name of a mysqld variable/);
-    assert.match(refusedConfig({ '!include': '/etc/passwd' })[0] ?? '', /no name/);
-    assert.match(refusedConfig({ sql_mode: 'a\n[mysqld]\nport=1' })[0] ?? '', /line breaks/);
+    assert.match(configValidationErrors({ 'a b': '1' })[0] ?? '', /no name of a mysqld variable/);
+    assert.match(configValidationErrors({ '!include': '/etc/passwd' })[0] ?? '', /no name/);
+    assert.match(configValidationErrors({ sql_mode: 'a\n[mysqld]\nport=1' })[0] ?? '', /line breaks/);
   });
 });
 
@@ -99,7 +100,7 @@ describe('settings that are fixed when the data is made', () => {
   test('are accepted in every spelling that mysqld knows', () => {
     for (const name of FIXED)
       for (const spelled of [name, name.replaceAll('_', '-')]) {
-        assert.deepEqual(refusedConfig({ [spelled]: '1' }), []);
+        assert.deepEqual(configValidationErrors({ [spelled]: '1' }), []);
         assert.match(initCnf({ [spelled]: '1' }), new RegExp(`^${name} = 1$`, 'm'));
       }
   });

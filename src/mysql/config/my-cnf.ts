@@ -42,7 +42,7 @@ const NEEDED_FOR_REPLAY: readonly string[] = [
 export const SPEC_HEADING = '# spec.config';
 
 /**
- * Returns the shared part of my.cnf. `config` must have passed `refusedConfig`. The agents apply the file to
+ * Returns the shared part of my.cnf. `config` must have passed `configValidationErrors`. The agents apply the file to
  * running members when `stamp` changes (src/agent/tasks/config).
  */
 export function myCnf(groupName: string, config: Config, stamp = ''): string {

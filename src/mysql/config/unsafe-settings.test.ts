@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { optionLines, switchIn, unsafeEntries } from './validate-and-render-options.ts';
+import { booleanOptionIn, optionLines, unsafeEntries } from './validate-and-render-options.ts';
 
 const isNamed = (key: string, value: unknown): boolean => unsafeEntries({ [key]: value }).length === 1;
 
@@ -63,7 +63,7 @@ test('an entry knows its line in my.cnf', () => {
 test('a switch is found in any spelling', () => {
   const configs = [{}, { a_b: 'ON' }, { 'loose-a-b': 'off' }, { skip_a_b: '' }];
   assert.deepEqual(
-    configs.map((config) => switchIn(config, 'a_b')),
+    configs.map((config) => booleanOptionIn(config, 'a_b')),
     [undefined, true, false, false],
   );
 });

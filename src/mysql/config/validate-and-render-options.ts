@@ -66,7 +66,7 @@ function faultOf(name: string, value: unknown): string | undefined {
 /**
  * Validates spec.config. Returns one message for each invalid entry, which names the field and the remedy.
  */
-export const refusedConfig = (config: Config): readonly string[] =>
+export const configValidationErrors = (config: Config): readonly string[] =>
   Object.entries(config ?? {}).flatMap(([name, value]) => {
     if (!NAME.test(normal(name)))
       return `spec.config: ${JSON.stringify(name)} is no name of a mysqld variable: use letters, digits, "_" and "."`;
@@ -87,7 +87,7 @@ export interface Entry {
 
 /**
  * Returns the entries of spec.config that can lose writes. Variables that the operator manages itself are
- * left out, because `refusedConfig` already rejects changes to them.
+ * left out, because `configValidationErrors` already rejects changes to them.
  */
 export const unsafeEntries = (config: Config): readonly Entry[] =>
   Object.entries(config ?? {})
@@ -127,7 +127,7 @@ export const contradictions = (config: Config): readonly (readonly string[])[] =
 /**
  * Returns the value that `config` gives to a boolean variable, or undefined if it does not set the variable.
  */
-export function switchIn(config: Config, wanted: string): boolean | undefined {
+export function booleanOptionIn(config: Config, wanted: string): boolean | undefined {
   const [name, value] = Object.entries(config ?? {}).find(([key]) => variable(key) === wanted) ?? [];
   return name === undefined
     ? undefined
@@ -136,7 +136,7 @@ export function switchIn(config: Config, wanted: string): boolean | undefined {
 
 /**
  * Returns spec.config as lines of an option file, sorted so that equal settings give equal files. `only`
- * restricts the variables. `config` must have passed `refusedConfig`.
+ * restricts the variables. `config` must have passed `configValidationErrors`.
  */
 export const optionLines = (config: Config, only?: readonly string[]): readonly string[] =>
   Object.entries(config ?? {})

@@ -17,7 +17,7 @@ export const RECOVERY_FILE = 'full-text-recovery';
 export const LAST_SPACE =
   "SELECT MAX(SPACE + 0) FROM information_schema.INNODB_TABLESPACES_BRIEF WHERE NAME LIKE '%/%'";
 
-export interface Recovery {
+export interface CrashRecoveryRecord {
   /** The time of the crash recovery, in seconds since the epoch. */
   readonly at: number;
   /**
@@ -27,6 +27,6 @@ export interface Recovery {
   readonly lastSpace: number;
 }
 
-export const recovery = json<Recovery>(
+export const crashRecoveryCodec = json<CrashRecoveryRecord>(
   ({ at, lastSpace }) => typeof at === 'number' && Number.isInteger(lastSpace),
 );

@@ -52,7 +52,7 @@ function tableIn(output: string): ListedTable {
   return { schema, name, definition: unescapedField(definition), stopwords: stopwordsIn(output) };
 }
 
-export function listingIn(output: string): Listing {
+export function parseTableListing(output: string): Listing {
   const [lastSpace = '', ...tables] = output.split(/\n(?=[\dA-F]+\.[\dA-F]+\n)/);
   return { lastSpace: Number.parseInt(lastSpace, 10), tables: tables.map(tableIn) };
 }

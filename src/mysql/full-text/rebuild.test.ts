@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasSettingDependentColumn } from '../sql/parse-show-create-table.ts';
-import { needsRebuild, rebuildingIndexes } from './rebuild.ts';
+import { needsRebuild, rebuildIndexesSql } from './rebuild.ts';
 
 const table = (engine: string, ...columns: string[]) =>
   `CREATE TABLE \`t\` (\n${['`at` timestamp NULL', ...columns].map((item) => `  ${item}`).join(',\n')}\n) ENGINE=${engine} COMMENT=' ENGINE=InnoDB'`;
@@ -26,7 +26,7 @@ test('all full-text indexes of InnoDB go before the first comes back, each with 
   ];
   const definition = table('InnoDB', "KEY `k` (`at`) COMMENT 'FULLTEXT KEY `k`'", ...keys);
   assert.deepEqual(
-    rebuildingIndexes({ schema: 'app', name: 't' }, definition),
+    rebuildIndexesSql({ schema: 'app', name: 't' }, definition),
     ['DROP INDEX `a) ``b`', 'DROP INDEX `c`', ...keys.map((key) => `ADD ${key}`)].map(
       (change) => `ALTER TABLE \`app\`.\`t\` ${change}, ALGORITHM = INPLACE`,
     ),

@@ -1,5 +1,5 @@
 /** The file in which a restore records the tables whose full-text indexes it could not rebuild. */
-import { shorten } from '../../util/truncate-text.ts';
+import { truncateText } from '../../util/truncate-text.ts';
 import { fromHex, toHex } from '../agent-protocol/hex.ts';
 import type { TableName } from '../sql/catalog.ts';
 import { redacted } from '../sql/redact.ts';
@@ -19,6 +19,6 @@ export const skipReasonsIn = (text: string): ReadonlyMap<string, string> =>
   new Map(
     Array.from(text.matchAll(/(\w+\.\w+):(\w+)/g), ([, key = '', error = '']) => [
       key,
-      shorten(redacted(fromHex(error)).replace(/\s+/g, ' ').replace(/\.$/, ''), MAX_REASON_CHARS),
+      truncateText(redacted(fromHex(error)).replace(/\s+/g, ' ').replace(/\.$/, ''), MAX_REASON_CHARS),
     ]),
   );

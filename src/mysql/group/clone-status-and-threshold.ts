@@ -55,7 +55,7 @@ export async function lastClone({ server, dialect }: MemberSession): Promise<Las
   return { ...NONE, hasDroppedData, failedSecondsAgo, failure: String(clone.message ?? '') };
 }
 
-export const harmlessFailure = ({
+export const failedCloneWithDataIntact = ({
   hasDroppedData,
   failedSecondsAgo,
   failure,

@@ -19,11 +19,11 @@ export function followerGroupName(uid: string): string {
 export const isFollowerGroup = (groupName: string | undefined): boolean =>
   /^[0-9a-f]{8}-[0-9a-f]{4}-8/.test(groupName ?? '');
 
-export const promotionSource = (groupName: string): string =>
+export const promotionGtidUuid = (groupName: string): string =>
   `${groupName.slice(0, 14)}9${groupName.slice(15)}`;
 
 export const hasPromotion = (data: GtidSet, groupName: string): boolean =>
-  has(data, promotionSource(groupName), 1);
+  has(data, promotionGtidUuid(groupName), 1);
 
 const PROMOTION_SOURCE = /^[0-9a-f]{8}-[0-9a-f]{4}-9[0-9a-f]{3}-8[0-9a-f]{3}-[0-9a-f]{12}$/;
 

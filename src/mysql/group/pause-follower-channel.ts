@@ -25,7 +25,7 @@ export function ignoreMissingChannel(error: unknown): undefined {
  * Stops the follower's channel, and takes a lock that keeps the agent from restarting it until this session
  * ends. A group refuses a switchover while its primary replicates (error 3910).
  */
-export async function holdChannel(query: (statement: string) => Promise<unknown>): Promise<void> {
+export async function pauseFollowerChannel(query: (statement: string) => Promise<unknown>): Promise<void> {
   await query(`DO ${getLock(CHANNEL_LOCK, 5)}`);
   await query(`STOP REPLICA ${FOR_CHANNEL}`).catch(ignoreMissingChannel);
 }

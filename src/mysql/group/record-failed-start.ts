@@ -5,7 +5,7 @@
  * replication overwrites it.
  */
 
-import { shorten } from '../../util/truncate-text.ts';
+import { truncateText } from '../../util/truncate-text.ts';
 import type { StartKind } from '../members-interface.ts';
 import { serverError } from '../sql/classify-errors.ts';
 import type { MemberSession } from '../sql/member-session.ts';
@@ -99,7 +99,7 @@ async function write(
   times: number,
   message: string,
 ): Promise<void> {
-  const record = `CONCAT('failed ${kind} ${times} ', UNIX_TIMESTAMP(), ' ', ${quoteText(shorten(message, MAX_MESSAGE_CHARS))})`;
+  const record = `CONCAT('failed ${kind} ${times} ', UNIX_TIMESTAMP(), ' ', ${quoteText(truncateText(message, MAX_MESSAGE_CHARS))})`;
   await server.query(
     `SET GLOBAL group_replication_group_seeds = IF(${IS_STANDALONE}, 'standalone', ${record})`,
   );

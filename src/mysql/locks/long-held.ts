@@ -5,7 +5,7 @@
 import { OPERATOR_USER } from '../../api/operator-account-names.ts';
 import { ALL_ACCOUNTS, type HeldLock, LONG_HELD_SECONDS } from '../activity/describe-lock-holders.ts';
 import { isClient } from '../sessions/filters.ts';
-import { noneIfRefused } from '../sql/classify-errors.ts';
+import { noRowsOnServerError } from '../sql/classify-errors.ts';
 import { LOCK_TIMEOUT_SECONDS } from '../sql/lock-timeouts.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
 
@@ -66,8 +66,8 @@ const lastingLocks = (condition: string): string => `SELECT
  * filters performance_schema.metadata_locks, whose alias is `held`. The list is empty if the server refuses
  * the query.
  */
-export async function readLastingLocks(server: Queryable, condition = 'TRUE'): Promise<HeldLock[]> {
-  const rows = await server.query(lastingLocks(condition), QUERY_TIMEOUT_MS).catch(noneIfRefused);
+export async function readLongHeldLocks(server: Queryable, condition = 'TRUE'): Promise<HeldLock[]> {
+  const rows = await server.query(lastingLocks(condition), QUERY_TIMEOUT_MS).catch(noRowsOnServerError);
   return rows.map(([database, holder]) => {
     const [seconds, session, ...user] = String(holder).split(' ');
     return {

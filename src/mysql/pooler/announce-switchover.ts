@@ -28,14 +28,16 @@ const POOLERS = `SELECT PROCESSLIST_ID AS id FROM performance_schema.threads WHE
  * The session that holds the named lock that warns the poolers of a planned change of the primary. Closing
  * the session releases the lock.
  */
-export type Announcement = Sql & Disposable;
+export type SwitchoverLockSession = Sql & Disposable;
 
 /**
  * Announces a change of the primary on a new session, and waits until the poolers have disconnected or the
  * timeout has passed. Returns undefined if the server has no pooler or the announcement fails. It never
  * rejects, so that it cannot prevent the change.
  */
-export async function announceChange(open: () => Promise<Announcement>): Promise<Announcement | undefined> {
+export async function announceSwitchover(
+  open: () => Promise<SwitchoverLockSession>,
+): Promise<SwitchoverLockSession | undefined> {
   const session = await open().catch(() => undefined);
   if (!session) return undefined;
   await session.results(NEVER_WAIT_FOR_GROUP, STATEMENT_TIMEOUT_MS).catch(() => undefined);

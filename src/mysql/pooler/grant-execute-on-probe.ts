@@ -8,9 +8,9 @@ import { serverError } from '../sql/classify-errors.ts';
 import type { Sql } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
 import { PROBE } from './procedure-names.ts';
-import { mayCall, RECORD } from './read-installation-state.ts';
+import { hasExecuteGrantSql, RECORD } from './read-installation-state.ts';
 
-export async function grantProbe(server: Sql, accounts: readonly AccountName[]): Promise<void> {
+export async function grantExecuteOnProbe(server: Sql, accounts: readonly AccountName[]): Promise<void> {
   const names = accounts.map(({ user, host }) => `${quoteText(user)}@${quoteText(host)}`);
   await server.results(`GRANT EXECUTE ON PROCEDURE ${PROBE} TO ${names.join(', ')}`);
 }
@@ -23,10 +23,10 @@ export async function grantProbe(server: Sql, accounts: readonly AccountName[]):
 export async function grantProbeIfProven(server: Sql, users: readonly string[]): Promise<void> {
   if (users.length === 0) return;
   const due = `SELECT User AS user FROM mysql.user u WHERE Host = '%' AND User IN (${users.map(quoteText)}) AND account_locked = 'N'
-    AND JSON_UNQUOTE(JSON_EXTRACT(${RECORD}, '$.proven')) = @@version AND NOT ${mayCall(PROBE)}`;
+    AND JSON_UNQUOTE(JSON_EXTRACT(${RECORD}, '$.proven')) = @@version AND NOT ${hasExecuteGrantSql(PROBE)}`;
   try {
     const accounts = (await server.rows(due)).map(({ user }) => ({ user: String(user), host: '%' }));
-    if (accounts.length > 0) await grantProbe(server, accounts);
+    if (accounts.length > 0) await grantExecuteOnProbe(server, accounts);
   } catch (error) {
     if (serverError(error) === undefined) throw error;
   }

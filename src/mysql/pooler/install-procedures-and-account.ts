@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { OPERATOR_USER, OWNERS_SCHEMA, POOLER_USER } from '../../api/operator-account-names.ts';
-import { shorten } from '../../util/truncate-text.ts';
+import { truncateText } from '../../util/truncate-text.ts';
 import { mergeAttribute } from '../accounts/apply-user-account.ts';
 import { asRefusal } from '../accounts/apply-users-and-databases.ts';
 import { createIfMissing } from '../accounts/database-ddl.ts';
@@ -12,10 +12,10 @@ import type { AccountName, PoolerRequest } from '../members-interface.ts';
 import { serverError } from '../sql/classify-errors.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
-import { grantProbe } from './grant-execute-on-probe.ts';
+import { grantExecuteOnProbe } from './grant-execute-on-probe.ts';
 import { CREATE_GATE } from './primary-check-procedure.ts';
 import { POOLER_GRANTS, PROBE } from './procedure-names.ts';
-import { ACCOUNT_FINGERPRINT, type PoolerRecord, readSetup } from './read-installation-state.ts';
+import { ACCOUNT_FINGERPRINT, type PoolerRecord, readPoolerInstallation } from './read-installation-state.ts';
 import { CREATE_PROBE } from './session-probe-procedure.ts';
 
 /**
@@ -28,7 +28,7 @@ const MAX_REFUSAL_CHARS = 300;
 type Step = Promise<string | undefined>;
 
 export async function setUpPooler(session: MemberSession, { id, account, grantTo }: PoolerRequest) {
-  const { probe, hasGate, accountDigest, refusal } = await readSetup(session.server);
+  const { probe, hasGate, accountDigest, refusal } = await readPoolerInstallation(session.server);
   const attempt = (step: Step): Step => step.catch(asRefusal);
 
   const noGate = hasGate ? undefined : await attempt(create(session, CREATE_GATE));
@@ -38,7 +38,7 @@ export async function setUpPooler(session: MemberSession, { id, account, grantTo
   const noGrant = noProbe ?? (await grantToEach(session, grantTo));
 
   const why = noGrant ?? noGate ?? noAccount;
-  if (why) await record(session, { refusal: { requestId: id, why: shorten(why, MAX_REFUSAL_CHARS) } });
+  if (why) await record(session, { refusal: { requestId: id, why: truncateText(why, MAX_REFUSAL_CHARS) } });
   else if (refusal) await record(session, { refusal: null });
 }
 
@@ -109,13 +109,14 @@ async function faultOfProbe({ server }: MemberSession): Step {
  * its own.
  */
 async function grantToEach({ server }: MemberSession, accounts: readonly AccountName[]): Step {
-  const grant = (to: readonly AccountName[]): Step => grantProbe(server, to).then(() => undefined, asRefusal);
+  const grant = (to: readonly AccountName[]): Step =>
+    grantExecuteOnProbe(server, to).then(() => undefined, asRefusal);
   if (accounts.length === 0) return undefined;
   const refusals: (string | undefined)[] = [];
   if (await grant(accounts)) for (const account of accounts) refusals.push(await grant([account]));
   // Check that the grants took effect. An account that was inserted into mysql.user by hand may have a
   // spelling that no GRANT matches.
-  const { ungranted } = await readSetup(server);
+  const { ungranted } = await readPoolerInstallation(server);
   const left = ungranted.find((one) => accounts.some((account) => isDeepStrictEqual(account, one)));
   return refusals.find(Boolean) ?? (left && `a GRANT to ${left.user}@${left.host} has no effect`);
 }

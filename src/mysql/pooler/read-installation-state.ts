@@ -34,7 +34,7 @@ const grantsOn = (routine: string): string =>
 /**
  * Returns an SQL condition that is true if the account in row `u` of mysql.user has EXECUTE on the routine.
  */
-export const mayCall = (routine: string): string =>
+export const hasExecuteGrantSql = (routine: string): string =>
   `EXISTS (${grantsOn(routine)} AND p.Host = u.Host AND p.User = u.User)`;
 
 /** An SQL expression that returns the stored PoolerRecord as JSON. */
@@ -44,21 +44,21 @@ export const RECORD = `(SELECT User_attributes->'$.metadata.pooler' FROM mysql.u
  * from logging in, or from calling the procedure that checks for a serving primary.
  */
 export const ACCOUNT_FINGERPRINT = `(SELECT LEFT(SHA2(CONCAT_WS(' ', HEX(authentication_string), ssl_type, account_locked, password_expired), 256), 16)
-  FROM mysql.user u WHERE Host = '%' AND User = '${POOLER_USER}' AND ${mayCall(GATE)})`;
+  FROM mysql.user u WHERE Host = '%' AND User = '${POOLER_USER}' AND ${hasExecuteGrantSql(GATE)})`;
 
 /**
  * Lists the unlocked user accounts that lack EXECUTE on the pooler's procedure for detecting session state.
  * That excludes roles, which are locked. The operator's accounts are excluded too: each member creates them
  * locally, so a replicated GRANT could fail on a secondary.
  */
-const UNGRANTED = `SELECT User, Host FROM mysql.user u WHERE account_locked = 'N' AND NOT ${mayCall(PROBE)} AND ${USER_ACCOUNTS}
+const UNGRANTED = `SELECT User, Host FROM mysql.user u WHERE account_locked = 'N' AND NOT ${hasExecuteGrantSql(PROBE)} AND ${USER_ACCOUNTS}
   ORDER BY Host, User LIMIT ${MAX_UNGRANTED}`;
 const SETUP = `SELECT ${exists(PROBE)} AS probe, ${exists(GATE)} AS gate, EXISTS (${grantsOn(PROBE)}) AS grants,
   @@version AS version, ${RECORD} AS record, ${ACCOUNT_FINGERPRINT} AS fingerprint,
   (SELECT JSON_ARRAYAGG(JSON_OBJECT('user', CONVERT(User USING utf8mb4), 'host', CONVERT(Host USING utf8mb4))) FROM (${UNGRANTED}) u) AS ungranted`;
 
 /** Reads the state of the pooler's installation on a server. Requires MySQL 8.0.21 or later. */
-export async function readSetup(server: Sql): Promise<PoolerSetup> {
+export async function readPoolerInstallation(server: Sql): Promise<PoolerSetup> {
   const [row = {}] = await server.rows(SETUP);
   const { proven, account, refusal } = jsonIn<PoolerRecord>(row.record) ?? {};
   const ifPresent = proven === row.version ? 'proven' : 'unproven';

@@ -17,7 +17,7 @@ const PUBLISHED =
   ' FROM performance_schema.user_variables_by_thread v JOIN performance_schema.threads t USING (THREAD_ID)' +
   ` WHERE ${IS_LOCAL_ACCOUNT} AND LEFT(v.VARIABLE_NAME, 6) = 'agent_' ORDER BY t.THREAD_ID`;
 
-export async function readPublished({ server }: MemberSession): Promise<Readonly<Record<string, string>>> {
+export async function readAgentValues({ server }: MemberSession): Promise<Readonly<Record<string, string>>> {
   // performance_schema shows an empty string as NULL.
   const published: Record<string, string> = Object.fromEntries(
     (await server.rows(PUBLISHED)).map(({ name, value }) => [name, String(value ?? '')]),

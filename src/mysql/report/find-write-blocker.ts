@@ -16,7 +16,7 @@ export const IS_ELECTING = "SUM(NAME LIKE '%/THD_primary_election%' OR NAME LIKE
  * Returns an SQL aggregate that counts the committing client statements that are at least this old. The
  * server's own threads are left out, because they stay in "waiting for handler commit" while idle.
  */
-export const committing = (seconds: number): string =>
+export const countCommittingSql = (seconds: number): string =>
   `SUM(${CLIENT} AND PROCESSLIST_COMMAND IN ('Query', 'Execute') AND PROCESSLIST_TIME >= ${seconds}` +
   " AND PROCESSLIST_STATE IN ('waiting for handler commit', 'query end'))";
 
@@ -28,12 +28,12 @@ export const committing = (seconds: number): string =>
  */
 export async function readBlocker({ server, dialect }: MemberSession): Promise<Blocker | undefined> {
   const [row] =
-    await server.rows(`SELECT CASE WHEN ${committing(10)} AND ${dialect.waitsForRoom ?? 'FALSE'} THEN 'DiskFull'
+    await server.rows(`SELECT CASE WHEN ${countCommittingSql(10)} AND ${dialect.waitsForRoom ?? 'FALSE'} THEN 'DiskFull'
       WHEN @@global.offline_mode THEN 'OfflineMode'
       WHEN ${IS_ELECTING} THEN NULL
       WHEN @@global.read_only THEN 'PrimaryReadOnly'
       WHEN SUM(PROCESSLIST_STATE IN ('Waiting for global read lock', 'Waiting for commit lock') AND PROCESSLIST_TIME >= 10) THEN 'GlobalReadLock'
       WHEN ${CLIENTS} > @@global.max_connections THEN 'TooManyConnections'
-      WHEN ${committing(30)} > 1 THEN 'CommitsStalled' END AS blocker FROM performance_schema.threads`);
+      WHEN ${countCommittingSql(30)} > 1 THEN 'CommitsStalled' END AS blocker FROM performance_schema.threads`);
   return parseBlocker(row?.blocker);
 }

@@ -3,7 +3,7 @@
  * publishes.
  */
 
-import { andMore } from '../../util/abbreviate-list.ts';
+import { abbreviateList } from '../../util/abbreviate-list.ts';
 import { readValue } from '../agent-protocol/agent-published-values.ts';
 import type { FaultyTable } from '../agent-protocol/table-check-codecs.ts';
 import type { SuccessfulReport } from '../members-interface.ts';
@@ -29,11 +29,11 @@ export function incompatibleTables(report: SuccessfulReport | undefined): Incomp
   const published = readValue(report?.agent, 'incompatible_tables');
   if (!published) return undefined;
   const { count } = published;
-  const named = published.tables.map(describeFaultyTable);
-  return { count, text: andMore(named, count) };
+  const named = published.tables.map(describeIncompatibleTable);
+  return { count, text: abbreviateList(named, count) };
 }
 
-export function describeFaultyTable({ fault, database, name }: FaultyTable): string {
+export function describeIncompatibleTable({ fault, database, name }: FaultyTable): string {
   const qualifier = database === undefined ? '' : `${shownName(database)}.`;
   return `${qualifier}${shownName(name)} (${fault === 'key' ? 'no primary key' : 'not InnoDB'})`;
 }

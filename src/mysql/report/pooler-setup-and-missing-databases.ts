@@ -1,7 +1,7 @@
 /** Reads the optional fields of a primary's report: the pooler's setup and the missing databases. */
 import { missingDatabases } from '../accounts/database-ddl.ts';
 import type { ReportOptions, SuccessfulReport } from '../members-interface.ts';
-import { readSetup } from '../pooler/read-installation-state.ts';
+import { readPoolerInstallation } from '../pooler/read-installation-state.ts';
 import { serverError } from '../sql/classify-errors.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 
@@ -14,7 +14,7 @@ export async function withPrimaryDetails(
   try {
     return {
       ...report,
-      ...(withPoolerSetup && { poolerSetup: await readSetup(session.server) }),
+      ...(withPoolerSetup && { poolerSetup: await readPoolerInstallation(session.server) }),
       ...(expectedDatabases.length > 0 && {
         missingDatabases: await missingDatabases(session, expectedDatabases),
       }),

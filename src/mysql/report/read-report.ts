@@ -1,10 +1,10 @@
 /** Reads a member report, which is the member's own state and its view of the group, in one session. */
 
-import { parseSetUsers } from '../accounts/applied-users-record.ts';
+import { parseAppliedUsersRecord } from '../accounts/applied-users-record.ts';
 import { settingsDigest } from '../config/read-binlog-replay-settings.ts';
 import { readSettings } from '../config/read-safety-settings.ts';
 import { applierReport } from '../group/applier-error.ts';
-import { harmlessFailure, type LastClone, lastClone } from '../group/clone-status-and-threshold.ts';
+import { failedCloneWithDataIntact, type LastClone, lastClone } from '../group/clone-status-and-threshold.ts';
 import { IS_TAKING_OVER } from '../group/detect-unfinished-election.ts';
 import { isFenced } from '../group/keep-primary-read-only.ts';
 import { asGroupOfOne, IS_STANDALONE } from '../group/standalone.ts';
@@ -14,7 +14,7 @@ import type { MemberReport, MemberRole, MemberState, Peer, StartFailures } from 
 import type { MemberSession } from '../sql/member-session.ts';
 import type { Row } from '../sql/queryable.ts';
 import { NEVER_WAIT_FOR_GROUP } from '../sql/session-init-sql.ts';
-import { readPublished } from './agent-values.ts';
+import { readAgentValues } from './agent-values.ts';
 import { readBlocker } from './find-write-blocker.ts';
 import { CONNECTION_COLUMNS, readConnections } from './read-connection-limits.ts';
 
@@ -49,7 +49,7 @@ export async function readReport(
     ),
     dialect.users ? server.rows(dialect.users) : [],
     lastClone(session),
-    readPublished(session),
+    readAgentValues(session),
     isFenced(session),
   ]);
   const standalone = !up && Number(self?.marked) === 1 ? asGroupOfOne(uuid, String(self?.host)) : undefined;
@@ -88,14 +88,14 @@ export async function readReport(
     ...clone.progress,
     halfCloned: clone.hasDroppedData,
     clonedAt: clone.completedAt,
-    ...harmlessFailure(clone),
+    ...failedCloneWithDataIntact(clone),
     refused: clone.hasDroppedData ? failedClone(clone) : start?.refused,
     agent,
     settings,
     ...connections,
     ...(blocker ? { blocker } : {}),
     ...(replaySettings && { replaySettings }),
-    users: parseSetUsers(attribute?.users),
+    users: parseAppliedUsersRecord(attribute?.users),
     ...(Number(attribute?.tenants) === 1 && { hasTenants: true }),
     trouble:
       start && !clone.hasDroppedData ? start.trouble : clone.failure && `clone failed: ${clone.failure}`,

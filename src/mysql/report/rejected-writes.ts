@@ -1,11 +1,11 @@
 /** Reads why Group Replication has rejected writes, from the values that the primary's agent publishes. */
 
 import { readValue } from '../agent-protocol/agent-published-values.ts';
-import type { Rejected } from '../agent-protocol/table-check-codecs.ts';
+import type { RejectedWritesValue } from '../agent-protocol/table-check-codecs.ts';
 import type { SuccessfulReport } from '../members-interface.ts';
-import { describeFaultyTable } from './incompatible-tables.ts';
+import { describeIncompatibleTable } from './incompatible-tables.ts';
 
-export interface RejectedWrites extends Pick<Rejected, 'size'> {
+export interface RejectedWrites extends Pick<RejectedWritesValue, 'size'> {
   /** The tables on which writes failed with error 3098, each like `shelf (no primary key)`. */
   readonly tables: readonly string[];
   /** The write set limit in bytes, if a transaction has exceeded it (error 3231). */
@@ -17,6 +17,10 @@ export function rejectedWrites(report: SuccessfulReport | undefined): RejectedWr
   const published = readValue(report?.agent, 'rejected');
   const writeSetLimit = readValue(report?.agent, 'rejected_write_set');
   return (
-    published && { ...published, writeSetLimit, tables: published.tables.map(describeFaultyTable).sort() }
+    published && {
+      ...published,
+      writeSetLimit,
+      tables: published.tables.map(describeIncompatibleTable).sort(),
+    }
   );
 }

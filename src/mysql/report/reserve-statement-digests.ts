@@ -41,14 +41,15 @@ const rowFor = (
  * Returns when the rows for `SET sql_log_bin` were created in the statement digest table, in seconds since
  * the epoch. Returns undefined if they are missing, as when the table had no room.
  */
-export const reservedAt = (reading: EvidenceReading): string | undefined => rowFor(reading, MYLOADER)?.since;
+export const digestRowsReservedAt = (reading: EvidenceReading): string | undefined =>
+  rowFor(reading, MYLOADER)?.since;
 
 /**
  * Creates the missing rows for `SET sql_log_bin` in the statement digest table, so that the statement is
  * still counted once the table is full. Returns true if one of SPELLINGS had no row. This changes the
  * session's default database.
  */
-export async function reserveRows(queryRows: QueryRows, reading: EvidenceReading): Promise<boolean> {
+export async function reserveDigestRows(queryRows: QueryRows, reading: EvidenceReading): Promise<boolean> {
   if (reading.evidence.isIncomplete) return false;
   const ignoringError = (statement: string) =>
     queryRows(statement).catch((error: unknown) => {

@@ -1,5 +1,5 @@
 /** Identifies the tables whose rows are missing from backups, because CLONE copies only InnoDB data. */
-import { andMore } from '../../util/abbreviate-list.ts';
+import { abbreviateList } from '../../util/abbreviate-list.ts';
 import { shownTable, type TableName } from '../sql/catalog.ts';
 
 export interface TableWithEngine extends TableName {
@@ -18,5 +18,5 @@ const MAX_NAMED = 3;
 /** Returns the warning that backups lack the rows of these tables, without a final full stop. */
 export function describeMissingFromBackups(tables: readonly TableWithEngine[]): string {
   const named = tables.slice(0, MAX_NAMED).map((table) => `${shownTable(table)} (${table.engine})`);
-  return `Backups lack the rows of ${andMore(named, tables.length)}: use ALTER TABLE … ENGINE = InnoDB`;
+  return `Backups lack the rows of ${abbreviateList(named, tables.length)}: use ALTER TABLE … ENGINE = InnoDB`;
 }

@@ -4,7 +4,11 @@
  * prepared statements and routines, whose change of sql_log_bin is visible only while the session lasts.
  */
 import { OPERATOR_USER, REPLICATION_USER } from '../../api/operator-account-names.ts';
-import type { Marks, ServerEvidence, ServerIndicator } from '../agent-protocol/unlogged-writes-codecs.ts';
+import type {
+  IndicatorTokens,
+  ServerEvidence,
+  ServerIndicator,
+} from '../agent-protocol/unlogged-writes-codecs.ts';
 
 /**
  * The statement with which the operator turns off binary logging. Statement digests preserve the odd letter
@@ -129,7 +133,7 @@ function indicatorOf({ database, text, done }: StatementDigest): ServerIndicator
  * token changes whenever such a statement succeeds again. It holds the time of the first statement as well as
  * the count, because a restart resets the count.
  */
-function marksOf(digests: readonly StatementDigest[]): Marks {
+function marksOf(digests: readonly StatementDigest[]): IndicatorTokens {
   const markOf = (all: readonly StatementDigest[]): string =>
     `${all.map(({ since }) => since).sort()[0]}/${all.reduce((sum, { done }) => sum + done, 0)}`;
   return Object.fromEntries(

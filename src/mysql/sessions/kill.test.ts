@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { endMatching, killSession } from './kill.ts';
+import { killMatchingSessions, killSession } from './kill.ts';
 
 const NO_SUCH_TABLE = Object.assign(new Error('no such table'), { errno: 1146, sqlState: '42S02' });
 
@@ -39,6 +39,6 @@ test('ending several sessions continues past one that has ended and one that wai
     if (query === 'KILL 1') throw Object.assign(new Error('unknown thread'), { errno: 1094 });
     return [];
   }
-  assert.equal(await endMatching({ rows }, 'the filter'), 3);
+  assert.equal(await killMatchingSessions({ rows }, 'the filter'), 3);
   assert.deepEqual(kills, ['KILL 1', 'KILL 3']);
 });

@@ -3,11 +3,11 @@
  * which sessions end and when, and this file skips those whose KILL would crash mysqld.
  *
  * Code that interrupts its own session does not come here, because it knows which statement is running and
- * may lack the privileges for the guard: see `killTagged` and `lockWithDeadline`.
+ * may lack the privileges for the guard: see `killAbandonedSession` and `lockWithDeadline`.
  */
 import { v84 } from '../dialects/v84.ts';
 import { START, STOP } from '../group/start-stop-sql.ts';
-import { noneIfRefused, serverError } from '../sql/classify-errors.ts';
+import { noRowsOnServerError, serverError } from '../sql/classify-errors.ts';
 import { IS_BINLOG_READER } from './filters.ts';
 
 export type UntypedRow = Readonly<Record<string, unknown>>;
@@ -35,7 +35,7 @@ async function mayWaitForDiskSpace(rows: QueryRows, id: number): Promise<boolean
     `SELECT PROCESSLIST_TIME AS seconds FROM performance_schema.threads WHERE PROCESSLIST_ID = ${id} AND ${MAY_WRITE_LOG}`,
   );
   if (!commit) return false;
-  const [volume] = await rows(`SELECT ${v84.waitsForRoom} AS is_full`).catch(noneIfRefused);
+  const [volume] = await rows(`SELECT ${v84.waitsForRoom} AS is_full`).catch(noRowsOnServerError);
   return volume ? Number(volume.is_full) === 1 : Number(commit.seconds) >= STUCK_COMMIT_SECONDS;
 }
 
@@ -59,7 +59,10 @@ export async function killSession(rows: QueryRows, id: number): Promise<boolean>
  * `killSession`). Returns the number of selected sessions, including those that were skipped or had already
  * ended.
  */
-export async function endMatching(sql: { readonly rows: QueryRows }, query: string): Promise<number> {
+export async function killMatchingSessions(
+  sql: { readonly rows: QueryRows },
+  query: string,
+): Promise<number> {
   const sessions = await sql.rows(query);
   for (const { id } of sessions) await killSession((statement) => sql.rows(statement), Number(id));
   return sessions.length;

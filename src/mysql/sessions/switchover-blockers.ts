@@ -7,7 +7,7 @@ import type { Activity } from '../activity/describe-session-activity.ts';
 import type { ServerSessions } from '../activity/end-overdue-sessions.ts';
 import { SHORT_WORK_SECONDS } from '../activity/session-grace-period.ts';
 import { IS_PRIMARY } from '../group/keep-primary-read-only.ts';
-import { noneIfRefused } from '../sql/classify-errors.ts';
+import { noRowsOnServerError } from '../sql/classify-errors.ts';
 import { IS_OWN, isClient, KILLED } from './filters.ts';
 import { killSession, type QueryRows, type UntypedRow } from './kill.ts';
 import { hasLockedTables, type LockWait, readApplierBlockers, readLockWaits } from './lock-waits.ts';
@@ -157,8 +157,10 @@ async function waitsAmong(rows: QueryRows, sessions: readonly UntypedRow[]): Pro
     .map(({ id }) => Number(id));
   const isBehind = sessions.some((row) => isSet(row.applies) && kindOf(row));
   return [
-    ...(ids.length > 0 ? await readLockWaits(rows, `w.PROCESSLIST_ID IN (${ids})`).catch(noneIfRefused) : []),
-    ...(isBehind ? await readApplierBlockers(rows, true).catch(noneIfRefused) : []),
+    ...(ids.length > 0
+      ? await readLockWaits(rows, `w.PROCESSLIST_ID IN (${ids})`).catch(noRowsOnServerError)
+      : []),
+    ...(isBehind ? await readApplierBlockers(rows, true).catch(noRowsOnServerError) : []),
   ];
 }
 
@@ -166,8 +168,8 @@ async function waitsAmong(rows: QueryRows, sessions: readonly UntypedRow[]): Pro
  * Returns the work that a planned change would wait for. The list is empty if the server refuses the query,
  * as 5.7 does, so that the primary can still be moved.
  */
-export async function readActivities(rows: QueryRows): Promise<Activity[]> {
-  const read = (isBlocker?: string) => rows(sessionsQuery(isBlocker)).catch(noneIfRefused);
+export async function readSwitchoverBlockers(rows: QueryRows): Promise<Activity[]> {
+  const read = (isBlocker?: string) => rows(sessionsQuery(isBlocker)).catch(noRowsOnServerError);
   const first = await read();
   const waits = await waitsAmong(rows, first);
   // Read again with the blockers included, because the sessions queued behind DDL may have pushed its blocker
@@ -178,7 +180,7 @@ export async function readActivities(rows: QueryRows): Promise<Activity[]> {
 }
 
 async function kill(rows: QueryRows, all: readonly Activity[]): Promise<Activity[]> {
-  const dying = await rows(KILLED).catch(noneIfRefused);
+  const dying = await rows(KILLED).catch(noRowsOnServerError);
   const killed: Activity[] = [];
   for (const one of all.filter(({ id }) => !dying.some((row) => Number(row.id) === id)))
     if (await killSession(rows, one.id)) killed.push(one);
@@ -186,7 +188,7 @@ async function kill(rows: QueryRows, all: readonly Activity[]): Promise<Activity
 }
 
 export const serverSessions = (inSession: InSession): ServerSessions => ({
-  activities: () => inSession(readActivities),
+  activities: () => inSession(readSwitchoverBlockers),
   isPrimary: () =>
     inSession(async (rows) => Number((await rows(`SELECT ${IS_PRIMARY} AS yes`))[0]?.yes) === 1),
   kill: (all) => inSession((rows) => kill(rows, all)),

@@ -24,7 +24,7 @@ const TENANTS =
  * Returns the user names of the tenants' accounts, which all have the host `%`. `condition` may use the
  * columns of mysql.user and of the owners table.
  */
-export async function readTenants(db: Queryable, condition = 'TRUE'): Promise<string[]> {
+export async function readTenantAccountNames(db: Queryable, condition = 'TRUE'): Promise<string[]> {
   if ((await db.query(FIND_OWNERS, TIMEOUT_MS)).length === 0) return [];
   return (await db.query(`${TENANTS} AND ${condition}`, TIMEOUT_MS)).map(String);
 }
@@ -34,5 +34,5 @@ export async function readTenants(db: Queryable, condition = 'TRUE'): Promise<st
  * tenant's. A user may have removed that attribute. It is the only identification left once the source drops
  * the account, because only the change of the owners table replicates.
  */
-export const lockTenants = (users: readonly string[]): string =>
+export const lockTenantAccountsSql = (users: readonly string[]): string =>
   `ALTER USER IF EXISTS ${users.map((user) => `${quoteText(user)}@'%'`)} ACCOUNT LOCK ${TENANT_ATTRIBUTE}`;

@@ -2,7 +2,7 @@
 
 import { Disconnected, type Failure, Permanent, Retryable } from '../../errors.ts';
 import { messageOf } from '../../util/error-message.ts';
-import { shorten } from '../../util/truncate-text.ts';
+import { truncateText } from '../../util/truncate-text.ts';
 import type { FailedReport } from '../members-interface.ts';
 
 /**
@@ -34,7 +34,7 @@ export const serverError = (error: unknown): number | undefined =>
  * An error handler for a query whose rows are optional. It returns no rows for a server error, and rethrows
  * others, such as a lost connection.
  */
-export const noneIfRefused = (error: unknown): [] => {
+export const noRowsOnServerError = (error: unknown): [] => {
   if (serverError(error) === undefined) throw error;
   return [];
 };
@@ -44,7 +44,7 @@ const MAX_ERROR_CHARS = 1_000;
 
 export function toFailure(member: string, error: unknown): Failure {
   if (error instanceof Retryable || error instanceof Permanent) return error;
-  const text = `${member}: ${shorten(messageOf(error), MAX_ERROR_CHARS)}`;
+  const text = `${member}: ${truncateText(messageOf(error), MAX_ERROR_CHARS)}`;
   const code = serverError(error);
   if (code === undefined) return new Retryable(text, { cause: error });
   return new (PERMANENT.has(code) ? Permanent : Retryable)(text, { cause: error, code });
@@ -80,5 +80,5 @@ function describeFailure(error: unknown): string {
   if (!(error instanceof Error)) return 'does not answer';
   if (error instanceof Unproven) return error.message;
   if (codeOf(error) === 'ER_ACCESS_DENIED_ERROR') return 'refuses the operator’s password';
-  return `does not answer (${shorten(error.message, MAX_ERROR_CHARS)})`;
+  return `does not answer (${truncateText(error.message, MAX_ERROR_CHARS)})`;
 }

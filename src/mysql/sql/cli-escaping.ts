@@ -13,7 +13,7 @@ export const unescapedField = (field: string): string =>
  * Returns statements that run `statement` from a hex literal through PREPARE. Otherwise the mysql client
  * would alter some line breaks and backslashes in identifiers.
  */
-export const prepared = (statement: string): string[] => [
+export const asHexPreparedStatements = (statement: string): string[] => [
   `SET @query = _utf8mb4 ${quoteBytes(statement)}`,
   'PREPARE one FROM @query',
   'EXECUTE one',

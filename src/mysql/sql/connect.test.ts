@@ -5,7 +5,7 @@ import { describe, test } from 'node:test';
 import tls from 'node:tls';
 import { CERTIFICATES } from '../../../test/support/pair.ts';
 import { scriptedServer } from '../../../test/support/scripted-server.ts';
-import { issue } from '../../controller/certificate-issuer.ts';
+import { issueTlsCertificate } from '../../controller/certificate-issuer.ts';
 import { connect, type Target } from './connect.ts';
 
 const request = { name: 'db', hosts: ['db'], authority: undefined };
@@ -21,7 +21,7 @@ const targetAt = (port: number, certificates: Target['certificates']): Target =>
 
 describe('the operator logs in', () => {
   test('to a server that shows a certificate of the Secret, and to no other one', async () => {
-    const stranger = await issue({ ...request, now: new Date() });
+    const stranger = await issueTlsCertificate({ ...request, now: new Date() });
     await using member = await scriptedServer('9.7.4');
     await using other = await scriptedServer('9.7.4', undefined, [], stranger);
     (await connect(targetAt(member.port, CERTIFICATES))).close();
@@ -32,7 +32,7 @@ describe('the operator logs in', () => {
   });
 
   test('to a server whose certificate has expired', async () => {
-    const expired = await issue({ ...request, now: new Date('2020-01-01') });
+    const expired = await issueTlsCertificate({ ...request, now: new Date('2020-01-01') });
     const { fingerprint256 } = new X509Certificate(expired.certificate);
     await using member = await scriptedServer('9.7.4', undefined, [], expired);
     (await connect(targetAt(member.port, [...CERTIFICATES, fingerprint256]))).close();
@@ -40,7 +40,7 @@ describe('the operator logs in', () => {
   });
 
   test('to a server that is too old to show it', async () => {
-    const own = await issue({ ...request, now: new Date() });
+    const own = await issueTlsCertificate({ ...request, now: new Date() });
     await using member = await scriptedServer('5.7.44', undefined, [], own);
     (await connect(targetAt(member.port, undefined))).close();
     assert.deepEqual(member.users, ['operator']);

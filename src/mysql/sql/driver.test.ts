@@ -8,7 +8,7 @@ import { PAIR } from '../../../test/support/pair.ts';
 import { scriptedServer } from '../../../test/support/scripted-server.ts';
 import { connect } from './connect.ts';
 import { Driver, loadDriver } from './driver.ts';
-import { onMember } from './member-session.ts';
+import { withMemberSession } from './member-session.ts';
 
 const TARGET = {
   name: 'db-0',
@@ -23,7 +23,7 @@ async function select(count: number, columns: number, value: string, more: objec
   const row = Object.fromEntries(Array.from({ length: columns }, (_, index) => [`c${index}`, value]));
   await using member = await scriptedServer('9.7.4', () => Array(count).fill(row));
   const target = { ...TARGET, port: member.port, ...more };
-  return (await onMember(target, 20_000, undefined, ({ server }) => server.rows('SELECT 1'))).length;
+  return (await withMemberSession(target, 20_000, undefined, ({ server }) => server.rows('SELECT 1'))).length;
 }
 
 /** The port of a server that sends this and never closes a connection. */

@@ -44,7 +44,7 @@ export interface DriverReply<Row> {
   readonly hasWarnings: boolean;
 }
 
-export type Done<Value> = (error: Error | null, value?: Value) => void;
+export type DriverCallback<Value> = (error: Error | null, value?: Value) => void;
 
 interface PrivateFields {
   readonly stream: Socket;
@@ -119,14 +119,14 @@ export class Driver {
     return this.#connection.config;
   }
 
-  logIn(done: Done<void>): void {
+  logIn(done: DriverCallback<void>): void {
     this.#connection.connect((error) => done(error));
   }
 
   /** Sends a statement. Values are returned as the server's text, without conversion to other types. */
   send<Row>(
     { sendsBytes, returnsBytes, intercept, ...query }: DriverStatement,
-    done: Done<DriverReply<Row>>,
+    done: DriverCallback<DriverReply<Row>>,
   ): void {
     const { config, packetParser } = this.#fields;
     const { charsetNumber } = config;

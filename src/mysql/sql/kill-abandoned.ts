@@ -43,7 +43,7 @@ export function mustFinish(statements: string): boolean {
  * With `isLocal`, the sessions of all accounts are searched, because the pod's local user has different hosts
  * on the Unix socket and on the administrative interface.
  */
-export async function killTagged(sql: Sql, tag: string, isLocal = false): Promise<void> {
+export async function killAbandonedSession(sql: Sql, tag: string, isLocal = false): Promise<void> {
   await sql.results(NEVER_WAIT_FOR_GROUP).catch(() => undefined);
   const id = await sql.value(
     `SELECT PROCESSLIST_ID FROM performance_schema.session_${isLocal ? '' : 'account_'}connect_attrs` +

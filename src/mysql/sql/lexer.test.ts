@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Sql } from '../../plugin/dump/parse/search-outside-quotes.ts';
+import { MaskedSql } from '../../plugin/dump/parse/search-outside-quotes.ts';
 import { Splitter } from '../../plugin/dump/parse/split-statements.ts';
 import { endOfQuoted, QUOTED_NAME, QUOTED_TEXT, tokensOf, unquoted } from './lexer.ts';
 import { quoteName, quoteText } from './quote.ts';
@@ -27,9 +27,9 @@ for (const [quoted, backslashEscapes] of CASES)
     const text = `${quoted} x`;
     assert.deepEqual([...tokensOf(text, backslashEscapes)], [quoted, 'x']);
     assert.equal(endOfQuoted(text, 1, text.charAt(0), backslashEscapes), quoted.length);
-    assert.match(new Sql(text, backslashEscapes).mask, /^(.)_*\1 x$/);
-    assert.ok(new Sql(text, backslashEscapes).isPlainFrom(0));
-    assert.ok(!new Sql(`${text};`, backslashEscapes).isPlainFrom(0));
+    assert.match(new MaskedSql(text, backslashEscapes).mask, /^(.)_*\1 x$/);
+    assert.ok(new MaskedSql(text, backslashEscapes).isPlainFrom(0));
+    assert.ok(!new MaskedSql(`${text};`, backslashEscapes).isPlainFrom(0));
     const pieces = Object.assign(new Splitter(), { backslashEscapes }).push(Buffer.from(`${text};y;\n`));
     assert.deepEqual(
       Array.from(pieces, (piece) => piece.text),

@@ -20,7 +20,7 @@ export interface MemberSession {
  * Connects, runs `work` and always disconnects. Throws Retryable if `timeLimit` (ms) passes or `signal`
  * aborts first.
  */
-export async function onMember<T>(
+export async function withMemberSession<T>(
   target: Target,
   timeLimit: number,
   signal: AbortSignal | undefined,

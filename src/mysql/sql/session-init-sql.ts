@@ -52,7 +52,7 @@ const PREAMBLE = `${UNPRIVILEGED_PREAMBLE}, ${RESTRICTED}`;
  * Returns the SET statement that initializes a session of this user. Variables that need
  * SESSION_VARIABLES_ADMIN are included only for the operator's account and the pod's local account.
  */
-export const preambleFor = (user: string | undefined): string =>
+export const sessionInitSqlFor = (user: string | undefined): string =>
   user === OPERATOR_USER || user === 'mysql' ? PREAMBLE : UNPRIVILEGED_PREAMBLE;
 
 /**

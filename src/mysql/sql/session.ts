@@ -4,19 +4,19 @@ import { randomUUID } from 'node:crypto';
 import { Disconnected } from '../../errors.ts';
 import { isTooManyConnections, serverError, Unproven } from './classify-errors.ts';
 import {
-  type Done,
   Driver,
+  type DriverCallback,
   type DriverOptions,
   type DriverReply,
   type DriverStatement,
   loadDriver,
   type Mysql2,
 } from './driver.ts';
-import { killTagged, mustFinish, TAG_ATTRIBUTE } from './kill-abandoned.ts';
+import { killAbandonedSession, mustFinish, TAG_ATTRIBUTE } from './kill-abandoned.ts';
 import { type AdminLogin, logInAtConnectionLimit } from './log-in-at-connection-limit.ts';
 import type { Queryable, Row, Rows, Sql } from './queryable.ts';
 import { redacted } from './redact.ts';
-import { preambleFor, UNPRIVILEGED_PREAMBLE } from './session-init-sql.ts';
+import { sessionInitSqlFor, UNPRIVILEGED_PREAMBLE } from './session-init-sql.ts';
 
 export interface SessionOptions extends DriverOptions {
   /** The default timeout of each statement, in milliseconds. */
@@ -94,7 +94,7 @@ export class Session implements Sql, Queryable, Disposable {
       return logInAtConnectionLimit(options.admin(), (changes) => Session.login({ ...options, ...changes }));
     });
     try {
-      await session.results(preambleFor(options.user)).catch((error: unknown) => {
+      await session.results(sessionInitSqlFor(options.user)).catch((error: unknown) => {
         if (serverError(error) !== ER_SPECIFIC_ACCESS_DENIED) throw error;
         // Set only the variables that need no privilege. The user name suggested one of the operator's
         // accounts, but on a follower's source an unprivileged account may have the same name.
@@ -146,7 +146,7 @@ export class Session implements Sql, Queryable, Disposable {
     this.close();
   }
 
-  #within<Value>(timeout: number, sql: string, start: (done: Done<Value>) => void): Promise<Value> {
+  #within<Value>(timeout: number, sql: string, start: (done: DriverCallback<Value>) => void): Promise<Value> {
     if (this.#ended) return Promise.reject(this.#ended);
     return new Promise((resolve, reject) => {
       const expire = (): void => {
@@ -155,7 +155,7 @@ export class Session implements Sql, Queryable, Disposable {
       // Node runs timers before it reads sockets, and under a CPU limit the response may have arrived long
       // ago. setImmediate lets it be read first.
       const timer = timeout === NO_TIMEOUT ? undefined : setTimeout(() => setImmediate(expire), timeout);
-      const done: Done<Value> = (error, value) => {
+      const done: DriverCallback<Value> = (error, value) => {
         if (!this.#waiting.has(done)) return;
         if (error && !(error instanceof Disconnected) && serverError(error) === undefined)
           return this.#end(error.message, error);
@@ -188,7 +188,7 @@ export class Session implements Sql, Queryable, Disposable {
       signal: AbortSignal.timeout(KILL_TIMEOUT_MS),
     });
     killer.#killsAbandoned = false;
-    await killTagged(killer, this.#tag, this.#options.socketPath !== undefined);
+    await killAbandonedSession(killer, this.#tag, this.#options.socketPath !== undefined);
   }
 
   #end(why: string, cause?: Error): void {

@@ -3,9 +3,9 @@
  * status messages. It does no I/O.
  */
 import { fieldOf } from '../../api/spec-users.ts';
-import { andMore } from '../../util/abbreviate-list.ts';
+import { abbreviateList } from '../../util/abbreviate-list.ts';
 import type { WantedUser } from '../members-interface.ts';
-import { DEFAULT_CONNECTIONS, type Demand, divideQuota } from './divide-connection-quota.ts';
+import { DEFAULT_CONNECTIONS, divideQuota, type UserConnectionDemand } from './divide-connection-quota.ts';
 import type { NameOwnership } from './name-ownership.ts';
 import type { PlannedAccount } from './plan-types.ts';
 import type { TenantProblem, TenantRequest } from './tenants-interface.ts';
@@ -78,7 +78,7 @@ export class ConnectionQuota {
     return { user, warnings: [warning] };
   }
 
-  #demandOf(name: string, found: PlannedAccount | undefined): Demand | undefined {
+  #demandOf(name: string, found: PlannedAccount | undefined): UserConnectionDemand | undefined {
     const account = this.#stateOf(found);
     // Ignore the limit of an account that dates from a standby's initial copy, because later changes on the
     // source have not replicated.
@@ -91,7 +91,7 @@ export class ConnectionQuota {
     return { name, account, limit, asked: limit || DEFAULT_CONNECTIONS, sessions: 0 };
   }
 
-  #stateOf(account: PlannedAccount | undefined): Demand['account'] {
+  #stateOf(account: PlannedAccount | undefined): UserConnectionDemand['account'] {
     // An account without a record in the owners table counts as missing: its creation was interrupted, so it
     // has never worked.
     if (!account?.databases) return 'none';
@@ -107,7 +107,7 @@ export class ConnectionQuota {
     return {
       reason: 'QuotaExceeded',
       message:
-        `${fieldOf('users', user)}: ${effect}, because this namespace's ${this.#quota} connections are taken (${andMore(holders.slice(0, MAX_NAMED), holders.length)}).` +
+        `${fieldOf('users', user)}: ${effect}, because this namespace's ${this.#quota} connections are taken (${abbreviateList(holders.slice(0, MAX_NAMED), holders.length)}).` +
         " Lower a user's maxConnections, or ask the Mysql's owner to raise spec.sharing.perNamespace.maxConnections.",
     };
   }

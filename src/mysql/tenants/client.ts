@@ -5,7 +5,7 @@ import { ACCOUNTS_REPLY_LIMIT_BYTES } from '../accounts/apply-users-and-database
 import type { Access, Member } from '../members-interface.ts';
 import { toFailure } from '../sql/classify-errors.ts';
 import { connectionDetailsOf, type Target } from '../sql/connect.ts';
-import { type MemberSession, onMember } from '../sql/member-session.ts';
+import { type MemberSession, withMemberSession } from '../sql/member-session.ts';
 import { getLock } from '../sql/named-lock.ts';
 import { quoteText } from '../sql/quote.ts';
 import { endStaleSessions } from './count-and-kill-sessions.ts';
@@ -13,7 +13,7 @@ import { executeStep } from './execute-step.ts';
 import { awaitDiskSpace, hasStuckCommit } from './lock-and-space-checks.ts';
 import { planTenants } from './plan.ts';
 import { readState } from './read-server-state.ts';
-import { runPlan, withoutClaims } from './run-plan.ts';
+import { runPlan, withoutClaimSteps } from './run-plan.ts';
 import { withTableStats } from './table-stats.ts';
 import type { Tenants } from './tenants-interface.ts';
 
@@ -54,11 +54,11 @@ export function mysqlTenants(
       connectTimeout: BUDGET_MS + extraLoginMs,
       replyLimit: ACCOUNTS_REPLY_LIMIT_BYTES,
     };
-    return onMember(target, TIMEOUT_MS + extraLoginMs, signal, (session) => work(session, target)).catch(
-      (error: unknown) => {
-        throw toFailure(member.name, error);
-      },
-    );
+    return withMemberSession(target, TIMEOUT_MS + extraLoginMs, signal, (session) =>
+      work(session, target),
+    ).catch((error: unknown) => {
+      throw toFailure(member.name, error);
+    });
   }
   return {
     apply: (primary, access, wanted, mayWrite, signal) =>
@@ -75,7 +75,7 @@ export function mysqlTenants(
         const lacksTable = isLowOnSpace && state.owners.length === 0;
         const end = performance.now() + BUDGET_MS;
         const result = await runPlan(
-          mayWrite === true ? plan : withoutClaims(plan),
+          mayWrite === true ? plan : withoutClaimSteps(plan),
           async (step) => {
             if (isLowOnSpace) await awaitDiskSpace(session);
             await executeStep(step, { session, target, group: access.groupName });

@@ -5,7 +5,7 @@
 
 import { ownerKey, ownersByKey, readAccounts, readOwners } from '../accounts/tenant-owners-table.ts';
 import { USER_SESSIONS } from '../sessions/filters.ts';
-import { endMatching, killSession } from '../sessions/kill.ts';
+import { killMatchingSessions, killSession } from '../sessions/kill.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
 import type { ExtraSessionsToEnd } from './tenants-interface.ts';
@@ -24,7 +24,7 @@ export async function countSessions({ server }: MemberSession): Promise<Readonly
 }
 
 export async function endSessionsOf(session: MemberSession, user: string): Promise<void> {
-  await endMatching(session.server, `${USER_SESSIONS} AND PROCESSLIST_USER = ${quoteText(user)}`);
+  await killMatchingSessions(session.server, `${USER_SESSIONS} AND PROCESSLIST_USER = ${quoteText(user)}`);
 }
 
 export async function endStaleSessions(

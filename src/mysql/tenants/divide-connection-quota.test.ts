@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Random, SEED } from '../../../test/support/random.ts';
-import { type Demand, divideQuota } from './divide-connection-quota.ts';
+import { divideQuota, type UserConnectionDemand } from './divide-connection-quota.ts';
 
 const sum = (numbers: Iterable<number>) => [...numbers].reduce((all, one) => all + one, 0);
 
-function drawDemand(random: Random, name: string): Demand {
+function drawDemand(random: Random, name: string): UserConnectionDemand {
   const account = random.pick(['live', 'live', 'copied', 'locked', 'none'] as const);
   return {
     name,
@@ -23,7 +23,7 @@ function* cases() {
     const demands = Array.from({ length: 1 + random.below(6) }, (_, at) => drawDemand(random, `u${at}`));
     const working = demands.filter(({ account }) => account === 'live' || account === 'copied');
     const shares = divideQuota(quota, demands);
-    const shareOf = ({ name }: Demand) => shares.get(name) ?? assert.fail();
+    const shareOf = ({ name }: UserConnectionDemand) => shares.get(name) ?? assert.fail();
     yield { random, quota, demands, working, shares, shareOf, shown: JSON.stringify([quota, demands]) };
   }
 }
@@ -36,8 +36,8 @@ test('the shares fit the quota, except that each working account has a connectio
 });
 
 test('working accounts keep their limits if those fit, and else room for their sessions if those fit', () => {
-  const limitOf = ({ asked = Infinity, limit }: Demand) => Math.min(asked, limit || Infinity);
-  const sessionsOf = (one: Demand) => Math.min(limitOf(one), one.sessions || 1);
+  const limitOf = ({ asked = Infinity, limit }: UserConnectionDemand) => Math.min(asked, limit || Infinity);
+  const sessionsOf = (one: UserConnectionDemand) => Math.min(limitOf(one), one.sessions || 1);
   for (const { quota, working, shareOf, shown } of cases()) {
     const kept = [limitOf, sessionsOf].find((need) => sum(working.map(need)) <= quota);
     for (const one of working) assert.ok(shareOf(one) >= (kept?.(one) ?? 1), shown);
@@ -47,7 +47,7 @@ test('working accounts keep their limits if those fit, and else room for their s
 test('shares that the server has do not change when sessions come and go', () => {
   for (const { random, quota, demands, shares, shareOf, shown } of cases()) {
     const applied = demands.map(
-      (one): Demand =>
+      (one): UserConnectionDemand =>
         shareOf(one) > 0 ? { ...one, account: 'live', limit: shareOf(one), sessions: random.below(30) } : one,
     );
     assert.deepEqual(divideQuota(quota, applied), shares, shown);

@@ -9,7 +9,7 @@ export const DEFAULT_CONNECTIONS = 10;
 /** The highest `maxConnections` that the CRD admits. */
 const MAX_CONNECTIONS = 100_000;
 
-export interface Demand {
+export interface UserConnectionDemand {
   readonly name: string;
   /** The user's `maxConnections`. */
   readonly asked: number | undefined;
@@ -24,14 +24,15 @@ export interface Demand {
 }
 
 /** Returns the connection limit that a user gets if the quota suffices for all users. */
-const fullShare = ({ asked, limit, sessions }: Demand): number =>
+const fullShare = ({ asked, limit, sessions }: UserConnectionDemand): number =>
   asked ?? Math.max(DEFAULT_CONNECTIONS, limit || sessions);
 
 /**
  * Returns the connections that a user both wants and already has: its desired limit, capped at the account's
  * current limit.
  */
-const heldShare = (demand: Demand): number => Math.min(fullShare(demand), demand.limit || Infinity);
+const heldShare = (demand: UserConnectionDemand): number =>
+  Math.min(fullShare(demand), demand.limit || Infinity);
 
 /**
  * Divides a namespace's connection quota, and returns each user's limit by name, with 0 if nothing is left
@@ -39,16 +40,23 @@ const heldShare = (demand: Demand): number => Math.min(fullShare(demand), demand
  * open sessions. `demands` must list the users of the oldest MysqlDatabase first. `reserved` connections are
  * withheld from new users and from increases.
  */
-export function divideQuota(quota: number, demands: readonly Demand[], reserved = 0): Map<string, number> {
+export function divideQuota(
+  quota: number,
+  demands: readonly UserConnectionDemand[],
+  reserved = 0,
+): Map<string, number> {
   const working = demands.filter(({ account }) => account === 'live' || account === 'copied');
   // A working account keeps one connection even beyond the quota, because less would lock it out.
   const shares = new Map(demands.map((one) => [one.name, working.includes(one) ? 1 : 0]));
-  const shareOf = ({ name }: Demand): number => shares.get(name) ?? 0;
+  const shareOf = ({ name }: UserConnectionDemand): number => shares.get(name) ?? 0;
   let left = quota - working.length;
 
   /** Raises the users' shares towards their targets, in equal parts if the quota does not suffice for all. */
-  function raise(users: readonly Demand[], target: (user: Demand) => number): void {
-    const lack = (user: Demand): number => target(user) - shareOf(user);
+  function raise(
+    users: readonly UserConnectionDemand[],
+    target: (user: UserConnectionDemand) => number,
+  ): void {
+    const lack = (user: UserConnectionDemand): number => target(user) - shareOf(user);
     for (const [index, user] of users.toSorted((a, b) => lack(a) - lack(b)).entries()) {
       const more = Math.max(0, Math.min(lack(user), Math.ceil(left / (users.length - index))));
       shares.set(user.name, shareOf(user) + more);

@@ -3,7 +3,13 @@
 import { acceptsPassword, logIn } from '../accounts/check-login.ts';
 import { createIfMissing } from '../accounts/database-ddl.ts';
 import { writeIncarnation } from '../accounts/database-incarnations.ts';
-import { grantsWith, ignoreMissingGrant, schemaPattern, setGrants, setLimit } from '../accounts/grants.ts';
+import {
+  ignoreMissingGrant,
+  schemaPattern,
+  setConnectionLimit,
+  setGrants,
+  unionOfGrants,
+} from '../accounts/grants.ts';
 import { setPassword } from '../accounts/set-password.ts';
 import {
   type AccountRecord,
@@ -137,7 +143,7 @@ async function setAccount(
     await session.server.query(
       `CREATE USER ${account.name}@'%' IDENTIFIED BY ${quoteText(login.password)} ${TENANT_ATTRIBUTE}`,
     );
-  if (live || user.maxConnections) await setLimit(account, user.maxConnections);
+  if (live || user.maxConnections) await setConnectionLimit(account, user.maxConnections);
   const isRotated =
     live && (await setPassword(session, { ...login, retainsOld, admits: () => acceptsPassword(login) }));
   const access = { database, pattern: account.grantSchema(database), grants: user.grants };
@@ -152,7 +158,7 @@ async function setAccount(
         ? one
         : { database: one.database, pattern: one.pattern, grants: one.grants },
     );
-  const grants = grantsWith(before?.grants ?? [], user.grants);
+  const grants = unionOfGrants(before?.grants ?? [], user.grants);
   await writeRecord(session, user.name, { group, databases: [...others, { ...access, grants }] });
   await setGrants(account, user.grants, before?.grants ?? []);
   const after = await readAccount(session, user.name);

@@ -6,8 +6,8 @@
 import { DatabaseLocked, dropDatabase } from '../accounts/database-ddl.ts';
 import { OWNERS } from '../accounts/tenant-owners-table.ts';
 import { describeHolder, holderIn } from '../activity/describe-lock-holders.ts';
-import { readLastingLocks } from '../locks/long-held.ts';
-import { committing } from '../report/find-write-blocker.ts';
+import { readLongHeldLocks } from '../locks/long-held.ts';
+import { countCommittingSql } from '../report/find-write-blocker.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 
 /**
@@ -21,7 +21,7 @@ export async function dropUnlessInUse(session: MemberSession, database: string):
     await dropDatabase(session, database);
   } catch (error) {
     if (!(error instanceof DatabaseLocked)) throw error;
-    const holder = holderIn(database, await readLastingLocks(session.server));
+    const holder = holderIn(database, await readLongHeldLocks(session.server));
     if (!holder) throw new InUse(`The drop was blocked by a lock in ${database}, and is tried again.`);
     throw new InUse(
       holder === 'xa'
@@ -35,7 +35,7 @@ const STUCK_COMMIT_SECONDS = 2;
 
 export async function hasStuckCommit({ server }: MemberSession): Promise<boolean> {
   const [row] = await server.rows(
-    `SELECT ${committing(STUCK_COMMIT_SECONDS)} AS stuck FROM performance_schema.threads`,
+    `SELECT ${countCommittingSql(STUCK_COMMIT_SECONDS)} AS stuck FROM performance_schema.threads`,
   );
   return Number(row?.stuck) > 0;
 }

@@ -5,9 +5,9 @@
 import { fieldOf } from '../../api/spec-users.ts';
 import {
   describeObjects,
-  endangered,
   isInDatabase,
   mayRun,
+  objectsAtRiskFromGrantChange,
   REDEFINE_ADVICE,
   type StoredObjects,
 } from '../accounts/definers.ts';
@@ -163,7 +163,7 @@ export class AccountPlanner {
     const elsewhere = (this.#mentions.get(`${name}@%`) ?? []).filter(
       (one) => this.#isInOwnNamespace(name, one) || !one.lacks,
     );
-    return endangered([...this.#definedBy(name), ...elsewhere], before, after);
+    return objectsAtRiskFromGrantChange([...this.#definedBy(name), ...elsewhere], before, after);
   }
 
   /**

@@ -1,6 +1,6 @@
 /** Reads the server state that the tenant planner needs: owners, accounts, databases and stored objects. */
 
-import { type GrantChange, readMentions } from '../accounts/cross-database-references.ts';
+import { type GrantChange, readCrossDatabaseReferences } from '../accounts/cross-database-references.ts';
 import { readIncarnations } from '../accounts/database-incarnations.ts';
 import { readStoredObjects, type StoredObjects } from '../accounts/definers.ts';
 import { readAccounts, readOwners } from '../accounts/tenant-owners-table.ts';
@@ -35,7 +35,7 @@ export async function readState(
     databases: (await session.server.rows('SHOW DATABASES')).map((row) => String(row.Database)),
     incarnations: await readIncarnations(session),
     stored,
-    mentions: await readMentions(session.server, grantChanges(wanted, accounts, stored)),
+    mentions: await readCrossDatabaseReferences(session.server, grantChanges(wanted, accounts, stored)),
   };
 }
 

@@ -1,5 +1,5 @@
 /** Executes a tenant plan, in such a way that one request's failure does not hold up the others. */
-import { shorten } from '../../util/truncate-text.ts';
+import { truncateText } from '../../util/truncate-text.ts';
 import { TRANSIENT_ERRORS } from '../accounts/apply-users-and-databases.ts';
 import { serverError } from '../sql/classify-errors.ts';
 import { InUse } from './lock-and-space-checks.ts';
@@ -11,7 +11,7 @@ import type { TenantOutcome, TenantProblem, TenantsResult } from './tenants-inte
  * user. Only a later drop needs that record, so a MysqlDatabase can be Ready without it while the server
  * takes no writes.
  */
-export function withoutClaims({ first, requests }: TenantPlan): TenantPlan {
+export function withoutClaimSteps({ first, requests }: TenantPlan): TenantPlan {
   const without = (steps: readonly TenantStep[]) => steps.filter((step) => step.do !== 'claim');
   return { first: without(first), requests: requests.map((one) => ({ ...one, steps: without(one.steps) })) };
 }
@@ -91,5 +91,5 @@ function problemOf(step: TenantStep, error: unknown): TenantProblem {
   if (code === undefined) throw error;
   const field = step.do === 'setUser' ? `spec.users[${step.user.name}]` : 'spec';
   const reason = TRANSIENT_ERRORS.has(code) ? 'Pending' : 'Refused';
-  return { reason, message: `${field}: ${shorten((error as Error).message, 500)}` };
+  return { reason, message: `${field}: ${truncateText((error as Error).message, 500)}` };
 }

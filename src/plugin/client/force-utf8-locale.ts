@@ -7,7 +7,7 @@
 /**
  * Wraps a command in a shell that sets a UTF-8 locale if needed, and warns if the image lacks that locale.
  */
-export const inUtf8 = (command: readonly string[], locale = 'C.UTF-8'): readonly string[] => [
+export const withUtf8Locale = (command: readonly string[], locale = 'C.UTF-8'): readonly string[] => [
   'bash',
   '--norc',
   '-c',

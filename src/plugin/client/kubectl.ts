@@ -4,7 +4,7 @@
  */
 import { spawn } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
-import { inUtf8 } from './force-utf8-locale.ts';
+import { withUtf8Locale } from './force-utf8-locale.ts';
 
 /** An error that the user can fix. The plugin prints its message without a stack trace. */
 export class CommandError extends Error {
@@ -186,7 +186,7 @@ export class Kubectl {
    * Resolves with its exit code.
    */
   attached(pod: string, command: readonly string[]): Promise<number> {
-    const [input, whole] = process.stdin.isTTY ? ['-it', inUtf8(command)] : ['-i', command];
+    const [input, whole] = process.stdin.isTTY ? ['-it', withUtf8Locale(command)] : ['-i', command];
     const args = ['exec', input, pod, '-c', 'mysqld', '--', ...whole];
     return new Promise((resolve, reject) => {
       const child = spawn('kubectl', [...this.#options, ...args], { stdio: 'inherit' });

@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from '../../../test/support/property.ts';
-import { Queue, type Slot, type Waiter, type Work } from './fair-wait-queue.ts';
-import { type Holding, mustYield, type PoolDemand, toRelease } from './reclaim-policy.ts';
+import { type ConnectionPurpose, Queue, type Slot, type Waiter } from './fair-wait-queue.ts';
+import { type ConnectionHolder, holdersToReclaim, mustYield, type PoolDemand } from './reclaim-policy.ts';
 
-const waiter = (account: string, since: number, work: Work = 'any'): Waiter => ({ account, since, work });
+const waiter = (account: string, since: number, work: ConnectionPurpose = 'any'): Waiter => ({
+  account,
+  since,
+  work,
+});
 
 function granted(queue: Queue<Waiter>, now: number) {
   const all: [Waiter, Slot][] = [];
@@ -15,7 +19,7 @@ function granted(queue: Queue<Waiter>, now: number) {
 test('no history gives out more slots than the pool or an account has, and every waiter is served in the end', () => {
   const step = fc.tuple(
     fc.constantFrom('a', 'b', 'limited'),
-    fc.constantFrom<Work>('login', 'control', 'any'),
+    fc.constantFrom<ConnectionPurpose>('login', 'control', 'any'),
     fc.option(fc.nat(), { freq: 2 }),
   );
   fc.assert(
@@ -74,7 +78,7 @@ test('the last slot is for brief work that has waited a little', () => {
   assert.deepEqual([queue.promote(slot), slot.isReserved, granted(queue, 200)], [true, false, []]);
 });
 
-const holder = (idleSince: number | undefined, more: Partial<Holding> = {}): Holding => ({
+const holder = (idleSince: number | undefined, more: Partial<ConnectionHolder> = {}): ConnectionHolder => ({
   slot: { account: 'a', isReserved: false },
   since: 0,
   idleSince,
@@ -99,8 +103,8 @@ test('only as many idle clients lose their connection as wait, the longest idle 
     holder(0, { pin: () => 'lock' }),
     holder(200, { expectsFoundRows: true }),
   ];
-  const idleSince = (one: PoolDemand, now = 1_000, more: Holding[] = []) =>
-    toRelease([...all, ...more], one, now).map((one) => one.idleSince);
+  const idleSince = (one: PoolDemand, now = 1_000, more: ConnectionHolder[] = []) =>
+    holdersToReclaim([...all, ...more], one, now).map((one) => one.idleSince);
   assert.deepEqual(idleSince(need(0)), []);
   assert.deepEqual(idleSince(need(1)), [100]);
   assert.deepEqual(idleSince(need(1), 1_000, [holder(undefined, { isReleasing: true })]), []);
@@ -112,7 +116,7 @@ test('only as many idle clients lose their connection as wait, the longest idle 
 test('a client with short pauses gets the time for another one', () => {
   const all = [0, 20, 3_000].map((lastPauseMs) => holder(0, { lastPauseMs }));
   const released = (one: PoolDemand, now: number) =>
-    toRelease(all, one, now).map(({ lastPauseMs }) => lastPauseMs);
+    holdersToReclaim(all, one, now).map(({ lastPauseMs }) => lastPauseMs);
   assert.deepEqual(
     [released(need(3), 30), released(need(3), 50), released(need(0, true), 10)],
     [

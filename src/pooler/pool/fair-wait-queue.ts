@@ -8,12 +8,12 @@ import type { WaitCause } from '../../api/pooler-report.ts';
  * What a client needs a server connection for. `control` is a short statement with which a driver sets up its
  * session or cancels a query.
  */
-export type Work = 'login' | 'control' | 'any';
+export type ConnectionPurpose = 'login' | 'control' | 'any';
 
 export interface Waiter {
   readonly account: string;
   readonly since: number;
-  readonly work: Work;
+  readonly work: ConnectionPurpose;
 }
 
 export interface Slot {

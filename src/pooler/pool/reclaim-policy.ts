@@ -5,7 +5,7 @@
 import type { PinReason } from '../../api/pooler-report.ts';
 import type { Slot } from './fair-wait-queue.ts';
 
-export interface Holding {
+export interface ConnectionHolder {
   readonly slot: Slot;
   readonly since: number;
   /**
@@ -41,7 +41,7 @@ const TIME_SLICE_MS = 50;
  * gets more time, because it will probably send more soon and would otherwise cost a handover for each
  * statement.
  */
-function minIdleMs({ expectsFoundRows, lastPauseMs }: Holding, { isPaused }: PoolDemand): number {
+function minIdleMs({ expectsFoundRows, lastPauseMs }: ConnectionHolder, { isPaused }: PoolDemand): number {
   if (expectsFoundRows) return FOUND_ROWS_IDLE_MS;
   return isPaused || lastPauseMs >= TIME_SLICE_MS
     ? MIN_IDLE_MS
@@ -49,7 +49,11 @@ function minIdleMs({ expectsFoundRows, lastPauseMs }: Holding, { isPaused }: Poo
 }
 
 /** Returns the idle clients whose connections the pool should try to reclaim now, the longest idle first. */
-export function toRelease<H extends Holding>(holders: Iterable<H>, need: PoolDemand, now: number): H[] {
+export function holdersToReclaim<H extends ConnectionHolder>(
+  holders: Iterable<H>,
+  need: PoolDemand,
+  now: number,
+): H[] {
   const all = [...holders];
   const idleFor = ({ idleSince }: H): number => (idleSince === undefined ? -1 : now - idleSince);
   const candidates = all
@@ -71,7 +75,12 @@ export function toRelease<H extends Holding>(holders: Iterable<H>, need: PoolDem
  * paused, its time slice is over while others wait, or it holds the connection reserved for control
  * statements such as KILL and `isControl` is false. A session that cannot move never has to yield.
  */
-export function mustYield(holder: Holding, isControl: boolean, need: PoolDemand, now: number): boolean {
+export function mustYield(
+  holder: ConnectionHolder,
+  isControl: boolean,
+  need: PoolDemand,
+  now: number,
+): boolean {
   const outgrowsSlot = holder.slot.isReserved && !isControl;
   const isTurnOver = now - holder.since >= TIME_SLICE_MS && need.demandFor(holder.slot) > 0;
   return (need.isPaused || outgrowsSlot || isTurnOver) && !holder.pin(now, need.isPaused);
@@ -82,5 +91,5 @@ export function mustYield(holder: Holding, isControl: boolean, need: PoolDemand,
  * connection. Other state that ties a client to its connection, such as a user variable, may never end, so
  * waiting would be futile.
  */
-export const delaysSwitch = (holder: Holding, now: number): boolean =>
+export const delaysSwitchover = (holder: ConnectionHolder, now: number): boolean =>
   (holder.pin(now) ?? 'transaction') === 'transaction';

@@ -3,7 +3,7 @@
  * with one character for each byte.
  */
 import { constants, hash, type KeyObject, privateDecrypt } from 'node:crypto';
-import { EMPTY, ProtocolError, Reader, raw, terminated } from './bytes.ts';
+import { EMPTY, nulTerminatedString, ProtocolError, Reader, raw } from './bytes.ts';
 
 export const CACHING_SHA2 = 'caching_sha2_password';
 
@@ -24,7 +24,7 @@ const xor = (bytes: Buffer, mask: Buffer): Buffer =>
  * password, so the connection must use TLS.
  */
 export function authResponseFor(plugin: string, nonce: Buffer, password: string): Buffer {
-  if (plugin === 'sha256_password' || plugin === 'mysql_clear_password') return terminated(password);
+  if (plugin === 'sha256_password' || plugin === 'mysql_clear_password') return nulTerminatedString(password);
   if (plugin !== CACHING_SHA2 && plugin !== 'mysql_native_password')
     throw new ProtocolError(`the authentication plugin ${plugin} is not supported`);
   if (!password) return EMPTY;

@@ -79,10 +79,10 @@ export function int(size: number, value: number): Buffer {
 
 export const raw = (text: string): Buffer => Buffer.from(text, 'latin1');
 
-export const terminated = (text: string): Buffer => raw(`${text}\0`);
+export const nulTerminatedString = (text: string): Buffer => raw(`${text}\0`);
 
 /** Encodes bytes as a length-encoded string. They must be shorter than 16 MiB. */
-export const counted = (bytes: Buffer): Buffer =>
+export const lengthEncodedString = (bytes: Buffer): Buffer =>
   Buffer.concat([
     bytes.length < 0xfb
       ? int(1, bytes.length)

@@ -1,13 +1,13 @@
 /** Parses and builds the payloads of MySQL commands, as far as the pooler needs them. */
 import { int, ProtocolError, Reader, raw } from './bytes.ts';
 import { CLIENT, COM } from './constants.ts';
-import type { Shape } from './response-stream-parser.ts';
+import type { ResponseKind } from './response-stream-parser.ts';
 
 /**
  * The kind of response to expect for each command that the pooler forwards. The commands for replication and
  * clone are absent, and so are refused.
  */
-export const SHAPES: ReadonlyMap<number, Shape> = new Map<number, Shape>([
+export const SHAPES: ReadonlyMap<number, ResponseKind> = new Map<number, ResponseKind>([
   [COM.QUERY, 'result'],
   [COM.EXECUTE, 'result'],
   [COM.PREPARE, 'prepared'],
@@ -75,7 +75,7 @@ function readTypes(reader: Reader, count: number, hasNames: boolean): number[] {
  * The parameter types in a COM_STMT_EXECUTE. A client sends them only when they change, so they may be
  * absent.
  */
-export interface Binding {
+export interface ExecuteParameterTypes {
   /** The offset in the payload of the flag byte that says whether parameter types follow. */
   readonly flagAt: number;
   readonly types: Buffer | undefined;
@@ -87,11 +87,11 @@ const HAS_PARAMETER_COUNT = 0x08;
  * Finds the parameter types in a COM_STMT_EXECUTE. Returns `none` if the command has no parameters, and
  * undefined if they cannot be parsed.
  */
-export const bindingIn = (
+export const findParameterTypes = (
   payload: Buffer,
   parameters: number,
   capabilities: number,
-): Binding | 'none' | undefined =>
+): ExecuteParameterTypes | 'none' | undefined =>
   unlessMalformed(() => {
     const reader = new Reader(payload, 5);
     const flags = reader.int(1);
@@ -106,7 +106,7 @@ export const bindingIn = (
     return { flagAt, types: payload.subarray(flagAt + 1, reader.at) };
   });
 
-export const withTypes = (payload: Buffer, flagAt: number, types: Buffer): Buffer =>
+export const withParameterTypes = (payload: Buffer, flagAt: number, types: Buffer): Buffer =>
   Buffer.concat([payload.subarray(0, flagAt), int(1, 1), types, payload.subarray(flagAt + 1)]);
 
 /**

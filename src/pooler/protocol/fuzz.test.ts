@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from '../../../test/support/property.ts';
-import { counted, EMPTY, int, ProtocolError, packet, raw } from './bytes.ts';
-import { bindingIn, sqlIn } from './commands.ts';
+import { EMPTY, int, lengthEncodedString, ProtocolError, packet, raw } from './bytes.ts';
+import { findParameterTypes, sqlIn } from './commands.ts';
 import { CLIENT, FULL_PACKET_BYTES, STATUS, SUPPORTED } from './constants.ts';
 import {
   changeUserPayload,
@@ -26,7 +26,7 @@ import {
   plainOk,
   SqlError,
 } from './ok-error-and-row-packets.ts';
-import { Response, type Shape } from './response-stream-parser.ts';
+import { type ResponseKind, ResponseStreamParser } from './response-stream-parser.ts';
 
 const RUNS = { numRuns: 1_000 };
 const bytes = (maxLength: number, minLength = 0) =>
@@ -54,7 +54,7 @@ const TRACKED = {
   kind: 0,
   subject: 'a',
   value: 'b',
-  bytes: Buffer.concat([int(1, 0), counted(raw('\x01a\x01b'))]),
+  bytes: Buffer.concat([int(1, 0), lengthEncodedString(raw('\x01a\x01b'))]),
 };
 const WITH_CHANGES = okPayload({
   head: Buffer.alloc(3),
@@ -115,7 +115,7 @@ test('any bytes are parsed or refused as a protocol error', () => {
       orRefused(() => parseChangeUser(payload, LOGIN));
       // These parsers must not throw, because it is the server that rejects a malformed command.
       sqlIn(payload, SUPPORTED);
-      for (const capabilities of [0, SUPPORTED]) bindingIn(payload, parameters, capabilities);
+      for (const capabilities of [0, SUPPORTED]) findParameterTypes(payload, parameters, capabilities);
     }),
     RUNS,
   );
@@ -127,7 +127,7 @@ test('the SQL of a query begins after its attributes', () => {
   assert.equal(sqlIn(raw('\x03SELECT 1'), 0), 'SELECT 1');
 });
 
-const row = bytes(30).map(counted);
+const row = bytes(30).map(lengthEncodedString);
 const ERROR = new SqlError(1064, '42000', 'no').payload;
 
 function result(hasEof: boolean, columns: number, rows: readonly Buffer[], status: number): Buffer[] {
@@ -162,7 +162,7 @@ const response = fc
     };
   });
 
-function fed(parser: Response, sent: Buffer, sizes: readonly number[]) {
+function fed(parser: ResponseStreamParser, sent: Buffer, sizes: readonly number[]) {
   const out: Buffer[] = [];
   let unread = EMPTY;
   let at = 0;
@@ -180,7 +180,7 @@ const sizes = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1, maxLengt
 test('a response passes whole and ends at its last byte, however it is cut into pieces', () => {
   fc.assert(
     fc.property(response, sizes, bytes(9), ({ hasEof, fails, sent }, sizes, next) => {
-      const parser = new Response('result', hasEof ? 0 : CLIENT.DEPRECATE_EOF, {});
+      const parser = new ResponseStreamParser('result', hasEof ? 0 : CLIENT.DEPRECATE_EOF, {});
       const { passed, unread } = fed(parser, Buffer.concat([sent, next]), sizes);
       assert.deepEqual(
         [passed, unread, parser.isDone, parser.error?.errno],
@@ -192,11 +192,11 @@ test('a response passes whole and ends at its last byte, however it is cut into 
 });
 
 test('a damaged response ends, waits for more, or is refused', () => {
-  const shape = fc.constantFrom<Shape>('result', 'rows', 'prepared', 'text');
+  const shape = fc.constantFrom<ResponseKind>('result', 'rows', 'prepared', 'text');
   fc.assert(
     fc.property(damaged(response.map(({ sent }) => sent)), shape, sizes, (sent, shape, sizes) => {
       for (const capabilities of [0, SUPPORTED])
-        orRefused(() => fed(new Response(shape, capabilities, {}), sent, sizes));
+        orRefused(() => fed(new ResponseStreamParser(shape, capabilities, {}), sent, sizes));
     }),
     RUNS,
   );
@@ -206,12 +206,12 @@ test('a row of 16 MB is no end of the result, whatever its parts begin with', ()
   const [count, column, , eof] = result(false, 1, [EMPTY], 0).map((payload) => packet(1, payload));
   const parts = [packet(3, Buffer.alloc(FULL_PACKET_BYTES, 0xfe)), packet(4, Buffer.alloc(5, 0xff))];
   const sent = Buffer.concat([count, column, ...parts, eof].map((one) => one ?? assert.fail()));
-  const parser = new Response('result', CLIENT.DEPRECATE_EOF, {});
+  const parser = new ResponseStreamParser('result', CLIENT.DEPRECATE_EOF, {});
   assert.ok(fed(parser, sent, [1_000_003]).passed.equals(sent));
   assert.deepEqual([parser.isDone, parser.error], [true, undefined]);
 });
 
 test('a client that has not asked for trackers gets an OK without them', () => {
-  const parser = new Response('result', 0, { shown: (ok) => ({ ...ok, changes: [] }) });
+  const parser = new ResponseStreamParser('result', 0, { shown: (ok) => ({ ...ok, changes: [] }) });
   assert.deepEqual(fed(parser, packet(1, WITH_CHANGES), [3]).passed, packet(1, okPayload(plainOk(0))));
 });

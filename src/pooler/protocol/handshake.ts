@@ -1,5 +1,5 @@
 /** Parses and builds the packets of MySQL's connection phase, for both the client's and the server's side. */
-import { counted, EMPTY, int, ProtocolError, Reader, raw, terminated } from './bytes.ts';
+import { EMPTY, int, lengthEncodedString, nulTerminatedString, ProtocolError, Reader, raw } from './bytes.ts';
 import { CLIENT, COM, FIRST_BYTE } from './constants.ts';
 
 const PROTOCOL_VERSION = 10;
@@ -60,7 +60,7 @@ export function parseGreeting(payload: Buffer): Greeting {
 export const greetingPayload = (greeting: Greeting): Buffer =>
   Buffer.concat([
     int(1, PROTOCOL_VERSION),
-    terminated(greeting.version),
+    nulTerminatedString(greeting.version),
     int(4, greeting.id),
     greeting.nonce.subarray(0, 8),
     int(1, 0),
@@ -72,7 +72,7 @@ export const greetingPayload = (greeting: Greeting): Buffer =>
     Buffer.alloc(10),
     greeting.nonce.subarray(8),
     int(1, 0),
-    terminated(greeting.plugin),
+    nulTerminatedString(greeting.plugin),
   ]);
 
 /**
@@ -130,29 +130,29 @@ export const tlsRequest = ({ capabilities, collation }: Login): Buffer =>
 export const loginPayload = (login: Login, { plugin, authResponse }: Proof): Buffer =>
   Buffer.concat([
     tlsRequest(login),
-    terminated(login.user),
-    counted(authResponse),
-    terminated(login.database),
-    terminated(plugin),
-    counted(login.attributes),
+    nulTerminatedString(login.user),
+    lengthEncodedString(authResponse),
+    nulTerminatedString(login.database),
+    nulTerminatedString(plugin),
+    lengthEncodedString(login.attributes),
   ]);
 
 export const changeUserPayload = (login: Login, { plugin, authResponse }: Proof): Buffer =>
   Buffer.concat([
     int(1, COM.CHANGE_USER),
-    terminated(login.user),
-    counted(authResponse),
-    terminated(login.database),
+    nulTerminatedString(login.user),
+    lengthEncodedString(authResponse),
+    nulTerminatedString(login.database),
     int(2, login.collation),
-    terminated(plugin),
-    counted(login.attributes),
+    nulTerminatedString(plugin),
+    lengthEncodedString(login.attributes),
   ]);
 
 export const attribute = (name: string, value: string): Buffer =>
-  Buffer.concat([counted(raw(name)), counted(raw(value))]);
+  Buffer.concat([lengthEncodedString(raw(name)), lengthEncodedString(raw(value))]);
 
 export const authSwitchPayload = (plugin: string, nonce: Buffer): Buffer =>
-  Buffer.concat([int(1, FIRST_BYTE.EOF), terminated(plugin), nonce, int(1, 0)]);
+  Buffer.concat([int(1, FIRST_BYTE.EOF), nulTerminatedString(plugin), nonce, int(1, 0)]);
 
 export function parseAuthSwitch(payload: Buffer): { plugin: string; nonce: Buffer } {
   const reader = new Reader(payload, 1);

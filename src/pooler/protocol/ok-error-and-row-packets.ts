@@ -1,5 +1,5 @@
 /** Parses and builds OK and error packets, and parses EOF packets and rows of the text protocol. */
-import { counted, EMPTY, int, Reader, raw } from './bytes.ts';
+import { EMPTY, int, lengthEncodedString, Reader, raw } from './bytes.ts';
 import { FIRST_BYTE, FULL_PACKET_BYTES, HEADER_BYTES, STATUS, TRACKED } from './constants.ts';
 
 /** A MySQL error packet, either received from the server or created by the pooler. */
@@ -35,7 +35,7 @@ export function parseError(payload: Buffer): SqlError {
 }
 
 /** One change of session state, as a session tracker reports it in an OK packet. */
-export interface Change {
+export interface SessionStateChange {
   readonly kind: number;
   /** The first field of the tracker's data: a variable's name, a schema name, or the transaction state. */
   readonly subject: string;
@@ -47,14 +47,14 @@ export interface Change {
 /**
  * The OK or EOF packet that ends a result. An EOF packet has no session tracker data, so it lacks `changes`.
  */
-export interface Ending {
+export interface ResultEndPacket {
   readonly status: number;
   readonly warnings: number;
-  readonly changes?: readonly Change[];
+  readonly changes?: readonly SessionStateChange[];
 }
 
-export interface Ok extends Ending {
-  readonly changes: readonly Change[];
+export interface Ok extends ResultEndPacket {
+  readonly changes: readonly SessionStateChange[];
   /**
    * The raw bytes before the status flags: the packet's first byte, the affected rows and the last insert id.
    */
@@ -85,8 +85,8 @@ export function parseOk(payload: Buffer): Ok {
   return { head, status, warnings, info, changes };
 }
 
-function parseChanges(all: Buffer): Change[] {
-  const changes: Change[] = [];
+function parseChanges(all: Buffer): SessionStateChange[] {
+  const changes: SessionStateChange[] = [];
   for (const reader = new Reader(all); !reader.isAtEnd; ) {
     const from = reader.at;
     const kind = reader.int(1);
@@ -105,8 +105,8 @@ export function okPayload({ head, status, warnings, info, changes }: Ok): Buffer
   return Buffer.concat([
     head,
     int(4, warnings * 0x1_0000 + flags),
-    hasChanges || info.length > 0 ? counted(info) : EMPTY,
-    hasChanges ? counted(Buffer.concat(changes.map(({ bytes }) => bytes))) : EMPTY,
+    hasChanges || info.length > 0 ? lengthEncodedString(info) : EMPTY,
+    hasChanges ? lengthEncodedString(Buffer.concat(changes.map(({ bytes }) => bytes))) : EMPTY,
   ]);
 }
 
@@ -119,7 +119,7 @@ export const plainOk = (status: number, warnings = 0): Ok => ({
   changes: [],
 });
 
-export function parseEof(payload: Buffer): Ending {
+export function parseEof(payload: Buffer): ResultEndPacket {
   const reader = new Reader(payload, 1);
   return { warnings: reader.int(2), status: reader.int(2) };
 }

@@ -5,12 +5,12 @@
 import { packet, Reader } from './bytes.ts';
 import { CLIENT, FIRST_BYTE, FULL_PACKET_BYTES, HEADER_BYTES, STATUS } from './constants.ts';
 import {
-  type Ending,
   type Ok,
   okPayload,
   parseEof,
   parseError,
   parseOk,
+  type ResultEndPacket,
   type SqlError,
 } from './ok-error-and-row-packets.ts';
 
@@ -18,12 +18,12 @@ import {
  * The kind of response that a command gets. `result` is an OK packet or a result set, `rows` is a series of
  * packets up to an EOF, `prepared` is the response to COM_STMT_PREPARE, and `text` is a single packet.
  */
-export type Shape = 'result' | 'rows' | 'prepared' | 'text';
-type Phase = Shape | 'columns' | 'columns-end' | 'definitions' | 'done';
+export type ResponseKind = 'result' | 'rows' | 'prepared' | 'text';
+type Phase = ResponseKind | 'columns' | 'columns-end' | 'definitions' | 'done';
 
 export interface Listener {
   /** Called with the OK or EOF packet that ends each statement of the command. */
-  ended?(ending: Ending): void;
+  ended?(ending: ResultEndPacket): void;
   /** Returns the OK packet to send to the client. Returning `ok` itself forwards the packet unchanged. */
   shown?(ok: Ok): Ok;
   /**
@@ -36,7 +36,7 @@ export interface Listener {
   row?(payload: Buffer): void;
 }
 
-export class Response {
+export class ResponseStreamParser {
   error: SqlError | undefined;
   /** The server status flags after the last statement that succeeded. */
   status = 0;
@@ -61,7 +61,7 @@ export class Response {
    */
   #hasOutParameters = false;
 
-  constructor(shape: Shape, capabilities: number, listener: Listener) {
+  constructor(shape: ResponseKind, capabilities: number, listener: Listener) {
     this.#phase = shape;
     this.#hasEof = !(capabilities & CLIENT.DEPRECATE_EOF);
     this.#listener = listener;
@@ -156,7 +156,7 @@ export class Response {
    * Handles the EOF packet after the column definitions. If a cursor was opened, the result ends here,
    * because its rows are sent only when fetched.
    */
-  #afterColumns(ending: Ending): void {
+  #afterColumns(ending: ResultEndPacket): void {
     this.#hasOutParameters = (ending.status & STATUS.OUT_PARAMETERS) !== 0;
     if (ending.status & STATUS.CURSOR_EXISTS) this.#end(ending);
     else this.#phase = 'rows';
@@ -178,7 +178,7 @@ export class Response {
     return payload;
   }
 
-  #end(ending: Ending): void {
+  #end(ending: ResultEndPacket): void {
     this.status = ending.status;
     this.warnings = ending.warnings;
     this.#phase = ending.status & STATUS.MORE_RESULTS || this.#hasOutParameters ? 'result' : 'done';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from '../../../test/support/property.ts';
 import { traitsOf } from './classify-statement.ts';
 import { StatementTexts } from './prepared-sql-store.ts';
-import { LongStatement } from './strip-literals-from-streamed-sql.ts';
+import { LiteralStripper } from './strip-literals-from-streamed-sql.ts';
 
 test('a statement reads the diagnostics of an earlier command only in its code, and before they are replaced', () => {
   const READS = {
@@ -87,7 +87,7 @@ test('the code of a long statement is found wherever its pieces end', () => {
   fc.assert(
     fc.property(fc.array(data, { maxLength: 8 }), fc.integer({ min: 1, max: 9 }), (before, size) => {
       const sql = `SELECT ${before.join(' ')} ROW_COUNT()`;
-      const long = new LongStatement(true);
+      const long = new LiteralStripper(true);
       const found = (sql.match(new RegExp(`.{1,${size}}`, 'gs')) ?? []).map((piece) => long.codeIn(piece));
       assert.ok(found.at(-1)?.includes('ROW_COUNT()') && !found.join().includes('data'), found.at(-1));
     }),

@@ -101,7 +101,7 @@ export function traitsOf(sql: string, backslashEscapes?: boolean): Traits {
  * Updates the properties that matter for pooling with a further chunk of a long, streamed statement. `code`
  * is that chunk without strings or comments.
  */
-export function withPiece(traits: Traits, code: string): Traits {
+export function traitsAfterChunk(traits: Traits, code: string): Traits {
   const longer = {
     ...traits,
     maySetSavepoint: traits.maySetSavepoint || SAVEPOINT.test(code),

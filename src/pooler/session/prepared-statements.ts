@@ -2,9 +2,9 @@
  * Tracks a client's prepared statements. The client uses ids that the pooler assigns, because a statement has
  * a different id on each server connection.
  */
-import { type Binding, bindingIn, withTypes } from '../protocol/commands.ts';
+import { type ExecuteParameterTypes, findParameterTypes, withParameterTypes } from '../protocol/commands.ts';
 import { COM, STATUS } from '../protocol/constants.ts';
-import type { Response } from '../protocol/response-stream-parser.ts';
+import type { ResponseStreamParser } from '../protocol/response-stream-parser.ts';
 import type { StatementText, StatementTexts } from './prepared-sql-store.ts';
 import type { Context } from './restorable-variables.ts';
 
@@ -99,7 +99,7 @@ export class Statements {
    * Records whether the statement has a cursor or long data after COM_STMT_EXECUTE, COM_STMT_FETCH or
    * COM_STMT_RESET. A failed fetch leaves the cursor as it was.
    */
-  recordResponse(statement: Statement, code: number, { error, status }: Response): void {
+  recordResponse(statement: Statement, code: number, { error, status }: ResponseStreamParser): void {
     if (code !== COM.FETCH) this.tie(statement, 'long-data', false);
     if (code === COM.FETCH && error) return;
     const hasCursor = (status & (STATUS.CURSOR_EXISTS | STATUS.LAST_ROW_SENT)) === STATUS.CURSOR_EXISTS;
@@ -118,8 +118,12 @@ export class Statements {
    * Records the parameter types of a COM_STMT_EXECUTE. Call it before the command can be refused, because the
    * client considers the types sent even then.
    */
-  recordTypes(statement: Statement, payload: Buffer, capabilities: number): Binding | undefined {
-    const binding = bindingIn(payload, statement.parameters, capabilities);
+  recordTypes(
+    statement: Statement,
+    payload: Buffer,
+    capabilities: number,
+  ): ExecuteParameterTypes | undefined {
+    const binding = findParameterTypes(payload, statement.parameters, capabilities);
     if (binding === 'none') return undefined;
     if (!binding) this.tie(statement, 'unreadable', true);
     if (binding && !binding.types) return binding;
@@ -136,8 +140,8 @@ export class Statements {
 export const withRecordedTypes = (
   { types, hasSentTypes }: Statement,
   payload: Buffer,
-  binding: Binding | undefined,
+  binding: ExecuteParameterTypes | undefined,
 ): Buffer =>
   binding && !binding.types && types && !hasSentTypes
-    ? withTypes(payload, binding.flagAt, Buffer.from(types, 'latin1'))
+    ? withParameterTypes(payload, binding.flagAt, Buffer.from(types, 'latin1'))
     : payload;

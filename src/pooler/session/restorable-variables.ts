@@ -51,7 +51,7 @@ const CARRIED_INSTEAD: Readonly<Record<string, readonly string[]>> = {
  * Returns the variables to restore on later connections once this variable has changed, or undefined if the
  * change cannot be restored.
  */
-export const carriedFor = (name: string): readonly string[] | undefined =>
+export const variablesToRestoreFor = (name: string): readonly string[] | undefined =>
   Object.hasOwn(CARRIED_INSTEAD, name) ? CARRIED_INSTEAD[name] : CARRIED.includes(name) ? [name] : undefined;
 
 /**
@@ -70,7 +70,7 @@ export interface Context {
   readonly variables: ReadonlyMap<string, string>;
 }
 
-export const inOrder = (wanted: Iterable<string>): string[] => {
+export const inRestoreOrder = (wanted: Iterable<string>): string[] => {
   const all = new Set(wanted);
   return CARRIED.filter((name) => all.has(name));
 };
@@ -107,7 +107,7 @@ export function contextIn(
 }
 
 export const assignments = ({ variables }: Context, wanted: Iterable<string> = variables.keys()): string[] =>
-  inOrder(wanted).map((name) => `${name}=${variables.get(name) ?? 'DEFAULT'}`);
+  inRestoreOrder(wanted).map((name) => `${name}=${variables.get(name) ?? 'DEFAULT'}`);
 
 /**
  * Returns the names of the variables that differ between two contexts, except those that control
@@ -116,6 +116,6 @@ export const assignments = ({ variables }: Context, wanted: Iterable<string> = v
 export const differing = (one: Context, other: Context): string[] =>
   one === other
     ? []
-    : inOrder([...one.variables.keys(), ...other.variables.keys()]).filter(
+    : inRestoreOrder([...one.variables.keys(), ...other.variables.keys()]).filter(
         (name) => !controlsTransactions(name) && one.variables.get(name) !== other.variables.get(name),
       );

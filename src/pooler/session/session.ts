@@ -4,7 +4,12 @@
  */
 import type { PinReason } from '../../api/pooler-report.ts';
 import { STATUS, TRACKED } from '../protocol/constants.ts';
-import type { Change, Ending, Ok, SqlError } from '../protocol/ok-error-and-row-packets.ts';
+import type {
+  Ok,
+  ResultEndPacket,
+  SessionStateChange,
+  SqlError,
+} from '../protocol/ok-error-and-row-packets.ts';
 import type { Listener } from '../protocol/response-stream-parser.ts';
 import type { Traits } from './classify-statement.ts';
 import type { StatementTexts } from './prepared-sql-store.ts';
@@ -12,10 +17,10 @@ import { type Statement, Statements } from './prepared-statements.ts';
 import {
   ALWAYS_CARRIED,
   type Context,
-  carriedFor,
   controlsTransactions,
   differing,
-  inOrder,
+  inRestoreOrder,
+  variablesToRestoreFor,
 } from './restorable-variables.ts';
 import { Diagnostics, type Outcome } from './track-warnings-and-row-counts.ts';
 import { TransactionState } from './transaction.ts';
@@ -70,7 +75,7 @@ export class Session implements Listener {
    * cannot carry them, so the server may report a client's change only in its response to one of the pooler's
    * own statements.
    */
-  readonly #pendingChanges = new Map<string, Change>();
+  readonly #pendingChanges = new Map<string, SessionStateChange>();
   #writeTimeout: string | undefined;
   #lastProbe: { readonly reason: PinReason; readonly at: number; isStale: boolean } | undefined;
 
@@ -169,7 +174,7 @@ export class Session implements Listener {
       this.diagnostics.lose('row-count', 'warnings');
   }
 
-  ended(ending: Ending): void {
+  ended(ending: ResultEndPacket): void {
     this.transaction.ended(ending);
     this.announce(ending);
     for (const { kind, subject, value } of ending.changes ?? []) {
@@ -179,7 +184,7 @@ export class Session implements Listener {
   }
 
   /** Queues the session state changes that the client tracks, to be sent in its next OK packet. */
-  announce({ changes = [] }: Ending): void {
+  announce({ changes = [] }: ResultEndPacket): void {
     for (const change of this.#seesTrackers ? changes : [])
       if (this.#isTracked(change))
         this.#pendingChanges.set(
@@ -197,15 +202,15 @@ export class Session implements Listener {
 
   #changed(variable: string, value: string): void {
     if (variable === WRITE_TIMEOUT) this.#writeTimeout = value;
-    const names = carriedFor(variable);
+    const names = variablesToRestoreFor(variable);
     if (!names) this.lastingPin ??= 'system-variable';
     for (const name of names ?? []) {
       this.isContextStale ||= !controlsTransactions(name);
-      if (!this.carried.includes(name)) this.carried = inOrder([...this.carried, name]);
+      if (!this.carried.includes(name)) this.carried = inRestoreOrder([...this.carried, name]);
     }
   }
 
-  #isTracked({ kind, subject }: Change): boolean {
+  #isTracked({ kind, subject }: SessionStateChange): boolean {
     if (!this.tracking) return true;
     const { variables, hasSchema, hasTransactions } = this.tracking;
     if (kind === TRACKED.VARIABLE) return variables.split(',').some((one) => one === '*' || one === subject);

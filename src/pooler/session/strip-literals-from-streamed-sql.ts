@@ -17,7 +17,7 @@ const MAX_UNDECIDED = 4_096;
  */
 const OVERLAP = 64;
 
-export class LongStatement {
+export class LiteralStripper {
   readonly #hasEscapes: boolean;
   /** The delimiter that ends the current string or comment, or '' outside of one. */
   #closer = '';

@@ -2,10 +2,10 @@
  * Tracks whether a session's ROW_COUNT(), FOUND_ROWS() and warnings are still those of the client's last
  * statement. The pooler's own statements overwrite them, and no SQL can restore them.
  */
-import type { Response } from '../protocol/response-stream-parser.ts';
+import type { ResponseStreamParser } from '../protocol/response-stream-parser.ts';
 import type { Diagnostic, Traits } from './classify-statement.ts';
 
-export type Outcome = Pick<Response, 'error' | 'warnings' | 'hasRows'>;
+export type Outcome = Pick<ResponseStreamParser, 'error' | 'warnings' | 'hasRows'>;
 
 export class Diagnostics {
   mayHaveWarnings = false;
@@ -65,7 +65,7 @@ export class Diagnostics {
    * Updates the diagnostics after COM_STMT_PREPARE, which replaces the warnings but not ROW_COUNT() or
    * FOUND_ROWS().
    */
-  prepared({ error, warnings }: Response, { keepsWarnings }: Traits): void {
+  prepared({ error, warnings }: ResponseStreamParser, { keepsWarnings }: Traits): void {
     if (keepsWarnings && !error) return;
     this.#lost.delete('warnings');
     this.savedWarnings = undefined;

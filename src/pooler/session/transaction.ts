@@ -3,7 +3,7 @@
  * the transaction tracker.
  */
 import { STATUS, TRACKED } from '../protocol/constants.ts';
-import type { Ending } from '../protocol/ok-error-and-row-packets.ts';
+import type { ResultEndPacket } from '../protocol/ok-error-and-row-packets.ts';
 import type { Traits } from './classify-statement.ts';
 
 export class TransactionState {
@@ -43,7 +43,7 @@ export class TransactionState {
     return !(this.status & STATUS.IN_TRANSACTION) && this.#hasCharacteristics;
   }
 
-  ended({ status, changes }: Ending): void {
+  ended({ status, changes }: ResultEndPacket): void {
     // After an error the stored flags are stale, so a change of the flags does not prove a commit.
     const hasCommitted = this.#known !== 'nothing' && this.status & ~status & STATUS.IN_TRANSACTION;
     if (hasCommitted || status & STATUS.AUTOCOMMIT) this.#mayHaveSavepoint = false;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createServer, type IncomingHttpHeaders, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { after, test } from 'node:test';
-import { poster } from './post.ts';
+import { cloudEventPoster } from './post.ts';
 import { RESYNC } from './route-to-mysql.ts';
 
 const servers: Server[] = [];
@@ -24,7 +24,7 @@ async function aFunction(...answers: ((response: ServerResponse) => void)[]) {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const sink = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
   const clock = () => new Date('2026-01-01T00:00:00Z');
-  const post = poster({
+  const post = cloudEventPoster({
     sink,
     type: RESYNC,
     from: 'resync',

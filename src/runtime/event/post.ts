@@ -35,7 +35,7 @@ const DEFAULT_PAUSE_MS = 1_000;
  */
 const RETRYABLE_STATUSES: ReadonlySet<number> = new Set([404, 408, 425, 429, 502, 503, 504]);
 
-export function poster({
+export function cloudEventPoster({
   sink,
   type,
   from,

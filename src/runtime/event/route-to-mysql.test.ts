@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { concernOf, type ReceivedEvent } from './route-to-mysql.ts';
+import { eventRouteOf, type ReceivedEvent } from './route-to-mysql.ts';
 
 const nothing = {
   subject: undefined,
@@ -31,7 +31,7 @@ const ofPod: ReceivedEvent = {
   namespace: 'shop',
 };
 const refOf = (event: ReceivedEvent) => {
-  const concern = concernOf(event);
+  const concern = eventRouteOf(event);
   return concern.is === 'mysql' ? `${concern.ref.namespace}/${concern.ref.name}` : concern.is;
 };
 

@@ -39,7 +39,7 @@ export interface ReceivedEvent {
  *   more reliably than its name does.
  * - `also` is a second Mysql that could own an object of this name.
  */
-export type Concern =
+export type EventRoute =
   | {
       readonly is: 'mysql';
       readonly ref: MysqlRef;
@@ -87,7 +87,7 @@ const isName = (text: string): boolean =>
  * Returns what an event is about. `ownNamespace` is the namespace of the ApiServerSource's adapter. If it is
  * undefined, the adapter's pods get no special treatment.
  */
-export function concernOf(event: ReceivedEvent, ownNamespace?: string): Concern {
+export function eventRouteOf(event: ReceivedEvent, ownNamespace?: string): EventRoute {
   if (event.type === NOTIFICATION || event.type === RESYNC) return fromSubject(event);
   return ADAPTER.test(event.type)
     ? fromAdapter(event, ownNamespace)
@@ -98,7 +98,7 @@ export function concernOf(event: ReceivedEvent, ownNamespace?: string): Concern 
  * Returns the queue job whose result determines the response to the event, and possibly another job that runs
  * in the background.
  */
-export function jobsFor(concern: Extract<Concern, { trigger: string }>): {
+export function queueJobsFor(concern: Extract<EventRoute, { trigger: string }>): {
   readonly main: QueueJob;
   readonly background?: QueueJob | undefined;
 } {
@@ -116,7 +116,7 @@ export function jobsFor(concern: Extract<Concern, { trigger: string }>): {
   }
 }
 
-function fromSubject({ type, subject }: ReceivedEvent): Concern {
+function fromSubject({ type, subject }: ReceivedEvent): EventRoute {
   const [namespace = '', name = '', ...rest] = (subject ?? '').split('/');
   if (rest.length > 0 || !isNamespace(namespace) || !isName(name)) {
     return {
@@ -132,7 +132,7 @@ function fromSubject({ type, subject }: ReceivedEvent): Concern {
  * Returns what an event of the ApiServerSource is about. The object is named by the event's extensions, or if
  * those are missing, by its subject: `/apis/<apiVersion>/namespaces/<ns>/<plural>/<name>`.
  */
-function fromAdapter(event: ReceivedEvent, ownNamespace: string | undefined): Concern {
+function fromAdapter(event: ReceivedEvent, ownNamespace: string | undefined): EventRoute {
   const path = /^\/apis\/(.+)\/namespaces\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(event.subject ?? '');
   const kind = event.kind ?? KINDS.get(path?.[3] ?? '');
   const apiVersion = event.apiversion ?? path?.[1];

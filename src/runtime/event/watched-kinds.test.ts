@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { owned } from '../../controller/desired/owned-objects-table.ts';
-import { concernOf } from './route-to-mysql.ts';
+import { eventRouteOf } from './route-to-mysql.ts';
 import { WATCHED } from './watched-kinds.ts';
 
 test('the event of each watched object leads to its Mysql, whatever that is called', () => {
@@ -9,7 +9,7 @@ test('the event of each watched object leads to its Mysql, whatever that is call
     for (const [, { name }] of owned.filter(([, one]) => one.kind === kind))
       for (const mysql of ['db', 'db-0', 'db-config', 'db-pooler', 'db-read']) {
         const subject = `/apis/${apiVersion}/namespaces/shop/${plural}/${name(mysql)}`;
-        const concern = concernOf({ type: 'dev.knative.apiserver.ref.delete', subject } as never);
+        const concern = eventRouteOf({ type: 'dev.knative.apiserver.ref.delete', subject } as never);
         assert.ok(concern.is === 'mysql' && [concern.ref.name, concern.also?.name].includes(mysql), subject);
       }
 });

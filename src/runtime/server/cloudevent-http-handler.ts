@@ -7,8 +7,14 @@ import type { Logger } from 'pino';
 import type { MysqlRef } from '../../api/names.ts';
 import { messageOf } from '../../util/error-message.ts';
 import { Malformed, parseEvent } from '../event/parse.ts';
-import { type Concern, concernOf, jobsFor, NOTIFICATION, RESYNC } from '../event/route-to-mysql.ts';
-import { type Later, later as onTheClock } from './injectable-timer.ts';
+import {
+  type EventRoute,
+  eventRouteOf,
+  NOTIFICATION,
+  queueJobsFor,
+  RESYNC,
+} from '../event/route-to-mysql.ts';
+import { type InjectableTimer, realTimer as onTheClock } from './injectable-timer.ts';
 import type { Queue } from './reconcile-queue.ts';
 import type { ReconcileResult } from './reconcile-result.ts';
 import { type Outcome, RETRY_AFTER_SECONDS, STATUS } from './response-status.ts';
@@ -44,7 +50,7 @@ export interface AppOptions {
    * because the queue may merge the event with others and lose its type.
    */
   readonly onResync?: (ref: MysqlRef) => void;
-  readonly later?: Later;
+  readonly later?: InjectableTimer;
 }
 
 /**
@@ -86,16 +92,16 @@ export function createApp(options: AppOptions): Express {
 
   async function outcomeOf(request: Request): Promise<Outcome> {
     const event = parseEvent(request.headers, Buffer.isBuffer(request.body) ? request.body.toString() : '');
-    const named = concernOf(event, options.adapterNamespace);
+    const named = eventRouteOf(event, options.adapterNamespace);
     if (named.is === 'malformed') throw new Malformed(named.why);
     const owner = 'job' in named && named.job && (await options.jobOwner?.(named.job));
-    const concern: Concern = owner ? { is: 'mysql', ref: owner, trigger: `${event.type} Job` } : named;
+    const concern: EventRoute = owner ? { is: 'mysql', ref: owner, trigger: `${event.type} Job` } : named;
     if (concern.is === 'nobody') {
       log.debug({ why: concern.why }, 'event ignored');
       return 'done';
     }
     if (event.type === RESYNC && concern.is === 'mysql') options.onResync?.(concern.ref);
-    const { main, background } = jobsFor(concern);
+    const { main, background } = queueJobsFor(concern);
     // Ignore a failure of the background job, because it has already been logged.
     if (background) queue.enqueue(background, concern.trigger).catch(() => undefined);
     const outcome = queue

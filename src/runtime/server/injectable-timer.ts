@@ -4,12 +4,12 @@
  * Calls `run` after `ms` milliseconds, and returns a function that cancels the call. Tests pass an
  * implementation with a simulated clock.
  */
-export type Later = (ms: number, run: () => void) => () => void;
+export type InjectableTimer = (ms: number, run: () => void) => () => void;
 
 /**
  * The real timer. It does not keep the process alive, because a scheduled requeue must not delay the exit.
  */
-export const later: Later = (ms, run) => {
+export const realTimer: InjectableTimer = (ms, run) => {
   const timer = setTimeout(run, ms).unref();
   return () => clearTimeout(timer);
 };

@@ -4,22 +4,22 @@
  * entry schedules a requeue if its reconcile requests one, and each event resets the count of requeues.
  */
 import { keyOfJob, namespaceOfJob, type QueueJob } from '../event/queue-job-types.ts';
-import { type Later, later as onTheClock } from './injectable-timer.ts';
+import { type InjectableTimer, realTimer as onTheClock } from './injectable-timer.ts';
 import type { ReconcileResult } from './reconcile-result.ts';
 import {
-  forRequeue,
   type LastReconcile,
   NO_REQUEUES,
   nextRequeue,
   type RequeueCounts,
   type RequeuePolicy,
+  toLastReconcile,
 } from './requeue-backoff.ts';
 import { type WorkerLimits, Workers } from './share-workers-among-namespaces.ts';
 
 export interface QueueOptions extends RequeuePolicy, WorkerLimits {
   /** Runs one job. It rejects only for unexpected errors, and reports other failures in its result. */
   readonly run: (job: QueueJob, trigger: string, trace?: string) => Promise<ReconcileResult>;
-  readonly later?: Later;
+  readonly later?: InjectableTimer;
 }
 
 /**
@@ -65,7 +65,7 @@ interface Poll {
 
 export class Queue {
   readonly #options: QueueOptions;
-  readonly #later: Later;
+  readonly #later: InjectableTimer;
   readonly #entries = new Map<string, Entry>();
   readonly #workers: Workers<Entry>;
   readonly #polls: Workers<Poll>;
@@ -157,7 +157,7 @@ export class Queue {
     entry.running = false;
     this.#workers.release(namespaceOfJob(entry.job));
     if (entry.waiting) this.#workers.add(namespaceOfJob(entry.job), entry);
-    else this.#requeue(entry, result && forRequeue(result));
+    else this.#requeue(entry, result && toLastReconcile(result));
     this.#dispatch();
     this.#settleIdle();
   }

@@ -23,7 +23,7 @@ export interface LastReconcile extends Pick<ReconcileResult, 'again' | 'writes'>
   readonly pollForChanges?: ReconcileResult['pollForChanges'] | undefined;
 }
 
-export const forRequeue = ({
+export const toLastReconcile = ({
   again,
   writes,
   failure,

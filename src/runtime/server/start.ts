@@ -10,7 +10,7 @@ import { Permanent } from '../../errors.ts';
 import { withTimeout } from '../../util/with-timeout.ts';
 import { type QueueJob, reconcileJob, type ScanJob } from '../event/queue-job-types.ts';
 import { type AppOptions, createApp } from './cloudevent-http-handler.ts';
-import type { Later } from './injectable-timer.ts';
+import type { InjectableTimer } from './injectable-timer.ts';
 import { withDeadlineAndLog } from './reconcile-deadline-and-log.ts';
 import { Queue } from './reconcile-queue.ts';
 import type { ReconcileResult } from './reconcile-result.ts';
@@ -36,7 +36,7 @@ export interface ServerOptions
   readonly replyBudget: number;
   readonly reconcileDeadline: number;
   readonly drainDeadline: number;
-  readonly later?: Later;
+  readonly later?: InjectableTimer;
 }
 
 export interface RunningServer {

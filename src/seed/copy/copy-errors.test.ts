@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CopyFailed, explained } from './copy-errors.ts';
+import { asCopyFailure, CopyFailed } from './copy-errors.ts';
 
 const failure = (details: object): unknown =>
-  explained(Object.assign(new Error("Duplicate entry 'secret'"), details), 'copying app.t');
+  asCopyFailure(Object.assign(new Error("Duplicate entry 'secret'"), details), 'copying app.t');
 
 test('the text of an error, which may quote a row, is left out', () => {
   assert.equal(

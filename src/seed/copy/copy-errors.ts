@@ -46,7 +46,7 @@ const ER_INVALID_JSON_TEXT = 3140;
  * unchanged. JSON becomes invalid when the source sends an oversized value as empty text, or the target
  * truncates a value at an invalid byte.
  */
-export function ofJsonValue(error: unknown, table: Table): unknown {
+export function asJsonCopyFailure(error: unknown, table: Table): unknown {
   if (!(error instanceof Unreadable) && serverError(error) !== ER_INVALID_JSON_TEXT) return error;
   const all = table.columns.filter(({ type }) => type === 'json').map(({ name }) => name);
   const named = all.filter((name) => `${error}`.endsWith(`.${name}'.`));
@@ -60,7 +60,7 @@ export function ofJsonValue(error: unknown, table: Table): unknown {
  * Converts a driver error to a CopyFailed, and returns other errors unchanged. `what` is the failed step, as
  * in "copying shop.orders".
  */
-export function explained(error: unknown, what: string): unknown {
+export function asCopyFailure(error: unknown, what: string): unknown {
   if (!isSessionError(error)) return error;
   const { side } = error;
   const code = codeOf(error);
@@ -75,5 +75,5 @@ export function explained(error: unknown, what: string): unknown {
   return new CopyFailed(`${what} has failed with error ${number}${code ? ` (${code})` : ''} of the ${side}`);
 }
 
-export const during = <T>(what: string, work: Promise<T>): Promise<T> =>
-  work.catch((error: unknown) => Promise.reject(explained(error, what)));
+export const withCopyErrors = <T>(what: string, work: Promise<T>): Promise<T> =>
+  work.catch((error: unknown) => Promise.reject(asCopyFailure(error, what)));

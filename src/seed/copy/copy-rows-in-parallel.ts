@@ -5,10 +5,10 @@
 import { type Range, ranges, WHOLE } from '../../mysql/checksum/split-key-ranges.ts';
 import { quoteTable, shownTable, type Table } from '../../mysql/sql/catalog.ts';
 import { shownName } from '../../mysql/sql/quote.ts';
-import { CopyFailed, during, explained, ofJsonValue } from './copy-errors.ts';
+import { asCopyFailure, asJsonCopyFailure, CopyFailed, withCopyErrors } from './copy-errors.ts';
 import type { CopySession, Warning } from './raw-bytes-session.ts';
-import { type SessionPair, transfer, transferWithSurrogates } from './stream-key-range.ts';
-import type { CopyVerdict, Prove } from './verify-range.ts';
+import { type SessionPair, streamKeyRange, streamKeyRangeWithSurrogates } from './stream-key-range.ts';
+import type { CopyVerdict, VerifyRange } from './verify-range.ts';
 
 export interface InexactColumn {
   readonly schema: string;
@@ -29,7 +29,7 @@ export interface RowsRequest {
    */
   readonly planner: CopySession;
   readonly pairs: readonly SessionPair[];
-  readonly prove: Prove;
+  readonly prove: VerifyRange;
   readonly say: (line: string) => void;
 }
 
@@ -59,9 +59,9 @@ export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
     const { table } = chunk;
     const proof = () => request.prove(pair, table, chunk.range, inexact.get(table));
     const copying = copyChunk(pair, chunk, proof).catch((error: unknown) =>
-      Promise.reject(ofJsonValue(error, table)),
+      Promise.reject(asJsonCopyFailure(error, table)),
     );
-    const result = await during(`copying ${shownTable(table)}`, copying);
+    const result = await withCopyErrors(`copying ${shownTable(table)}`, copying);
     rowsOf.set(table, (rowsOf.get(table) ?? 0) + result.rows);
     done.rows += result.rows;
     done.bytes += result.bytes;
@@ -95,7 +95,8 @@ export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
     const doubtful = tables.filter(({ key }) => key?.columns.some(({ collation }) => collation)).values();
     await Promise.all(
       pairs.map(async (pair) => {
-        for (const table of doubtful) await during(`counting ${shownTable(table)}`, complete(pair, table));
+        for (const table of doubtful)
+          await withCopyErrors(`counting ${shownTable(table)}`, complete(pair, table));
       }),
     );
   }
@@ -136,7 +137,7 @@ async function* chunksOf(planner: CopySession, table: Table): AsyncGenerator<Chu
   try {
     for await (const range of ranges(planner, table)) yield { table, range };
   } catch (error) {
-    throw explained(error, `cutting ${shownTable(table)} into ranges`);
+    throw asCopyFailure(error, `cutting ${shownTable(table)} into ranges`);
   }
 }
 
@@ -146,16 +147,16 @@ async function* chunksOf(planner: CopySession, table: Table): AsyncGenerator<Chu
  */
 async function copyChunk(pair: SessionPair, { table, range }: Chunk, prove: () => Promise<CopyVerdict>) {
   const { source, target } = pair;
-  const attempt = async (carry: typeof transferWithSurrogates) => {
+  const attempt = async (carry: typeof streamKeyRangeWithSurrogates) => {
     await target.query('START TRANSACTION');
     const transferred = await carry(pair, table, range);
     const verdict = await prove();
     await target.execute(verdict.kind === 'proven' ? 'COMMIT' : 'ROLLBACK');
     return { ...transferred, verdict };
   };
-  const first = await attempt(transfer);
+  const first = await attempt(streamKeyRange);
   const mayHaveSurrogates = first.verdict.kind === 'different' && first.warnings.length > 0;
-  const { verdict, ...transferred } = mayHaveSurrogates ? await attempt(transferWithSurrogates) : first;
+  const { verdict, ...transferred } = mayHaveSurrogates ? await attempt(streamKeyRangeWithSurrogates) : first;
   if (verdict.kind === 'different') throw different(table, verdict.columns, transferred.warnings);
   // Release the metadata lock. DDL that waits for it would block the source's clients until the copy ends.
   await source.query('ROLLBACK TO SAVEPOINT unlocked');

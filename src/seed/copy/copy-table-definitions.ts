@@ -97,7 +97,7 @@ export function assertSameNames({ tables }: Definitions, inSnapshot: readonly Ta
   if (`${tables.map(quoteTable)}` !== `${inSnapshot.map(quoteTable)}`) throw changedDuringCopy('tables were');
 }
 
-export async function describeAll(source: CopySession, { tables }: Definitions): Promise<Table[]> {
+export async function describeAllTables(source: CopySession, { tables }: Definitions): Promise<Table[]> {
   const described: Table[] = [];
   for (const name of tables) {
     const table = await describeTable(source, name);
@@ -143,7 +143,11 @@ export async function assertSameColumns(target: CopySession, tables: readonly Ta
  * Raises the target's AUTO_INCREMENT counters to the source's values after the copy. A snapshot does not
  * cover counters, but later values are at least as high, so no ID that the source assigned is reused.
  */
-export async function raiseCounters(target: Ddl, before: Definitions, after: Definitions): Promise<void> {
+export async function raiseAutoIncrementCounters(
+  target: Ddl,
+  before: Definitions,
+  after: Definitions,
+): Promise<void> {
   for (const [at, table] of after.tables.entries()) {
     const counter = autoIncrementOf(table.statement);
     if (counter === undefined || counter === autoIncrementOf(before.tables[at]?.statement ?? '')) continue;

@@ -7,32 +7,32 @@ import { NoSnapshot, startSnapshot } from '../../mysql/checksum/start-consistent
 import { SERVER_SCHEMAS, shownTable } from '../../mysql/sql/catalog.ts';
 import { hasFullText } from '../../mysql/sql/parse-show-create-table.ts';
 import { shownName } from '../../mysql/sql/quote.ts';
-import { andMore } from '../../util/abbreviate-list.ts';
-import { CopyFailed, changedDuringCopy, during } from './copy-errors.ts';
+import { abbreviateList } from '../../util/abbreviate-list.ts';
+import { CopyFailed, changedDuringCopy, withCopyErrors } from './copy-errors.ts';
 import { copyRows, type InexactColumn } from './copy-rows-in-parallel.ts';
 import {
   assertSameColumns,
   assertSameNames,
   assertUnchanged,
   createTables,
-  describeAll,
+  describeAllTables,
   exactFloatDefaults,
-  raiseCounters,
+  raiseAutoIncrementCounters,
   readDefinitions,
 } from './copy-table-definitions.ts';
 import { createObjects } from './create-stored-objects.ts';
-import { type Servers, Sessions } from './manage-connections.ts';
+import { CopyConnections, type Servers } from './manage-connections.ts';
 import { buildIndexes, postponeIndexes } from './postpone-secondary-indexes.ts';
 import { readStoredObjects } from './read-stored-objects.ts';
 import { Ddl } from './run-ddl.ts';
-import { type Prove, prove } from './verify-range.ts';
+import { type VerifyRange, verifyRange } from './verify-range.ts';
 
 export interface CopyRequest extends Servers {
   /** The schemas to skip in addition to the system schemas. */
   readonly excludedSchemas: readonly string[];
   readonly say: (line: string) => void;
   /** Verifies each copied range. Tests replace it to intervene in the middle of a copy. */
-  readonly prove?: Prove;
+  readonly prove?: VerifyRange;
 }
 
 export interface Copied {
@@ -53,9 +53,9 @@ const MAX_NAMED = 8;
  * error of a connect function. After a failure, the target's data must be discarded.
  */
 export async function copyDatabases(request: CopyRequest): Promise<Copied> {
-  const sessions = new Sessions(request);
+  const sessions = new CopyConnections(request);
   try {
-    const copied = await sessions.guard(during('copying the databases', copyWith(sessions, request)));
+    const copied = await sessions.guard(withCopyErrors('copying the databases', copyWith(sessions, request)));
     sessions.end();
     return copied;
   } catch (error) {
@@ -64,7 +64,7 @@ export async function copyDatabases(request: CopyRequest): Promise<Copied> {
   }
 }
 
-async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copied> {
+async function copyWith(sessions: CopyConnections, request: CopyRequest): Promise<Copied> {
   const { say } = request;
   // The operator's own database is copied too, because the source's writes to it will replicate.
   const excluded = [...SERVER_SCHEMAS, ...request.excludedSchemas];
@@ -78,7 +78,7 @@ async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copie
   // Do all work that needs no snapshot first, because the source must keep old row versions while a snapshot
   // is open.
   const definitions = await readDefinitions(source, excluded);
-  const tables = await describeAll(source, definitions);
+  const tables = await describeAllTables(source, definitions);
   say(`creating ${tables.length} tables`);
   await createTables(target, definitions);
   await assertSameColumns(session, tables);
@@ -98,7 +98,7 @@ async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copie
     withFullText,
     planner: source,
     pairs,
-    prove: request.prove ?? prove,
+    prove: request.prove ?? verifyRange,
     say,
   });
   const latest = await readDefinitions(source, excluded);
@@ -111,7 +111,7 @@ async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copie
     pairs.map((pair) => pair.target),
     postponed,
   );
-  await raiseCounters(target, definitions, latest);
+  await raiseAutoIncrementCounters(target, definitions, latest);
   for (const statement of defaults) await target.create('the default of a FLOAT', statement);
   await createObjects(target, objects, definitions.databases);
   const names = inexact.map(
@@ -122,5 +122,5 @@ async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copie
 }
 
 function inexactWarning(names: readonly string[]): string {
-  return `SQL cannot carry some values exactly, such as decimals and dates inside JSON: they differ in ${andMore(names.slice(0, MAX_NAMED), names.length)}.`;
+  return `SQL cannot carry some values exactly, such as decimals and dates inside JSON: they differ in ${abbreviateList(names.slice(0, MAX_NAMED), names.length)}.`;
 }

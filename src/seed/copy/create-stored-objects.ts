@@ -7,7 +7,7 @@ import { serverError } from '../../mysql/sql/classify-errors.ts';
 import { quoteName, quoteText } from '../../mysql/sql/quote.ts';
 import type { Database } from './copy-table-definitions.ts';
 import { type Bytes, bytesOf, type CopySession } from './raw-bytes-session.ts';
-import { type StoredObject, shownObject } from './read-stored-objects.ts';
+import { describeStoredObject, type StoredObject } from './read-stored-objects.ts';
 import type { Ddl } from './run-ddl.ts';
 import { TARGET_DEFAULTS } from './session-variables.ts';
 
@@ -30,7 +30,7 @@ export async function createObjects(
       session.query(`ALTER DATABASE ${quoteName(object.schema)} COLLATE ${quoteName(collation)}`);
     await target.use(object.schema);
     await collate(then);
-    await asCreated(session, object, (statement) => target.create(shownObject(object), statement));
+    await asCreated(session, object, (statement) => target.create(describeStoredObject(object), statement));
     await collate(now);
   }
   const views = objects.filter(({ kind }) => kind === 'VIEW');
@@ -51,12 +51,13 @@ async function createViews(target: Ddl, views: readonly StoredObject[]): Promise
     for (const view of rest) {
       await target.use(view.schema);
       await asCreated(session, view, (statement) => session.execute(statement)).catch((error: unknown) => {
-        if (serverError(error) !== ER_NO_SUCH_TABLE) throw target.failure(shownObject(view), error);
+        if (serverError(error) !== ER_NO_SUCH_TABLE) throw target.failure(describeStoredObject(view), error);
         waiting.push([view, error]);
       });
     }
     const [first] = waiting;
-    if (first && waiting.length === rest.length) throw target.failure(shownObject(first[0]), first[1]);
+    if (first && waiting.length === rest.length)
+      throw target.failure(describeStoredObject(first[0]), first[1]);
     rest = waiting.map(([view]) => view);
   }
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from '../../../test/support/property.ts';
-import { LoadFile, type MakeRecoder } from './encode-load-data-input.ts';
+import { LoadDataEncoder, type MakeRecoder } from './encode-load-data-input.ts';
 import { RowPackets } from './intercept-row-packets.ts';
 import { exactDoubles } from './preserve-json-doubles.ts';
 import { asUcs2 } from './utf8-surrogates.ts';
@@ -30,7 +30,7 @@ function convert(rows: (Uint8Array | null)[][], size: number, recoder?: MakeReco
   );
   const pieces: Buffer[] = [];
   const passed: Buffer[] = [];
-  const file = new LoadFile([recoder, undefined], (piece) => pieces.push(piece));
+  const file = new LoadDataEncoder([recoder, undefined], (piece) => pieces.push(piece));
   const packets = new RowPackets(file, { execute: (data) => passed.push(data) });
   for (let at = 0; at < answer.length; at += size) packets.execute(answer.subarray(at, at + size));
   file.flush();
@@ -63,7 +63,7 @@ test('values are escaped and the driver sees an answer without rows, however the
 
 test('a value leaves in small pieces before its end has arrived', () => {
   const sizes: number[] = [];
-  const file = new LoadFile([undefined], ({ length }) => sizes.push(length));
+  const file = new LoadDataEncoder([undefined], ({ length }) => sizes.push(length));
   const start = Buffer.concat([Buffer.from([0xfe, 0, 0, 0, 0x40, 0, 0, 0, 0]), Buffer.alloc(200_000, '\\')]);
   file.write(start, 0, start.length);
   assert.ok(sizes.length >= 5 && Math.max(...sizes) <= 65_536, `${sizes}`);

@@ -22,7 +22,7 @@ const NULL = 0xfb;
 const LENGTH_BYTES: Readonly<Record<number, number>> = { 252: 2, 253: 3, 254: 8 };
 const PIECE_BYTES = 64 * 1024;
 
-export class LoadFile implements RowSink {
+export class LoadDataEncoder implements RowSink {
   rows = 0;
   bytes = 0;
   readonly #recoders: readonly (Recoder | undefined)[];

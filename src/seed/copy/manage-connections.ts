@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorNumberOf } from '../../mysql/source/client-error-numbers.ts';
 import type { Session } from '../../mysql/sql/session.ts';
-import { explained, type Side } from './copy-errors.ts';
+import { asCopyFailure, type Side } from './copy-errors.ts';
 import { misreadsDoubles } from './preserve-json-doubles.ts';
 import { CopySession } from './raw-bytes-session.ts';
 import { prepareSource, prepareTarget, prepareTargetServer } from './session-variables.ts';
@@ -30,7 +30,7 @@ const PINGS_PER_TIMEOUT = 10;
 /** The error numbers for exceeding max_connections, max_user_connections and the account's own limit. */
 const NO_MORE_CONNECTIONS = [1040, 1203, 1226];
 
-export class Sessions {
+export class CopyConnections {
   readonly #servers: Servers;
   readonly #open: Record<Side, CopySession[]> = { source: [], target: [] };
   readonly #failed = Promise.withResolvers<never>();
@@ -112,7 +112,7 @@ export class Sessions {
         await sleep(silence / PINGS_PER_TIMEOUT, undefined, { signal });
       }
     } catch (error) {
-      if (!signal.aborted) this.#failed.reject(explained(error, 'it was copied'));
+      if (!signal.aborted) this.#failed.reject(asCopyFailure(error, 'it was copied'));
     }
   }
 }

@@ -10,7 +10,7 @@ import {
   keysOf,
   withoutAutoIncrement,
 } from '../../mysql/sql/parse-show-create-table.ts';
-import { CopyFailed, during, explained, isRefusal } from './copy-errors.ts';
+import { asCopyFailure, CopyFailed, isRefusal, withCopyErrors } from './copy-errors.ts';
 import { createTable, showCreate, type TableDefinition } from './copy-table-definitions.ts';
 import { type Bytes, bytesOf, type CopySession } from './raw-bytes-session.ts';
 import type { Ddl } from './run-ddl.ts';
@@ -101,7 +101,7 @@ export async function buildIndexes(
     for (const plan of queue) {
       target.say(what(plan));
       await add(builder, plan, plan.keys).catch((error: unknown) => {
-        if (!isRefusal(error)) throw explained(error, what(plan));
+        if (!isRefusal(error)) throw asCopyFailure(error, what(plan));
         refused.push(plan);
       });
     }
@@ -109,11 +109,11 @@ export async function buildIndexes(
   await Promise.all(builders.map(build));
   // Retry failed builds one at a time. In parallel, related tables may deadlock, and the sort files may not
   // fit on the volume.
-  for (const plan of refused) await during(what(plan), add(session, plan, plan.keys));
+  for (const plan of refused) await withCopyErrors(what(plan), add(session, plan, plan.keys));
   for (const plan of postponed) {
     const name = shownTable(plan.table);
     await target.use(plan.table.schema);
-    await during(`adding the foreign keys of ${name}`, add(session, plan, plan.foreignKeys));
+    await withCopyErrors(`adding the foreign keys of ${name}`, add(session, plan, plan.foreignKeys));
     if (!(await isWhole(session, plan)))
       throw new CopyFailed(`the keys of ${name} come out differently here`);
   }

@@ -66,7 +66,7 @@ function* spellings(value: number): Generator<readonly [string, number]> {
  * Returns a spelling of the unsigned `number` that MySQL's JSON parser reads as the same double. If there is
  * none, the number is unchanged and the verification reports its column as inexact.
  */
-export function respelled(number: string, isNegative: boolean): string {
+export function exactDoubleSpelling(number: string, isNegative: boolean): string {
   if (!number.includes('e') && (number.length <= EXACT_DIGITS + 1 || !number.includes('.'))) return number;
   const value = Number(number);
   if (value === 0) return number;
@@ -88,7 +88,7 @@ export const exactDoubles: MakeRecoder = (put) => {
   let isNegative = false;
   const endNumber = (): void => {
     if (number === '') return;
-    const text = respelled(number, isNegative);
+    const text = exactDoubleSpelling(number, isNegative);
     for (let at = 0; at < text.length; at += 1) put(text.charCodeAt(at));
     number = '';
   };

@@ -2,7 +2,7 @@
 
 import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
-import { CopyFailed, during } from './copy-errors.ts';
+import { CopyFailed, withCopyErrors } from './copy-errors.ts';
 import type { Bytes, CopySession } from './raw-bytes-session.ts';
 
 type Kind = 'FUNCTION' | 'PROCEDURE' | 'VIEW' | 'TRIGGER' | 'EVENT';
@@ -26,7 +26,7 @@ export interface StoredObject extends TableName {
   readonly created: number | undefined;
 }
 
-export const shownObject = (object: TableName & { readonly kind: Kind }): string =>
+export const describeStoredObject = (object: TableName & { readonly kind: Kind }): string =>
   `the ${object.kind.toLowerCase()} ${shownTable(object)}`;
 
 /**
@@ -65,15 +65,15 @@ export async function readStoredObjects(
       const place = { schema: schema ?? '', name: name ?? '' };
       if (!isKind(kind))
         throw new CopyFailed(`${shownTable(place)} is a kind of routine that cannot be copied`);
-      const [row = []] = await during(
-        `reading ${shownObject({ kind, ...place })}`,
+      const [row = []] = await withCopyErrors(
+        `reading ${describeStoredObject({ kind, ...place })}`,
         source.queryBytes(`SHOW CREATE ${kind} ${quoteTable(place)}`),
       );
       const shown = (column: (typeof SHOWN)[Kind][number]) => row[SHOWN[kind].indexOf(column)] ?? undefined;
       const statement = shown('statement');
       if (!statement)
         throw new CopyFailed(
-          `the source does not show ${shownObject({ kind, ...place })}: grant SELECT ON *.*`,
+          `the source does not show ${describeStoredObject({ kind, ...place })}: grant SELECT ON *.*`,
         );
       objects.push({
         kind,

@@ -3,7 +3,7 @@
  * logged in full.
  */
 import { quoteName } from '../../mysql/sql/quote.ts';
-import { during, explained, isRefusal } from './copy-errors.ts';
+import { asCopyFailure, isRefusal, withCopyErrors } from './copy-errors.ts';
 import type { Bytes, CopySession } from './raw-bytes-session.ts';
 
 /**
@@ -24,7 +24,7 @@ export class Ddl {
 
   async use(database: string): Promise<void> {
     if (database === this.#database) return;
-    await during('choosing a database', this.session.query(`USE ${quoteName(database)}`));
+    await withCopyErrors('choosing a database', this.session.query(`USE ${quoteName(database)}`));
     this.#database = database;
   }
 
@@ -42,6 +42,6 @@ export class Ddl {
 
   failure(what: string, error: unknown): unknown {
     if (isRefusal(error)) this.say(`${what}: ${error.message}`);
-    return explained(error, `creating ${what}`);
+    return asCopyFailure(error, `creating ${what}`);
   }
 }

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import type { Range } from '../../mysql/checksum/split-key-ranges.ts';
 import { type Column, exactFloat, isFloat, quoteTable, type Table } from '../../mysql/sql/catalog.ts';
 import { quoteName } from '../../mysql/sql/quote.ts';
-import { FILE_FORMAT, LoadFile, type MakeRecoder } from './encode-load-data-input.ts';
+import { FILE_FORMAT, LoadDataEncoder, type MakeRecoder } from './encode-load-data-input.ts';
 import { exactDoubles } from './preserve-json-doubles.ts';
 import type { CopySession, Warning } from './raw-bytes-session.ts';
 import { asUcs2, hasSurrogates, isUtf8Text } from './utf8-surrogates.ts';
@@ -16,7 +16,7 @@ export interface SessionPair {
   readonly misreadsDoubles: boolean;
 }
 
-export interface Transferred {
+export interface StreamedRange {
   readonly rows: number;
   readonly bytes: number;
   readonly warnings: readonly Warning[];
@@ -74,17 +74,17 @@ function statementsFor(table: Table, range: Range, formFor: (column: Column) => 
 
 const BUFFERED_BYTES = 256 * 1024;
 
-export async function transfer(
+export async function streamKeyRange(
   { source, target, misreadsDoubles }: SessionPair,
   table: Table,
   range: Range,
   text: TextForm = 'bytes',
-): Promise<Transferred> {
+): Promise<StreamedRange> {
   const { select, load, recoders } = statementsFor(table, range, (column) =>
     formOf(column, text, misreadsDoubles),
   );
   const data = new Readable({ highWaterMark: BUFFERED_BYTES, read: () => source.resume() });
-  const file = new LoadFile(recoders, (piece) => {
+  const file = new LoadDataEncoder(recoders, (piece) => {
     if (!data.push(piece)) source.pause();
   });
   const read = async (): Promise<void> => {
@@ -100,16 +100,16 @@ export async function transfer(
 /**
  * Copies a key range in which UTF-8 columns contain UTF-16 surrogate code points. MySQL refuses those as
  * UTF-8 input, so the affected rows are sent as UCS-2. This is the slower fallback for a range that
- * `transfer` could not copy exactly.
+ * `streamKeyRange` could not copy exactly.
  */
-export async function transferWithSurrogates(
+export async function streamKeyRangeWithSurrogates(
   pair: SessionPair,
   table: Table,
   { condition }: Range,
-): Promise<Transferred> {
+): Promise<StreamedRange> {
   const rowsWhere = (term: string): Range => ({ condition: `(${condition}) AND ${term}` });
-  const valid = await transfer(pair, table, rowsWhere(`NOT (${hasSurrogates(table)})`));
-  const others = await transfer(pair, table, rowsWhere(`(${hasSurrogates(table)})`), 'ucs2');
+  const valid = await streamKeyRange(pair, table, rowsWhere(`NOT (${hasSurrogates(table)})`));
+  const others = await streamKeyRange(pair, table, rowsWhere(`(${hasSurrogates(table)})`), 'ucs2');
   return {
     rows: valid.rows + others.rows,
     bytes: valid.bytes + others.bytes,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { WHOLE } from '../../mysql/checksum/split-key-ranges.ts';
 import type { Column, Table } from '../../mysql/sql/catalog.ts';
-import { prove } from './verify-range.ts';
+import { verifyRange } from './verify-range.ts';
 
 const column = (name: string, type: string): Column => ({
   name,
@@ -30,7 +30,7 @@ const server = (changed: string[], rows = 1) => ({
   ],
 });
 const verdictOn = (changed: string[], rows?: number) =>
-  prove({ source: server([]), target: server(changed, rows) }, table, WHOLE);
+  verifyRange({ source: server([]), target: server(changed, rows) }, table, WHOLE);
 
 test('an equal range is proven, and one that differs only in JSON names that column', async () => {
   assert.deepEqual(await verdictOn([]), { kind: 'proven', inexact: [] });
@@ -39,7 +39,7 @@ test('an equal range is proven, and one that differs only in JSON names that col
 
 test('a column that is named already is not read again, and excuses no other one', async () => {
   const withNamed = (changed: string[]) =>
-    prove({ source: server([]), target: server(changed) }, table, WHOLE, new Set(['b']));
+    verifyRange({ source: server([]), target: server(changed) }, table, WHOLE, new Set(['b']));
   assert.deepEqual(await withNamed(['b']), { kind: 'proven', inexact: [] });
   assert.deepEqual(await withNamed(['a', 'b']), { kind: 'proven', inexact: ['a'] });
   assert.deepEqual(await withNamed(['price', 'b']), { kind: 'different', columns: ['price'] });

@@ -2,7 +2,7 @@
  * Verifies a copied key range against the source's snapshot by checksums, and finds the columns that differ.
  */
 
-import { sameSum, sumOf } from '../../mysql/checksum/row-checksum.ts';
+import { checksumOfRange, sameChecksum } from '../../mysql/checksum/row-checksum.ts';
 import type { Range } from '../../mysql/checksum/split-key-ranges.ts';
 import type { Column, Table } from '../../mysql/sql/catalog.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
@@ -13,7 +13,7 @@ export type CopyVerdict =
   /** The range differs in `columns`. An empty list means that the row counts differ. */
   | { readonly kind: 'different'; readonly columns: readonly string[] };
 
-export type Prove = (
+export type VerifyRange = (
   servers: { readonly source: Queryable; readonly target: Queryable },
   table: Table,
   range: Range,
@@ -36,10 +36,12 @@ const enumsAndSetsAsText = ({ columns }: Table): Column[] =>
  */
 const mayBeInexact = ({ type, generated }: Column): boolean => type === 'json' || generated === 'stored';
 
-export const prove: Prove = async ({ source, target }, table, range, named) => {
+export const verifyRange: VerifyRange = async ({ source, target }, table, range, named) => {
   const differs = async (columns: readonly Column[]): Promise<boolean> => {
     const part = { ...table, columns };
-    return !sameSum(...(await Promise.all([sumOf(source, part, range), sumOf(target, part, range)])));
+    return !sameChecksum(
+      ...(await Promise.all([checksumOfRange(source, part, range), checksumOfRange(target, part, range)])),
+    );
   };
   const differing = async (columns: readonly Column[], beside: readonly Column[]): Promise<string[]> => {
     const names: string[] = [];

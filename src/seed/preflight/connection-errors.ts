@@ -25,11 +25,11 @@ function adviceFor(number: number, { verifies }: SourceLogin): string {
   return 'Check spec.follow.host and port, and that it accepts TLS';
 }
 
-export function noConnection(source: SourceLogin, error: unknown): string {
+export function connectionFailedMessage(source: SourceLogin, error: unknown): string {
   const number = errorNumberOf(error);
   const text = (error instanceof Error && error.message) || 'it does not answer';
   return `no connection to ${source.host}:${source.port}: error ${number}: ${text}. ${adviceFor(number, source)}`;
 }
 
-export const otherProduct = ({ host }: SourceLogin, version: string): string =>
+export const unsupportedServerMessage = ({ host }: SourceLogin, version: string): string =>
   `${host} runs ${version}, and only MySQL 8.0 or later can be followed: use kubectl mysql import instead`;

@@ -34,7 +34,7 @@ export function memberSettings(ofPrivate: GlobalVariables, myCnf: string): Globa
  * temporary mysqld, which has their image, their time zone and their settings that affect stored data and
  * DDL. `myCnf` is the text of the members' my.cnf.
  */
-export async function readOwnServer(db: Queryable, myCnf: string): Promise<OwnServer> {
+export async function predictMemberServer(db: Queryable, myCnf: string): Promise<OwnServer> {
   const variables = await readVariables(db);
   return {
     version: releaseOf(variables.get('version') ?? ''),

@@ -7,12 +7,12 @@ import { prepareSession } from '../../mysql/checksum/prepare-session.ts';
 import { excludedSchemasOf } from '../../mysql/source/cloud-providers.ts';
 import { canBeSource } from '../../mysql/source/version-compatibility.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
-import { shorten } from '../../util/truncate-text.ts';
+import { truncateText } from '../../util/truncate-text.ts';
 import { findingsOf } from './checks/all-checks.ts';
 import type { Finding } from './checks/finding.ts';
 import { type OwnServer, type PreflightFacts, type Variables, valueIn } from './checks/input-types.ts';
 import { canClone } from './checks/version.ts';
-import { noConnection, otherProduct, type SourceLogin } from './connection-errors.ts';
+import { connectionFailedMessage, type SourceLogin, unsupportedServerMessage } from './connection-errors.ts';
 import { readGreeting } from './read-handshake-version.ts';
 import { readVariables } from './read-server-settings.ts';
 import { describeError, readSource } from './read-source.ts';
@@ -44,7 +44,7 @@ export interface Preflight {
 const MAX_REASON_CHARS = 900;
 
 const unchecked = (reason: string): Preflight => ({
-  refusal: shorten(reason, MAX_REASON_CHARS),
+  refusal: truncateText(reason, MAX_REASON_CHARS),
   obstacles: [reason],
   warnings: [],
   canClone: false,
@@ -81,11 +81,13 @@ export async function checkSource({ source, connect, own }: PreflightOptions): P
     // would enable it in vain.
     const version = await readGreeting(source.host, source.port);
     return unchecked(
-      version && !canBeSource(version) ? otherProduct(source, version) : noConnection(source, error),
+      version && !canBeSource(version)
+        ? unsupportedServerMessage(source, version)
+        : connectionFailedMessage(source, error),
     );
   }
   const version = variables.get('version') ?? '';
-  if (!canBeSource(version)) return unchecked(otherProduct(source, version));
+  if (!canBeSource(version)) return unchecked(unsupportedServerMessage(source, version));
   try {
     return preflightOf(source.host, {
       source: await readSource(db, variables),

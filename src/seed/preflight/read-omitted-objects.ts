@@ -28,7 +28,7 @@ const SERVER_TABLE =
  * Returns the names of the omitted accounts and objects. For a managed service it returns only accounts,
  * because the provider's objects in `mysql` and `sys` cannot be distinguished from the user's.
  */
-export async function readLeftOut(db: Queryable, provider: Provider | undefined): Promise<string[]> {
+export async function readOmittedObjects(db: Queryable, provider: Provider | undefined): Promise<string[]> {
   const names = async (sql: string): Promise<string[]> =>
     (await textRows(db, sql)).map(([name = '']) => name).sort();
   const accounts = await names(ACCOUNTS);

@@ -18,7 +18,7 @@ import { serverError } from '../../mysql/sql/classify-errors.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
 import { messageOf } from '../../util/error-message.ts';
-import { type Reading, type SourceFacts, type Variables, valueIn } from './checks/input-types.ts';
+import { type SourceFacts, type ValueOrFailure, type Variables, valueIn } from './checks/input-types.ts';
 import { parseGrants } from './checks/parse-show-grants.ts';
 import {
   readDataBytes,
@@ -28,7 +28,7 @@ import {
   readStaleViews,
   readTablesIn,
 } from './find-problem-tables.ts';
-import { readLeftOut } from './read-omitted-objects.ts';
+import { readOmittedObjects } from './read-omitted-objects.ts';
 import { hasPlugin, hasRows, readSettings, readTimeZoneSamples, textRows } from './read-server-settings.ts';
 
 export function describeError(error: unknown): string {
@@ -37,7 +37,7 @@ export function describeError(error: unknown): string {
   return code === undefined ? text : `error ${code}: ${text}`;
 }
 
-const attempt = <Value>(reading: Promise<Value>): Promise<Reading<Value>> =>
+const attempt = <Value>(reading: Promise<Value>): Promise<ValueOrFailure<Value>> =>
   reading.then(
     (value) => ({ value }),
     (error: unknown) => ({ failure: describeError(error) }),
@@ -119,7 +119,7 @@ export async function readSource(db: Queryable, variables: Variables): Promise<S
     staleViews: await attempt(readStaleViews(db, excluded)),
     heartbeats: await attempt(readHeartbeats(db)),
     providerTables: await attempt(readTablesIn(db, known?.schemas ?? [])),
-    leftOut: await attempt(readLeftOut(db, known)),
+    leftOut: await attempt(readOmittedObjects(db, known)),
     // Read the size last, because the query may open every table, and a timeout ends the session.
     dataBytes: await attempt(readDataBytes(db, excluded)),
   };

@@ -11,19 +11,19 @@ import { freePorts } from '../../dev/fakes/processes/index.ts';
 import { eventHeaders } from '../../runtime/event/headers.ts';
 import { NOTIFICATION } from '../../runtime/event/route-to-mysql.ts';
 import type { FunctionName } from './bundle.ts';
-import { servePodApi } from './fake-in-cluster-api.ts';
+import { serveInClusterApi } from './fake-in-cluster-api.ts';
 
 /**
  * Runs `folder`/NAME.cjs with the binary `node`, which writes a code cache beside each bundle that it loads.
  */
-export async function warmUp(node: string, folder: string, name: FunctionName): Promise<void> {
+export async function createV8CodeCache(node: string, folder: string, name: FunctionName): Promise<void> {
   await using cleanup = new AsyncDisposableStack();
   const cluster = new EmbeddedCluster({ hasLoopbackPods: true });
   cluster.installCrd();
   cluster.applyYaml(
     '{apiVersion: example.com/v1alpha1, kind: Mysql, metadata: {name: warm}, spec: {size: 1, image: "mysql:8.4"}}',
   );
-  const api = cleanup.use(await servePodApi(cluster.api));
+  const api = cleanup.use(await serveInClusterApi(cluster.api));
   const [sink = 0] = await freePorts(1);
   const env = {
     PATH: process.env.PATH ?? '',

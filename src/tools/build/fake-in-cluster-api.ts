@@ -11,12 +11,12 @@ import { join } from 'node:path';
 import { type Api, handlerFor, type ServerOptions } from '../../dev/fakes/kubernetes/index.ts';
 import { selfSigned } from './self-signed-certificate.ts';
 
-export interface PodApi extends AsyncDisposable {
+export interface InClusterApi extends AsyncDisposable {
   /** The environment variables that point a process at this API server. */
   readonly env: Readonly<Record<string, string>>;
 }
 
-export async function servePodApi(api: Api, options?: ServerOptions): Promise<PodApi> {
+export async function serveInClusterApi(api: Api, options?: ServerOptions): Promise<InClusterApi> {
   const account = mkdtempSync(join(tmpdir(), 'account-'));
   const { key, cert } = await selfSigned();
   const server = createServer({ key, cert }, handlerFor(api, options)).listen(0, '127.0.0.1');

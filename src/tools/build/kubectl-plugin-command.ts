@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import project from '../../../package.json' with { type: 'json' };
-import { command } from '../script-cli-runner.ts';
+import { runScriptCli } from '../script-cli-runner.ts';
 import { PROGRAM, pluginPackage } from './bundle-kubectl-plugin.ts';
 
 const HELP = `npm run plugin
@@ -20,4 +20,4 @@ async function main(): Promise<void> {
   console.log(`dist/plugin/${PROGRAM}  ${Math.round(program.length / 1_000)} kB`);
 }
 
-await command({ help: HELP, options: {}, main });
+await runScriptCli({ help: HELP, options: {}, main });

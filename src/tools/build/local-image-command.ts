@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { command, Misused, type Values } from '../script-cli-runner.ts';
+import { Misused, runScriptCli, type Values } from '../script-cli-runner.ts';
 import { localImage } from './image-layers.ts';
 import { archiveOf } from './oci-image-archive.ts';
 import { referenceProblem } from './validate-image-reference.ts';
@@ -37,4 +37,4 @@ async function main({ tag, output }: Values<typeof OPTIONS>): Promise<void> {
   console.log(`load it with    docker load -i ${output}    or    kind load image-archive ${output}`);
 }
 
-await command({ help: HELP, options: OPTIONS, main });
+await runScriptCli({ help: HELP, options: OPTIONS, main });

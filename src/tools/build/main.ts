@@ -4,9 +4,9 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { command } from '../script-cli-runner.ts';
+import { runScriptCli } from '../script-cli-runner.ts';
 import { MAX_BUNDLE_BYTES } from './bundle-size-limits.ts';
-import { makePrograms } from './bundle-with-code-caches.ts';
+import { bundleWithCodeCaches } from './bundle-with-code-caches.ts';
 
 const HELP = `npm run build
 
@@ -16,7 +16,7 @@ load on demand, the pods' scripts, and the V8 code caches of the reconciler, the
 async function main(): Promise<void> {
   const root = fileURLToPath(new URL('../../..', import.meta.url));
   const dist = join(root, 'dist');
-  for (const { name, file, bytes } of await makePrograms(root, dist)) {
+  for (const { name, file, bytes } of await bundleWithCodeCaches(root, dist)) {
     // A bundle has a code cache only if one of the build's warm-up runs loaded it.
     const cache = statSync(`${file}.cache`, { throwIfNoEntry: false })?.size;
     const kilobytes = (size: number) => `${Math.round(size / 1_000)} kB`;
@@ -28,4 +28,4 @@ async function main(): Promise<void> {
   }
 }
 
-await command({ help: HELP, options: {}, main });
+await runScriptCli({ help: HELP, options: {}, main });

@@ -6,7 +6,7 @@ import { cpSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import project from '../../../package.json' with { type: 'json' };
-import { command } from '../script-cli-runner.ts';
+import { runScriptCli } from '../script-cli-runner.ts';
 import { PROGRAM, pluginPackage } from './bundle-kubectl-plugin.ts';
 import { writeScripts } from './pack-pod-scripts.ts';
 
@@ -52,4 +52,4 @@ async function main(): Promise<void> {
   cpSync(join(root, 'src/dev/local/conda.sh'), join(outdir, 'conda.sh'));
 }
 
-await command({ help: HELP, options: {}, main });
+await runScriptCli({ help: HELP, options: {}, main });

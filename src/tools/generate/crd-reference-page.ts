@@ -20,7 +20,7 @@ export interface SchemaNode {
   readonly 'x-kubernetes-validations'?: readonly { readonly message?: string }[];
 }
 
-export function reference(kind: string, schema: SchemaNode): string {
+export function crdReferencePage(kind: string, schema: SchemaNode): string {
   const rules = rulesOf(schema);
   return [
     `<!-- Generated from crds/${kind.toLowerCase()}.yaml by \`npm run generate\`: do not edit. -->`,

@@ -19,7 +19,7 @@ const section = (object: string, variables: readonly Variable[]): string[] => [
   '',
 ];
 
-export const environment = (): string =>
+export const environmentVariablesPage = (): string =>
   [
     '<!-- Generated from src/runtime/config.ts by `npm run generate`: do not edit. -->',
     '# Environment variables',

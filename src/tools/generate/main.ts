@@ -6,13 +6,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { compile, type JSONSchema } from 'json-schema-to-typescript';
 import { parse } from 'yaml';
-import { command } from '../script-cli-runner.ts';
-import { reference, type SchemaNode } from './crd-reference-page.ts';
+import { runScriptCli } from '../script-cli-runner.ts';
+import { crdReferencePage, type SchemaNode } from './crd-reference-page.ts';
 import { dashboard } from './dashboard.ts';
-import { environment } from './environment-variables-page.ts';
+import { environmentVariablesPage } from './environment-variables-page.ts';
 import { legacyTable } from './legacy-code-page.ts';
-import { metrics } from './metrics-page.ts';
-import { states } from './states-and-conditions-page.ts';
+import { metricsReferencePage } from './metrics-page.ts';
+import { statesAndConditionsPage } from './states-and-conditions-page.ts';
 
 const HELP = `npm run generate -- [options]
 
@@ -58,7 +58,7 @@ async function ofKind(kind: string, module: string): Promise<Record<string, stri
       await types(schema.properties?.spec, `${kind}Spec`),
       await types(schema.properties?.status, `${kind}Status`),
     ].join('\n'),
-    [`docs/reference/${file}.md`]: reference(kind, schema),
+    [`docs/reference/${file}.md`]: crdReferencePage(kind, schema),
   };
 }
 
@@ -67,9 +67,9 @@ async function main({ check = false }): Promise<number> {
     ...(await ofKind('Mysql', 'mysql')),
     ...(await ofKind('MysqlDatabase', 'database')),
     'docs/design/legacy.md': legacyTable(fileURLToPath(at(''))),
-    'docs/reference/states.md': states(),
-    'docs/reference/environment.md': environment(),
-    'docs/reference/metrics.md': metrics(
+    'docs/reference/states.md': statesAndConditionsPage(),
+    'docs/reference/environment.md': environmentVariablesPage(),
+    'docs/reference/metrics.md': metricsReferencePage(
       read('knative/monitoring/state-metrics.yaml'),
       read('knative/monitoring/alerts.yaml'),
     ),
@@ -84,4 +84,4 @@ async function main({ check = false }): Promise<number> {
   return old.length === 0 ? 0 : 1;
 }
 
-await command({ help: HELP, options: { check: { type: 'boolean' } }, main });
+await runScriptCli({ help: HELP, options: { check: { type: 'boolean' } }, main });

@@ -31,7 +31,10 @@ export interface Alerts {
   };
 }
 
-export const metrics = ({ spec: { resources } }: StateMetrics, { spec: { groups } }: Alerts): string =>
+export const metricsReferencePage = (
+  { spec: { resources } }: StateMetrics,
+  { spec: { groups } }: Alerts,
+): string =>
   [
     '<!-- Generated from knative/monitoring by `npm run generate`: do not edit. -->',
     '# Metrics and alerts',

@@ -7,7 +7,7 @@ const code = (word: string): string => `\`${word}\``;
 const sentences = (words: Readonly<Record<string, string>>): string[][] =>
   Object.entries(words).map(([word, meaning]) => [code(word), capital(meaning)]);
 
-export const states = (): string =>
+export const statesAndConditionsPage = (): string =>
   [
     '<!-- Generated from src/api/reasons.ts and state-wait-descriptions.ts by `npm run generate`: do not edit. -->',
     '# States, conditions and Events',

@@ -26,16 +26,16 @@ export interface Platform {
   readonly node: Buffer;
 }
 
-export interface PublishedImage extends ImageArchive {
+export interface MultiArchImage extends ImageArchive {
   /** The digest of the base image, by architecture. */
   readonly bases: Readonly<Record<string, string>>;
 }
 
-export async function publishedImage(
+export async function buildMultiArchImage(
   platformFor: (architecture: Architecture) => Promise<Platform>,
   programs: string,
   tag: string,
-): Promise<PublishedImage> {
+): Promise<MultiArchImage> {
   const bases: Record<string, string> = {};
   const build = async (architecture: Architecture) => {
     const { base: folder, node } = await platformFor(architecture);

@@ -7,11 +7,11 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { PROGRAM, pluginPackage } from '../build/bundle-kubectl-plugin.ts';
-import { makePrograms } from '../build/bundle-with-code-caches.ts';
+import { bundleWithCodeCaches } from '../build/bundle-with-code-caches.ts';
 import { tarball } from '../build/tarball.ts';
 import { referenceProblem } from '../build/validate-image-reference.ts';
 import { Misused } from '../script-cli-runner.ts';
-import { type Architecture, type Platform, publishedImage } from './build-multi-arch-image.ts';
+import { type Architecture, buildMultiArchImage, type Platform } from './build-multi-arch-image.ts';
 import { chart } from './chart.ts';
 import { kustomize } from './render-kustomization.ts';
 import { sbom } from './sbom.ts';
@@ -61,9 +61,9 @@ export async function release(options: ReleaseOptions): Promise<Released> {
   const crd = rendered('crds');
   const monitoring = rendered('knative/monitoring');
   const policy = rendered('knative/policy');
-  const bundles = await makePrograms(root, programs);
+  const bundles = await bundleWithCodeCaches(root, programs);
   const tag = `${options.image}:${version}`;
-  const archive = await publishedImage(options.platformFor, programs, tag);
+  const archive = await buildMultiArchImage(options.platformFor, programs, tag);
   // The tag is only for readability, because the image is pulled by its digest.
   const image = `${tag}@${archive.digest}`;
   const released = operator.replaceAll(UNRELEASED, image);

@@ -14,7 +14,7 @@ import type { Architecture, Platform } from './build-multi-arch-image.ts';
  * Downloads the base image and Node for one architecture into `work`. `base` is an image name in skopeo's
  * syntax. Throws Misused if a tool is missing or fails.
  */
-export async function fetchPlatform(
+export async function fetchBaseImageAndNode(
   base: string,
   architecture: Architecture,
   work: string,

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import project from '../../../package.json' with { type: 'json' };
-import { command, type Values } from '../script-cli-runner.ts';
+import { runScriptCli, type Values } from '../script-cli-runner.ts';
 import { type Architecture, BASE } from './build-multi-arch-image.ts';
 import { release } from './build-release-files.ts';
-import { fetchPlatform } from './fetch-base-image.ts';
+import { fetchBaseImageAndNode } from './fetch-base-image.ts';
 
 const HELP = `npm run release -- [options]
 
@@ -30,7 +30,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   const root = fileURLToPath(new URL('../../..', import.meta.url));
   const output = join(root, 'dist/release');
   const work = mkdtempSync(join(tmpdir(), 'release-'));
-  const platformFor = (architecture: Architecture) => fetchPlatform(values.base, architecture, work);
+  const platformFor = (architecture: Architecture) => fetchBaseImageAndNode(values.base, architecture, work);
   try {
     const { image } = await release({
       ...values,
@@ -49,4 +49,4 @@ Push the image as it is, before anybody installs the rest:
   }
 }
 
-await command({ help: HELP, options: OPTIONS, main });
+await runScriptCli({ help: HELP, options: OPTIONS, main });

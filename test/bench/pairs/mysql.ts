@@ -1,7 +1,7 @@
 /** The Mysql `m` of all rounds, and how it gets back to three members on a node each. */
 import { conditionOf, type Mysql } from '../../../src/api/mysql.ts';
 import { claimName, LABEL } from '../../../src/api/names.ts';
-import { apartFromMembers } from '../../../src/controller/desired/pod-template.ts';
+import { memberAntiAffinity } from '../../../src/controller/desired/pod-template.ts';
 import { APP } from '../../e2e/faults/clients.ts';
 import type { E2eTest } from '../../e2e/support/e2e.ts';
 import { pollCluster } from '../../e2e/support/kubectl.ts';
@@ -21,7 +21,7 @@ export async function createMysql(
   const podTemplate = {
     tolerations: [{ key: 'node.kubernetes.io/unschedulable', operator: 'Exists' }],
     affinity: {
-      ...apartFromMembers('m'),
+      ...memberAntiAffinity('m'),
       nodeAffinity: {
         requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] },
       },

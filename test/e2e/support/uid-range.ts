@@ -1,5 +1,5 @@
 /** What OpenShift's restricted-v2 does to the operator's pods in a test's namespace: ids that are absent are assigned, and others must be in a range. */
-import { issue } from '../../../src/controller/certificate-issuer.ts';
+import { issueTlsCertificate } from '../../../src/controller/certificate-issuer.ts';
 import type { E2eTest } from './e2e.ts';
 import { kubectl, pollCluster } from './kubectl.ts';
 import { suite } from './names.ts';
@@ -18,7 +18,7 @@ https.createServer({ key: process.env.KEY, cert: process.env.CERT }, async (requ
 
 export async function enforceUidRange(at: E2eTest): Promise<AsyncDisposable> {
   const { namespace } = at;
-  const pair = await issue({
+  const pair = await issueTlsCertificate({
     name: 'ids',
     hosts: [`ids.${namespace}.svc`],
     authority: undefined,

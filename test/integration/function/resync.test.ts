@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { refKey } from '../../../src/api/names.ts';
-import { hasTurn } from '../../../src/controller/resync/hourly-reconcile-slots.ts';
+import { isHourlyReconcileSlot } from '../../../src/controller/resync/hourly-reconcile-slots.ts';
 import { type ResyncOptions, resync } from '../../../src/controller/resync/resync.ts';
 import { clientOf } from '../../../src/dev/fakes/client.ts';
 import { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';
@@ -44,7 +44,7 @@ const uidsOf = (world: World): string[] =>
 function quietTime(world: World): Date {
   const times = Array.from({ length: 60 }, (_, minute) => new Date(Date.UTC(2026, 0, 1, 0, minute)));
   return (
-    times.find((time) => uidsOf(world).every((uid) => !hasTurn(uid, time, 1))) ??
+    times.find((time) => uidsOf(world).every((uid) => !isHourlyReconcileSlot(uid, time, 1))) ??
     assert.fail('no such minute')
   );
 }

@@ -9,7 +9,7 @@ import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Live } from '../../../src/api/kubernetes-object.ts';
 import { conditionOf, type MysqlSpec } from '../../../src/api/mysql.ts';
 import { isReady } from '../../../src/api/pod-readiness.ts';
-import { issue } from '../../../src/controller/certificate-issuer.ts';
+import { issueTlsCertificate } from '../../../src/controller/certificate-issuer.ts';
 import { serverConnectionsOf } from '../../../src/controller/features/pooler/desired-pod.ts';
 import { reconcile } from '../../../src/controller/reconcile.ts';
 import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
@@ -130,7 +130,7 @@ test('a rollback removes status.resync, and the next upgrade brings it back', as
 test('a pooler of MySQL Router moves over by a rolling update and back, and nothing else changes', async () => {
   const released = await reconcileOf(FIRST_RELEASE_OF.tenants);
   await using stage = await aStage();
-  Object.assign(stage.ports, { issue });
+  Object.assign(stage.ports, { issue: issueTlsCertificate });
   const image = 'mirror.test/router:9.7';
   stage.apply({ users: [{ name: 'app' }], pooler: { image }, networkPolicy: {} });
   await convergedBy(released, stage);

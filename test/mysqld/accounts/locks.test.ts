@@ -10,7 +10,7 @@ import { ALL_ACCOUNTS, holderIn } from '../../../src/mysql/activity/describe-loc
 import { startSnapshot } from '../../../src/mysql/checksum/start-consistent-snapshot.ts';
 import { readIdleHolder } from '../../../src/mysql/locks/idle-holder.ts';
 import { lockWithDeadline } from '../../../src/mysql/locks/lock-tables-with-deadline.ts';
-import { readLastingLocks } from '../../../src/mysql/locks/long-held.ts';
+import { readLongHeldLocks } from '../../../src/mysql/locks/long-held.ts';
 import { CLIENT_ATTRIBUTE } from '../../../src/mysql/pooler/procedure-names.ts';
 import { eventuallyPasses } from '../../support/eventually.ts';
 import { ACCESS, membersOf } from '../support/group.ts';
@@ -35,7 +35,7 @@ describe('beside the locks of applications', { skip: noTenants }, () => {
     return connection;
   }
   const holderOf = async (database: string) =>
-    holderIn(database, await own.inSession(signal, readLastingLocks));
+    holderIn(database, await own.inSession(signal, readLongHeldLocks));
   const until = (ask: () => Promise<unknown>, expected: unknown) =>
     eventuallyPasses(JSON.stringify(expected), 60, async () => assert.deepEqual(await ask(), expected));
   const statementCounts = () =>

@@ -1,7 +1,7 @@
 /** MysqlDatabases under `npm start`: who owns what after a restore and a promotion. Each test goes on from the one before it. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { readyOf } from '../../../src/api/database.ts';
+import { currentReadyCondition } from '../../../src/api/database.ts';
 import { conditionOf } from '../../../src/api/mysql.ts';
 import { textIn } from '../../../src/api/secret-keys-and-values.ts';
 import { aDatabase, aNamespace } from '../../support/databases.ts';
@@ -22,7 +22,9 @@ describe('the tenants of a Mysql that is copied', { skip: noSite }, () => {
   async function ask(namespace: string, name: string, reason: string) {
     await site.put(aDatabase(`${namespace}/shop`, { mysql: { namespace: 'default', name } }));
     await eventuallyPasses(reason, 60, async () =>
-      assert.partialDeepStrictEqual(readyOf(await get(namespace, 'mysqldatabase/shop')), { reason }),
+      assert.partialDeepStrictEqual(currentReadyCondition(await get(namespace, 'mysqldatabase/shop')), {
+        reason,
+      }),
     );
   }
   async function assertStillOwned(name: string) {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { peerLogin } from '../../../src/agent/adapters/peer-login.ts';
-import { issue } from '../../../src/controller/certificate-issuer.ts';
+import { issueTlsCertificate } from '../../../src/controller/certificate-issuer.ts';
 import type { TlsKeyPair } from '../../../src/controller/desired/validate-tls-key-pair.ts';
 import type { Access } from '../../../src/mysql/members-interface.ts';
 import { inSession } from '../../../src/mysql/sql/session.ts';
@@ -18,7 +18,7 @@ import type { Pod } from '../support/pod.ts';
 
 const { signal } = new AbortController();
 const newPair = (now = new Date()): Promise<TlsKeyPair> =>
-  issue({ name: 'db', hosts: ['db.shop.svc', 'localhost'], authority: undefined, now });
+  issueTlsCertificate({ name: 'db', hosts: ['db.shop.svc', 'localhost'], authority: undefined, now });
 const digestOf = ({ certificate }: TlsKeyPair): string => new X509Certificate(certificate).fingerprint256;
 /** What the operator knows when it has given the members these. */
 const knowing = (...pairs: readonly TlsKeyPair[]): Access => ({

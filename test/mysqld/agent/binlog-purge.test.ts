@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { readFrom } from '../../../src/backup/archiver/start-server.ts';
+import { memberBinlogReader } from '../../../src/backup/archiver/start-server.ts';
 import { storageSettings } from '../../../src/mysql/config/my-cnf.ts';
 import { parseGtidSet } from '../../../src/mysql/gtid.ts';
 import { usageIn } from '../../../src/mysql/report/volume-usage.ts';
@@ -210,7 +210,7 @@ describe('binary logs', {
     await primary.sql('SET GLOBAL net_write_timeout = 3600');
     // more than the buffers of a connection hold
     await write(50);
-    const read = readFrom(() => primary.port);
+    const read = memberBinlogReader(() => primary.port);
     const chunks = read(primary.member, ACCESS, await purgedOn(primary), 2 ** 30, signal)
       .chunks()
       [Symbol.asyncIterator]();

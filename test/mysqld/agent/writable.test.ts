@@ -11,7 +11,7 @@ import { after, before, describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
 import type { Blocker } from '../../../src/mysql/agent-protocol/write-blocker-reasons.ts';
 import { dialectFor } from '../../../src/mysql/dialect-for-version.ts';
-import { readPublished } from '../../../src/mysql/report/agent-values.ts';
+import { readAgentValues } from '../../../src/mysql/report/agent-values.ts';
 import { readBlocker } from '../../../src/mysql/report/find-write-blocker.ts';
 import { killSession } from '../../../src/mysql/sessions/kill.ts';
 import { isTooManyConnections } from '../../../src/mysql/sql/classify-errors.ts';
@@ -48,7 +48,7 @@ const published = (session: MemberSession, blocker: Blocker | 'none') =>
   eventually(
     `the agent tells ${blocker}`,
     120,
-    async () => (await readPublished(session)).blocker === blocker,
+    async () => (await readAgentValues(session)).blocker === blocker,
   );
 const shown = (session: MemberSession, blocker: Blocker) =>
   eventually(`SQL shows ${blocker}`, 60, async () => (await readBlocker(session)) === blocker);

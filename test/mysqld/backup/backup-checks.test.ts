@@ -6,7 +6,7 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { after, before, describe, test } from 'node:test';
-import { issue } from '../../../src/controller/certificate-issuer.ts';
+import { issueTlsCertificate } from '../../../src/controller/certificate-issuer.ts';
 import type { TlsKeyPair } from '../../../src/controller/desired/validate-tls-key-pair.ts';
 import { eventually } from '../../support/eventually.ts';
 import { scriptedServer } from '../../support/scripted-server.ts';
@@ -15,7 +15,7 @@ import { noMysqld, without } from '../support/installation.ts';
 import type { Pod } from '../support/pod.ts';
 
 const newPair = (): Promise<TlsKeyPair> =>
-  issue({ name: 'db', hosts: ['db.shop.svc'], authority: undefined, now: new Date() });
+  issueTlsCertificate({ name: 'db', hosts: ['db.shop.svc'], authority: undefined, now: new Date() });
 const ONE_TRY = { SILENT: '0' };
 
 describe('clone.sh', { skip: noMysqld || without('clone', '8.0.17') }, () => {

@@ -10,7 +10,7 @@ import { pipeline } from 'node:stream/promises';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { Retryable } from '../../../src/errors.ts';
-import { Dump, type DumpResult, Purged } from '../../../src/mysql/binlog/dump.ts';
+import { BinlogDump, type DumpResult, Purged } from '../../../src/mysql/binlog/dump.ts';
 import { hasViewChange } from '../../../src/mysql/binlog/event-format.ts';
 import { filterTransactions } from '../../../src/mysql/binlog/filter-transactions.ts';
 import type { Transaction } from '../../../src/mysql/binlog/gtid-event.ts';
@@ -58,7 +58,7 @@ describe('the log of a group', { skip: noMysqld }, () => {
 
   async function readFrom(pod: Pod): Promise<DumpResult> {
     const file = join(machine.folder, `${files.length}.binlog`);
-    const dump = new Dump(readerOf(pod), have, 100_000, signal);
+    const dump = new BinlogDump(readerOf(pod), have, 100_000, signal);
     await pipeline(dump.chunks(), createWriteStream(file));
     const read = dump.result();
     assert.equal((await stat(file)).size, read.bytes);
@@ -154,7 +154,7 @@ describe('the log of a group', { skip: noMysqld }, () => {
   });
 
   test('has changes of the view only before 8.3', async () => {
-    const log = await buffer(new Dump(readerOf(pods[0]), EMPTY, NO_LIMIT, signal).chunks());
+    const log = await buffer(new BinlogDump(readerOf(pods[0]), EMPTY, NO_LIMIT, signal).chunks());
     assert.equal(hasViewChange(log), !atLeast('8.3.0'));
   });
 });
@@ -164,7 +164,7 @@ const setOf = ({ source, number }: Transaction): GtidSet => parseGtidSet(`${sour
 /** All transactions of a log, in the order of their GTIDs. */
 async function transactionsOf(pod: Pod): Promise<Transaction[]> {
   const found: Transaction[] = [];
-  const dump = new Dump(readerOf(pod), EMPTY, NO_LIMIT, signal);
+  const dump = new BinlogDump(readerOf(pod), EMPTY, NO_LIMIT, signal);
   for await (const _ of filterTransactions(dump.chunks(), (transaction) => found.push(transaction) > 0));
   return found.sort((a, b) => a.number - b.number || (a.source < b.source ? -1 : 1));
 }
@@ -186,7 +186,8 @@ describe('a server with transactions of 100 MB', { skip: noMysqld }, () => {
     await answers(made);
     return made;
   };
-  const log = (from: GtidSet, limit = signal): Dump => new Dump(readerOf(pod), from, NO_LIMIT, limit);
+  const log = (from: GtidSet, limit = signal): BinlogDump =>
+    new BinlogDump(readerOf(pod), from, NO_LIMIT, limit);
   /** Ids of the connections that read its log. */
   const readers = async (): Promise<readonly unknown[]> => {
     const rows = await pod.sql(

@@ -8,7 +8,7 @@ import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import type { Connection } from 'mysql2/promise';
 import { microTimestamp } from '../../../src/api/timestamp.ts';
-import { readFrom } from '../../../src/backup/archiver/start-server.ts';
+import { memberBinlogReader } from '../../../src/backup/archiver/start-server.ts';
 import { serveStore } from '../../../src/dev/fakes/store/index.ts';
 import { filterTransactions } from '../../../src/mysql/binlog/filter-transactions.ts';
 import type { Transaction } from '../../../src/mysql/binlog/gtid-event.ts';
@@ -33,7 +33,7 @@ const { signal } = new AbortController();
 /** The transactions in the log of a server, in its order, without those of `have`. */
 async function transactionsOf({ member, port }: Pod, have = EMPTY): Promise<readonly Transaction[]> {
   const found: Transaction[] = [];
-  const log = readFrom(() => port)(member, ACCESS, have, Number.POSITIVE_INFINITY, signal);
+  const log = memberBinlogReader(() => port)(member, ACCESS, have, Number.POSITIVE_INFINITY, signal);
   for await (const _ of filterTransactions(log.chunks(), (transaction) => found.push(transaction) > 0));
   return found;
 }

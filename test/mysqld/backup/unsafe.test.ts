@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { readFrom } from '../../../src/backup/archiver/start-server.ts';
+import { memberBinlogReader } from '../../../src/backup/archiver/start-server.ts';
 import { contains, formatGtidSet, type GtidSet } from '../../../src/mysql/gtid.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ALTERS } from '../../support/unsafe-statements.ts';
@@ -31,7 +31,13 @@ describe('the log of a real server', {
     return kindSince(have, reader);
   }
   async function kindSince(have: GtidSet, reader: Pod): Promise<string | undefined> {
-    const log = readFrom(() => reader.port)(reader.member, ACCESS, have, Number.POSITIVE_INFINITY, signal);
+    const log = memberBinlogReader(() => reader.port)(
+      reader.member,
+      ACCESS,
+      have,
+      Number.POSITIVE_INFINITY,
+      signal,
+    );
     assert.ok((await Array.fromAsync(log.chunks())).length > 0, 'nothing was logged');
     return log.result().unsafe?.kind;
   }

@@ -2,11 +2,16 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { verdictOf } from '../../../src/agent/adapters/unlogged/compare-member-data.ts';
+import { comparisonVerdictOf } from '../../../src/agent/adapters/unlogged/compare-member-data.ts';
 import { catchUp } from '../../../src/mysql/checksum/compare-range.ts';
 import { compareServers } from '../../../src/mysql/checksum/compare-tables.ts';
-import { executedOf, prepareSession } from '../../../src/mysql/checksum/prepare-session.ts';
-import { addSums, NO_ROWS, sumOf, sumOfTable } from '../../../src/mysql/checksum/row-checksum.ts';
+import { prepareSession, queryGtidExecuted } from '../../../src/mysql/checksum/prepare-session.ts';
+import {
+  addChecksums,
+  checksumOfRange,
+  checksumOfTable,
+  NO_ROWS,
+} from '../../../src/mysql/checksum/row-checksum.ts';
 import { ranges } from '../../../src/mysql/checksum/split-key-ranges.ts';
 import { startSnapshot } from '../../../src/mysql/checksum/start-consistent-snapshot.ts';
 import { count, parseGtidSet, subtract } from '../../../src/mysql/gtid.ts';
@@ -70,7 +75,7 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
         await run(db, statement());
         await sleep(15);
         if (round % 5 === 0)
-          await run(copied, `DO WAIT_FOR_EXECUTED_GTID_SET('${await executedOf(db)}', 10)`);
+          await run(copied, `DO WAIT_FOR_EXECUTED_GTID_SET('${await queryGtidExecuted(db)}', 10)`);
       }
     });
     try {
@@ -110,11 +115,11 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
       const own = await table(`v${at}`);
       for (const value of all) {
         await run(original, `REPLACE INTO v${at} VALUES (0, ${value})`);
-        const sum = await sumOf(original, own);
+        const sum = await checksumOfRange(original, own);
         assert.equal(seen.get(sum.checksum), undefined, `${type}: ${value}`);
         seen.set(sum.checksum, value);
         await catchUp(pair(), 60);
-        assert.deepEqual(await sumOf(copy, own), sum, `${type}: ${value}`);
+        assert.deepEqual(await checksumOfRange(copy, own), sum, `${type}: ${value}`);
       }
     }
     assert.deepEqual(await compare('d'), { equal: TYPES.length, others: [] });
@@ -135,10 +140,10 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
         'DELETE FROM wide',
         ...rows.map((values, at) => `INSERT INTO wide VALUES (${at}, ${values})`),
       );
-      const before = await sumOfTable(original, wide);
+      const before = await checksumOfTable(original, wide);
       for (const [column, other] of others.entries()) {
         await run(original, 'BEGIN', `UPDATE wide SET c${column} = ${other} WHERE id = ${id}`);
-        const { checksum } = await sumOfTable(original, wide);
+        const { checksum } = await checksumOfTable(original, wide);
         await run(original, 'ROLLBACK');
         assert.equal(
           checksum === before.checksum,
@@ -166,7 +171,7 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
     const sums = new Set<string>();
     for (const rows of contents) {
       await run(original, 'DELETE FROM moved', `INSERT INTO moved VALUES ${rows}`);
-      sums.add((await sumOfTable(original, await table('moved'))).checksum);
+      sums.add((await checksumOfTable(original, await table('moved'))).checksum);
     }
     assert.equal(sums.size, contents.length);
   });
@@ -179,12 +184,12 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
     await run(original, "INSERT INTO big VALUES (1, REPEAT('a', 200000), '[]')");
     await catchUp(pair(), 60);
     assert.deepEqual(
-      await sumOfTable(small, await table('big')),
-      await sumOfTable(original, await table('big')),
+      await checksumOfTable(small, await table('big')),
+      await checksumOfTable(original, await table('big')),
     );
     await run(original, "UPDATE big SET j = JSON_ARRAY(REPEAT('a', 200000))");
     await catchUp(pair(), 60);
-    await assert.rejects(sumOfTable(small, await table('big')), /longer than max_allowed_packet/);
+    await assert.rejects(checksumOfTable(small, await table('big')), /longer than max_allowed_packet/);
   });
 
   test('has each row in exactly one range, whatever the key', async () => {
@@ -199,8 +204,8 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
       const own = await table(`k${at}`);
       let [total, parts] = [NO_ROWS, 0];
       for await (const range of ranges(original, own, 1))
-        [total, parts] = [addSums(total, await sumOf(original, own, range)), parts + 1];
-      assert.deepEqual(total, await sumOf(original, own), type);
+        [total, parts] = [addChecksums(total, await checksumOfRange(original, own, range)), parts + 1];
+      assert.deepEqual(total, await checksumOfRange(original, own), type);
       assert.equal(parts, /^(ENUM|SET)/.test(type) ? 1 : 2 * values.length, type);
     }
   });
@@ -218,9 +223,9 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
       const own = await table(charset);
       let total = NO_ROWS;
       for await (const range of ranges(original, own, 1))
-        total = addSums(total, await sumOf(original, own, range));
+        total = addChecksums(total, await checksumOfRange(original, own, range));
       assert.equal(total.rows, values.length);
-      assert.deepEqual(total, await sumOf(original, own));
+      assert.deepEqual(total, await checksumOfRange(original, own));
     });
 
   test('covers a CHAR full of surrogates to its end, also in the first row of a range', async () => {
@@ -235,10 +240,10 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
       const own = await table('surrogates');
       let total = NO_ROWS;
       for await (const range of ranges(original, own, 1))
-        total = addSums(total, await sumOf(original, own, range, true));
-      assert.deepEqual(await sumOf(original, own), total);
+        total = addChecksums(total, await checksumOfRange(original, own, range, true));
+      assert.deepEqual(await checksumOfRange(original, own), total);
       await run(original, "UPDATE surrogates SET c = _ucs2 x'd83dde00d83dde01' WHERE id = 1");
-      assert.notDeepEqual(await sumOf(original, own), total);
+      assert.notDeepEqual(await checksumOfRange(original, own), total);
     } finally {
       await run(original, 'DELETE FROM surrogates', 'SET sql_log_bin = ON');
     }
@@ -256,7 +261,7 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
         const { executed } = await startSnapshot({ locker: locker ?? assert.fail(), readers, sleep });
         await sleep(20);
         for (const reader of readers) {
-          const { rows } = await sumOfTable(reader, await table('counted'));
+          const { rows } = await checksumOfTable(reader, await table('counted'));
           assert.equal(rows, count(subtract(parseGtidSet(executed), start)));
           await run(reader, 'COMMIT');
         }
@@ -367,7 +372,7 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
       third = servers.use(await Outside.create(INSTALLED, 'sync_binlog=0', 'server_id=3'));
       // it skips what the other tests have written
       await third.sql(
-        `SET GLOBAL gtid_purged = '+${await executedOf(original)}'`,
+        `SET GLOBAL gtid_purged = '+${await queryGtidExecuted(original)}'`,
         `CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${source.port}, SOURCE_USER = 'root', SOURCE_AUTO_POSITION = 1`,
         'START REPLICA',
       );
@@ -406,7 +411,10 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
         clock: { now: Date.now, sleep: async () => undefined },
       });
       await run(control, 'START REPLICA SQL_THREAD');
-      const verdict = verdictOf(comparison, new Map(['replica', 'third'].map((name) => [name, name])));
+      const verdict = comparisonVerdictOf(
+        comparison,
+        new Map(['replica', 'third'].map((name) => [name, name])),
+      );
       return { ...comparison, named: verdict.different.map(({ uuid }) => uuid), unknown: verdict.unknown };
     }
 

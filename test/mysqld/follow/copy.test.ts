@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { compareVersions } from '../../../src/mysql/dialect-for-version.ts';
-import { prove } from '../../../src/seed/copy/verify-range.ts';
+import { verifyRange } from '../../../src/seed/copy/verify-range.ts';
 import { eventuallyPasses } from '../../support/eventually.ts';
 import fc from '../../support/property.ts';
 import { Random, SEED } from '../../support/random.ts';
@@ -53,7 +53,7 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
       async prove(...range) {
         acted ??= act();
         await acted;
-        return prove(...range);
+        return verifyRange(...range);
       },
     });
   }
@@ -223,7 +223,7 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
     const copying = copy(source, target, {
       async prove(servers, ...range) {
         await servers.target.query("UPDATE app.t SET s = 'Secret'", 10_000);
-        return prove(servers, ...range);
+        return verifyRange(servers, ...range);
       },
     });
     await assert.rejects(copying, {
@@ -237,7 +237,7 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
     const copying = copy(source, target, {
       async prove(servers, ...range) {
         await servers.target.query('UPDATE app.t SET d = -1.234567890123457e-100', 10_000);
-        return prove(servers, ...range);
+        return verifyRange(servers, ...range);
       },
     });
     await assert.rejects(copying, /differs from the source in d$/);
@@ -324,7 +324,7 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
       },
       async prove(...range) {
         await onSource('DROP TABLE brief');
-        return prove(...range);
+        return verifyRange(...range);
       },
     });
     await assert.rejects(

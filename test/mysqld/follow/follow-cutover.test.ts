@@ -6,10 +6,10 @@ import { memberPort } from '../../../src/agent/adapters/follow/fence-and-promote
 import { sourcePort } from '../../../src/agent/adapters/follow/query-source.ts';
 import { sourceLogin } from '../../../src/agent/adapters/follow/source-login.ts';
 import type { PodContext } from '../../../src/agent/adapters/shared-dependencies.ts';
-import { SourceDetails } from '../../../src/agent/tasks/follow/compare-accounts-and-settings.ts';
+import { AccountsAndSettingsComparison } from '../../../src/agent/tasks/follow/compare-accounts-and-settings.ts';
 import type { FollowPort } from '../../../src/agent/tasks/follow/io-interface.ts';
 import { Promotion } from '../../../src/agent/tasks/follow/promotion.ts';
-import type { Workers } from '../../../src/agent/tasks/follow/start-with-one-worker.ts';
+import type { SingleWorkerStarter } from '../../../src/agent/tasks/follow/start-with-one-worker.ts';
 import type { Context } from '../../../src/agent/tasks/task-types.ts';
 import type { Sql } from '../../../src/mysql/sql/queryable.ts';
 import { quoteText } from '../../../src/mysql/sql/quote.ts';
@@ -51,7 +51,7 @@ describe('a cutover', { skip: noMysqld || without('followers', '8.0.27') }, () =
   let source: Outside;
   let copy: Outside;
   let port: FollowPort;
-  let details: SourceDetails;
+  let details: AccountsAndSettingsComparison;
   const logged: string[] = [];
   let memory: unknown;
   const context = {
@@ -116,7 +116,7 @@ describe('a cutover', { skip: noMysqld || without('followers', '8.0.27') }, () =
       member: memberPort({ server, folders: { volume: copy.folder } } as unknown as PodContext),
       source: sourcePort(sourceLogin(() => '')),
     } as FollowPort;
-    details = new SourceDetails(context, port, []);
+    details = new AccountsAndSettingsComparison(context, port, []);
   });
   after(() => stack.disposeAsync());
 
@@ -259,7 +259,7 @@ describe('a cutover', { skip: noMysqld || without('followers', '8.0.27') }, () =
 
     /** What a new promotion awaits after each of these writes. */
     async function awaitedAfter(writes: readonly string[], seconds?: number, pauseMs = 0) {
-      const promotion = new Promotion(context, port, {} as Workers);
+      const promotion = new Promotion(context, port, {} as SingleWorkerStarter);
       const awaited = [];
       for (const write of writes) {
         await source.sql(...write.split('; '));

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, describe, test } from 'node:test';
 import { AGENT_CONTAINER } from '../../../src/api/names.ts';
-import { promotionSource } from '../../../src/mysql/group/follower-group-uuids.ts';
+import { promotionGtidUuid } from '../../../src/mysql/group/follower-group-uuids.ts';
 import { CHANNEL_LOCK } from '../../../src/mysql/group/pause-follower-channel.ts';
 import { eventually } from '../../support/eventually.ts';
 import { aFollower, type Follower, noFollower } from '../support/follower.ts';
@@ -104,7 +104,7 @@ describe('a follower of three members', { skip: noFollower }, () => {
 
   test('ends writable, and never follows again, when its primary dies right after that transaction', async () => {
     const { site, source } = follower;
-    const marker = `${promotionSource(String((await site.mysql('db')).status?.groupName))}:1`;
+    const marker = `${promotionGtidUuid(String((await site.mysql('db')).status?.groupName))}:1`;
     // the function is away meanwhile
     await site.patch('db', { paused: true });
     await site.until('db', 'Paused');

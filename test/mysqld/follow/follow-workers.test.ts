@@ -4,7 +4,7 @@ import { after, before, describe, test } from 'node:test';
 import { AGENT_CONTAINER } from '../../../src/api/names.ts';
 import { showsJoinDeadlock } from '../../../src/mysql/dialect-for-version.ts';
 import { CHANNEL_LOCK, FOR_CHANNEL } from '../../../src/mysql/group/pause-follower-channel.ts';
-import { readActivities } from '../../../src/mysql/sessions/switchover-blockers.ts';
+import { readSwitchoverBlockers } from '../../../src/mysql/sessions/switchover-blockers.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { aFollower, type Follower, noFollower } from '../support/follower.ts';
 import { INSTALLED } from '../support/installation.ts';
@@ -104,7 +104,7 @@ describe('a follower with several workers', { skip }, () => {
 
   test('has its sessions listed without the index that can crash mysqld while workers stop', async () => {
     const keys: unknown[] = [];
-    await readActivities(async (query) => {
+    await readSwitchoverBlockers(async (query) => {
       const plan = await follower.sql(`EXPLAIN FORMAT=TRADITIONAL ${query}`);
       keys.push(...plan.filter(({ table }) => table === 'w').map(({ key }) => key));
       return [];

@@ -4,7 +4,7 @@ import { after, afterEach, before, describe, test } from 'node:test';
 import { USER_ACCOUNTS } from '../../../src/mysql/source/cloud-providers.ts';
 import { Session } from '../../../src/mysql/sql/session.ts';
 import type { OwnServer } from '../../../src/seed/preflight/checks/input-types.ts';
-import { readOwnServer } from '../../../src/seed/preflight/predict-member-settings.ts';
+import { predictMemberServer } from '../../../src/seed/preflight/predict-member-settings.ts';
 import { checkSource } from '../../../src/seed/preflight/preflight.ts';
 import { atLeast, INSTALLED, noMysqld, without } from '../support/installation.ts';
 import { CREATE_MOVER, MOVER, Outside } from '../support/outside.ts';
@@ -40,7 +40,7 @@ describe('the preflight', { skip: noMysqld || without('followers', '8.0.27') }, 
     await member.kill();
     // as the private server of a Job
     await member.start('performance_schema=OFF', 'event_scheduler=OFF');
-    own = await readOwnServer(await connect(member.port, 'root', ''), '');
+    own = await predictMemberServer(await connect(member.port, 'root', ''), '');
     source = stack.use(await Outside.create());
   });
   afterEach(async () => {

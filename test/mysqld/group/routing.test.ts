@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { after, before, describe, test } from 'node:test';
 import { LocalServer } from '../../../src/agent/adapters/local-sessions-and-status.ts';
-import { routingPort } from '../../../src/agent/adapters/role-label-requests.ts';
+import { roleLabelsPort } from '../../../src/agent/adapters/role-label-requests.ts';
 import { Tools } from '../../../src/agent/adapters/run-mysql-tools.ts';
 import { settingsFrom } from '../../../src/agent/adapters/settings-from-env.ts';
-import { claimLabels } from '../../../src/agent/tasks/patch-role-labels.ts';
+import { claimRoleLabels } from '../../../src/agent/tasks/patch-role-labels.ts';
 import { LABEL } from '../../../src/api/names.ts';
 import { agentRole } from '../../../src/controller/features/agent/desired-rbac.ts';
 import { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';
@@ -81,10 +81,10 @@ describe('member routing', { skip }, () => {
     const settings = settingsFrom({ ...env, RUN: join(folder, 'run') });
     const own = new LocalServer(settings.socket, assert.fail);
     await own.status();
-    const port = routingPort({ ...settings, server: own, tools: new Tools(settings.folders.run) });
+    const port = roleLabelsPort({ ...settings, server: own, tools: new Tools(settings.folders.run) });
     const group = (await port.group().finally(() => own.close())) ?? assert.fail();
     const claimant = { ...port, group, stamp: () => 'test', provenView: () => port.provenView(signal) };
-    return port.withApi(signal, (api) => claimLabels(api, claimant));
+    return port.withApi(signal, (api) => claimRoleLabels(api, claimant));
   }
 
   before(async () => {

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { inUtf8 } from '../../../src/plugin/client/force-utf8-locale.ts';
+import { withUtf8Locale } from '../../../src/plugin/client/force-utf8-locale.ts';
 import { eventually } from '../../support/eventually.ts';
 import { temporaryFolder } from '../../support/folder.ts';
 import { exits, runPlugin } from '../../support/plugin.ts';
@@ -96,7 +96,7 @@ describe('text that is not ASCII', { skip: noSite || requires('script', '--versi
 
 test('an image without the locale is told of, and the client still starts', () => {
   const run = (locale?: string) => {
-    const [program = '', ...args] = inUtf8(['printf', '%s', `'$a b`], locale);
+    const [program = '', ...args] = withUtf8Locale(['printf', '%s', `'$a b`], locale);
     return spawnSync(program, args, { env: { PATH: process.env.PATH }, encoding: 'utf8' });
   };
   assert.deepEqual([run().stdout, run().stderr], [`'$a b`, '']);

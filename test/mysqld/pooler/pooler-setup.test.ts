@@ -4,13 +4,13 @@ import { describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
 import { POOLER_USER } from '../../../src/api/operator-account-names.ts';
 import type { PoolerSetup } from '../../../src/mysql/members-interface.ts';
-import { announceChange } from '../../../src/mysql/pooler/announce-switchover.ts';
+import { announceSwitchover } from '../../../src/mysql/pooler/announce-switchover.ts';
 import { setUpPooler } from '../../../src/mysql/pooler/install-procedures-and-account.ts';
 import { GATE, PROBE } from '../../../src/mysql/pooler/procedure-names.ts';
-import { readSetup } from '../../../src/mysql/pooler/read-installation-state.ts';
+import { readPoolerInstallation } from '../../../src/mysql/pooler/read-installation-state.ts';
 import { readEvidence } from '../../../src/mysql/report/unlogged-writes.ts';
 import { connect as open } from '../../../src/mysql/sql/connect.ts';
-import { type MemberSession, onMember } from '../../../src/mysql/sql/member-session.ts';
+import { type MemberSession, withMemberSession } from '../../../src/mysql/sql/member-session.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ACCESS } from '../support/group.ts';
 import { connectAs, type Pod } from '../support/pod.ts';
@@ -32,8 +32,8 @@ describe('the setup for a pooler', { skip: noTenants }, () => {
     connectTimeout: 30_000,
   });
   const asOperator = <T>(work: (session: MemberSession) => Promise<T>) =>
-    onMember(target(), 60_000, undefined, work);
-  const setup = () => asOperator(({ server }) => readSetup(server));
+    withMemberSession(target(), 60_000, undefined, work);
+  const setup = () => asOperator(({ server }) => readPoolerInstallation(server));
   const sql = (...statements: string[]) =>
     asOperator(async ({ server }) => {
       for (const statement of statements) await server.query(statement);
@@ -55,8 +55,8 @@ describe('the setup for a pooler', { skip: noTenants }, () => {
   const DONE = { probe: 'proven', hasGate: true, accountDigest: 'of 8', ungranted: [], hasGrants: true };
 
   test('announces nothing on a server that has had no pooler', async () => {
-    assert.equal(await announceChange(() => open(target())), undefined);
-    assert.equal(await announceChange(() => Promise.reject(new Error('no answer'))), undefined);
+    assert.equal(await announceSwitchover(() => open(target())), undefined);
+    assert.equal(await announceSwitchover(() => Promise.reject(new Error('no answer'))), undefined);
   });
 
   test('grants nothing and leaves no probe if that cannot see locks', async () => {
@@ -117,7 +117,7 @@ describe('the setup for a pooler', { skip: noTenants }, () => {
     assert.equal((state as { serverStatus: number }).serverStatus & 1, 0, 'no transaction stays open');
 
     const order: string[] = [];
-    const announced = announceChange(() => open(target())).finally(() => order.push('announced'));
+    const announced = announceSwitchover(() => open(target())).finally(() => order.push('announced'));
     await eventually('the gate is closed', 30, async () => (await call(pooler, GATE)) === '0');
     order.push('left');
     await pooler.end();

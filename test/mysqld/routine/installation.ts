@@ -1,6 +1,6 @@
 /** The Mysql `db` with three real members, as its administrator sees it. It begins under the last release. */
 import assert from 'node:assert/strict';
-import { type MysqlDatabase, readyOf } from '../../../src/api/database.ts';
+import { currentReadyCondition, type MysqlDatabase } from '../../../src/api/database.ts';
 import { conditionOf, type Mysql } from '../../../src/api/mysql.ts';
 import { API_VERSION, DATABASE_KIND, LABEL } from '../../../src/api/names.ts';
 import { type JsonObject, nameOf, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
@@ -76,7 +76,7 @@ export async function install(operator: Released) {
       cluster.applyYaml(JSON.stringify(aDatabase(`default/${name}`, { users })));
       return eventually(`${name} is answered`, 90, async () => {
         const object = cluster.api.get(cluster.api.kindOf(API_VERSION, DATABASE_KIND), 'default', name);
-        const { reason, message } = readyOf(object as unknown as MysqlDatabase) ?? {};
+        const { reason, message } = currentReadyCondition(object as unknown as MysqlDatabase) ?? {};
         return answer.test(`${reason}: ${message}`) && reason;
       });
     },

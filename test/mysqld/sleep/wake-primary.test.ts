@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createConnection } from 'mysql2/promise';
-import { untilPrimary } from '../../../src/controller/observe/wait-for-primary.ts';
+import { pollBootstrapUntilWritable } from '../../../src/controller/observe/wait-for-primary.ts';
 import { ACCESS, Machine, membersOf } from '../support/group.ts';
 import { noMysqld } from '../support/installation.ts';
 import { noSite, Site } from '../support/site.ts';
@@ -42,7 +42,7 @@ test('a write as soon as the bootstrapping member reports as the primary is a tr
   const [members, signal] = [membersOf(pod), AbortSignal.timeout(60_000)];
   const bootstrap = members.bootstrap(pod.member, ACCESS, { expected: '' }, signal);
   const timeout = pause(60_000, undefined, { ref: false });
-  await untilPrimary(pod.member, timeout, { members, access: ACCESS, pause }, signal);
+  await pollBootstrapUntilWritable(pod.member, timeout, { members, access: ACCESS, pause }, signal);
   const [written] = await pod.sql('CREATE DATABASE app', 'SELECT @@gtid_executed AS executed');
   t.diagnostic(`START had returned: ${pod.log.includes('MY-014010')}`);
   await bootstrap;

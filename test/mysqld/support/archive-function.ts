@@ -15,7 +15,7 @@ import { SECRET_KEY } from '../../../src/api/secret-keys-and-values.ts';
 import { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';
 import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { serveStore } from '../../../src/dev/fakes/store/index.ts';
-import { type PodApi, servePodApi } from '../../../src/tools/build/fake-in-cluster-api.ts';
+import { type InClusterApi, serveInClusterApi } from '../../../src/tools/build/fake-in-cluster-api.ts';
 import { eventually } from '../../support/eventually.ts';
 import { variablesOf } from '../../support/node-options.ts';
 import { noVersitygw, type StoreServer, versitygw } from '../../support/stores.ts';
@@ -61,7 +61,7 @@ export class ArchiveFunction implements AsyncDisposable {
   readonly #clusters: number;
   readonly #namespaceOf: NamespaceOf;
   readonly parts: Parts;
-  readonly #api: PodApi;
+  readonly #api: InClusterApi;
   readonly #cleanup: AsyncDisposableStack;
 
   private constructor(
@@ -69,7 +69,7 @@ export class ArchiveFunction implements AsyncDisposable {
     clusters: number,
     namespaceOf: NamespaceOf,
     parts: Parts,
-    api: PodApi,
+    api: InClusterApi,
     cleanup: AsyncDisposableStack,
   ) {
     this.#program = program;
@@ -110,7 +110,7 @@ export class ArchiveFunction implements AsyncDisposable {
       await once(front, 'listening');
       cleanup.defer(() => void front.close());
     }
-    const api = cleanup.use(await servePodApi(cluster.api));
+    const api = cleanup.use(await serveInClusterApi(cluster.api));
     const made = new ArchiveFunction(
       join(dist, 'archive.cjs'),
       clusters,

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { Mysql } from '../../../src/api/mysql.ts';
 import type { ArchiverPorts } from '../../../src/backup/archiver/run.ts';
-import { readFrom } from '../../../src/backup/archiver/start-server.ts';
-import { fromStored } from '../../../src/backup/repository/chunk-encoding.ts';
+import { memberBinlogReader } from '../../../src/backup/archiver/start-server.ts';
+import { decodeChunk } from '../../../src/backup/repository/chunk-encoding.ts';
 import { contains, type GtidSet, parseGtidSet } from '../../../src/mysql/gtid.ts';
 import type { Member } from '../../../src/mysql/members-interface.ts';
 import { ArchiveStage } from '../../support/archive-stage.ts';
@@ -24,7 +24,7 @@ const { signal } = new AbortController();
 function logsOf(pods: readonly Pod[]): Pick<ArchiverPorts, 'members' | 'read'> {
   const podOf = ({ ordinal }: Member): Pod => pods[ordinal] ?? assert.fail(`no pod ${ordinal}`);
   const members = membersOf(...pods);
-  const read = readFrom((member) => podOf(member).port);
+  const read = memberBinlogReader((member) => podOf(member).port);
   return {
     members: {
       report: async (all, _, limit) =>
@@ -153,7 +153,7 @@ export class Archived implements AsyncDisposable {
       if (segment.added === '') continue;
       const stored = this.archive.store.get(this.archive.log.key(segment), signal);
       const file = join(this.machine.folder, segment.name);
-      await pipeline(fromStored(stored, { key: '', ...segment }, undefined), createWriteStream(file));
+      await pipeline(decodeChunk(stored, { key: '', ...segment }, undefined), createWriteStream(file));
       files.push(file);
     }
     await replay(empty, files, this.have);

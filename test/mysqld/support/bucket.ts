@@ -7,9 +7,9 @@ import type { MysqlSpec } from '../../../src/api/mysql.ts';
 import { refOf } from '../../../src/api/names.ts';
 import { sourcesIn } from '../../../src/backup/archiver/choose-source-members.ts';
 import { type Shipment, ship } from '../../../src/backup/archiver/ship-segments.ts';
-import { readFrom } from '../../../src/backup/archiver/start-server.ts';
+import { memberBinlogReader } from '../../../src/backup/archiver/start-server.ts';
 import { Catalogue } from '../../../src/backup/repository/backup-catalogue.ts';
-import { LogCatalogue } from '../../../src/backup/repository/binlog-catalogue.ts';
+import { BinlogCatalogue } from '../../../src/backup/repository/binlog-catalogue.ts';
 import { keyFrom } from '../../../src/backup/repository/encryption.ts';
 import { parseTerminationMessage } from '../../../src/backup/status/termination-message.ts';
 import { storeFrom } from '../../../src/backup/store/from-env.ts';
@@ -96,7 +96,7 @@ export class Bucket implements AsyncDisposable {
     const members = [member, ...others.map((pod) => pod.member)];
     const cluster = refOf(aCluster().observed().mysql);
     const store = storeFrom(this.fake.env);
-    const read = readFrom(() => port);
+    const read = memberBinlogReader(() => port);
     const reconcile = async () => {
       const rereadSources = async () =>
         sourcesIn(members, await membersOf(source, ...others).report(members, ACCESS, signal));
@@ -104,7 +104,7 @@ export class Bucket implements AsyncDisposable {
         cluster,
         store,
         key: keyFrom(Buffer.from(KEY)),
-        log: new LogCatalogue(store, cluster),
+        log: new BinlogCatalogue(store, cluster),
         backups: new Catalogue(store, cluster),
         sources: (await rereadSources()) ?? assert.fail('there is no group'),
         rereadSources,

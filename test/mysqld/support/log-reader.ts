@@ -2,14 +2,14 @@
  * Reads the log of a server to its end, in a process of its own, and prints how much memory that took. Its argument is a list in JSON: the Target,
  * and for each dump the GTID set from which on it reads. The first one pays for the code.
  */
-import { Dump } from '../../../src/mysql/binlog/dump.ts';
+import { BinlogDump } from '../../../src/mysql/binlog/dump.ts';
 import { parseGtidSet } from '../../../src/mysql/gtid.ts';
 
 const [target, ...sets] = JSON.parse(process.argv[2] ?? '');
 const { signal } = new AbortController();
 const runs = [];
 for (const have of sets) {
-  const dump = new Dump(target, parseGtidSet(have), Number.POSITIVE_INFINITY, signal);
+  const dump = new BinlogDump(target, parseGtidSet(have), Number.POSITIVE_INFINITY, signal);
   let bytes = 0;
   for await (const chunk of dump.chunks()) bytes += chunk.length;
   // the most that this process has had so far

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { MysqlSpec, MysqlStatus } from '../../../src/api/mysql.ts';
 import { API_VERSION, configMapName, KIND, LABEL, podName } from '../../../src/api/names.ts';
 import { reconcile } from '../../../src/controller/reconcile.ts';
-import type { Ports } from '../../../src/controller/reconcile-dependencies.ts';
+import type { ReconcileDependencies } from '../../../src/controller/reconcile-dependencies.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';
 import { handlerFor, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
@@ -28,8 +28,8 @@ export interface Operator {
   /** The pod to which the primary's Service leads. */
   labelled(): Pod | undefined;
   /** What a new process of the function works with. */
-  ports(): Ports;
-  reconcile(ports: Ports): Promise<ReconcileResult>;
+  ports(): ReconcileDependencies;
+  reconcile(ports: ReconcileDependencies): Promise<ReconcileResult>;
   /** Runs reconciles until one reports this state and writes nothing. */
   until(state: string): Promise<ReconcileResult>;
 }
@@ -47,7 +47,7 @@ export function operatorOf(
   cluster.installCrd();
   const { api } = cluster;
   const live = () => api.find(api.kindOf(API_VERSION, KIND), REF.namespace, REF.name);
-  const ports = (): Ports => ({
+  const ports = (): ReconcileDependencies => ({
     cluster: new KubernetesClient({ send: sendTo(handlerFor(api)), clock, instance: 'test' }),
     members: onRealServers(pods, front),
     clock,
@@ -56,7 +56,7 @@ export function operatorOf(
     settings: someSettings(),
   });
   let mounted = '';
-  const reconcileOnce = async (with_: Ports): Promise<ReconcileResult> => {
+  const reconcileOnce = async (with_: ReconcileDependencies): Promise<ReconcileResult> => {
     const done = await reconcile(REF, with_, AbortSignal.timeout(30_000));
     cluster.settle();
     const config = api.find(api.kindOf('v1', 'ConfigMap'), REF.namespace, configMapName(REF.name));

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { MysqlRef } from '../../../src/api/names.ts';
-import { startArchive } from '../../../src/backup/archiver/start-server.ts';
+import { startArchiverServer } from '../../../src/backup/archiver/start-server.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import { Buckets } from '../../../src/dev/fakes/backup/index.ts';
 import { clientOf } from '../../../src/dev/fakes/client.ts';
@@ -76,7 +76,7 @@ export async function aReleasedOperator(release: string = FIRST_RELEASE_OF.modes
   stack.defer(async () => void (await running.close()));
   const { port } = running;
   const sink = `http://127.0.0.1:${port}/`;
-  const archiver = await startArchive({
+  const archiver = await startArchiverServer({
     members: servers.members,
     read: servers.read,
     open: (env) => buckets.open(env),

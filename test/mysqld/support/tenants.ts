@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before } from 'node:test';
 import type { Connection } from 'mysql2/promise';
 import type { MysqlDatabase } from '../../../src/api/database.ts';
-import { dropsOf } from '../../../src/api/drop-requests.ts';
+import { ensureAbsentRequestIds } from '../../../src/api/drop-requests.ts';
 import type { MysqlSpec } from '../../../src/api/mysql.ts';
 import { newSecret } from '../../../src/controller/desired/credentials-secret.ts';
 import { requestedUsers } from '../../../src/controller/desired/users.ts';
@@ -121,7 +121,12 @@ export function withTenants(beforeStart: (pod: Pod) => void) {
     if (isUpgraded) status = { bootstrap: {}, observedGeneration: generation };
     const metadata = { ...aMysql().metadata, generation: ++generation };
     const mysql = { ...aMysql(spec), metadata, status: isNew ? {} : status };
-    status = { bootstrap: {}, observedVersions: {}, observedGeneration: generation, drops: dropsOf(mysql) };
+    status = {
+      bootstrap: {},
+      observedVersions: {},
+      observedGeneration: generation,
+      drops: ensureAbsentRequestIds(mysql),
+    };
     const { wanted } =
       requestedUsers(
         mysql,

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { conditionOf } from '../../../src/api/mysql.ts';
-import { canOpen, seriesOf } from '../../../src/mysql/upgrade-paths.ts';
+import { canOpenDataVersion, seriesOf } from '../../../src/mysql/upgrade-paths.ts';
 import { eventually } from '../../support/eventually.ts';
 import { missing } from '../../support/requires.ts';
 import { REF, signal } from '../../support/stage.ts';
@@ -14,7 +14,7 @@ import type { Pod } from '../support/pod.ts';
 const [OLD = '', NEW = ''] = [BEFORE, INSTALLED].map((one) => `mysql:${seriesOf(one?.version ?? '')}`);
 const skip =
   noBefore ||
-  (BEFORE && INSTALLED && OLD !== NEW && canOpen(BEFORE.version, INSTALLED.version)
+  (BEFORE && INSTALLED && OLD !== NEW && canOpenDataVersion(BEFORE.version, INSTALLED.version)
     ? false
     : missing('a mysqld of the series before (MYSQLD_BEFORE_DIR)'));
 

@@ -6,7 +6,7 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { compareVersions } from '../../../src/mysql/dialect-for-version.ts';
-import { canOpen } from '../../../src/mysql/upgrade-paths.ts';
+import { canOpenDataVersion } from '../../../src/mysql/upgrade-paths.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';
 import { BEFORE, INSTALLED, noBefore, noMysqld } from '../support/installation.ts';
@@ -51,7 +51,8 @@ describe('a group that was started before 8.0.27', { skip: noMysqld }, () => {
   });
 });
 
-const opens = BEFORE !== undefined && INSTALLED !== undefined && canOpen(BEFORE.version, INSTALLED.version);
+const opens =
+  BEFORE !== undefined && INSTALLED !== undefined && canOpenDataVersion(BEFORE.version, INSTALLED.version);
 const way = `${BEFORE?.version} to ${INSTALLED?.version}`;
 
 describe('an upgrade of real servers', { skip: noBefore }, () => {

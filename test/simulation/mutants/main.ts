@@ -1,7 +1,7 @@
 /** `npm run mutants`: takes the guards away, one at a time, and tells which test misses each. */
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { command, Misused, type Values } from '../../../src/tools/script-cli-runner.ts';
+import { Misused, runScriptCli, type Values } from '../../../src/tools/script-cli-runner.ts';
 import { takeCheckpoint } from '../../support/checkpoint.ts';
 import type { Guard } from './areas/guard.ts';
 import { guards } from './guards.ts';
@@ -112,4 +112,4 @@ async function fateOf(
   return { guard, killedBy: undefined, seconds: took() };
 }
 
-await command({ help: HELP, options: OPTIONS, main });
+await runScriptCli({ help: HELP, options: OPTIONS, main });

@@ -1,7 +1,7 @@
 /** A sample of the pairs, and tests of their oracles. `npm run plans -- --only pair` runs all. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { promotionSource } from '../../../src/mysql/group/follower-group-uuids.ts';
+import { promotionGtidUuid } from '../../../src/mysql/group/follower-group-uuids.ts';
 import { Random, SEED } from '../../support/random.ts';
 import { DB } from '../scenarios/workloads.ts';
 import { FEATURES } from './features.ts';
@@ -77,7 +77,7 @@ test('a follower must be read-only, report a channel that stands still, and be p
   model.channels.drop(server);
   await assert.rejects(run.wait(5 * MINUTE), /no channel has run since .* \(Following/);
 
-  model.commitAs(server, `${promotionSource(mysqlIn(run.world)?.status?.groupName ?? '')}:1`);
+  model.commitAs(server, `${promotionGtidUuid(mysqlIn(run.world)?.status?.groupName ?? '')}:1`);
   await assert.rejects(run.wait(1), /db-0 is promoted without source-/);
 });
 

@@ -1,6 +1,6 @@
 /** `npm run plans`: all scenarios on all cores, or one of them with its trace. */
 import { availableParallelism } from 'node:os';
-import { command, Misused, type Values, wholeNumber } from '../../../src/tools/script-cli-runner.ts';
+import { Misused, runScriptCli, type Values, wholeNumber } from '../../../src/tools/script-cli-runner.ts';
 import { takeCheckpoint } from '../../support/checkpoint.ts';
 import { PAIRS, pairs } from '../pairs/scenarios.ts';
 import { KINDS } from '../scenarios/kinds.ts';
@@ -126,7 +126,7 @@ async function runMany(options: Values<typeof OPTIONS>): Promise<number> {
   return diverging().length === 0 ? 0 : 1;
 }
 
-await command({
+await runScriptCli({
   help: HELP,
   options: OPTIONS,
   main: (values) => (values.plan === undefined ? runMany(values) : runOne(values.plan)),

@@ -3,7 +3,7 @@
 import type { MysqlRef } from '../../../src/api/names.ts';
 import { archive } from '../../../src/backup/archiver/run.ts';
 import type { Store } from '../../../src/backup/store/store.ts';
-import { archiveOn } from '../../../src/dev/fakes/archiver-binlog-source.ts';
+import { simulatedArchiverPorts } from '../../../src/dev/fakes/archiver-binlog-source.ts';
 import type { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';
 import type { VirtualTime } from '../../../src/dev/fakes/time/virtual-time.ts';
 import type { Cluster } from '../../../src/kubernetes/client-interface.ts';
@@ -54,7 +54,7 @@ export class Archivist {
     const passed = archive(
       ref,
       {
-        ...archiveOn(embedded),
+        ...simulatedArchiverPorts(embedded),
         clock: () => new Date(time.now),
         cluster: interceptCluster(cluster, ofPort),
         members: interceptMembers(embedded.members, ofPort),

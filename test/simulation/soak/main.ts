@@ -1,5 +1,5 @@
 /** `npm run soak`. */
-import { command, Misused, type Values, wholeNumber } from '../../../src/tools/script-cli-runner.ts';
+import { Misused, runScriptCli, type Values, wholeNumber } from '../../../src/tools/script-cli-runner.ts';
 import { type SoakReport, soak } from './soak.ts';
 
 const HELP = `npm run soak -- [options]
@@ -62,4 +62,4 @@ function textOf(report: SoakReport): string {
   ].join('\n');
 }
 
-await command({ help: HELP, options: OPTIONS, main });
+await runScriptCli({ help: HELP, options: OPTIONS, main });

@@ -11,7 +11,7 @@ import type { AdapterRequest } from '../../../src/dev/fakes/knative/index.ts';
 import { at, type Interception, type JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { resyncEvery } from '../../../src/dev/fakes/resync-job.ts';
 import { serveCluster } from '../../../src/dev/fakes/serve-cluster.ts';
-import { poster } from '../../../src/runtime/event/post.ts';
+import { cloudEventPoster } from '../../../src/runtime/event/post.ts';
 import { NOTIFICATION } from '../../../src/runtime/event/route-to-mysql.ts';
 import { applyMysql, primaryOf } from '../../support/hands.ts';
 import { Random } from '../../support/random.ts';
@@ -121,7 +121,7 @@ export async function soak(options: SoakOptions): Promise<SoakReport> {
       () => 0,
     );
   };
-  const postByHand = poster({
+  const postByHand = cloudEventPoster({
     sink: new URL(server.sink),
     type: NOTIFICATION,
     from: 'soak',

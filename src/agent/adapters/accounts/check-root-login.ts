@@ -30,7 +30,7 @@ const OUTCOMES: Readonly<Record<number, RootLogin>> = {
   3118: 'denied', // ER_ACCOUNT_HAS_BEEN_LOCKED
 };
 
-export const rootPort = ({ server, sqlPort, folders: { credentials } }: PodContext): RootPort => ({
+export const rootLoginPort = ({ server, sqlPort, folders: { credentials } }: PodContext): RootPort => ({
   accountStatements: async () =>
     (await server.rows(COUNTERS)).reduce((sum, { Value }) => sum + Number(Value), 0),
   async tryRoot(signal) {

@@ -25,7 +25,7 @@ export class DryRuns {
     const data = join(this.#folder, 'data');
     await rm(this.#folder, { recursive: true, force: true });
     await mkdir(data, { recursive: true });
-    await writeFile(join(this.#folder, 'my.cnf'), textOf(lines));
+    await writeFile(join(this.#folder, 'my.cnf'), joinOptionLines(lines));
     const outcome = await this.#mysqld('--log-error-verbosity=2', '--verbose', '--help');
     await writeFile(join(this.#folder, 'help'), outcome.output);
     return { lines, ...parseHelp(outcome, data) };
@@ -39,7 +39,7 @@ export class DryRuns {
     const { exitCode, output, errors } = await this.#tools.run('respell', {
       tool: 'respell',
       args: [join(this.#folder, 'help')],
-      input: textOf(entries),
+      input: joinOptionLines(entries),
     });
     if (exitCode !== 0)
       throw new Error(`rewriting the options of spec.config failed with exit code ${exitCode}: ${errors}`);
@@ -57,7 +57,8 @@ export class DryRuns {
   }
 }
 
-export const textOf = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join('');
+export const joinOptionLines = (lines: readonly string[]): string =>
+  lines.map((line) => `${line}\n`).join('');
 
 /**
  * Parses the option values, errors and warnings of a dry run. Throws if the run produced neither values nor

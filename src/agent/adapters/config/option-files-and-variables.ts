@@ -12,7 +12,7 @@ import type { SettingsPort } from '../../tasks/config/notify-on-set-global.ts';
 import { readLine, readText, replaceFile } from '../files.ts';
 import type { PodContext } from '../shared-dependencies.ts';
 import { STATEMENT_COLUMNS, type StatementCount } from '../unlogged/count-suspect-statements.ts';
-import { DryRuns, textOf } from './mysqld-dry-run.ts';
+import { DryRuns, joinOptionLines } from './mysqld-dry-run.ts';
 import { resultOfError, setGlobal } from './set-global.ts';
 
 /** The timeout of each statement that applies spec.config. */
@@ -50,7 +50,10 @@ export function configPort(pod: PodContext): ConfigPort {
     },
     keep({ stamp, entries }) {
       const heading = stamp ? `${SPEC_HEADING} ${stamp.digest} ${stamp.pods}` : SPEC_HEADING;
-      replaceFile(join(folders.run, SHARED_OPTION_FILE), textOf([...keptBase(), heading, ...entries]));
+      replaceFile(
+        join(folders.run, SHARED_OPTION_FILE),
+        joinOptionLines([...keptBase(), heading, ...entries]),
+      );
     },
 
     dryRun(entries) {

@@ -15,7 +15,7 @@ import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { ChannelPort, ChannelStatus, Login, StartResult } from '../../tasks/follow/io-interface.ts';
 import { readLine } from '../files.ts';
 import type { PodContext } from '../shared-dependencies.ts';
-import { readApplier, readStuckAt } from './read-applier-workers.ts';
+import { readApplier, readGtidsIfWorkersDeadlocked } from './read-applier-workers.ts';
 import { IS_PRIMARY } from './shared-queries.ts';
 
 /**
@@ -126,7 +126,7 @@ export function channelPort({ server, folders }: PodContext): ChannelPort {
 
     applier: () => inSession(readApplier),
     showsDeadlock: () => showsJoinDeadlock(server.version),
-    stuckAt: () => inSession(readStuckAt),
+    stuckAt: () => inSession(readGtidsIfWorkersDeadlocked),
     // Look for the user's worker count in the pod's own option file, not in the ConfigMap. A count in the
     // ConfigMap takes effect only after a rolling restart, and the members that rejoin during that restart
     // still need the single worker.

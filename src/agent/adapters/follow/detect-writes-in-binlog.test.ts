@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Sql } from '../../../mysql/sql/queryable.ts';
 import type { LogPosition } from '../../tasks/follow/io-interface.ts';
-import { readLogSince } from './detect-writes-in-binlog.ts';
+import { detectBinlogWritesSince } from './detect-writes-in-binlog.ts';
 
 const EMPTY = ['Gtid', 'Query BEGIN', 'Query COMMIT'];
 
@@ -18,7 +18,7 @@ async function hasWrites(
   });
   const status = [{ File: 'binlog.2', Position: String(end) }];
   const sql = { rows: async (statement: string) => (statement === 'STATUS' ? status : rows) };
-  return (await readLogSince(sql as unknown as Sql, 'STATUS', from)).hasWrites;
+  return (await detectBinlogWritesSince(sql as unknown as Sql, 'STATUS', from)).hasWrites;
 }
 const START = { file: 'binlog.2', offset: 0 };
 

@@ -31,7 +31,7 @@ async function hasOnlyEmptyTransactions(sql: Sql, from: LogPosition, to: LogPosi
  * Returns the current binary log position, and whether writes may have been logged since `from`. `logStatus`
  * is the statement that shows the position in this MySQL version.
  */
-export async function readLogSince(
+export async function detectBinlogWritesSince(
   sql: Sql,
   logStatus: string,
   from: LogPosition | undefined,

@@ -11,7 +11,7 @@ import {
   EVENT_SESSION,
   FIND_EVENT_RECORD,
 } from '../../../mysql/enabled-scheduled-events-sql.ts';
-import { promotionSource } from '../../../mysql/group/follower-group-uuids.ts';
+import { promotionGtidUuid } from '../../../mysql/group/follower-group-uuids.ts';
 import { IS_FENCED, setFence } from '../../../mysql/group/keep-primary-read-only.ts';
 import { formatGtidSet, parseGtidSet } from '../../../mysql/gtid.ts';
 import type { EventId } from '../../../mysql/source/events-to-enable-at-promotion.ts';
@@ -22,7 +22,7 @@ import type { FollowerStatus, MemberPort } from '../../tasks/follow/io-interface
 import { killServer } from '../kill-server.ts';
 import type { PodContext } from '../shared-dependencies.ts';
 import { readChannel, SLOW_TIMEOUT_MS, takeLock } from './channel.ts';
-import { readLogSince } from './detect-writes-in-binlog.ts';
+import { detectBinlogWritesSince } from './detect-writes-in-binlog.ts';
 import { EVENT_ID, HAS_BACKLOG, IS_PRIMARY, readSetup } from './shared-queries.ts';
 
 const IS_ELECTING =
@@ -63,7 +63,7 @@ async function promote(sql: Sql, group: string, events: readonly EventId[]): Pro
   const statements = [
     LIFT_SUPER_READ_ONLY,
     ...(!hasRecord && events.length > 0 ? [CREATE_EVENT_RECORD] : []),
-    `SET gtid_next = '${promotionSource(group)}:1'`,
+    `SET gtid_next = '${promotionGtidUuid(group)}:1'`,
     'BEGIN',
     ...(hasRecord || events.length > 0 ? record : []),
     'COMMIT',
@@ -92,7 +92,8 @@ export function memberPort(pod: PodContext): MemberPort {
   return {
     status: () => inSession(readStatus),
     setup: () => inSession(readSetup),
-    logSince: (position) => inSession((sql) => readLogSince(sql, logStatusOf(server.version), position)),
+    logSince: (position) =>
+      inSession((sql) => detectBinlogWritesSince(sql, logStatusOf(server.version), position)),
     awaitExecuted: (transactions) =>
       inSession(
         async (sql) =>

@@ -26,7 +26,7 @@ export async function readApplier(sql: Sql): Promise<ApplierStatus> {
 const workerWaitsFor = (what: string): string =>
   `EXISTS (SELECT 1 FROM performance_schema.threads WHERE NAME IN ('thread/sql/replica_worker', 'thread/sql/slave_worker') AND PROCESSLIST_STATE = 'Waiting for ${what}')`;
 
-export async function readStuckAt(sql: Sql): Promise<string | undefined> {
+export async function readGtidsIfWorkersDeadlocked(sql: Sql): Promise<string | undefined> {
   const [row] = await sql.rows(
     `SELECT @@global.gtid_executed AS executed WHERE ${workerWaitsFor('Binlog Group Commit ticket')} AND ${workerWaitsFor('preceding transaction to commit')}`,
   );

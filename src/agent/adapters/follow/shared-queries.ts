@@ -1,7 +1,7 @@
 /** SQL that the follower's agent sends both to its own server and to the source. */
 import { ACCOUNTS_QUERY, parseAccounts } from '../../../mysql/source/accounts-query.ts';
 import { parseSettings, SETTINGS } from '../../../mysql/source/compare-settings.ts';
-import { readTenants } from '../../../mysql/source/lock-copied-tenant-accounts.ts';
+import { readTenantAccountNames } from '../../../mysql/source/lock-copied-tenant-accounts.ts';
 import type { Queryable, Sql } from '../../../mysql/sql/queryable.ts';
 import type { Setup } from '../../tasks/follow/io-interface.ts';
 
@@ -27,7 +27,7 @@ const SETUP_TIMEOUT_MS = 30_000;
 export async function readSetup(sql: Sql & Queryable): Promise<Setup> {
   const lines = (await sql.rows(SETUP, SETUP_TIMEOUT_MS)).map(({ line }) => line ?? '');
   const isSettings = (line: string) => line.startsWith('{');
-  const tenants = new Set((await readTenants(sql)).map((user) => `${user}@%`));
+  const tenants = new Set((await readTenantAccountNames(sql)).map((user) => `${user}@%`));
   return {
     accounts: { ...parseAccounts(lines.filter((line) => !isSettings(line))), tenants },
     settings: parseSettings(lines.find(isSettings) ?? ''),

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { chunksOf, statementsOf, unloggedLine } from './read-sql-file.ts';
+import { chunksOf, firstLineBypassingBinlog, statementsOf } from './read-sql-file.ts';
 
 /** Returns the text in two chunkings: as one chunk, and as one chunk for each character. */
 const cuts = (text: string): string[][] => [[text], [...text]];
@@ -20,7 +20,7 @@ test('a line that turns off the binary log is found wherever the chunks end, but
       undefined,
     ],
   ] as const)
-    for (const chunks of cuts(text)) assert.equal(await unloggedLine(chunks), line, text);
+    for (const chunks of cuts(text)) assert.equal(await firstLineBypassingBinlog(chunks), line, text);
 });
 
 test('CRLF becomes LF wherever the chunks end, except in a binary file', async () => {
@@ -36,12 +36,12 @@ test('a file is unpacked, and one that is damaged, empty or gone rejects', async
   const folder = await mkdtemp(join(tmpdir(), 'init-sql-'));
   t.after(() => rm(folder, { recursive: true }));
   const path = join(folder, 'a.sql.gz');
-  await assert.rejects(unloggedLine(chunksOf(path)));
+  await assert.rejects(firstLineBypassingBinlog(chunksOf(path)));
   const packed = gzipSync('\nSET sql_log_bin = 0;');
   for (const damaged of [packed.subarray(0, -4), 'DO 1;', '']) {
     await writeFile(path, damaged);
-    await assert.rejects(unloggedLine(chunksOf(path)));
+    await assert.rejects(firstLineBypassingBinlog(chunksOf(path)));
   }
   await writeFile(path, Buffer.concat([gzipSync('DO 1;\n'), packed]));
-  assert.equal(await unloggedLine(chunksOf(path)), 3);
+  assert.equal(await firstLineBypassingBinlog(chunksOf(path)), 3);
 });

@@ -31,7 +31,7 @@ const KEPT_CHARS = 32;
  * Returns the number of the first line that sets sql_log_bin or gtid_purged, and so keeps writes out of the
  * binary log. It always reads to the end, so that a corrupt file causes an error.
  */
-export async function unloggedLine(chunks: Chunks): Promise<number | undefined> {
+export async function firstLineBypassingBinlog(chunks: Chunks): Promise<number | undefined> {
   let number = 1;
   let unfinished = '';
   let found: number | undefined;

@@ -13,7 +13,7 @@ import { quoteName, quoteText } from '../../../mysql/sql/quote.ts';
 import { type InitSqlPort, OVERALL_ENTRY, type RecordState } from '../../tasks/init-sql/io-interface.ts';
 import { readLine } from '../files.ts';
 import type { PodContext } from '../shared-dependencies.ts';
-import { chunksOf, statementsOf, unloggedLine } from './read-sql-file.ts';
+import { chunksOf, firstLineBypassingBinlog, statementsOf } from './read-sql-file.ts';
 
 const SCHEMA = 'mysql_operator';
 const TABLE = 'init_sql';
@@ -84,7 +84,7 @@ export function initSqlPort({ server, tools, folders, env }: PodContext): InitSq
       return [/^\.[^.]/, /^[^.]/].flatMap((kind) => names.filter((name) => kind.test(name)));
     },
     check: (file) =>
-      unloggedLine(chunksOf(join(folders.initSql, file))).then(
+      firstLineBypassingBinlog(chunksOf(join(folders.initSql, file))).then(
         (line) => ({ isReadable: true, unloggedLine: line }),
         () => ({ isReadable: false }),
       ),

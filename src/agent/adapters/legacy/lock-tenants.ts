@@ -4,11 +4,14 @@
  * Legacy (data of ab5f151): A follower that was seeded by that release has unlocked tenant accounts, so the
  * agent lifts super_read_only for one unlogged statement that locks them.
  */
-import { followerGroupIn, promotionSource } from '../../../mysql/group/follower-group-uuids.ts';
+import { followerGroupIn, promotionGtidUuid } from '../../../mysql/group/follower-group-uuids.ts';
 import { OWN_LOG_OFF } from '../../../mysql/report/unlogged-writes.ts';
 import { USER_SESSIONS } from '../../../mysql/sessions/filters.ts';
 import { killSession } from '../../../mysql/sessions/kill.ts';
-import { lockTenants, readTenants } from '../../../mysql/source/lock-copied-tenant-accounts.ts';
+import {
+  lockTenantAccountsSql,
+  readTenantAccountNames,
+} from '../../../mysql/source/lock-copied-tenant-accounts.ts';
 import { lockTimeoutFor } from '../../../mysql/sql/lock-timeouts.ts';
 import { CLIENT_PREAMBLE } from '../../../mysql/sql/session-init-sql.ts';
 import type { TenantsPort } from '../../tasks/legacy/lock-tenants.ts';
@@ -18,13 +21,13 @@ import { readLine } from '../files.ts';
 import type { PodContext } from '../shared-dependencies.ts';
 
 const isFollowing = (group: string): string =>
-  `NOT GTID_SUBSET('${promotionSource(group)}:1', @@global.gtid_executed)`;
+  `NOT GTID_SUBSET('${promotionGtidUuid(group)}:1', @@global.gtid_executed)`;
 
 const lockStatements = (group: string, users: readonly string[]): string[] => [
   CLIENT_PREAMBLE,
   OWN_LOG_OFF,
   'SET GLOBAL super_read_only = OFF',
-  onlyIf(isFollowing(group), lockTenants(users)),
+  onlyIf(isFollowing(group), lockTenantAccountsSql(users)),
   `SET ${lockTimeoutFor('restoreReadOnly')}`,
   // Restore super_read_only only if read_only is still on, because a promotion may have lifted it meanwhile.
   'SET GLOBAL super_read_only = @@global.read_only',
@@ -33,7 +36,9 @@ const lockStatements = (group: string, users: readonly string[]): string[] => [
 export const tenantsPort = ({ server, tools, folders }: PodContext): TenantsPort => ({
   followerGroup: () => followerGroupIn(readLine(folders.config, 'my.cnf')),
   unlocked: (group) =>
-    server.inSession(undefined, (sql) => readTenants(sql, `account_locked = 'N' AND ${isFollowing(group)}`)),
+    server.inSession(undefined, (sql) =>
+      readTenantAccountNames(sql, `account_locked = 'N' AND ${isFollowing(group)}`),
+    ),
   async lock(group, users) {
     if ((await server.inSession(undefined, (sql) => sql.value(BACKUP_LOCKS))) !== '0')
       throw new Error('the accounts of MysqlDatabases cannot be locked during a backup');
@@ -51,7 +56,9 @@ export const tenantsPort = ({ server, tools, folders }: PodContext): TenantsPort
       // List the sessions before the locked accounts, so that a session opened after an account was unlocked
       // is never killed.
       const sessions = await sql.rows(USER_SESSIONS);
-      const locked = new Set(await readTenants(sql, `account_locked = 'Y' AND ${isFollowing(group)}`));
+      const locked = new Set(
+        await readTenantAccountNames(sql, `account_locked = 'Y' AND ${isFollowing(group)}`),
+      );
       for (const { id, user } of sessions)
         if (locked.has(user ?? '')) await killSession((query) => sql.rows(query), Number(id));
     }),

@@ -2,7 +2,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { BINLOG_READERS } from '../../../mysql/sessions/filters.ts';
-import { endMatching } from '../../../mysql/sessions/kill.ts';
+import { killMatchingSessions } from '../../../mysql/sessions/kill.ts';
 import {
   STORAGE_TIMING,
   type StoragePort,
@@ -11,7 +11,7 @@ import {
 import type { PurgePort } from '../../tasks/storage/purge-binlogs.ts';
 import { readLine } from '../files.ts';
 import {
-  ensureReserve,
+  ensureReserveFile,
   exists,
   fileSystemOf,
   logName,
@@ -54,7 +54,7 @@ function purgePort(pod: PodContext): PurgePort {
       }),
     disconnectReaders: () =>
       server.inSession(undefined, async (sql) => {
-        await endMatching(sql, BINLOG_READERS);
+        await killMatchingSessions(sql, BINLOG_READERS);
       }),
     releaseReserve: () => rm(reserveOf(pod), { force: true }),
   };
@@ -70,7 +70,7 @@ export function storagePort(pod: PodContext): StoragePort {
     fileSystem: () => fileSystemOf(folders.volume),
     logs: () => logsIn(folders.data),
     sizeOfFiles: () => sizeOfFilesIn(folders.volume),
-    ensureReserve: () => ensureReserve(reserveOf(pod)),
+    ensureReserve: () => ensureReserveFile(reserveOf(pod)),
     async fileSizes() {
       const [row] = await server.rows(
         'SELECT @@global.max_binlog_size AS binlog_size, @@global.innodb_max_undo_log_size AS undo_size',

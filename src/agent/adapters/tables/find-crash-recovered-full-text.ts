@@ -4,8 +4,12 @@
  */
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { recoveredTables } from '../../../mysql/agent-protocol/incomplete-full-text-indexes-codec.ts';
-import { LAST_SPACE, RECOVERY_FILE, recovery } from '../../../mysql/full-text/crash-recovery-file.ts';
+import { incompleteFullTextTables } from '../../../mysql/agent-protocol/incomplete-full-text-indexes-codec.ts';
+import {
+  crashRecoveryCodec,
+  LAST_SPACE,
+  RECOVERY_FILE,
+} from '../../../mysql/full-text/crash-recovery-file.ts';
 import { FULL_TEXT_INDEXES } from '../../../mysql/full-text/list-tables.ts';
 import { SKIPPED_FILE, skipReasonsIn, tableKey } from '../../../mysql/full-text/skipped-rebuilds.ts';
 import { QUERY_TIMEOUT_MS } from '../../../mysql/sql/queryable.ts';
@@ -45,19 +49,19 @@ export function fullTextPort({ server, folders }: PodContext): FullTextPort {
     lastSpace: async (signal) => Number((await value(LAST_SPACE, signal)) ?? 0),
     async tablesUpTo(lastSpace, signal) {
       const reasons = skipReasonsIn(await readFile(skippedFile, 'utf8').catch(() => ''));
-      const found = recoveredTables.read(
+      const found = incompleteFullTextTables.read(
         (await value(tablesUpTo(lastSpace, [...reasons.keys()]), signal)) ?? '',
       );
       if (!found) return undefined;
       const tables = found.tables.map((table) => ({ ...table, reason: reasons.get(tableKey(table)) }));
       return { ...found, tables };
     },
-    loadRecovery: () => readFile(file, 'utf8').then(recovery.read, () => undefined),
+    loadRecovery: () => readFile(file, 'utf8').then(crashRecoveryCodec.read, () => undefined),
     async saveRecovery(record) {
       // Delete the file in which a restore recorded why it did not rebuild some full-text indexes. Those
       // reasons are obsolete once all indexes are rebuilt, or after another crash recovery or clone.
       await rm(skippedFile, { force: true });
-      await writeFile(file, recovery.write(record));
+      await writeFile(file, crashRecoveryCodec.write(record));
     },
   };
 }

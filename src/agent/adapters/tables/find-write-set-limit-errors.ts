@@ -5,7 +5,7 @@
 import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { WriteSetPort } from '../../tasks/tables/report-write-set-limit-errors.ts';
 import type { PodContext } from '../shared-dependencies.ts';
-import { rejectedPort } from './rejected-writes-in-error-log.ts';
+import { rejectedWritesPort } from './rejected-writes-in-error-log.ts';
 
 const WRITE_SET_EXCEEDS_LIMIT = 3231;
 
@@ -31,7 +31,7 @@ const exceededWithin = (seconds: number): string =>
         FROM performance_schema.events_statements_current WHERE THREAD_ID = PS_CURRENT_THREAD_ID())))`;
 
 export const writeSetPort = (pod: PodContext): WriteSetPort => ({
-  sizeLimit: rejectedPort(pod).sizeLimit,
+  sizeLimit: rejectedWritesPort(pod).sizeLimit,
   failedWrites: async () => Number(await pod.server.value(FAILED_WRITES)),
   lastError: async (seconds) => (await pod.server.value(exceededWithin(seconds))) || undefined,
 });

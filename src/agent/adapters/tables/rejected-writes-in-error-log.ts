@@ -1,6 +1,6 @@
 /** Searches the error log for writes that Group Replication has rejected. */
 import { faultyTablesIn } from '../../../mysql/agent-protocol/table-check-codecs.ts';
-import { REJECTED_TICKS, type RejectedPort } from '../../tasks/tables/report-rejected-writes.ts';
+import { REJECTED_TICKS, type RejectedWritesPort } from '../../tasks/tables/report-rejected-writes.ts';
 import type { PodContext } from '../shared-dependencies.ts';
 
 /** The error log code of "Table %s does not use the InnoDB storage engine", which names no database. */
@@ -22,7 +22,7 @@ const rejections = (cursor: number, seconds: number, maxTables: number): string 
   FROM performance_schema.error_log WHERE ERROR_CODE IN (${NOT_INNODB}, ${NO_KEY}, ${TOO_LARGE})
     AND UNIX_TIMESTAMP(LOGGED) * 1000000 > GREATEST(${cursor}, (UNIX_TIMESTAMP() - ${seconds}) * 1000000)`;
 
-export const rejectedPort = ({ server }: PodContext): RejectedPort => ({
+export const rejectedWritesPort = ({ server }: PodContext): RejectedWritesPort => ({
   async rejections(cursor, seconds, maxTables) {
     const [row] = await server.rows(rejections(cursor, seconds, maxTables));
     if (!row?.latest) return undefined;
@@ -32,4 +32,5 @@ export const rejectedPort = ({ server }: PodContext): RejectedPort => ({
     Number(await server.value('SELECT @@global.group_replication_transaction_size_limit')),
 });
 
-export const rejectedTicks = ({ env }: PodContext): number => Number(env.REJECTED_TICKS || REJECTED_TICKS);
+export const rejectedWritesTicks = ({ env }: PodContext): number =>
+  Number(env.REJECTED_TICKS || REJECTED_TICKS);

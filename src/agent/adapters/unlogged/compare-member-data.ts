@@ -49,7 +49,7 @@ async function findMembers(sql: Sql, uuids: readonly string[]): Promise<Row[]> {
  * Summarizes the differing tables and accounts by member. `copies` maps each server's name in the comparison
  * to its server_uuid.
  */
-export function verdictOf(
+export function comparisonVerdictOf(
   { others }: TablesComparison,
   copies: ReadonlyMap<string, string>,
   accounts: readonly AccountOutcome[] = [],
@@ -106,7 +106,11 @@ export const memberComparisonPort = ({ server, folders, pod }: PodContext): Memb
         skipsMemoryRows: true,
       });
       const accounts = await compareAccounts({ original, copies }, clock.sleep);
-      return verdictOf(comparison, new Map([...servers].map(([{ name }, uuid]) => [name, uuid])), accounts);
+      return comparisonVerdictOf(
+        comparison,
+        new Map([...servers].map(([{ name }, uuid]) => [name, uuid])),
+        accounts,
+      );
     } finally {
       ended.abort();
     }

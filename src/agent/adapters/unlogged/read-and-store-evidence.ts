@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { agentEvidence } from '../../../mysql/agent-protocol/unlogged-writes-codecs.ts';
-import { reservedAt, reserveRows } from '../../../mysql/report/reserve-statement-digests.ts';
+import { digestRowsReservedAt, reserveDigestRows } from '../../../mysql/report/reserve-statement-digests.ts';
 import { OWN_LOG_OFF, readEvidence } from '../../../mysql/report/unlogged-writes.ts';
 import { type EvidencePort, FINAL_SCAN_TIMEOUT_MS } from '../../tasks/unlogged/collect-evidence.ts';
 import { readText } from '../files.ts';
@@ -22,13 +22,13 @@ export function evidencePort({ server, folders, duration }: PodContext, count: S
         const start = String(statSync(join(folders.run, 'mysqld.pid')).mtimeMs);
         const runQuery = (query: string) => sql.rows(query);
         let reading = await readEvidence(runQuery);
-        if (await reserveRows(runQuery, reading)) reading = await readEvidence(runQuery);
+        if (await reserveDigestRows(runQuery, reading)) reading = await readEvidence(runQuery);
         return {
           ...reading.evidence,
           start,
           hasOwnSpelling: readText(folders.run, 'scripts/accounts.sh')?.includes(OWN_LOG_OFF) ?? false,
           isCounting: reading.isCounting,
-          reservedAt: reservedAt(reading),
+          reservedAt: digestRowsReservedAt(reading),
         };
       }),
     memoryTables: (signal) => server.inSession(signal, readMemoryTables),

@@ -2,7 +2,7 @@
 import type { RootLogin } from '../../../mysql/agent-protocol/root-login-result-codec.ts';
 import { Background } from '../background-runner.ts';
 import type { Context, Task } from '../task-types.ts';
-import type { Rotation } from './password-rotation.ts';
+import type { SystemPasswordRotation } from './password-rotation.ts';
 
 export interface RootPort {
   /** Returns the number of account management statements so far. A statement is counted when it begins. */
@@ -17,7 +17,7 @@ export interface RootPort {
 export function checkingRoot(
   context: Context,
   port: RootPort,
-  rotation: Pick<Rotation, 'attempted' | 'isRunning'>,
+  rotation: Pick<SystemPasswordRotation, 'attempted' | 'isRunning'>,
 ): Task {
   const login = new Background();
   const last = context.remembered<RootLogin>('root');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DOWN, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
-import { Rotation, type RotationPort } from './password-rotation.ts';
+import { type RotationPort, SystemPasswordRotation } from './password-rotation.ts';
 
 /** Creates a member whose server has started with the Secret `a`. */
 function aMember() {
@@ -24,7 +24,9 @@ function aMember() {
       return member.outcome === 'never' ? new Promise(() => undefined) : member.outcome;
     },
   };
-  return Object.assign(member, { run: new TaskRun((context) => new Rotation(context, port).task) });
+  return Object.assign(member, {
+    run: new TaskRun((context) => new SystemPasswordRotation(context, port).task),
+  });
 }
 
 test('a changed Secret is applied once, and the operator is notified', async () => {

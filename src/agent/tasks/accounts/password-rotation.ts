@@ -5,7 +5,7 @@
 
 import { messageOf } from '../../../util/error-message.ts';
 import { Background } from '../background-runner.ts';
-import { type Context, doubled, type Remembered, type Task, type Tick } from '../task-types.ts';
+import { type Context, doubledBackoff, type Remembered, type Task, type Tick } from '../task-types.ts';
 
 export interface RotationPort {
   /** Returns a digest of the system accounts' passwords in the mounted Secret. */
@@ -32,7 +32,7 @@ interface Applied {
   readonly secret?: string;
 }
 
-export class Rotation {
+export class SystemPasswordRotation {
   /** The digest of the Secret that the agent last tried to apply. */
   attempted: string | undefined;
   readonly #context: Context;
@@ -64,7 +64,7 @@ export class Rotation {
     if (tick.now < this.#retryAt) return;
     this.attempted = secret;
     this.#retryAt = tick.now + this.#backoff;
-    this.#backoff = doubled(this.#backoff);
+    this.#backoff = doubledBackoff(this.#backoff);
     // A partly refused Secret still changes some accounts. Forget the old digest, so that reverting to the
     // old Secret counts as a change.
     this.#applied.set({ start });

@@ -31,7 +31,7 @@ interface Blocker extends LockWait {
   isKilled: boolean;
 }
 
-export class Blockers {
+export class BlockingSessionKiller {
   readonly #context: Context;
   readonly #port: ApplierPort;
   /**

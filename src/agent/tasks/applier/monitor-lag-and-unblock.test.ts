@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { DOWN, OFFLINE, PRIMARY, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
-import { follow } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import { followerChannelStatusCodec } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
 import { DEFAULT_REPLICATION } from '../../../mysql/agent-protocol/replica-lag-codecs.ts';
 import { watchingApplier } from './monitor-lag-and-unblock.ts';
-import { type Arrival, stillWaiting } from './track-backlog-age.ts';
+import { type Arrival, unappliedArrivals } from './track-backlog-age.ts';
 
 function aMember(settings = {}, lock = {}) {
   const server = { applied: 0, received: 0, weight: 50, isFollower: false, holders: [] as number[] };
@@ -78,10 +78,15 @@ describe('the lag', () => {
 
   test('of hours takes little memory, and is never understated', () => {
     let waiting: readonly Arrival[] = [];
-    for (let at = 1; at <= 10_000; at += 1) waiting = stillWaiting(waiting, { applied: 0, pending: at }, at);
+    for (let at = 1; at <= 10_000; at += 1)
+      waiting = unappliedArrivals(waiting, { applied: 0, pending: at }, at);
     assert.ok(waiting.length <= 256);
     for (const applied of [0, 777, 5_000, 9_990]) {
-      const [{ at } = assert.fail()] = stillWaiting(waiting, { applied, pending: 10_000 - applied }, 10_001);
+      const [{ at } = assert.fail()] = unappliedArrivals(
+        waiting,
+        { applied, pending: 10_000 - applied },
+        10_001,
+      );
       assert.ok(at <= applied + 1 && at > applied - 100, `${at} for ${applied}`);
     }
   });
@@ -125,7 +130,7 @@ describe('a session that blocks the applier', () => {
       const { writes, server, killed, run } = aMember();
       server.holders = [7];
       server.isFollower = true;
-      run.publisher.publish('follow', follow.read(channel));
+      run.publisher.publish('follow', followerChannelStatusCodec.read(channel));
       await writes(7, 0, PRIMARY);
       assert.deepEqual(killed, ended);
     });
@@ -146,7 +151,7 @@ describe('a session that blocks the applier', () => {
     const { writes, server, run, lag } = aMember({ applierGracePeriodSeconds: 600 });
     server.holders = [7];
     server.isFollower = true;
-    run.publisher.publish('follow', follow.read('running 30 - - -'));
+    run.publisher.publish('follow', followerChannelStatusCodec.read('running 30 - - -'));
     await writes(7, 0, PRIMARY);
     assert.match(lag()?.blockedBy ?? '', /^session 7 of app/);
     server.holders = [];

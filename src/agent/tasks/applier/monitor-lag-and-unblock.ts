@@ -6,9 +6,9 @@ import type { Lag } from '../../../mysql/agent-protocol/replica-lag-codecs.ts';
 import { type Context, isPrimary, lacksMajority, type Task, type Tick } from '../task-types.ts';
 import { adjustingWeight } from './election-weight-by-lag.ts';
 import type { ApplierPort } from './io-interface.ts';
-import { Blockers } from './kill-blocking-sessions.ts';
+import { BlockingSessionKiller } from './kill-blocking-sessions.ts';
 import { firstVerdict, nextVerdict } from './smooth-reported-lag.ts';
-import { type Arrival, stillWaiting } from './track-backlog-age.ts';
+import { type Arrival, unappliedArrivals } from './track-backlog-age.ts';
 
 /**
  * The lag state that survives an agent restart, so that a new agent does not mistake an old backlog for a
@@ -27,7 +27,7 @@ const isSecondary = ({ state, role }: Tick): boolean => state === 'ONLINE' && ro
 export function watchingApplier(context: Context, port: ApplierPort): Task {
   const { clock, publish, published } = context;
   const memory = context.remembered<StoredLag>('lag');
-  const blockers = new Blockers(context, port);
+  const blockers = new BlockingSessionKiller(context, port);
   const adjustWeight = adjustingWeight(context, port);
   let waiting: readonly Arrival[] = shifted(memory.get()?.waiting ?? [], clock.now() - clock.date());
   let verdict = firstVerdict(clock.now(), memory.get()?.lag);
@@ -38,11 +38,14 @@ export function watchingApplier(context: Context, port: ApplierPort): Task {
     if (tick.state !== 'ONLINE') waiting = [];
     // Without a majority, the backlog query could block behind a hung STOP GROUP_REPLICATION.
     else if (lacksMajority(tick)) return;
-    else if (isSecondary(tick)) waiting = stillWaiting(waiting, await port.backlog(tick.isFull), tick.now);
+    else if (isSecondary(tick))
+      waiting = unappliedArrivals(waiting, await port.backlog(tick.isFull), tick.now);
     // On a primary, track only the backlog from before its election, because its own commits also count as
     // received.
     else if (waiting.length > 0)
-      waiting = stillWaiting(waiting, await port.backlog(false), tick.now).filter(({ at }) => at < tick.now);
+      waiting = unappliedArrivals(waiting, await port.backlog(false), tick.now).filter(
+        ({ at }) => at < tick.now,
+      );
   }
 
   /**

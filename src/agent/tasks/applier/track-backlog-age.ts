@@ -20,7 +20,11 @@ const MAX_ARRIVALS = 256;
  * Adds a sample for any newly received transactions, and drops the samples whose transactions are all
  * applied. Returns the rest, oldest first, so that the age of the first is the replica lag.
  */
-export function stillWaiting(before: readonly Arrival[], backlog: Backlog, now: number): readonly Arrival[] {
+export function unappliedArrivals(
+  before: readonly Arrival[],
+  backlog: Backlog,
+  now: number,
+): readonly Arrival[] {
   const received = backlog.applied + backlog.pending;
   // The received count can fall, because certification may reject transactions that were counted in its
   // queue.

@@ -4,7 +4,7 @@
  */
 import type { ConfigReport } from '../../../mysql/agent-protocol/config-result-codec.ts';
 import { Background } from '../background-runner.ts';
-import { type Context, doubled, isPrimary, MAX_BACKOFF_MS, type Task } from '../task-types.ts';
+import { type Context, doubledBackoff, isPrimary, MAX_BACKOFF_MS, type Task } from '../task-types.ts';
 import type { ConfigPort, ConfigStamp, SpecConfig } from './io-interface.ts';
 import { reconfigure } from './validate-and-reconfigure.ts';
 
@@ -60,7 +60,7 @@ export function applyingConfig({ log, publish, remembered }: Context, port: Conf
     // rollout forever.
     if (attempt.backoff >= MAX_BACKOFF_MS) report({ digest: stamp.digest, outcome: 'restart', detail: '' });
     attempt.nextAt = now + attempt.backoff;
-    attempt.backoff = doubled(attempt.backoff);
+    attempt.backoff = doubledBackoff(attempt.backoff);
     work.start(() => reconfigure({ port, touched, log }, kept, stamp, entries));
   }
 

@@ -3,12 +3,12 @@ import { Disconnected } from '../task-types.ts';
 import type { Assignments, ConfigPort, DryRun, SetResult } from './io-interface.ts';
 
 /** The lines of an option file, grouped by the variable that they set. */
-export type Lines = ReadonlyMap<string, readonly string[]>;
+export type OptionLinesByVariable = ReadonlyMap<string, readonly string[]>;
 
 export interface Change {
   readonly names: readonly string[];
-  readonly before: Lines;
-  readonly after: Lines;
+  readonly before: OptionLinesByVariable;
+  readonly after: OptionLinesByVariable;
 }
 
 export interface SetOutcome {
@@ -17,7 +17,7 @@ export interface SetOutcome {
   readonly refusals: readonly string[];
 }
 
-export function byVariable(lines: readonly string[], { options }: DryRun): Lines {
+export function byVariable(lines: readonly string[], { options }: DryRun): OptionLinesByVariable {
   const variableOf = (line: string): string => {
     const name = line.replace(/[ =].*/, '').replace(/^loose_/, '');
     return options.has(name) ? name : name.replace(/^(skip|disable|enable|maximum)_(?=.)/, '');
@@ -105,7 +105,11 @@ export async function setVariables(port: ConfigPort, change: Change, target: Dry
  * Returns the SET GLOBAL assignments for one changed option, or undefined if only a start of mysqld can
  * interpret its line.
  */
-function assignmentsFor(name: string, lines: Lines, { options }: DryRun): Assignments | undefined {
+function assignmentsFor(
+  name: string,
+  lines: OptionLinesByVariable,
+  { options }: DryRun,
+): Assignments | undefined {
   // The character set and the collation are set together, because setting either one resets the other.
   if (name === 'character_set_server' || name === 'collation_server')
     return {

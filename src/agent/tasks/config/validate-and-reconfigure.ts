@@ -6,7 +6,7 @@ import { Disconnected, type Remembered } from '../task-types.ts';
 import type { ConfigPort, ConfigStamp, DryRun, SpecConfig } from './io-interface.ts';
 import { byVariable, type Change, setVariables } from './set-variables.ts';
 
-export interface Reconfiguring {
+export interface ReconfigureContext {
   readonly port: ConfigPort;
   /**
    * The variables that an unfinished attempt may have changed, and whose running values may therefore differ
@@ -27,7 +27,7 @@ const PARTIAL = '-';
  * Rejects if the attempt should be retried.
  */
 export async function reconfigure(
-  { port, touched, log }: Reconfiguring,
+  { port, touched, log }: ReconfigureContext,
   kept: SpecConfig,
   stamp: ConfigStamp,
   wanted: readonly string[],

@@ -18,7 +18,7 @@ const actionFor = ({ status, isOver }: ScheduledEvent): 'ENABLE' | 'DISABLE' =>
  * Enables or disables each of the given events on the primary, and continues if one fails. Returns true if
  * none needs a retry.
  */
-export async function claimEvents(
+export async function setEventStatesOnPrimary(
   { log }: Context,
   primary: PrimaryEvents,
   fingerprints: readonly Fingerprint[],

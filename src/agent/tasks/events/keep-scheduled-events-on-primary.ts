@@ -6,8 +6,8 @@
 
 import { messageOf } from '../../../util/error-message.ts';
 import { Background } from '../background-runner.ts';
-import { type Context, doubled, type Task, type Tick } from '../task-types.ts';
-import { claimEvents } from './enable-scheduled-events-on-primary.ts';
+import { type Context, doubledBackoff, type Task, type Tick } from '../task-types.ts';
+import { setEventStatesOnPrimary } from './enable-scheduled-events-on-primary.ts';
 import type { EventsPort } from './scheduled-events-interface.ts';
 
 /**
@@ -56,7 +56,7 @@ export function managingEvents(context: Context, port: EventsPort): Task {
       if ((await port.enabled(signal)).length === 0) return true;
       await own.createRecord();
     }
-    return claimEvents(context, own, await own.updateRecord(), signal);
+    return setEventStatesOnPrimary(context, own, await own.updateRecord(), signal);
   }
 
   /**
@@ -77,7 +77,7 @@ export function managingEvents(context: Context, port: EventsPort): Task {
     const primary = await port.primary(signal);
     if (!primary) return false;
     if (!(await primary.hasRecord())) await primary.createRecord();
-    return claimEvents(context, primary, enabled, signal);
+    return setEventStatesOnPrimary(context, primary, enabled, signal);
   }
 
   function takeResult(now: number): void {
@@ -87,7 +87,7 @@ export function managingEvents(context: Context, port: EventsPort): Task {
     if (result.ok && result.value) backoff = repeat;
     else {
       retryAt = now + backoff;
-      backoff = doubled(backoff);
+      backoff = doubledBackoff(backoff);
     }
   }
 

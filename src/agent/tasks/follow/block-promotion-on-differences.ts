@@ -4,8 +4,12 @@
  */
 import { hash } from 'node:crypto';
 import type { Difference } from '../../../mysql/agent-protocol/follower-difference-type.ts';
-import { type Comparison, IDLE, listed } from '../../../mysql/agent-protocol/promotion-comparison-codec.ts';
-import type { ProofRequest } from '../../../mysql/config/follow-settings-codec.ts';
+import {
+  abbreviateDifferences,
+  type Comparison,
+  IDLE,
+} from '../../../mysql/agent-protocol/promotion-comparison-codec.ts';
+import type { SourceComparisonRequest } from '../../../mysql/config/follow-settings-codec.ts';
 import type { Context } from '../task-types.ts';
 import type { Finding, RowsPort } from './io-interface.ts';
 import { type ComparedSource, RowComparison } from './row-comparison.ts';
@@ -74,7 +78,10 @@ export class PromotionGate {
    * Updates `report`, and returns true if the promotion may proceed. `details` lists the differing accounts,
    * settings and events, and is undefined while they are unknown.
    */
-  evaluate({ accepted, declaredUsers }: ProofRequest, details: readonly Difference[] | undefined): boolean {
+  evaluate(
+    { accepted, declaredUsers }: SourceComparisonRequest,
+    details: readonly Difference[] | undefined,
+  ): boolean {
     this.#unreadSince = details ? undefined : (this.#unreadSince ?? this.#context.clock.now());
     const { outcome, percent } = this.#rows;
     // Ignore the differences of accounts in spec.users that the reconciler corrects at the promotion.
@@ -97,8 +104,8 @@ export class PromotionGate {
       percent: outcome ? 100 : percent,
       validUntil: outcome && new Date(outcome.validUntil),
       id,
-      differences: listed(findings.filter(({ isUnknown }) => !isUnknown)),
-      unknown: listed(findings.filter(({ isUnknown }) => isUnknown)),
+      differences: abbreviateDifferences(findings.filter(({ isUnknown }) => !isUnknown)),
+      unknown: abbreviateDifferences(findings.filter(({ isUnknown }) => isUnknown)),
     };
     return state === 'equal' || state === 'accepted';
   }

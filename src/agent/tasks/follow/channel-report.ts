@@ -2,13 +2,13 @@
  * Builds the published state of a follower's channel. Each change wakes the reconciler, so short outages are
  * omitted and the lag is rounded.
  */
-import type { Channel } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import type { FollowerChannelStatus } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
 import type { Context } from '../task-types.ts';
 import type { LagTracker } from './measure-lag.ts';
 
 /** The reason why the replication channel is not running. */
 export interface ChannelProblem {
-  readonly state: Exclude<Channel['state'], 'running'>;
+  readonly state: Exclude<FollowerChannelStatus['state'], 'running'>;
   readonly error?: number;
   readonly gtid?: string;
 }
@@ -17,7 +17,7 @@ export const STARTING: ChannelProblem = { state: 'starting' };
 
 const LAG_STEPS_SECONDS = [86_400, 21_600, 3_600, 900, 300, 60, 30, 10];
 
-type State = Pick<Channel, 'state' | 'error' | 'gtid'>;
+type State = Pick<FollowerChannelStatus, 'state' | 'error' | 'gtid'>;
 
 const stateOf = (trouble: ChannelProblem | undefined): State => ({
   state: trouble?.state ?? 'running',
@@ -32,9 +32,9 @@ const stateOf = (trouble: ChannelProblem | undefined): State => ({
 const mayBeFailover = ({ state, error = 0 }: ChannelProblem): boolean =>
   state === 'receiver' || state === 'ahead' || (state === 'source' && error >= 2_000 && error < 3_000);
 
-export class Reporter {
+export class ChannelReporter {
   /** The channel state to publish. Undefined until the first check. */
-  report: Channel | undefined;
+  report: FollowerChannelStatus | undefined;
   readonly #context: Context;
   #state: State;
   #caughtUpAt: Date | undefined;
@@ -44,7 +44,7 @@ export class Reporter {
    * Continues from `before`, the channel state that this primary last reported to the reconciler. A problem
    * is carried over, but `running` must be confirmed by a new check.
    */
-  constructor(context: Context, before: Channel | undefined) {
+  constructor(context: Context, before: FollowerChannelStatus | undefined) {
     this.#context = context;
     this.#state = before && before.state !== 'running' ? before : stateOf(STARTING);
     this.#caughtUpAt = before?.caughtUpAt;
@@ -59,7 +59,7 @@ export class Reporter {
   update(
     trouble: ChannelProblem | undefined,
     lag: LagTracker,
-    rest: Pick<Channel, 'awaited' | 'differingAccounts'>,
+    rest: Pick<FollowerChannelStatus, 'awaited' | 'differingAccounts'>,
   ): void {
     this.#troubleSince = trouble && (this.#troubleSince ?? this.#context.clock.now());
     if (!trouble || this.#shouldReport(trouble)) this.#state = stateOf(trouble);

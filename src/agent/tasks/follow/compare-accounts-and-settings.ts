@@ -18,7 +18,7 @@ import type { Connection, FollowPort, SourceSetup, SourceStatus } from './io-int
  */
 const READ_EVERY = 6;
 
-export class SourceDetails {
+export class AccountsAndSettingsComparison {
   /** The names of the first few accounts that differed from the source at the last successful read. */
   differingAccounts: readonly string[];
   /** The differences that the last read found. Undefined before the first read and after a failed one. */

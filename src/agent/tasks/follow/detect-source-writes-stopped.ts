@@ -12,7 +12,7 @@ import type { LogPosition, MemberPort } from './io-interface.ts';
  */
 const QUIET_CHECKS = 3;
 
-export class QuiescenceCheck {
+export class SourceWritesStoppedCheck {
   readonly #clock: Clock;
   readonly #member: MemberPort;
   #position: LogPosition | undefined;

@@ -3,7 +3,7 @@
  * agent can check the source before each start: its address may lead to another server by then.
  */
 import { hash } from 'node:crypto';
-import type { Channel } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import type { FollowerChannelStatus } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
 import { contains, isGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import type { Context, Remembered } from '../task-types.ts';
 import { type ChannelProblem, STARTING } from './channel-report.ts';
@@ -18,7 +18,7 @@ import type {
 } from './io-interface.ts';
 import { isSetUpFor, needsNewChannel } from './relay-log-policy.ts';
 import { isAhead } from './source-identity-and-write-checks.ts';
-import type { Workers } from './start-with-one-worker.ts';
+import type { SingleWorkerStarter } from './start-with-one-worker.ts';
 
 /** The first delay between attempts to start the channel. It doubles after each one, up to the maximum. */
 const FIRST_BACKOFF_MS = 1_000;
@@ -47,7 +47,7 @@ function receiverTrouble({ receiverError: error }: ChannelStatus): ChannelProble
 export class ChannelKeeper {
   readonly #context: Context;
   readonly #port: ChannelPort;
-  readonly #workers: Workers;
+  readonly #workers: SingleWorkerStarter;
   /**
    * A digest of the credentials with which the receiver thread was started. It is stored because the server
    * does not show them.
@@ -61,7 +61,12 @@ export class ChannelKeeper {
   #retryAt = 0;
   #backoff = FIRST_BACKOFF_MS;
 
-  constructor(context: Context, port: ChannelPort, workers: Workers, before: Channel | undefined) {
+  constructor(
+    context: Context,
+    port: ChannelPort,
+    workers: SingleWorkerStarter,
+    before: FollowerChannelStatus | undefined,
+  ) {
     this.#context = context;
     this.#port = port;
     this.#workers = workers;

@@ -3,7 +3,7 @@
  * is fully applied here. Seconds_Behind_Source alone would miss transactions that have not been received.
  */
 
-import type { Channel } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import type { FollowerChannelStatus } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
 import { contains, type GtidSet, subtract } from '../../../mysql/gtid.ts';
 import type { Clock } from '../task-types.ts';
 import type { FollowerStatus, SourceStatus } from './io-interface.ts';
@@ -32,7 +32,7 @@ export class LagTracker {
    * Continues the measurement from the lag in `before`, the channel state that this primary last reported to
    * the reconciler.
    */
-  constructor(clock: Clock, before: Channel | undefined) {
+  constructor(clock: Clock, before: FollowerChannelStatus | undefined) {
     this.#clock = clock;
     this.seconds = before?.lagSeconds ?? 0;
     this.caughtUpAt = before?.caughtUpAt;

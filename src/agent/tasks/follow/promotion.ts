@@ -4,27 +4,27 @@
  * completes any steps that the agent could not.
  */
 
-import type { Channel } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import type { FollowerChannelStatus } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
 import { formatGtidSet, subtract } from '../../../mysql/gtid.ts';
 import type { Context } from '../task-types.ts';
-import { QuiescenceCheck } from './detect-source-writes-stopped.ts';
+import { SourceWritesStoppedCheck } from './detect-source-writes-stopped.ts';
 import { type Connection, type FollowPort, SourceError, type SourceStatus } from './io-interface.ts';
 import { hasUnapplied } from './relay-log-policy.ts';
 import { writeStateOf } from './source-identity-and-write-checks.ts';
-import type { Workers } from './start-with-one-worker.ts';
+import type { SingleWorkerStarter } from './start-with-one-worker.ts';
 
 export class Promotion {
   readonly #context: Context;
   readonly #port: FollowPort;
-  readonly #workers: Workers;
-  readonly #quiescence: QuiescenceCheck;
+  readonly #workers: SingleWorkerStarter;
+  readonly #quiescence: SourceWritesStoppedCheck;
   #sourceState = '';
 
-  constructor(context: Context, port: FollowPort, workers: Workers) {
+  constructor(context: Context, port: FollowPort, workers: SingleWorkerStarter) {
     this.#context = context;
     this.#port = port;
     this.#workers = workers;
-    this.#quiescence = new QuiescenceCheck(context.clock, port.member);
+    this.#quiescence = new SourceWritesStoppedCheck(context.clock, port.member);
   }
 
   /**
@@ -35,7 +35,7 @@ export class Promotion {
   async awaited(
     source: SourceStatus | undefined,
     writersStoppedSeconds?: number,
-  ): Promise<Channel['awaited']> {
+  ): Promise<FollowerChannelStatus['awaited']> {
     const writes = source && writeStateOf(source, writersStoppedSeconds !== undefined);
     const state = `${writes} ${source?.uuid} ${source?.isReadOnly}`;
     if (state !== this.#sourceState) this.#quiescence.reset();
@@ -63,7 +63,7 @@ export class Promotion {
    * Stops the receiver and returns what a forced promotion is waiting for. Returns undefined once all
    * received transactions are applied or cannot be applied, since the user has accepted their loss.
    */
-  async awaitedByForce(isReceiving: boolean): Promise<Channel['awaited']> {
+  async awaitedByForce(isReceiving: boolean): Promise<FollowerChannelStatus['awaited']> {
     const { channel: port, member } = this.#port;
     if (isReceiving) await port.stopReceiver();
     // Read the status again, because the set of received transactions is final only after the receiver has

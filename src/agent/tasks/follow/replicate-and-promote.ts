@@ -3,13 +3,13 @@
  * out a requested promotion (docs/adr/0033).
  */
 
-import type { Channel } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
-import type { FollowSettings, ProofRequest } from '../../../mysql/config/follow-settings-codec.ts';
+import type { FollowerChannelStatus } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import type { FollowSettings, SourceComparisonRequest } from '../../../mysql/config/follow-settings-codec.ts';
 import { hasPromotion } from '../../../mysql/group/follower-group-uuids.ts';
 import type { Context } from '../task-types.ts';
 import type { PromotionGate } from './block-promotion-on-differences.ts';
-import { type ChannelProblem, Reporter, STARTING } from './channel-report.ts';
-import { SourceDetails } from './compare-accounts-and-settings.ts';
+import { type ChannelProblem, ChannelReporter, STARTING } from './channel-report.ts';
+import { AccountsAndSettingsComparison } from './compare-accounts-and-settings.ts';
 import {
   type Connection,
   type FollowerStatus,
@@ -22,7 +22,7 @@ import { LagTracker } from './measure-lag.ts';
 import { Promotion } from './promotion.ts';
 import { isRelayLogFull } from './relay-log-policy.ts';
 import { hasNewTimeline, isAhead, sharesIdentity } from './source-identity-and-write-checks.ts';
-import { Workers } from './start-with-one-worker.ts';
+import { SingleWorkerStarter } from './start-with-one-worker.ts';
 import { Parallelism } from './switch-to-parallel-workers.ts';
 
 /**
@@ -45,7 +45,7 @@ interface Reached {
 
 interface Progress {
   readonly trouble: ChannelProblem | undefined;
-  readonly awaited?: Channel['awaited'];
+  readonly awaited?: FollowerChannelStatus['awaited'];
   /**
    * True if the comparison with the source allows the promotion. Undefined if this check did not evaluate the
    * comparison.
@@ -57,14 +57,14 @@ export class Follower {
   readonly #context: Context;
   readonly #port: FollowPort;
   readonly #group: string;
-  readonly #workers: Workers;
+  readonly #workers: SingleWorkerStarter;
   readonly #parallelism: Parallelism;
   readonly #channel: ChannelKeeper;
   readonly #promotion: Promotion;
   readonly #gate: PromotionGate;
-  readonly #details: SourceDetails;
+  readonly #details: AccountsAndSettingsComparison;
   readonly #lag: LagTracker;
-  readonly #reporter: Reporter;
+  readonly #reporter: ChannelReporter;
   /**
    * True if the member was read-only (fenced) at the previous check. It is fenced again only after two checks
    * in a row find it writable. The initial false makes the first check suffice, because the previous agent
@@ -80,23 +80,23 @@ export class Follower {
     context: Context,
     port: FollowPort,
     group: string,
-    before: Channel | undefined,
+    before: FollowerChannelStatus | undefined,
     gate: PromotionGate,
   ) {
     this.#context = context;
     this.#port = port;
     this.#group = group;
     this.#gate = gate;
-    this.#workers = new Workers(context, port.channel);
+    this.#workers = new SingleWorkerStarter(context, port.channel);
     this.#parallelism = new Parallelism(context, port, this.#workers);
     this.#channel = new ChannelKeeper(context, port.channel, this.#workers, before);
     this.#promotion = new Promotion(context, port, this.#workers);
-    this.#details = new SourceDetails(context, port, before?.differingAccounts ?? []);
+    this.#details = new AccountsAndSettingsComparison(context, port, before?.differingAccounts ?? []);
     this.#lag = new LagTracker(context.clock, before);
-    this.#reporter = new Reporter(context, before);
+    this.#reporter = new ChannelReporter(context, before);
   }
 
-  get report(): Channel | undefined {
+  get report(): FollowerChannelStatus | undefined {
     return this.#reporter.report;
   }
 
@@ -171,7 +171,7 @@ export class Follower {
    * compared again at the cutover.
    */
   async #compareWithSource(
-    request: ProofRequest,
+    request: SourceComparisonRequest,
     { source, connection }: Reached,
     { isCutover, trouble }: { readonly isCutover: boolean; readonly trouble: ChannelProblem | undefined },
   ): Promise<boolean> {
@@ -258,7 +258,7 @@ export class Follower {
  * True if the source's transactions no longer match the follower's, because it was restored or is not the
  * server that was copied.
  */
-const hasDiverged = (report: Channel | undefined): boolean =>
+const hasDiverged = (report: FollowerChannelStatus | undefined): boolean =>
   report?.state === 'ahead' || report?.state === 'timeline';
 
 const isReceiving = ({ channel }: FollowerStatus): boolean =>

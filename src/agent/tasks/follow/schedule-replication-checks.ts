@@ -4,7 +4,7 @@
  * the member is the primary.
  */
 
-import { follow } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import { followerChannelStatusCodec } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
 import type { FollowSettings } from '../../../mysql/config/follow-settings-codec.ts';
 import { Background } from '../background-runner.ts';
 import type { Context, Task, Tick } from '../task-types.ts';
@@ -20,11 +20,11 @@ import { killingIfDeadlocked } from './restart-on-applier-deadlock.ts';
  */
 const TICK_MS = 1_000;
 
-export function following(context: Context, port: FollowPort): Task {
+export function schedulingReplicationChecks(context: Context, port: FollowPort): Task {
   const checks = new Background<number | EndReason>();
   /** The channel state that this member last published as the primary, in its published text format. */
   const remembered = context.remembered<string>('follow');
-  const lastReport = () => follow.read(remembered.get() ?? '');
+  const lastReport = () => followerChannelStatusCodec.read(remembered.get() ?? '');
   /**
    * Holds back a promotion until the data has been compared with the source. It is kept across failed checks,
    * because the comparison may have taken hours.
@@ -57,7 +57,7 @@ export function following(context: Context, port: FollowPort): Task {
     const report = state.kind === 'checking' ? state.follower.report : undefined;
     if (role !== 'PRIMARY') forget();
     else if (report) {
-      remembered.set(follow.write(report));
+      remembered.set(followerChannelStatusCodec.write(report));
       context.publish('follow', report, true);
       context.publish('comparison', gate.report, true);
     }

@@ -6,7 +6,7 @@
 import type { Context, Remembered } from '../task-types.ts';
 import type { ChannelPort, StartResult } from './io-interface.ts';
 
-export class Workers {
+export class SingleWorkerStarter {
   readonly #port: ChannelPort;
   /**
    * The original replica_parallel_workers, stored while the variable is lowered. It must be restored because

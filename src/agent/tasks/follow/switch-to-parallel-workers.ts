@@ -4,7 +4,7 @@
  */
 import type { Context } from '../task-types.ts';
 import type { ApplierStatus, FollowerStatus, FollowPort } from './io-interface.ts';
-import type { Workers } from './start-with-one-worker.ts';
+import type { SingleWorkerStarter } from './start-with-one-worker.ts';
 
 /**
  * How long the agent waits between asking the reconciler to let no member join and switching to parallel
@@ -16,10 +16,10 @@ const JOIN_HOLD_MS = 10_000;
 export class Parallelism {
   readonly #context: Context;
   readonly #port: FollowPort;
-  readonly #workers: Workers;
+  readonly #workers: SingleWorkerStarter;
   #heldSince: number | undefined;
 
-  constructor(context: Context, port: FollowPort, workers: Workers) {
+  constructor(context: Context, port: FollowPort, workers: SingleWorkerStarter) {
     this.#context = context;
     this.#port = port;
     this.#workers = workers;

@@ -28,7 +28,7 @@ const MAX_MESSAGE_CHARS = 500;
  * Runs as many files as possible and returns the progress. Returns undefined if this server is read-only or
  * has no settings yet. Rejects if the attempt should be retried.
  */
-export async function advance(run: InitSqlRun): Promise<InitSqlProgress | undefined> {
+export async function runPendingFiles(run: InitSqlRun): Promise<InitSqlProgress | undefined> {
   const { port } = run;
   const settings = port.settings();
   if (!settings || !(await port.isWritable())) return undefined;

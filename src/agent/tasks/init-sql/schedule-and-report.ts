@@ -8,7 +8,7 @@ import type { InitSqlProgress } from '../../../mysql/agent-protocol/init-sql-pro
 import { Background } from '../background-runner.ts';
 import { type Context, isPrimary, type Task } from '../task-types.ts';
 import type { InitSqlPort } from './io-interface.ts';
-import { advance, awaitClient, type InitSqlRun } from './run-pending-files.ts';
+import { awaitClient, type InitSqlRun, runPendingFiles } from './run-pending-files.ts';
 
 /** The amount by which the pause between attempts to run spec.initSql grows after each attempt. */
 const PAUSE_STEP_MS = 1_000;
@@ -64,7 +64,7 @@ export function runningInitSql(context: Context, port: InitSqlPort): Task {
     } else if (now >= nextAt) {
       work.start(async () => {
         if (mustMark) await mark(connection);
-        const progress = await advance(run);
+        const progress = await runPendingFiles(run);
         if (progress) report(progress);
       });
     }

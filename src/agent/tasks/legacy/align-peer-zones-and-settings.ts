@@ -10,7 +10,7 @@
 import { messageOf } from '../../../util/error-message.ts';
 import { Background } from '../background-runner.ts';
 import type { Peer } from '../peer-type.ts';
-import { type Context, doubled, type Task } from '../task-types.ts';
+import { type Context, doubledBackoff, type Task } from '../task-types.ts';
 
 export interface PeersPort {
   /** Returns true if servers of this MySQL version present a certificate that the agent can verify. */
@@ -92,7 +92,7 @@ export function aligningPeers({ log, remembered }: Context, port: PeersPort): Ta
     const result = work.take();
     if (result && !result.ok) {
       dueAt = now + backoff;
-      backoff = doubled(backoff);
+      backoff = doubledBackoff(backoff);
       const failure = messageOf(result.error);
       if (failure !== lastFailure)
         log(`the time zones and settings of another member could not be checked: ${failure}`);

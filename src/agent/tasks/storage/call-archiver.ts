@@ -5,7 +5,7 @@
  */
 import { ARCHIVE_LATE_MS } from '../../../mysql/agent-protocol/archive-delay-threshold.ts';
 import { Background, type Result } from '../background-runner.ts';
-import { type Context, doubled, isPrimary, type Task, type Tick } from '../task-types.ts';
+import { type Context, doubledBackoff, isPrimary, type Task, type Tick } from '../task-types.ts';
 import type { ArchiveProgress } from './archive-progress.ts';
 
 type ArchiverResponse = 'archived' | 'working';
@@ -65,7 +65,7 @@ export function callingArchiver(
       // periodic calls start the timer that reports archiving as late.
       for (const next of wasEarly ? [early] : [early, scheduled]) {
         next.at = now + next.backoff;
-        next.backoff = doubled(next.backoff);
+        next.backoff = doubledBackoff(next.backoff);
       }
       return;
     }

@@ -14,7 +14,7 @@ import { Background, type Result } from '../background-runner.ts';
 import { type Context, Disconnected, type Task, type Tick } from '../task-types.ts';
 import type { ArchiveProgress } from './archive-progress.ts';
 import { type FileSizes, sizesToSet } from './binlog-and-undo-size-limits.ts';
-import { type PurgeInput, wantedBefore } from './plan-binlog-purge.ts';
+import { archiveBeforeLogNumber, type PurgeInput } from './plan-binlog-purge.ts';
 import { type PurgePort, purgeLogs } from './purge-binlogs.ts';
 import { SmoothedUsage } from './smooth-reported-usage.ts';
 import {
@@ -102,7 +102,7 @@ async function manageVolume(
       held,
     },
     newest: newestOf(volume),
-    wantedBefore: wantedBefore(input),
+    wantedBefore: archiveBeforeLogNumber(input),
   };
 }
 

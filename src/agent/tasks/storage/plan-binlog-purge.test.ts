@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Obstacles, type PurgeInput, planPurge, wantedBefore } from './plan-binlog-purge.ts';
+import { archiveBeforeLogNumber, type Obstacles, type PurgeInput, planPurge } from './plan-binlog-purge.ts';
 import { volumeOf } from './volume-measurement-types.ts';
 
 const LOGS = [1, 2, 3, 4, 5].map((number) => ({ number, size: 100 }));
@@ -62,7 +62,8 @@ test('no purge is sent while another one waits, or the server does not answer', 
 
 test('the archiver is wanted when half the share waits for it', () => {
   const settings = { binlogPercent: 70, purge: 'default' } as const;
-  const wanted = (archivedBefore?: number) => wantedBefore(anInput(400, { settings, archivedBefore }));
+  const wanted = (archivedBefore?: number) =>
+    archiveBeforeLogNumber(anInput(400, { settings, archivedBefore }));
   assert.deepEqual([wanted(2), wanted(3), wanted(5), wanted()], [5, 0, 0, 0]);
 });
 

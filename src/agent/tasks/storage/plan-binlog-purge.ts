@@ -66,7 +66,7 @@ const burstOf = ({ volume, newestBefore }: PurgeInput): number =>
  * Returns the number of logs to purge so that the rest fit their share of the volume and leave enough free
  * space.
  */
-export function dueCount(input: PurgeInput): number {
+export function countLogsDueForPurge(input: PurgeInput): number {
   const { volume, settings } = input;
   const overShare = sizeOf(volume.logs) - percentOf(volume, settings.binlogPercent);
   const overRoom = percentOf(volume, TARGET_FREE_PERCENT) + 4 * burstOf(input) - volume.free;
@@ -87,12 +87,12 @@ const archivedCount = ({ volume, archivedBefore = Number.POSITIVE_INFINITY }: Pu
  * Returns the log number below which all logs should be archived now, or 0 if there is no hurry. Archiving is
  * requested once unarchived logs fill half of their share, so that a purge need not wait for it.
  */
-export function wantedBefore(input: PurgeInput): number {
+export function archiveBeforeLogNumber(input: PurgeInput): number {
   const { volume, settings } = input;
   const archived = archivedCount(input);
   if (settings.purge === 'never' || archived >= volume.logs.length - 1) return 0;
   const isPilingUp = sizeOf(volume.logs.slice(archived)) > percentOf(volume, settings.binlogPercent) / 2;
-  return isPilingUp || archived < dueCount(input) ? newestOf(volume) : 0;
+  return isPilingUp || archived < countLogsDueForPurge(input) ? newestOf(volume) : 0;
 }
 
 const keeping = (held: BinlogHoldReason | undefined): PurgePlan => ({ count: 0, urgent: 0, held });
@@ -103,7 +103,7 @@ const keeping = (held: BinlogHoldReason | undefined): PurgePlan => ({ count: 0, 
  */
 export function planPurge(input: PurgeInput, obstacles: Obstacles | undefined): PurgePlan {
   const { purge } = input.settings;
-  const due = dueCount(input);
+  const due = countLogsDueForPurge(input);
   if (due === 0) return keeping(undefined);
   if (purge === 'never') return keeping('retention');
   if (!obstacles || obstacles.isPurging) return keeping('refused');

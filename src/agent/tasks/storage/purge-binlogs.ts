@@ -5,7 +5,13 @@
 import type { BinlogHoldReason } from '../../../mysql/agent-protocol/volume-settings-and-usage-codecs.ts';
 import { messageOf } from '../../../util/error-message.ts';
 import type { Context } from '../task-types.ts';
-import { dueCount, type Obstacles, type PurgeInput, type PurgePlan, planPurge } from './plan-binlog-purge.ts';
+import {
+  countLogsDueForPurge,
+  type Obstacles,
+  type PurgeInput,
+  type PurgePlan,
+  planPurge,
+} from './plan-binlog-purge.ts';
 import { MIB, type Volume } from './volume-measurement-types.ts';
 
 export interface PurgePort {
@@ -37,7 +43,7 @@ export async function purgeLogs(
   measure: () => Promise<Volume>,
 ): Promise<Purged> {
   const { volume, settings } = input;
-  const mayPurge = settings.purge !== 'never' && dueCount(input) > 0;
+  const mayPurge = settings.purge !== 'never' && countLogsDueForPurge(input) > 0;
   const plan = planPurge(input, mayPurge ? await obstaclesOf(context, port) : undefined);
   if (plan.count === 0) return { volume, held: plan.held };
   if (plan.held && plan.count === plan.urgent) {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
-import { boundingQueryLogs, type LogSettings } from './rotate-query-logs.ts';
+import { type LogSettings, rotatingQueryLogs } from './rotate-query-logs.ts';
 
 const SLOW: LogSettings = {
   name: 'slow_query_log',
@@ -15,7 +15,7 @@ const SLOW: LogSettings = {
 async function stepsFor(sizes: Record<string, number>, settings: Partial<LogSettings> = {}): Promise<string> {
   const steps: string[] = [];
   const run = new TaskRun((context) =>
-    boundingQueryLogs(context, {
+    rotatingQueryLogs(context, {
       settings: async () => [{ ...SLOW, ...settings }],
       bytesOf: async (file) => sizes[file],
       rotate: async () => void steps.push('rotate'),

@@ -34,7 +34,7 @@ export interface QueryLogsPort {
   logToFiles(): Promise<void>;
 }
 
-export function boundingQueryLogs({ log, published }: Context, port: QueryLogsPort): Task {
+export function rotatingQueryLogs({ log, published }: Context, port: QueryLogsPort): Task {
   const work = new Background();
 
   async function boundFile(name: QueryLog, file: string, maxBytes: number): Promise<void> {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OFFLINE, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
-import type { Recovery } from '../../../mysql/full-text/crash-recovery-file.ts';
+import type { CrashRecoveryRecord } from '../../../mysql/full-text/crash-recovery-file.ts';
 import { type FullTextPort, reportingFullText } from './report-crash-recovered-full-text.ts';
 import { TableFindings } from './scan-findings.ts';
 
 const POSTS = { count: 1, tables: [{ schema: 'app', name: 'posts' }] };
 
-function aMember(noted?: Recovery) {
+function aMember(noted?: CrashRecoveryRecord) {
   const server = { recoveredAt: 0, indexSpace: 5, failures: 0, scans: 0, noted };
   const findings = new TableFindings();
   const port: FullTextPort = {

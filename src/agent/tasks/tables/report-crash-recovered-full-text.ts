@@ -3,12 +3,12 @@
  * they are rebuilt.
  */
 
-import type { RecoveredTables } from '../../../mysql/agent-protocol/incomplete-full-text-indexes-codec.ts';
+import type { IncompleteFullTextTables } from '../../../mysql/agent-protocol/incomplete-full-text-indexes-codec.ts';
 import { compareVersions } from '../../../mysql/dialect-for-version.ts';
-import type { Recovery } from '../../../mysql/full-text/crash-recovery-file.ts';
+import type { CrashRecoveryRecord } from '../../../mysql/full-text/crash-recovery-file.ts';
 import { messageOf } from '../../../util/error-message.ts';
 import { Background } from '../background-runner.ts';
-import { type Context, Disconnected, doubled, type Task } from '../task-types.ts';
+import { type Context, Disconnected, doubledBackoff, type Task } from '../task-types.ts';
 import type { TableFindings } from './scan-findings.ts';
 
 export interface FullTextPort {
@@ -22,9 +22,9 @@ export interface FullTextPort {
    * Returns the tables with full-text indexes, in databases where such an index has a tablespace id up to
    * `lastSpace`. Returns undefined if there are none.
    */
-  tablesUpTo(lastSpace: number, signal: AbortSignal): Promise<RecoveredTables | undefined>;
-  loadRecovery(): Promise<Recovery | undefined>;
-  saveRecovery(recovery: Recovery): Promise<void>;
+  tablesUpTo(lastSpace: number, signal: AbortSignal): Promise<IncompleteFullTextTables | undefined>;
+  loadRecovery(): Promise<CrashRecoveryRecord | undefined>;
+  saveRecovery(recovery: CrashRecoveryRecord): Promise<void>;
 }
 
 /** The first MySQL version with performance_schema.error_log, which this check needs. */
@@ -33,7 +33,7 @@ const OLDEST_VERSION = '8.0.22';
 async function recoveredTables(
   port: FullTextPort,
   signal: AbortSignal,
-): Promise<RecoveredTables | undefined> {
+): Promise<IncompleteFullTextTables | undefined> {
   const at = await port.recoveredAt(signal);
   let recorded = await port.loadRecovery();
   if (at > (recorded?.at ?? 0)) {
@@ -48,7 +48,7 @@ async function recoveredTables(
 }
 
 export function reportingFullText(context: Context, port: FullTextPort, findings: TableFindings): Task {
-  const check = new Background<RecoveredTables | undefined>();
+  const check = new Background<IncompleteFullTextTables | undefined>();
   let checked: { readonly connection: number; readonly scans: number } | undefined;
   let retryAt = 0;
   let backoff = context.repeat;
@@ -61,7 +61,7 @@ export function reportingFullText(context: Context, port: FullTextPort, findings
       context.log(`the full-text indexes are not checked: ${messageOf(result.error)}`);
     checked = undefined;
     retryAt = now + backoff;
-    backoff = doubled(backoff);
+    backoff = doubledBackoff(backoff);
   }
 
   return ({ state, version, connection, now }) => {

@@ -7,11 +7,11 @@ import { incompatible as incompatibleText } from '../../../mysql/agent-protocol/
 import { isDiskBlocker } from '../../../mysql/agent-protocol/write-blocker-reasons.ts';
 import { dialectFor } from '../../../mysql/dialect-for-version.ts';
 import type { Context, Task, Tick } from '../task-types.ts';
-import { Scanner, type TablesPort } from './rescan-after-ddl.ts';
+import { TableDefinitionScanner, type TablesPort } from './rescan-after-ddl.ts';
 import type { TableFindings } from './scan-findings.ts';
 
 export function watchingTables(context: Context, port: TablesPort, findings: TableFindings): Task {
-  const scanner = new Scanner(context, port, findings);
+  const scanner = new TableDefinitionScanner(context, port, findings);
   let connection: number | undefined;
   let canCompare = false;
   let notifiedDigest: string | undefined;

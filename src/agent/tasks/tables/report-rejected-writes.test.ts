@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PRIMARY, TaskRun } from '../../../../test/support/agent.ts';
-import { type LoggedRejections, reportingRejected } from './report-rejected-writes.ts';
+import { type LoggedRejections, reportingRejectedWrites } from './report-rejected-writes.ts';
 import { TableFindings } from './scan-findings.ts';
 
 const NOTHING = { tables: [], size: undefined };
@@ -12,7 +12,7 @@ function aPrimary() {
   findings.isIncompatible = () => false;
   const server = { log: [] as LoggedRejections[], limit: 1_000_000, reads: 0 };
   const run = new TaskRun((context) =>
-    reportingRejected(
+    reportingRejectedWrites(
       context,
       {
         async rejections(after) {

@@ -14,7 +14,7 @@ export interface LoggedRejections {
   readonly tables: readonly FaultyTable[];
 }
 
-export interface RejectedPort {
+export interface RejectedWritesPort {
   /**
    * Summarizes the rejected writes that were logged after `cursor` and within the last `seconds`, naming at
    * most `maxTables` tables. Returns undefined if there are none.
@@ -72,9 +72,9 @@ function add(reported: Reported, { cursor, bytes, tables }: LoggedRejections, un
   }
 }
 
-export function reportingRejected(
+export function reportingRejectedWrites(
   context: Context,
-  port: RejectedPort,
+  port: RejectedWritesPort,
   findings: TableFindings,
   lifetime: number = REJECTED_TICKS,
 ): Task {

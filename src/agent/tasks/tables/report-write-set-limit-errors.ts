@@ -3,10 +3,10 @@
  * MySQL does not log this error.
  */
 import { type Context, isPrimary, type Task } from '../task-types.ts';
-import { REJECTED_TICKS, type RejectedPort } from './report-rejected-writes.ts';
+import { REJECTED_TICKS, type RejectedWritesPort } from './report-rejected-writes.ts';
 import type { TableFindings } from './scan-findings.ts';
 
-export interface WriteSetPort extends Pick<RejectedPort, 'sizeLimit'> {
+export interface WriteSetPort extends Pick<RejectedWritesPort, 'sizeLimit'> {
   /**
    * Returns the number of failed statements of the types that can write rows. This is far cheaper than
    * `lastError`.

@@ -6,11 +6,11 @@ import { isDeepStrictEqual } from 'node:util';
 import type {
   DatedDefinitions,
   Definitions,
-  Incompatible,
+  IncompatibleTablesValue,
 } from '../../../mysql/agent-protocol/table-check-codecs.ts';
 import { messageOf } from '../../../util/error-message.ts';
 import { Background } from '../background-runner.ts';
-import { type Context, Disconnected, doubled } from '../task-types.ts';
+import { type Context, Disconnected, doubledBackoff } from '../task-types.ts';
 import type { TableFindings } from './scan-findings.ts';
 
 /**
@@ -36,7 +36,7 @@ export interface TableScan {
   readonly executedBefore: string;
   readonly executedAfter: string;
   readonly definitions: Definitions;
-  readonly incompatible: Incompatible;
+  readonly incompatible: IncompatibleTablesValue;
   readonly isIncompatible: (name: string) => boolean;
   readonly otherEngines?: string | undefined;
   /**
@@ -72,7 +72,7 @@ const ticksIn = (duration: number): number => Math.floor(duration / 1_000);
  */
 interface Known {
   digest?: DatedDefinitions | undefined;
-  incompatible?: Incompatible | undefined;
+  incompatible?: IncompatibleTablesValue | undefined;
   ddlCount?: number;
   optimizations?: string | undefined;
   /**
@@ -85,7 +85,7 @@ interface Known {
   lastScan?: Pick<TableScan, 'definitions' | 'incompatible'>;
 }
 
-export class Scanner {
+export class TableDefinitionScanner {
   #known: Known = { dueTicks: 0 };
   #pauseTicks = 0;
   #backoff: number;
@@ -172,6 +172,6 @@ export class Scanner {
       this.#context.log(`could not scan the table definitions: ${messageOf(error)}`);
     this.#known.digest = this.#known.incompatible = undefined;
     this.#pauseTicks = ticksIn(this.#backoff);
-    this.#backoff = doubled(this.#backoff);
+    this.#backoff = doubledBackoff(this.#backoff);
   }
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PRIMARY, STANDALONE, TaskRun } from '../../../../test/support/agent.ts';
-import type { Marks } from '../../../mysql/agent-protocol/unlogged-writes-codecs.ts';
+import type { IndicatorTokens } from '../../../mysql/agent-protocol/unlogged-writes-codecs.ts';
 import { TableFindings } from '../tables/scan-findings.ts';
 import { type EvidenceScan, type EvidenceWatcher, watchingEvidence } from './collect-evidence.ts';
 import type { MemoryTable } from './detect-memory-table-conversion.ts';
@@ -15,7 +15,13 @@ const QUIET: EvidenceScan = {
 };
 
 function aServer() {
-  const server = { scan: QUIET, count: 0, scans: 0, volume: {} as Marks, memory: [] as MemoryTable[] };
+  const server = {
+    scan: QUIET,
+    count: 0,
+    scans: 0,
+    volume: {} as IndicatorTokens,
+    memory: [] as MemoryTable[],
+  };
   const findings = new TableFindings();
   let watching: EvidenceWatcher | undefined;
   const run = new TaskRun((context) => {

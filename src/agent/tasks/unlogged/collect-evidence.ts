@@ -5,7 +5,7 @@
  */
 import type {
   AgentEvidence,
-  Marks,
+  IndicatorTokens,
   ServerEvidence,
 } from '../../../mysql/agent-protocol/unlogged-writes-codecs.ts';
 import { withTimeout } from '../../../util/with-timeout.ts';
@@ -45,8 +45,8 @@ export interface EvidencePort {
   scan(signal: AbortSignal): Promise<EvidenceScan>;
   memoryTables(signal: AbortSignal): Promise<readonly MemoryTable[]>;
   /** Reads the stored indicators of unlogged writes from the volume. */
-  loadMarks(): Promise<Marks>;
-  saveMarks(marks: Marks): Promise<void>;
+  loadMarks(): Promise<IndicatorTokens>;
+  saveMarks(marks: IndicatorTokens): Promise<void>;
 }
 
 interface MemoryCheck {

@@ -6,9 +6,9 @@
  */
 import { isFromVelero, RESTORE_LABEL } from '../../../api/velero-labels.ts';
 import type { Rule } from '../rule-types.ts';
-import { createdAt, listOf, waiting } from '../velero-wait-message.ts';
+import { createdAt, joinedObjectNames, waitingForVeleroConclusion } from '../velero-wait-message.ts';
 
-export const displacedClaims: Rule = (facts) => {
+export const emptyVeleroClaims: Rule = (facts) => {
   const { mysql, claims, children } = facts.observed;
   const set = children.statefulSet;
   // Ignore a StatefulSet from an earlier Velero restore, because the claims that it created may have data by
@@ -17,9 +17,9 @@ export const displacedClaims: Rule = (facts) => {
     return undefined;
   const made = claims.filter((claim) => !isFromVelero(claim) && createdAt(claim) >= createdAt(set));
   if (made.length === 0) return undefined;
-  return waiting(
+  return waitingForVeleroConclusion(
     facts,
-    `The StatefulSet was restored before ${listOf(made)}, and has made empty volumes instead. Delete it and ` +
+    `The StatefulSet was restored before ${joinedObjectNames(made)}, and has made empty volumes instead. Delete it and ` +
       'these claims, and restore again without StatefulSets. To go on and lose what only the original volumes hold',
   );
 };

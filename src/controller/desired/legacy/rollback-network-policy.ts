@@ -14,7 +14,10 @@ import { ownedMetadata } from '../owner-references.ts';
  * Builds a NetworkPolicy that allows only the administrative port between members. Its owner is the members'
  * main NetworkPolicy, so both are deleted together. On its own, this policy would block all clients.
  */
-export function replicationPolicy(mysql: Mysql, membersPolicy: Live<NetworkPolicy>): Named<NetworkPolicy> {
+export function rollbackNetworkPolicy(
+  mysql: Mysql,
+  membersPolicy: Live<NetworkPolicy>,
+): Named<NetworkPolicy> {
   const type = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy' } as const;
   const { name, uid } = membersPolicy.metadata;
   const members = { podSelector: { matchLabels: selectorLabels(mysql.metadata.name) } };

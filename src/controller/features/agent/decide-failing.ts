@@ -29,7 +29,7 @@ export function agentFailing(members: readonly MemberView[]): Conclusion | undef
  * Returns one sentence for each failing agent, for the messages of states that take precedence over
  * AgentFailing.
  */
-export const agentSentences = ({ staying }: Facts): readonly string[] => causesOf(staying);
+export const failingAgentMessages = ({ staying }: Facts): readonly string[] => causesOf(staying);
 
 const causesOf = (members: readonly MemberView[]): readonly string[] =>
   members.flatMap(({ name, agent }) => (agent?.failure ? [`The agent of ${name} ${agent.failure}.`] : []));

@@ -11,9 +11,9 @@ import { identityOf } from '../../../kubernetes/client-interface.ts';
 import type { Action } from '../../actions/action.ts';
 import { names } from '../../decide/message-parts.ts';
 import {
-  needsUnreadyReaders,
-  publishesUnready,
-  publishUnready,
+  isPublishingNotReadyAddresses,
+  needsNotReadyAddresses,
+  setPublishNotReadyAddresses,
 } from '../../decide/publish-not-ready-addresses.ts';
 import type { Conclusion } from '../../decide/rule-types.ts';
 import type { Facts } from '../../facts/facts.ts';
@@ -29,7 +29,7 @@ export interface AgentRollout {
 export function agentRollout(facts: Facts, conclusion: Conclusion): AgentRollout {
   if (conclusion.allowedWork === 'none') return { progress: undefined, actions: [] };
   const { members, agentRelease } = facts;
-  const wasPublishing = publishesUnready(facts);
+  const wasPublishing = isPublishingNotReadyAddresses(facts);
   const step = repair(facts) ?? nextStep(facts, conclusion);
   // The readiness probe may fail until a pod's agent is up again, so unready addresses stay published until
   // then.
@@ -42,10 +42,10 @@ export function agentRollout(facts: Facts, conclusion: Conclusion): AgentRollout
     !agentRelease.image &&
     members.some(({ agent }) => agent && agent.image !== agentRelease.record?.image);
   const isWanted =
-    step !== undefined || awaited.length > 0 || isOtherOperatorsRollout || needsUnreadyReaders(facts);
+    step !== undefined || awaited.length > 0 || isOtherOperatorsRollout || needsNotReadyAddresses(facts);
   return {
     progress: step?.progress ?? (starting.length > 0 ? waitingFor(starting) : undefined),
-    actions: [...publishUnready(facts, isWanted), ...(step?.actions ?? [])],
+    actions: [...setPublishNotReadyAddresses(facts, isWanted), ...(step?.actions ?? [])],
   };
 }
 
@@ -82,7 +82,10 @@ function nextStep(facts: Facts, conclusion: Conclusion): AgentRollout | undefine
   // Replace the agent only once the live Service publishes unready addresses. Otherwise the pod could be
   // removed from the endpoints while its agent restarts.
   return (
-    next && { progress: replacing([next]), actions: publishesUnready(facts) ? replaceAgent(facts, next) : [] }
+    next && {
+      progress: replacing([next]),
+      actions: isPublishingNotReadyAddresses(facts) ? replaceAgent(facts, next) : [],
+    }
   );
 }
 

@@ -7,7 +7,7 @@ import { ANNOTATION } from '../../../api/names.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import { identityOf } from '../../../kubernetes/client-interface.ts';
 import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
-import { refusedWith } from '../../../mysql/agent-protocol/role-label-error-message.ts';
+import { roleLabelErrorMessage } from '../../../mysql/agent-protocol/role-label-error-message.ts';
 import type { Action } from '../../actions/action.ts';
 import { isSubsetOf, withDigest } from '../../desired/detect-object-drift.ts';
 import type { Facts } from '../../facts/facts.ts';
@@ -25,7 +25,9 @@ const RENEWAL_PAUSE_MS = 900_000;
  */
 export function renewToken({ staying, at, observed: { mysql, children } }: Facts): readonly Action[] {
   const live = children.agentToken;
-  const isRefused = staying.some(({ report }) => readValue(report?.agent, 'routing') === refusedWith(401));
+  const isRefused = staying.some(
+    ({ report }) => readValue(report?.agent, 'routing') === roleLabelErrorMessage(401),
+  );
   if (!isRefused || !live?.data?.token) return [];
   const renewedAt = millisOf(live.metadata.annotations?.[ANNOTATION.tokenRenewed]);
   if (at.getTime() - renewedAt < RENEWAL_PAUSE_MS) return [];

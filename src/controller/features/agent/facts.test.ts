@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME, ANNOTATION, SERVER_CONTAINER } from '../../../api/names.ts';
 import type { SuccessfulReport } from '../../../mysql/members-interface.ts';
-import { agentOf } from './facts.ts';
+import { agentHealthOf } from './facts.ts';
 
 const NOW = new Date('2026-01-02T12:00:00Z');
 const ago = (seconds: number) => new Date(NOW.getTime() - seconds * 1_000).toISOString();
@@ -43,7 +43,7 @@ function judge(status: Partial<ContainerStatus>, { replaced, image = 'new', isMu
     },
   };
   const answer = { state: 'ONLINE', agent: isMute ? {} : { blocker: 'none' } } as Partial<SuccessfulReport>;
-  const agent = agentOf(pod, answer as SuccessfulReport, NOW) ?? assert.fail();
+  const agent = agentHealthOf(pod, answer as SuccessfulReport, NOW) ?? assert.fail();
   return agent.failure ?? `${agent.image} is ${agent.isUp ? 'up' : agent.isAway ? 'away' : 'starting'}`;
 }
 

@@ -8,8 +8,8 @@ import { SERVER_CONTAINER } from '../../../api/names.ts';
 import {
   type AgentReplacement,
   agentImageOn,
+  agentReplacementOn,
   agentStatusOf,
-  replacementOn,
 } from '../../../api/requested-agent-image.ts';
 import { millisOf } from '../../../api/timestamp.ts';
 import type { SuccessfulReport } from '../../../mysql/members-interface.ts';
@@ -65,7 +65,7 @@ export const hasPublished = (report: SuccessfulReport | undefined): boolean =>
  * Legacy (pods of 3b61ee4): Pods of that release have no separate agent container, so the health of their
  * agent is undefined.
  */
-export function agentOf(
+export function agentHealthOf(
   pod: Pod,
   report: SuccessfulReport | undefined,
   now: Date,
@@ -75,7 +75,7 @@ export function agentOf(
   const image = agentImageOn(pod);
   if (!container || image === undefined) return undefined;
   const age = (time: string | undefined): number => now.getTime() - millisOf(time);
-  const replacement = replacementOn(pod);
+  const replacement = agentReplacementOn(pod);
   const status = agentStatusOf(pod);
   const server = pod.status?.containerStatuses?.find(({ name }) => name === SERVER_CONTAINER);
   const running = isOfImage(status, container.image, replacement) ? status?.state?.running : undefined;

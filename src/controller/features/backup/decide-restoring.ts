@@ -8,7 +8,7 @@ import { ANNOTATION, claimName, restoreName } from '../../../api/names.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Conclusion, Rule } from '../../decide/rule-types.ts';
 import { sentence } from '../../facts/format-sentence.ts';
-import { inSteps } from '../../facts/join-progress.ts';
+import { roundPercentDown } from '../../facts/join-progress.ts';
 import { restoredClaim, restoredFrom, restoreJob } from './desired-restore.ts';
 
 export const restoring: Rule = (facts) => {
@@ -48,7 +48,7 @@ export const restoring: Rule = (facts) => {
       ]);
     case 'running': {
       const from = (follow ?? request.server)?.host ?? 'the backup';
-      const done = restore.percent === undefined ? '' : `: ${inSteps(restore.percent)} % downloaded`;
+      const done = restore.percent === undefined ? '' : `: ${roundPercentDown(restore.percent)} % downloaded`;
       const log = `kubectl logs job/${restoreName(facts.name)} --all-containers`;
       const more = done ? '' : ` For the progress, see ${log}.`;
       if (restore.trouble)

@@ -19,9 +19,9 @@ import { seriesOf } from '../../../mysql/upgrade-paths.ts';
 import { digest } from '../../desired/detect-object-drift.ts';
 import { destinationDigest } from '../../desired/job-template.ts';
 import { isOurs, ownedMetadata } from '../../desired/owner-references.ts';
-import { outdatedBy } from './desired-detect-outdated-backup.ts';
-import { dueBy, type LastSuccessfulBackup, startedAt } from './desired-next-backup-deadline.ts';
-import { differsAfter } from './desired-recheck-after-mismatch.ts';
+import { unreplayableChangeSinceBackup } from './desired-detect-outdated-backup.ts';
+import { type LastSuccessfulBackup, nextBackupDeadline, startedAt } from './desired-next-backup-deadline.ts';
+import { mismatchTimeAfterBackup } from './desired-recheck-after-mismatch.ts';
 
 /**
  * How long the first backup waits for binlog archiving to begin. A backup that starts earlier may leave a gap
@@ -142,7 +142,7 @@ function missed(
   cronJob: Live<CronJob>,
   now: Date,
 ): Cause | undefined {
-  const due = dueBy(spec.backup?.schedule, good, millisOf(cronJob.metadata.creationTimestamp));
+  const due = nextBackupDeadline(spec.backup?.schedule, good, millisOf(cronJob.metadata.creationTimestamp));
   if (due === undefined || now <= due) return undefined;
   // A due backup waits a limited time for members to join, counted from `since`. Start that time no earlier
   // than when the Mysql became available, so that members can also join first after a wake.
@@ -178,12 +178,12 @@ function outdated(
   good: NonNullable<LastSuccessfulBackup>,
   archiverStatus: ArchiverStatus | undefined,
 ): Cause | undefined {
-  const cause = outdatedBy(mysql, good, archiverStatus);
+  const cause = unreplayableChangeSinceBackup(mysql, good, archiverStatus);
   return cause && { what: `${cause.what} after ${good.name}`, since: unprotectedSince(mysql.status) };
 }
 
 function differing({ status }: Mysql, good: NonNullable<LastSuccessfulBackup>): Cause | undefined {
-  const since = differsAfter(status?.backup, good);
+  const since = mismatchTimeAfterBackup(status?.backup, good);
   return since
     ? { what: `difference ${since} after ${good.name}`, since: unprotectedSince(status) }
     : undefined;
@@ -204,7 +204,7 @@ function outgrown(
 }
 
 /** Builds a Job from the CronJob's template, as `kubectl create job NAME --from=cronjob/…` does. */
-export function backupNow(mysql: Mysql, { spec }: CronJob, name: string): Named<Job> | undefined {
+export function backupJobFromCronJob(mysql: Mysql, { spec }: CronJob, name: string): Named<Job> | undefined {
   const template = spec?.jobTemplate;
   return (
     template?.spec && {

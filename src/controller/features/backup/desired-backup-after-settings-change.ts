@@ -7,7 +7,7 @@ import { isArchived, type Mysql } from '../../../api/mysql.ts';
 import { millisOf } from '../../../api/timestamp.ts';
 import { type LastSuccessfulBackup, startedAt } from './desired-next-backup-deadline.ts';
 
-export function settingsChanged(mysql: Mysql, good: NonNullable<LastSuccessfulBackup>) {
+export function replaySettingsChanged(mysql: Mysql, good: NonNullable<LastSuccessfulBackup>) {
   const now = mysql.status?.backup?.settings;
   if (!now || !isArchived(mysql)) return undefined;
   const differs = good.settings !== undefined && good.settings !== now.digest;

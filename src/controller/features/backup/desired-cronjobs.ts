@@ -11,7 +11,7 @@ import { backupName, verifyName } from '../../../api/names.ts';
 import { NOT_BACKED_UP } from '../../../api/velero-labels.ts';
 import type { JobKind, Step } from '../../desired/job-step-types.ts';
 import { jobTemplate } from '../../desired/job-template.ts';
-import { withTrust } from '../../desired/job-tls-trust.ts';
+import { withTlsTrustMount } from '../../desired/job-tls-trust.ts';
 import type { PodDefaults } from '../../desired/operator-settings-types.ts';
 import { ownedMetadata, withCommonMetadata } from '../../desired/owner-references.ts';
 import { withinSpec } from '../../desired/volume-size.ts';
@@ -118,7 +118,7 @@ function cronJob(
       successfulJobsHistoryLimit: 1,
       // Keep only one failed Job, because each retained pod also retains its scratch volume.
       failedJobsHistoryLimit: 1,
-      jobTemplate: verifiesMembers ? withTrust(mysql.metadata.name, job) : job,
+      jobTemplate: verifiesMembers ? withTlsTrustMount(mysql.metadata.name, job) : job,
     },
   };
 }

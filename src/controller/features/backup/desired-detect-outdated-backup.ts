@@ -5,13 +5,16 @@
 
 import type { Mysql } from '../../../api/mysql.ts';
 import type { ArchiverStatus } from '../../../backup/status/archiver-status.ts';
-import { unsafeSince } from '../../../backup/status/unsafe-transaction-since-backup.ts';
+import { unsafeTransactionSince } from '../../../backup/status/unsafe-transaction-since-backup.ts';
 import { describeUnsafeTransaction } from '../../../mysql/binlog/unsafe-to-replay.ts';
-import { unloggedSession, unsafeSetting } from '../unlogged/desired-detect-outdated-backup.ts';
-import { settingsChanged } from './desired-backup-after-settings-change.ts';
+import {
+  backupOutdatedBySession,
+  backupOutdatedBySetting,
+} from '../unlogged/desired-detect-outdated-backup.ts';
+import { replaySettingsChanged } from './desired-backup-after-settings-change.ts';
 import type { LastSuccessfulBackup } from './desired-next-backup-deadline.ts';
 
-export interface Outdated {
+export interface UnreplayableChange {
   /**
    * A key for the cause. The new Job's name is derived from this key and the last backup's name, so the key
    * must be stable across reconciles.
@@ -30,10 +33,10 @@ type Cause = (
   mysql: Mysql,
   good: NonNullable<LastSuccessfulBackup>,
   archiverStatus: ArchiverStatus | undefined,
-) => Outdated | undefined;
+) => UnreplayableChange | undefined;
 
 const unsafeTransaction: Cause = (_, good, archiverStatus) => {
-  const unsafe = archiverStatus && unsafeSince(good, archiverStatus);
+  const unsafe = archiverStatus && unsafeTransactionSince(good, archiverStatus);
   return (
     unsafe && {
       what: 'unsafe',
@@ -42,6 +45,12 @@ const unsafeTransaction: Cause = (_, good, archiverStatus) => {
   );
 };
 
-const CAUSES: readonly Cause[] = [unsafeSetting, unloggedSession, unsafeTransaction, settingsChanged];
+const CAUSES: readonly Cause[] = [
+  backupOutdatedBySetting,
+  backupOutdatedBySession,
+  unsafeTransaction,
+  replaySettingsChanged,
+];
 
-export const outdatedBy: Cause = (...known) => CAUSES.flatMap((cause) => cause(...known) ?? [])[0];
+export const unreplayableChangeSinceBackup: Cause = (...known) =>
+  CAUSES.flatMap((cause) => cause(...known) ?? [])[0];

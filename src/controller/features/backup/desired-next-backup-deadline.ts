@@ -23,7 +23,7 @@ export const BACKUP_GRACE_MS = 3_600_000;
  * backup's duration. The next run is counted from the last successful backup, or from the CronJob's creation
  * (`since`) if that is later.
  */
-export function dueBy(
+export function nextBackupDeadline(
   schedule: string | undefined,
   good: LastSuccessfulBackup,
   since: number,

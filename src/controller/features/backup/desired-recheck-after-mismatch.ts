@@ -15,7 +15,7 @@ export type BackupStatus = NonNullable<MysqlStatus['backup']>;
  * Returns the time when a restore was first found to differ from the live data, if this backup started before
  * then.
  */
-export function differsAfter(
+export function mismatchTimeAfterBackup(
   status: BackupStatus | undefined,
   good: NonNullable<LastSuccessfulBackup>,
 ): string | undefined {
@@ -30,6 +30,6 @@ export const recheckName = ({ metadata }: Mysql, { name }: NonNullable<LastSucce
 /** Returns the Job name of the follow-up verification that is due, or undefined if none is. */
 export function verificationDue(mysql: Mysql, status: BackupStatus | undefined): string | undefined {
   const { difference, lastSuccessfulBackup: good } = status ?? {};
-  if (!difference || !good || differsAfter(status, good)) return undefined;
+  if (!difference || !good || mismatchTimeAfterBackup(status, good)) return undefined;
   return [difference.backup, difference.rechecked].includes(good.name) ? undefined : recheckName(mysql, good);
 }

@@ -16,7 +16,7 @@ import { type JobInput, jobTemplate } from '../../desired/job-template.ts';
 import type { PodDefaults } from '../../desired/operator-settings-types.ts';
 import { ownedMetadata } from '../../desired/owner-references.ts';
 import { claimTemplate } from '../../desired/statefulset.ts';
-import { followParts, sourceLine } from '../follow/desired.ts';
+import { followSettingsLine, followVolumesAndMounts } from '../follow/desired.ts';
 
 type Restore = NonNullable<MysqlSpec['restore']>;
 
@@ -139,7 +139,7 @@ const workOf = ({ spec: { backup } }: Mysql, restore: Restore): Work => ({
 
 function seed(mysql: Mysql, follow: NonNullable<MysqlSpec['follow']>): Work {
   const env = [
-    { name: 'FOLLOW_SOURCE', value: sourceLine('seed', follow) },
+    { name: 'FOLLOW_SOURCE', value: followSettingsLine('seed', follow) },
     { name: 'FOLLOW_GROUP', value: groupNameOf(mysql) },
   ];
   return {
@@ -148,7 +148,7 @@ function seed(mysql: Mysql, follow: NonNullable<MysqlSpec['follow']>): Work {
     // that the bucket has no newer data from an earlier promotion (src/seed/check-bucket-for-newer-data.ts).
     store: follow.promote ? mysql.spec.backup?.store : undefined,
     encryptionSecret: undefined,
-    mounted: followParts(mysql.spec),
+    mounted: followVolumesAndMounts(mysql.spec),
   };
 }
 

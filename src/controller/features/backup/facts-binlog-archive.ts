@@ -13,7 +13,7 @@ import { ARCHIVE_LATE_MS } from '../../../mysql/agent-protocol/archive-delay-thr
 import { timelineOf, timeOf } from '../../../mysql/group/timeline-marker-gtids.ts';
 import { contains, parseGtidSet } from '../../../mysql/gtid.ts';
 import { sentence } from '../../facts/format-sentence.ts';
-import type { WrittenTransactions } from '../../facts/written-transactions.ts';
+import type { WrittenGtids } from '../../facts/written-transactions.ts';
 import type { Observed } from '../../observe/observed.ts';
 import { archiveBeganBy, reachesArchive } from './desired-automatic-backup-triggers.ts';
 
@@ -51,7 +51,7 @@ export const MAX_ARCHIVE_DELAY_MS = 240_000;
 /** Returns the state of the binlog archive, or undefined if archiving is disabled. */
 export function archiveOf(
   observed: Observed,
-  written: WrittenTransactions,
+  written: WrittenGtids,
   isUnattended = false,
 ): Archive | undefined {
   const { mysql, children, reports, at } = observed;

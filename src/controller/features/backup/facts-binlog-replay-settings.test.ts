@@ -5,7 +5,7 @@ import type { MysqlStatus } from '../../../api/mysql.ts';
 import { timestamp } from '../../../api/timestamp.ts';
 import { newName } from '../../../backup/repository/backup-object-names.ts';
 import type { Observed } from '../../observe/observed.ts';
-import { settingsStatus } from './facts-binlog-replay-settings.ts';
+import { replaySettingsStatus } from './facts-binlog-replay-settings.ts';
 import { obstacleToRestore } from './facts-restorable.ts';
 
 type Known = NonNullable<MysqlStatus['backup']>['settings'];
@@ -40,10 +40,10 @@ const reasonFor = (good: ReturnType<typeof backupOf>, observed: Observed) =>
 
 test('the status notes a change of the settings, and keeps them while no single primary tells', () => {
   const berlin = { digest: 'berlin' };
-  assert.deepEqual(settingsStatus(seeing(undefined, ['berlin'])), { settings: berlin });
+  assert.deepEqual(replaySettingsStatus(seeing(undefined, ['berlin'])), { settings: berlin });
   for (const reported of [['berlin'], [], ['tokyo', 'berlin']])
-    assert.deepEqual(settingsStatus(seeing(berlin, reported)), { settings: berlin });
-  assert.deepEqual(settingsStatus(seeing(berlin, ['tokyo'])), {
+    assert.deepEqual(replaySettingsStatus(seeing(berlin, reported)), { settings: berlin });
+  assert.deepEqual(replaySettingsStatus(seeing(berlin, ['tokyo'])), {
     settings: { digest: 'tokyo', changedAt: timestamp(at) },
   });
 });

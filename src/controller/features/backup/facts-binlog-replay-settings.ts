@@ -8,7 +8,7 @@ import type { Observed } from '../../observe/observed.ts';
 
 type BackupStatus = NonNullable<MysqlStatus['backup']>;
 
-export function settingsStatus({ mysql, reports, at }: Observed): Pick<BackupStatus, 'settings'> {
+export function replaySettingsStatus({ mysql, reports, at }: Observed): Pick<BackupStatus, 'settings'> {
   const known = mysql.status?.backup?.settings;
   const [digest, ...others] = reports.flatMap((report) => (report.answered && report.replaySettings) || []);
   // A partitioned former primary may report alongside its successor, so all reports must agree.

@@ -8,18 +8,27 @@ import type { Mysql } from '../../../api/mysql.ts';
 import type { ProtectionReason } from '../../../api/reasons.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import { NOT_CONFIGURED } from '../../desired/owned-objects-table.ts';
-import { type JobRun, runOf } from '../../facts/finished-job-outcomes.ts';
+import { type JobRun, jobOutcomeOfPod } from '../../facts/finished-job-outcomes.ts';
 import { sentence } from '../../facts/format-sentence.ts';
 import { troubleWithSettings } from '../../facts/unsafe-settings.ts';
-import type { WrittenTransactions } from '../../facts/written-transactions.ts';
+import type { WrittenGtids } from '../../facts/written-transactions.ts';
 import type { Observed } from '../../observe/observed.ts';
 import { usesCurrentDestination } from './desired-automatic-backup-triggers.ts';
-import { deadlineWithSleep, dueBy, type LastSuccessfulBackup } from './desired-next-backup-deadline.ts';
+import {
+  deadlineWithSleep,
+  type LastSuccessfulBackup,
+  nextBackupDeadline,
+} from './desired-next-backup-deadline.ts';
 import type { BackupStatus } from './desired-recheck-after-mismatch.ts';
 import { type Archive, archiveProblem, archiveStatus } from './facts-binlog-archive.ts';
-import { settingsStatus } from './facts-binlog-replay-settings.ts';
+import { replaySettingsStatus } from './facts-binlog-replay-settings.ts';
 import { obstacleToRestore } from './facts-restorable.ts';
-import { differenceIn, notComparedIn, withComparison, withoutObsolete } from './facts-restore-comparison.ts';
+import {
+  differenceIn,
+  notComparedMessage,
+  withComparison,
+  withoutObsoleteComparisons,
+} from './facts-restore-comparison.ts';
 import { missingWritesOf } from './facts-writes-not-backed-up.ts';
 import { withVersion } from './legacy/facts-infer-mysql-version.ts';
 
@@ -33,19 +42,19 @@ export interface Protection {
 
 export function protectionOf(
   observed: Observed,
-  written: WrittenTransactions,
+  written: WrittenGtids,
   archive: Archive | undefined,
 ): Protection {
   const { mysql, children, jobs } = observed;
   const { backup } = mysql.spec;
-  const runs = jobs.pods.flatMap((pod) => runOf(pod) ?? []).sort((a, b) => a.endedAt - b.endedAt);
+  const runs = jobs.pods.flatMap((pod) => jobOutcomeOfPod(pod) ?? []).sort((a, b) => a.endedAt - b.endedAt);
   const reported = runs
     .filter(({ job }) => job !== 'restore')
     .reduce<BackupStatus>(
       (status, run) => (isSeen(status, run) ? status : withComparison(mysql, withRun(status, run), run)),
       mysql.status?.backup ?? {},
     );
-  const ofRuns = withoutObsolete(mysql, withoutAssessment(reported));
+  const ofRuns = withoutObsoleteComparisons(mysql, withoutAssessment(reported));
   if (!backup) {
     // The reason stays Removing until the CronJobs are gone, so that the next reconcile still reads them.
     const isOver = !children.backupJob && !children.verifyJob;
@@ -58,12 +67,13 @@ export function protectionOf(
   }
   const since = millisOf(children.backupJob?.metadata.creationTimestamp) || observed.at.getTime();
   const { lastSuccessfulBackup: good } = reported;
-  const next = mysql.spec.size > 0 && children.backupJob ? dueBy(backup.schedule, good, since) : undefined;
+  const next =
+    mysql.spec.size > 0 && children.backupJob ? nextBackupDeadline(backup.schedule, good, since) : undefined;
   const due = deadlineWithSleep(mysql, observed.sleepRecord, good, next);
   const status = {
     ...ofRuns,
     ...(good && { lastSuccessfulBackup: withVersion(good, observed, archive?.archiverStatus) }),
-    ...settingsStatus(observed),
+    ...replaySettingsStatus(observed),
     ...(due ? { due: timestamp(due) } : {}),
     ...(archive ? archiveStatus(archive, reported, observed.at) : {}),
   };
@@ -102,7 +112,7 @@ function assess(
   observed: Observed,
   status: BackupStatus,
   due: Date | undefined,
-  written: WrittenTransactions,
+  written: WrittenGtids,
   archive: Archive | undefined,
 ): Assessment {
   const { children, at, jobs } = observed;
@@ -142,7 +152,7 @@ function assess(
     return ofGoodBackup(
       good,
       last + laterWritesInWords(status, due, archive),
-      notComparedIn(observed.mysql, status),
+      notComparedMessage(observed.mysql, status),
     );
   return fails(
     'FirstBackup',

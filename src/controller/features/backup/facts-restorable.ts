@@ -9,9 +9,9 @@ import { restoreCapacityBytes } from '../../../backup/status/backup-due-by-binlo
 import { compareVersions } from '../../../mysql/dialect-for-version.ts';
 import { seriesOf, upgradeObstacle } from '../../../mysql/upgrade-paths.ts';
 import type { Observed } from '../../observe/observed.ts';
-import { outdatedBy } from './desired-detect-outdated-backup.ts';
+import { unreplayableChangeSinceBackup } from './desired-detect-outdated-backup.ts';
 import type { LastSuccessfulBackup } from './desired-next-backup-deadline.ts';
-import { settingsStatus } from './facts-binlog-replay-settings.ts';
+import { replaySettingsStatus } from './facts-binlog-replay-settings.ts';
 
 export type Backup = NonNullable<LastSuccessfulBackup>;
 
@@ -37,8 +37,12 @@ export function obstacleToRestore(
       reason: 'BackupMissing',
       message: `The last backup, ${name}, is missing from the bucket or damaged. Check the bucket's lifecycle rules. The next backup starts now.`,
     };
-  const backup = { ...mysql.status?.backup, ...settingsStatus(observed) };
-  const outdated = outdatedBy({ ...mysql, status: { ...mysql.status, backup } }, good, archiverStatus);
+  const backup = { ...mysql.status?.backup, ...replaySettingsStatus(observed) };
+  const outdated = unreplayableChangeSinceBackup(
+    { ...mysql, status: { ...mysql.status, backup } },
+    good,
+    archiverStatus,
+  );
   if (outdated) {
     const next =
       mysql.spec.size === 0 ? '. Keep the volumes, and raise spec.size to take it' : ', which is due now';

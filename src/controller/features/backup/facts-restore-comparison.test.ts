@@ -9,7 +9,7 @@ import { idleSettings } from '../sleep/desired-idle-settings.ts';
 import { keptAwakeBy } from '../sleep/facts.ts';
 import {
   type BackupStatus,
-  differsAfter,
+  mismatchTimeAfterBackup,
   recheckName,
   verificationDue,
 } from './desired-recheck-after-mismatch.ts';
@@ -50,7 +50,7 @@ const found = after([backedUp('a', 90), differs('a', 80)]);
 test('a difference names the tables and makes a backup due, also when its pod is gone', () => {
   assert.deepEqual([found.holds, found.reason], [false, 'RestoreDiffers']);
   assert.match(found.message, /backup a .* in app\.a, app\.b and 1 more\. Keep the volumes\. A new backup/);
-  assert.ok(differsAfter(found.status, good('a', 90)));
+  assert.ok(mismatchTimeAfterBackup(found.status, good('a', 90)));
   assert.equal(verificationDue(mysql, found.status), undefined);
   assert.deepEqual(after([], found.status), found);
 });
@@ -70,7 +70,7 @@ test('later checksums that are equal clear it, and earlier ones do not', () => {
 test('a second difference makes neither a backup nor a verification due', () => {
   assert.ok(verificationDue(mysql, after([backedUp('b', 70)], found.status).status));
   const { status, message } = after([backedUp('b', 70), differs('b', 60)], found.status);
-  assert.equal(differsAfter(status, good('b', 70)), undefined);
+  assert.equal(mismatchTimeAfterBackup(status, good('b', 70)), undefined);
   assert.equal(verificationDue(mysql, status), undefined);
   assert.match(message, /A new backup has not helped/);
 });

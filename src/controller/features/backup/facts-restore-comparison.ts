@@ -12,7 +12,7 @@ import { usesCurrentDestination } from './desired-automatic-backup-triggers.ts';
 import type { LastSuccessfulBackup } from './desired-next-backup-deadline.ts';
 import {
   type BackupStatus,
-  differsAfter,
+  mismatchTimeAfterBackup,
   recheckName,
   verificationDue,
 } from './desired-recheck-after-mismatch.ts';
@@ -54,7 +54,7 @@ function withResult(status: BackupStatus, { outcome, endedAt, place }: JobRun): 
  * Removes comparison results that no later verification could clear: all failures if compareRows is off, and
  * a difference that was found in a previous store.
  */
-export function withoutObsolete(mysql: Mysql, status: BackupStatus): BackupStatus {
+export function withoutObsoleteComparisons(mysql: Mysql, status: BackupStatus): BackupStatus {
   const { difference, notCompared, ...rest } = status;
   if (!mysql.spec.backup?.compareRows) return rest;
   return usesCurrentDestination(mysql, difference)
@@ -77,7 +77,7 @@ export function differenceIn(
 
 function remedy(mysql: Mysql, status: BackupStatus, good: LastSuccessfulBackup): string {
   if (mysql.spec.size === 0) return 'Keep the volumes, and raise spec.size for a new backup.';
-  if (!good || differsAfter(status, good))
+  if (!good || mismatchTimeAfterBackup(status, good))
     return 'Keep the volumes. A new backup is due now, and is compared in turn.';
   if (verificationDue(mysql, status)) return `The new backup ${good.name} is compared next.`;
   const again = 'take a backup: it is compared in turn.';
@@ -95,7 +95,7 @@ function whyNot({ notCompared, lastFailedVerification: failed }: BackupStatus): 
  * Returns the Protected message for a verification that could not compare rows. Returns undefined if the last
  * one did compare, or if no comparison is configured.
  */
-export function notComparedIn(
+export function notComparedMessage(
   { metadata }: Mysql,
   { notCompared, lastCompared }: BackupStatus,
 ): string | undefined {

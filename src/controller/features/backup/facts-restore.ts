@@ -7,7 +7,7 @@ import { controllerOf } from '../../../api/kubernetes-object.ts';
 import { ANNOTATION } from '../../../api/names.ts';
 import { containerStatusesOf } from '../../../api/pod-termination.ts';
 import { type Identity, identityOf } from '../../../kubernetes/client-interface.ts';
-import { runOf } from '../../facts/finished-job-outcomes.ts';
+import { jobOutcomeOfPod } from '../../facts/finished-job-outcomes.ts';
 import type { PendingJob } from '../../facts/pending-jobs.ts';
 import { hasNode } from '../../observe/find-stalled-jobs.ts';
 import { mayRestore } from '../../observe/jobs.ts';
@@ -70,7 +70,7 @@ export function restoreOf(
   // Check the Job's condition too, because a finished pod may be deleted before a reconcile sees it.
   if (holds('Complete') || pods.some(({ status }) => status?.phase === 'Succeeded'))
     return { is: 'filled', claim: identityOf('PersistentVolumeClaim', claim) };
-  const failures = pods.flatMap((pod) => runOf(pod) ?? []).sort((a, b) => a.endedAt - b.endedAt);
+  const failures = pods.flatMap((pod) => jobOutcomeOfPod(pod) ?? []).sort((a, b) => a.endedAt - b.endedAt);
   const last = failures.at(-1)?.outcome;
   const why = last && 'failed' in last ? last.failed.message : undefined;
   const end = holds('Failed');

@@ -3,9 +3,9 @@
 import { conditionOf, mayBeProtected } from '../../../api/mysql.ts';
 import type { ProtectionReason, State } from '../../../api/reasons.ts';
 import { millisOf } from '../../../api/timestamp.ts';
-import type { Announcement } from '../../../kubernetes/client-interface.ts';
+import type { EventToRecord } from '../../../kubernetes/client-interface.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { runOf } from '../../facts/finished-job-outcomes.ts';
+import { jobOutcomeOfPod } from '../../facts/finished-job-outcomes.ts';
 import type { ResyncFragment, StatusFragment } from '../../report/status-fragment-types.ts';
 import { reasonOf } from './facts-protected-condition.ts';
 
@@ -36,8 +36,12 @@ export const backupResync: ResyncFragment = ({ status }) => {
  * Returns the Events about backups. Every failed run gets one, because the next run may succeed before a user
  * sees the condition.
  */
-export function backupEvents({ observed: { mysql }, protection }: Facts): readonly Announcement[] {
-  const about = (type: Announcement['type'], reason: Announcement['reason'], note: string): Announcement => ({
+export function backupEvents({ observed: { mysql }, protection }: Facts): readonly EventToRecord[] {
+  const about = (
+    type: EventToRecord['type'],
+    reason: EventToRecord['reason'],
+    note: string,
+  ): EventToRecord => ({
     regarding: mysql,
     type,
     reason,
@@ -93,9 +97,9 @@ const REASONS_WITHOUT_FAILED_JOB: ReadonlySet<ProtectionReason> = new Set([
  * emitted when the Mysql leaves the state Restoring, which happens once and while the Job's pod with the
  * result still exists.
  */
-export function restoreEvents({ observed: { mysql, jobs } }: Facts, next: State): readonly Announcement[] {
+export function restoreEvents({ observed: { mysql, jobs } }: Facts, next: State): readonly EventToRecord[] {
   if (conditionOf(mysql.status, 'Ready')?.reason !== 'Restoring' || next === 'Restoring') return [];
-  const ends = jobs.pods.flatMap((pod) => runOf(pod) ?? []).sort((a, b) => a.endedAt - b.endedAt);
+  const ends = jobs.pods.flatMap((pod) => jobOutcomeOfPod(pod) ?? []).sort((a, b) => a.endedAt - b.endedAt);
   const done = ends.flatMap(({ outcome }) => ('restored' in outcome ? outcome.restored.message : [])).at(-1);
   return done === undefined
     ? []

@@ -15,7 +15,7 @@ const LOSSY: readonly string[] = [
   ),
 ];
 
-export function refusedFollow({ spec, follow, bootstrapRecord, observed }: Facts): readonly string[] {
+export function followSpecErrors({ spec, follow, bootstrapRecord, observed }: Facts): readonly string[] {
   if (!spec.follow)
     return follow && !follow.isPromoted
       ? ['spec.follow may be removed only after the promotion: put it back, with promote: true']

@@ -5,7 +5,7 @@
 import { acceptedDifferences, findingsIn, type ReportedComparison } from '../../../api/follower-promotion.ts';
 import type { Mysql } from '../../../api/mysql.ts';
 import { ANNOTATION, NOT_COMPARED } from '../../../api/names.ts';
-import type { Channel } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import type { FollowerChannelStatus } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { type ComparisonStatus, cannotCompare } from './facts-promotion-comparison.ts';
 
@@ -15,14 +15,14 @@ const TO_SKIP = `To promote without a comparison, annotate with ${ANNOTATION.acc
  * Returns the message for a promotion that differences block. The remedy comes first, because Event messages
  * are truncated.
  */
-export const whyHeld = (comparison: ReportedComparison): string =>
+export const promotionBlockedMessage = (comparison: ReportedComparison): string =>
   `The promotion is held. Fix what status.follow.comparison describes, and it is compared again by itself; or accept it with the annotation ${ANNOTATION.acceptDifferences}: ${comparison.id}.${findingsIn(comparison)}`;
 
 /**
  * True if the user's annotation accepts the differences that this comparison found. The agent may not have
  * seen the annotation yet.
  */
-export const isBeingAccepted = ({ id }: ReportedComparison, mysql: Mysql): boolean =>
+export const areDifferencesAccepted = ({ id }: ReportedComparison, mysql: Mysql): boolean =>
   id === acceptedDifferences(mysql);
 
 /**
@@ -32,7 +32,7 @@ export const isBeingAccepted = ({ id }: ReportedComparison, mysql: Mysql): boole
 export function waitForComparison(
   { primary, observed: { mysql } }: Facts,
   comparison: ComparisonStatus,
-  { awaited }: Channel,
+  { awaited }: FollowerChannelStatus,
   host: string,
 ): readonly [text: string, isUnderWay: boolean] | undefined {
   const earlier = `Nothing is compared with ${host}, as ${primary?.name} has the agent of an earlier release`;
@@ -54,9 +54,9 @@ export function waitForComparison(
       ];
     }
     case 'Different':
-      return isBeingAccepted(comparison, mysql)
+      return areDifferencesAccepted(comparison, mysql)
         ? ['Accepting the differences.', true]
-        : [whyHeld(comparison), false];
+        : [promotionBlockedMessage(comparison), false];
     case 'Equal':
     case 'Accepted':
     case 'Skipped':

@@ -3,7 +3,7 @@
  * only by number, because MySQL's error text may contain row values and password hashes.
  */
 import type { MysqlSpec } from '../../../api/mysql.ts';
-import type { Channel } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import type { FollowerChannelStatus } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
 
 const SEED =
   'delete this Mysql and its volume claims, which discards its copy of the data, and apply it again';
@@ -30,8 +30,8 @@ const APPLIER_ADVICE: Readonly<Record<string, string>> = {
   3231: TOO_LARGE,
 };
 
-export function whyBroken(
-  { state, error, gtid }: Channel,
+export function replicationErrorMessage(
+  { state, error, gtid }: FollowerChannelStatus,
   { host, port = 3306, credentialsSecret, caSecret }: NonNullable<MysqlSpec['follow']>,
 ): string {
   switch (state) {

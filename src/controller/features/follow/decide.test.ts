@@ -4,22 +4,22 @@ import { aCluster, gtids, settings } from '../../../../test/support/cluster.ts';
 import { conditionOf, type MysqlSpec, type MysqlStatus } from '../../../api/mysql.ts';
 import { ANNOTATION } from '../../../api/names.ts';
 import {
+  abbreviateDifferences,
   type Comparison,
   comparison,
   IDLE,
-  listed,
 } from '../../../mysql/agent-protocol/promotion-comparison-codec.ts';
-import { followerGroupName, promotionSource } from '../../../mysql/group/follower-group-uuids.ts';
+import { followerGroupName, promotionGtidUuid } from '../../../mysql/group/follower-group-uuids.ts';
 import type { SuccessfulReport } from '../../../mysql/members-interface.ts';
 import { decide } from '../../decide/decide.ts';
 import { factsOf } from '../../facts/facts.ts';
-import { announcements } from '../../report/kubernetes-events.ts';
+import { kubernetesEventsOf } from '../../report/kubernetes-events.ts';
 import { statusOf } from '../../report/status.ts';
 import { followOf } from './facts.ts';
 
 const follow = { host: 'old', credentialsSecret: 'old' };
 const GROUP = followerGroupName('mysql-uid');
-const PROMOTED = `${gtids('1-10')},${promotionSource(GROUP)}:1`;
+const PROMOTED = `${gtids('1-10')},${promotionGtidUuid(GROUP)}:1`;
 const aFollower = (spec: Partial<MysqlSpec> = {}, executed?: string) =>
   aCluster({ follow, ...spec })
     .online(0, executed)
@@ -39,7 +39,7 @@ function judged(cluster: ReturnType<typeof aCluster>, line: string, more: Partia
   const decision = decide(facts, settings);
   const status = statusOf(facts, decision, []);
   const holds = (type: string) => conditionOf(status, type)?.status === 'True';
-  return { ...decision, facts, status, holds, events: announcements(facts, decision, status) };
+  return { ...decision, facts, status, holds, events: kubernetesEventsOf(facts, decision, status) };
 }
 
 describe('a follower', () => {
@@ -188,8 +188,8 @@ describe('a promotion', () => {
     state: 'different',
     percent: 100,
     id: 'ab12',
-    differences: listed([table], 3),
-    unknown: listed([{ ...table, name: 'app.u' }]),
+    differences: abbreviateDifferences([table], 3),
+    unknown: abbreviateDifferences([{ ...table, name: 'app.u' }]),
   });
   const accepting = { [ANNOTATION.acceptDifferences]: 'ab12' };
 

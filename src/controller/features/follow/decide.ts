@@ -8,7 +8,7 @@ import { conditionOf, isPromoted, type MysqlSpec } from '../../../api/mysql.ts';
 import { ANNOTATION, LOST_SOURCE } from '../../../api/names.ts';
 import { identityOf } from '../../../kubernetes/client-interface.ts';
 import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
-import type { Channel } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import type { FollowerChannelStatus } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
 import { REPLICAS_KEY } from '../../../mysql/config/follow-settings-codec.ts';
 import { incompatibleTables } from '../../../mysql/report/incompatible-tables.ts';
 import type { Action } from '../../actions/action.ts';
@@ -16,8 +16,8 @@ import type { Conclusion, Rule } from '../../decide/rule-types.ts';
 import { digest } from '../../desired/detect-object-drift.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { remarkOnComparison, waitForComparison } from './decide-promotion-wait-messages.ts';
-import { whyBroken } from './decide-replication-error-messages.ts';
-import { followKeys } from './desired.ts';
+import { replicationErrorMessage } from './decide-replication-error-messages.ts';
+import { followConfigMapEntries } from './desired.ts';
 import { cannotCompare } from './facts-promotion-comparison.ts';
 
 export const following: Rule = (facts) => {
@@ -44,7 +44,7 @@ export const following: Rule = (facts) => {
     const without = `${isRequested ? ' The promotion waits for that.' : ''} To promote without the transactions that are missing, annotate with ${ANNOTATION.acceptDataLoss}: ${LOST_SOURCE}.${discarded(channel)}`;
     return {
       state: 'FollowBroken',
-      message: `${whyBroken(channel, spec.follow)}.${without}`,
+      message: `${replicationErrorMessage(channel, spec.follow)}.${without}`,
       transitional: false,
     };
   }
@@ -99,7 +99,7 @@ const promoting = (message: string, transitional: boolean): Conclusion => ({
  * Returns a sentence on the relay log transactions that a forced promotion would discard. It always includes
  * a warning, because the applier may have stopped without the agent reporting it.
  */
-function discarded(channel: Channel | undefined): string {
+function discarded(channel: FollowerChannelStatus | undefined): string {
   if (channel?.gtid)
     return ` That discards ${channel.gtid} and all that was received after it, as the applier has stopped there.`;
   return channel?.state === 'applier'
@@ -108,7 +108,7 @@ function discarded(channel: Channel | undefined): string {
 }
 
 function awaitedOf(
-  { awaited }: Channel,
+  { awaited }: FollowerChannelStatus,
   { host, writersStoppedSeconds: seconds }: NonNullable<MysqlSpec['follow']>,
 ): readonly [text: string, isUnderWay: boolean] {
   switch (awaited) {
@@ -154,7 +154,7 @@ function remarkOnBlockers({ primary }: Facts): string {
     : '';
 }
 
-const remarksOn = ({ lagSeconds }: Channel, accounts: readonly string[], tables = ''): string =>
+const remarksOn = ({ lagSeconds }: FollowerChannelStatus, accounts: readonly string[], tables = ''): string =>
   [
     lagSeconds > 0 && ` It is at least ${lagSeconds} s behind.`,
     tables &&
@@ -169,7 +169,7 @@ const remarksOn = ({ lagSeconds }: Channel, accounts: readonly string[], tables 
  * makes the kubelet refresh the mounted ConfigMap immediately, instead of within a minute or two.
  */
 export function annotateFollowSettings({ staying, observed: { mysql, children } }: Facts): readonly Action[] {
-  const keys = followKeys(mysql);
+  const keys = followConfigMapEntries(mysql);
   const live = children.configMap?.data;
   if (!keys || live?.follow !== keys.follow || live.promotion !== keys.promotion) return [];
   const wanted = digest(`${keys.follow}${keys.promotion ?? ''}${live[REPLICAS_KEY] ?? ''}`);

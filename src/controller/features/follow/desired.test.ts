@@ -8,9 +8,9 @@ import { SECRET_KEY, valueIn } from '../../../api/secret-keys-and-values.ts';
 import { parseFollowKeys, REPLICAS_KEY } from '../../../mysql/config/follow-settings-codec.ts';
 import { isFollowerGroup } from '../../../mysql/group/follower-group-uuids.ts';
 import { groupName, groupNameOf } from '../../desired/credentials-secret.ts';
-import { changes } from '../../desired/plan-changes.ts';
+import { planObjectChanges } from '../../desired/plan-changes.ts';
 import { restoreId, restoreJob } from '../backup/desired-restore.ts';
-import { followKeys } from './desired.ts';
+import { followConfigMapEntries } from './desired.ts';
 
 const follow = { host: 'old', credentialsSecret: 'old' };
 const mysqlOf = (spec: Partial<MysqlSpec>): Mysql => aCluster(spec).observed().mysql;
@@ -34,7 +34,7 @@ test('that name outlives the Secret and spec.follow', () => {
 test('a retained Secret gets that name and keeps its passwords, but only while no volume holds data', () => {
   const earlier = aCluster().replicas(undefined).claims(1).observed();
   const written = (claims: typeof earlier.claims) =>
-    changes(
+    planObjectChanges(
       { ...earlier, mysql: mysqlOf({ follow }), claims },
       { replicas: 3 },
       { ...settings, newPassword: () => 'new' },
@@ -48,12 +48,15 @@ test('the members are told to promote only when asked, and nothing afterwards', 
   const promote = { ...follow, promote: true };
   const lost = { [ANNOTATION.acceptDataLoss]: 'db-1, source' };
   const following = { follow: 'follow old 3306 encrypt' };
-  assert.deepEqual(followKeys(mysqlOf({ follow })), following);
-  assert.deepEqual(followKeys(mysqlOf({ follow: promote, readOnly: true })), following);
-  assert.deepEqual(followKeys(aCluster({ follow }).annotated(lost).observed().mysql), {
+  assert.deepEqual(followConfigMapEntries(mysqlOf({ follow })), following);
+  assert.deepEqual(followConfigMapEntries(mysqlOf({ follow: promote, readOnly: true })), following);
+  assert.deepEqual(followConfigMapEntries(aCluster({ follow }).annotated(lost).observed().mysql), {
     follow: 'force old 3306 encrypt',
   });
-  assert.equal(followKeys({ ...mysqlOf({ follow }), status: { follow: { promotedAt: 'then' } } }), undefined);
+  assert.equal(
+    followConfigMapEntries({ ...mysqlOf({ follow }), status: { follow: { promotedAt: 'then' } } }),
+    undefined,
+  );
 });
 
 test('an agent that cannot compare is told to promote only when the user wants no comparison', () => {
@@ -65,7 +68,7 @@ test('an agent that cannot compare is told to promote only when the user wants n
     const { mysql } = aCluster(spec)
       .annotated({ [ANNOTATION.acceptDifferences]: accepted })
       .observed();
-    const { follow: line = '', promotion = '' } = followKeys(mysql) ?? {};
+    const { follow: line = '', promotion = '' } = followConfigMapEntries(mysql) ?? {};
     return [line, parseFollowKeys(line, promotion)];
   };
   const asked = { mode: 'promote', host: 'old', port: 7, verifies: true, writersStoppedSeconds: 9 };
@@ -78,7 +81,11 @@ test('an agent that cannot compare is told to promote only when the user wants n
 
 test('only the members of a follower are told the number of pods, which may not be spec.size yet', () => {
   const told = (spec: Partial<MysqlSpec>) => {
-    const written = changes(aCluster(spec).online(0).bootstrapped().observed(), { replicas: 5 }, settings);
+    const written = planObjectChanges(
+      aCluster(spec).online(0).bootstrapped().observed(),
+      { replicas: 5 },
+      settings,
+    );
     const map = written.find(({ kind }) => kind === 'ConfigMap')?.object as ConfigMap | undefined;
     return map?.data?.[REPLICAS_KEY];
   };

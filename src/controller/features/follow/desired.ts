@@ -18,12 +18,12 @@ import {
 
 type Follow = NonNullable<MysqlSpec['follow']>;
 
-export interface Mounted {
+export interface VolumesAndMounts {
   readonly volumes: readonly Volume[];
   readonly mounts: readonly VolumeMount[];
 }
 
-export function followParts({ follow }: MysqlSpec): Mounted {
+export function followVolumesAndMounts({ follow }: MysqlSpec): VolumesAndMounts {
   if (!follow) return { volumes: [], mounts: [] };
   // The Secrets are optional, so that the pod can start and report a missing key, and so that members still
   // start if the Secrets are deleted after the promotion.
@@ -40,20 +40,22 @@ export function followParts({ follow }: MysqlSpec): Mounted {
   };
 }
 
-export const sourceLine = (mode: FollowSettings['mode'], { host, port = 3306, caSecret }: Follow): string =>
-  formatFollowSettings({ mode, host, port, verifies: Boolean(caSecret) });
+export const followSettingsLine = (
+  mode: FollowSettings['mode'],
+  { host, port = 3306, caSecret }: Follow,
+): string => formatFollowSettings({ mode, host, port, verifies: Boolean(caSecret) });
 
 /**
  * Returns the ConfigMap entries that instruct the agent to follow or promote. Returns undefined if the Mysql
  * is not a follower or is already promoted.
  */
-export function followKeys(
+export function followConfigMapEntries(
   mysql: Mysql,
 ): { readonly follow: string; readonly promotion?: string } | undefined {
   const { follow, readOnly, users = [] } = mysql.spec;
   if (!follow || isPromoted(mysql)) return undefined;
-  if (readOnly || !isToBePromoted(mysql)) return { follow: sourceLine('follow', follow) };
-  if (isSourceDeclaredLost(mysql)) return { follow: sourceLine('force', follow) };
+  if (readOnly || !isToBePromoted(mysql)) return { follow: followSettingsLine('follow', follow) };
+  if (isSourceDeclaredLost(mysql)) return { follow: followSettingsLine('force', follow) };
   const accepted = acceptedDifferences(mysql);
   const { writersStoppedSeconds } = follow;
   const needsProof = accepted !== NOT_COMPARED;
@@ -64,7 +66,7 @@ export function followKeys(
   // In the mode `promote`, agents of every release promote without comparing. A promotion that needs a
   // comparison therefore keeps the mode `follow`.
   return {
-    follow: sourceLine(needsProof ? 'follow' : 'promote', follow),
+    follow: followSettingsLine(needsProof ? 'follow' : 'promote', follow),
     promotion: JSON.stringify(request),
   };
 }

@@ -7,7 +7,7 @@ import type { Recovery } from '../../../api/follower-promotion.ts';
 import { isPromoted, type Mysql, type MysqlStatus } from '../../../api/mysql.ts';
 import { timestamp } from '../../../api/timestamp.ts';
 import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
-import type { Channel } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
+import type { FollowerChannelStatus } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
 import { hasPromotion, isFollowerGroup } from '../../../mysql/group/follower-group-uuids.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 import type { Observed } from '../../observe/observed.ts';
@@ -20,7 +20,7 @@ import {
 
 export interface Follow {
   readonly isPromoted: boolean;
-  readonly channel: Channel | undefined;
+  readonly channel: FollowerChannelStatus | undefined;
   /** The comparison with the source, or undefined if no promotion is requested. */
   readonly comparison: ComparisonStatus | undefined;
   /** True if the primary's agent is failing, so that the state of the replication channel is unknown. */
@@ -116,7 +116,7 @@ const REFUSALS: readonly string[] = ['1045', '1142', '1227', '2026', '13117'];
  */
 const UNSUPPORTED_TABLE_ERRORS: readonly string[] = ['3098', '3161', '3635'];
 
-function recoveryOf({ state, error }: Channel): Recovery {
+function recoveryOf({ state, error }: FollowerChannelStatus): Recovery {
   if (state === 'source' || state === 'receiver') return REFUSALS.includes(error) ? 'Manual' : 'Automatic';
   const isPermanent =
     state === 'purged' ||

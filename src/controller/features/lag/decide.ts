@@ -6,9 +6,9 @@
 import { DEFAULT_REPLICATION } from '../../../mysql/agent-protocol/replica-lag-codecs.ts';
 import { names } from '../../decide/message-parts.ts';
 import {
+  isPublishingNotReadyAddresses,
   isUnready,
-  needsUnreadyReaders,
-  publishesUnready,
+  needsNotReadyAddresses,
 } from '../../decide/publish-not-ready-addresses.ts';
 import type { Rule } from '../../decide/rule-types.ts';
 import type { Facts } from '../../facts/facts.ts';
@@ -28,7 +28,7 @@ export function readersOf(facts: Facts): readonly MemberView[] {
   // The Service normally excludes unready pods, and a pod stays unready for some seconds after its member
   // rejoins.
   const canServe = (view: MemberView): boolean =>
-    !isUnready(view) || publishesUnready(facts) || needsUnreadyReaders(facts);
+    !isUnready(view) || isPublishingNotReadyAddresses(facts) || needsNotReadyAddresses(facts);
   if (fresh.some((view) => canServe(view) && !view.deleting)) return fresh;
   return secondaries.some(canServe) || !primary ? secondaries : [...secondaries, primary];
 }

@@ -4,7 +4,7 @@
  */
 import type { MemberStatus } from '../../../api/mysql.ts';
 import { millisOf } from '../../../api/timestamp.ts';
-import type { Announcement } from '../../../kubernetes/client-interface.ts';
+import type { EventToRecord } from '../../../kubernetes/client-interface.ts';
 import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
 import type { EndedBlockers } from '../../../mysql/agent-protocol/replica-lag-codecs.ts';
 import type { Facts } from '../../facts/facts.ts';
@@ -34,7 +34,7 @@ export function lagStatus(view: MemberView, facts: Facts): Partial<MemberStatus>
   };
 }
 
-export const endedBlockerEvents = (facts: Facts): readonly Announcement[] =>
+export const endedBlockerEvents = (facts: Facts): readonly EventToRecord[] =>
   facts.memberViews.flatMap((view) =>
     unannounced(view, facts).map(({ sessions }) => ({
       regarding: facts.observed.mysql,

@@ -88,7 +88,7 @@ export interface PoolerSources {
   readonly poolerPasswords?: PoolerPasswords | undefined;
 }
 
-export function tryPoolers(
+export function testPoolerPodLogins(
   pods: readonly Live<Pod>[],
   seen: Seen,
   { pooler, poolerPasswords }: PoolerSources,

@@ -8,7 +8,7 @@ import type { Service } from 'kubernetes-types/core/v1.d.ts';
 import { doorbellSelector, LABEL } from '../../../api/names.ts';
 import { identityOf, type Live } from '../../../kubernetes/client-interface.ts';
 import type { Action } from '../../actions/action.ts';
-import { needsUnreadyReaders } from '../../decide/publish-not-ready-addresses.ts';
+import { needsNotReadyAddresses } from '../../decide/publish-not-ready-addresses.ts';
 import { isOurs } from '../../desired/owner-references.ts';
 import { primaryService, readService } from '../../desired/services.ts';
 import type { Facts } from '../../facts/facts.ts';
@@ -20,7 +20,7 @@ type Route = Pick<NonNullable<Service['spec']>, 'selector' | 'publishNotReadyAdd
  * Returns the patches that switch the Services' selectors between the members and the doorbell. Unlike an
  * apply, a patch also works while the spec cannot be applied. This step is non-disruptive.
  */
-export function route(facts: Facts): readonly Action[] {
+export function serviceSelectorPatches(facts: Facts): readonly Action[] {
   const { name } = facts;
   const { mysql, children, sleepRecord: record } = facts.observed;
   const patch = (
@@ -48,7 +48,7 @@ export function route(facts: Facts): readonly Action[] {
     ...ofClients(children.primaryService, primaryService(mysql).spec),
     ...ofClients(children.readService, {
       ...readService(mysql).spec,
-      publishNotReadyAddresses: needsUnreadyReaders(facts),
+      publishNotReadyAddresses: needsNotReadyAddresses(facts),
     }),
   ];
 }

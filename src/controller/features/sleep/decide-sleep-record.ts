@@ -8,7 +8,7 @@ import { identityOf } from '../../../kubernetes/client-interface.ts';
 import type { Action } from '../../actions/action.ts';
 import type { ObjectChange } from '../../desired/object-change.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { route } from './decide-service-selectors.ts';
+import { serviceSelectorPatches } from './decide-service-selectors.ts';
 import { isWaking } from './facts.ts';
 
 /**
@@ -50,11 +50,11 @@ export function removeSleepRecord(facts: Facts): readonly Action[] {
  * True if an update of an owned object must be postponed because of sleep. Members wake with the template and
  * ConfigMap with which they fell asleep; otherwise a bad image would break all of them at once.
  */
-export function isHeldBack(facts: Facts, { kind, object, live }: ObjectChange): boolean {
+export function isUpdatePostponedBySleep(facts: Facts, { kind, object, live }: ObjectChange): boolean {
   const { size, observed } = facts;
   if (!live) return false;
   if (kind === 'Service') {
-    const isRouted = route(facts).some(
+    const isRouted = serviceSelectorPatches(facts).some(
       (action) => 'target' in action && action.target.name === object.metadata.name,
     );
     return isRouted || observed.sleepRecord !== undefined;

@@ -11,7 +11,7 @@ import { resumeWrites, shutdownStep } from '../../decide/archive-before-shutdown
 import { names } from '../../decide/message-parts.ts';
 import type { Conclusion, Rule } from '../../decide/rule-types.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { route } from './decide-service-selectors.ts';
+import { serviceSelectorPatches } from './decide-service-selectors.ts';
 import { writeSleepRecord } from './decide-sleep-record.ts';
 import { causeToWake, isWaking, keptAwakeBy } from './facts.ts';
 
@@ -77,7 +77,8 @@ export const fallingAsleep: Rule = (facts) => {
 
   const routing = 'Routing new connections to the doorbell before the members stop.';
   const { routedAt, ...unrouted } = record;
-  if (route(facts).length > 0) return step(routing, routedAt ? writeSleepRecord(facts, unrouted) : []);
+  if (serviceSelectorPatches(facts).length > 0)
+    return step(routing, routedAt ? writeSleepRecord(facts, unrouted) : []);
   if (!routedAt) return step(routing, writeSleepRecord(facts, { ...record, routedAt: at.toISOString() }));
   if (at.getTime() - millisOf(routedAt) < ROUTE_LAG_MS) return step(routing);
   if (!facts.observed.mysql.status?.shutdown && !hasArchiveCaughtUp(facts, record))

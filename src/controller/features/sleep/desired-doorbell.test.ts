@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { someSettings } from '../../../../test/support/settings.ts';
 import type { Mysql, MysqlSpec } from '../../../api/mysql.ts';
 import { LABEL } from '../../../api/names.ts';
-import { concernOf } from '../../../runtime/event/route-to-mysql.ts';
+import { eventRouteOf } from '../../../runtime/event/route-to-mysql.ts';
 import { disruptionBudget } from '../../desired/disruption-budget.ts';
 import { podTemplate } from '../../desired/pod-template.ts';
 import { doorbell } from './desired-doorbell.ts';
@@ -53,6 +53,6 @@ test('the event of its pod names its Mysql, also when Kubernetes has cut the nam
       namespace: 'shop',
       name,
     };
-    assert.partialDeepStrictEqual(concernOf(hint), { ref: { name: cluster } });
+    assert.partialDeepStrictEqual(eventRouteOf(hint), { ref: { name: cluster } });
   }
 });

@@ -8,8 +8,8 @@ import type { State } from '../../../api/reasons.ts';
 import { TRAITS } from '../../../api/state-traits.ts';
 import { durationOf, millisOf, timestamp } from '../../../api/timestamp.ts';
 import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
-import type { Use } from '../../../mysql/agent-protocol/idle-detection-codecs.ts';
-import { givenValues, holdsAll } from '../../desired/credentials-secret.ts';
+import type { NotIdleReason } from '../../../mysql/agent-protocol/idle-detection-codecs.ts';
+import { secretHasValues, suppliedPasswordEntries } from '../../desired/credentials-secret.ts';
 import { isOwnedBy } from '../../desired/owner-references.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { runningPods } from '../../facts/finished-job-outcomes.ts';
@@ -61,7 +61,7 @@ export function causeToWake({ observed, protection }: Facts): string | undefined
   if (record && set && !isOwnedBy(mysql, set)) return 'the Mysql was created again';
   if (mysql.metadata.annotations?.[ANNOTATION.wake] !== undefined)
     return `the annotation ${ANNOTATION.wake} is set`;
-  if (!holdsAll(observed.children.secret, givenValues(observed.passwords)))
+  if (!secretHasValues(observed.children.secret, suppliedPasswordEntries(observed.passwords)))
     return 'a passwordSecret has changed';
   if (runningPods(jobs.pods, 'backup').length > 0) return 'a backup is running';
   const due = protection.status?.due;
@@ -169,12 +169,12 @@ function usersOfMembers({ spec, members }: Facts): readonly string[] {
   return [`the idle time of ${spec.sleep?.afterIdle}, which has not passed yet`];
 }
 
-const NAMELESS: Readonly<Record<Extract<Use, string>, string>> = {
+const NAMELESS: Readonly<Record<Extract<NotIdleReason, string>, string>> = {
   local: 'a session inside a pod, or a running event',
   lost: 'users beyond performance_schema_users_size',
   unknown: 'connections cannot be counted: performance_schema must be on',
 };
-const describeUse = (use: Use): string =>
+const describeUse = (use: NotIdleReason): string =>
   typeof use === 'string' ? NAMELESS[use] : `user ${use.user.slice(0, 128)}`;
 
 /**

@@ -4,7 +4,7 @@
  */
 import { ANNOTATION } from '../../../api/names.ts';
 import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
-import { configuring } from '../../decide/await-config-change.ts';
+import { awaitingConfigValidation } from '../../decide/await-config-change.ts';
 import { joining } from '../../decide/joining.ts';
 import { names } from '../../decide/message-parts.ts';
 import { notWritable, storageDegraded } from '../../decide/not-writable.ts';
@@ -38,7 +38,7 @@ export const holdingUntilCompared: Rule = (facts) => {
 /**
  * Reports suspected unlogged writes without blocking planned changes, after the user has accepted the risk.
  */
-export const uncompared: Rule = (facts) =>
+export const reportingAcceptedUnloggedWrites: Rule = (facts) =>
   facts.primary && facts.unlogged.isSuspected ? concluding(facts) : undefined;
 
 /**
@@ -51,7 +51,7 @@ const rollingOutForAgent: Rule = (facts) => {
   const { unlogged, staying, primary } = facts;
   const isPossible = staying.some((view) => view.outdated && view !== primary) && !joining(facts);
   return unlogged.obstacle === NO_AGENT && isPossible
-    ? firstOf([configuring, haltingRollout, rollingOut], facts)
+    ? firstOf([awaitingConfigValidation, haltingRollout, rollingOut], facts)
     : undefined;
 };
 

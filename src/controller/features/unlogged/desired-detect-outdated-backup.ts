@@ -6,7 +6,7 @@ import type { Mysql } from '../../../api/mysql.ts';
 import { millisOf } from '../../../api/timestamp.ts';
 import { type LastSuccessfulBackup, startedAt } from '../backup/desired-next-backup-deadline.ts';
 
-export function unloggedAfter(
+export function outdatedBySettingUntil(
   until: string | undefined,
   good: NonNullable<LastSuccessfulBackup>,
 ): { readonly what: string; readonly message: string } | undefined {
@@ -19,20 +19,20 @@ export function unloggedAfter(
     : undefined;
 }
 
-export const unsafeSetting = ({ status }: Mysql, good: NonNullable<LastSuccessfulBackup>) =>
-  unloggedAfter(status?.settings?.unloggedUntil, good);
+export const backupOutdatedBySetting = ({ status }: Mysql, good: NonNullable<LastSuccessfulBackup>) =>
+  outdatedBySettingUntil(status?.settings?.unloggedUntil, good);
 
-export function bypassedBefore(
+export function outdatedBySessionUntil(
   until: string | undefined,
   good: NonNullable<LastSuccessfulBackup>,
-): ReturnType<typeof unloggedAfter> {
+): ReturnType<typeof outdatedBySettingUntil> {
   return (
-    unloggedAfter(until, good) && {
+    outdatedBySettingUntil(until, good) && {
       what: `unlogged ${until}`,
       message: `Writes may have bypassed the binary log before ${until}.`,
     }
   );
 }
 
-export const unloggedSession = ({ status }: Mysql, good: NonNullable<LastSuccessfulBackup>) =>
-  bypassedBefore(status?.unloggedWrites?.backupAfter, good);
+export const backupOutdatedBySession = ({ status }: Mysql, good: NonNullable<LastSuccessfulBackup>) =>
+  outdatedBySessionUntil(status?.unloggedWrites?.backupAfter, good);

@@ -7,9 +7,9 @@ import {
   comparisonRequest,
   type TablesProgress,
 } from '../../../mysql/agent-protocol/unlogged-writes-codecs.ts';
-import { andMore } from '../../../util/abbreviate-list.ts';
+import { abbreviateList } from '../../../util/abbreviate-list.ts';
 import { digest } from '../../desired/detect-object-drift.ts';
-import { copyOf, isReplaced } from '../../facts/differing-tables.ts';
+import { dataCopyIdOf, isDataCopyReplaced } from '../../facts/differing-tables.ts';
 import { isResponding, type MemberView, type RespondingMember } from '../../facts/member-view.ts';
 import type { Observed } from '../../observe/observed.ts';
 import type { EvidenceVersion, UnloggedInput } from './facts-evidence.ts';
@@ -50,9 +50,10 @@ export function comparisonOf(
   comparer: MemberView | undefined,
 ): MemberComparison {
   const { observed, members, size } = input;
-  const known = (before.differences ?? []).filter((entry) => !isReplaced(entry, members));
+  const known = (before.differences ?? []).filter((entry) => !isDataCopyReplaced(entry, members));
   const isWanted =
-    size > 1 && (evidenceVersion.indicators.length > 0 || ofPresentMembers(known, input).length > 0);
+    size > 1 &&
+    (evidenceVersion.indicators.length > 0 || differencesOfPresentMembers(known, input).length > 0);
   if (!isWanted) return { state: 'needless', recorded: known };
   if (!comparer) return { state: 'waiting', recorded: known, obstacle: missingAgents(input) };
 
@@ -96,11 +97,11 @@ const differencesIn = (
   compared.flatMap(({ name, report }) => {
     const member = different.find(({ uuid }) => uuid === report.uuid);
     if (!member) return [];
-    const tables = andMore(member.tables, member.count);
-    return [{ name, ...copyOf(report), from: compared[0]?.name ?? '', tables }];
+    const tables = abbreviateList(member.tables, member.count);
+    return [{ name, ...dataCopyIdOf(report), from: compared[0]?.name ?? '', tables }];
   });
 
-export const ofPresentMembers = (
+export const differencesOfPresentMembers = (
   differences: readonly Difference[],
   { members }: UnloggedInput,
 ): Difference[] => differences.filter(({ name }) => members.some((member) => member.name === name));
@@ -144,6 +145,10 @@ function requestFor(
   comparer: MemberView,
   compared: readonly RespondingMember[],
 ): ComparisonRequest {
-  const id = digest([mysql.metadata.uid, evidenceVersion, compared.map(({ report }) => copyOf(report))]);
+  const id = digest([
+    mysql.metadata.uid,
+    evidenceVersion,
+    compared.map(({ report }) => dataCopyIdOf(report)),
+  ]);
   return { id, by: comparer.name, members: compared.map(({ report }) => report.uuid) };
 }

@@ -4,14 +4,14 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Claim } from '../../facts/claims-and-lost-data.ts';
-import type { Tables } from '../../facts/differing-tables.ts';
+import type { TableDefinitionFacts } from '../../facts/differing-tables.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 import { harmOf, type SettingsFacts } from '../../facts/unsafe-settings.ts';
 import type { Observed } from '../../observe/observed.ts';
 import type { NewEvidence } from './facts-new-evidence.ts';
 import { type Indicator, isSameIndicator, newEvidence, type UnloggedStatus } from './facts-new-evidence.ts';
-import type { Series } from './facts-recurring-evidence.ts';
-import { isTooSoon, seriesAfter } from './facts-recurring-evidence.ts';
+import type { RecurringEvidence } from './facts-recurring-evidence.ts';
+import { isTooSoonToCountEvidence, nextRecurringEvidence } from './facts-recurring-evidence.ts';
 
 export interface UnloggedInput {
   readonly observed: Observed;
@@ -21,7 +21,7 @@ export interface UnloggedInput {
   /** The number of members in the group, which hibernation does not reduce. */
   readonly size: number;
   readonly claims: readonly Claim[];
-  readonly tables: Tables;
+  readonly tables: TableDefinitionFacts;
   readonly settings: SettingsFacts;
 }
 
@@ -45,7 +45,7 @@ export interface EvidenceVersion {
   readonly indicators: Indicator[];
   readonly marks: NewEvidence['marks'];
   readonly openOn: readonly string[];
-  readonly series: Series | undefined;
+  readonly series: RecurringEvidence | undefined;
   /**
    * The scaled-down members that still have a volume, and whose rows the last comparison therefore did not
    * cover. The members are compared again when one of them returns.
@@ -60,8 +60,8 @@ export function evidenceVersionOf(
 ): EvidenceVersion {
   const { observed, members, size } = input;
   const found = newEvidence(members, before);
-  const { marks = [], openOn = [] } = isTooSoon(before.series, observed.at) ? before : found;
-  const series = seriesAfter(before, found.signs.length > 0, observed.at);
+  const { marks = [], openOn = [] } = isTooSoonToCountEvidence(before.series, observed.at) ? before : found;
+  const series = nextRecurringEvidence(before, found.signs.length > 0, observed.at);
   const deferredUntil = series?.deferredUntil;
   const { away, returned } = leftOutBefore(input, before);
   const others = [...returned, ...(hasComparer && size > 1 ? endedTroubles(input) : [])];

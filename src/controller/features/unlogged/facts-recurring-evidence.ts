@@ -6,7 +6,7 @@
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import type { UnloggedStatus } from './facts-new-evidence.ts';
 
-export type Series = NonNullable<UnloggedStatus['series']>;
+export type RecurringEvidence = NonNullable<UnloggedStatus['series']>;
 
 const MINUTE_MS = 60_000;
 /**
@@ -28,16 +28,21 @@ const DEFER_AT_COUNT = 5;
 const MIN_QUIET_MS = 10 * MINUTE_MS;
 const MAX_QUIET_MS = 24 * 60 * MINUTE_MS;
 
-const gapAt = (series: Series | undefined, at: Date): number => at.getTime() - millisOf(series?.lastAt);
+const gapAt = (series: RecurringEvidence | undefined, at: Date): number =>
+  at.getTime() - millisOf(series?.lastAt);
 
 /**
  * True if indicators of unlogged writes keep recurring, and the last one was counted less than a minute ago.
  * A new one is then left for a later reconcile, because otherwise every reconcile would write the status.
  */
-export const isTooSoon = (series: Series | undefined, at: Date): boolean =>
+export const isTooSoonToCountEvidence = (series: RecurringEvidence | undefined, at: Date): boolean =>
   series?.deferredUntil !== undefined && gapAt(series, at) < MIN_GAP_MS;
 
-export function seriesAfter(before: UnloggedStatus, hasNewIndicator: boolean, at: Date): Series | undefined {
+export function nextRecurringEvidence(
+  before: UnloggedStatus,
+  hasNewIndicator: boolean,
+  at: Date,
+): RecurringEvidence | undefined {
   const { series, request, differences } = before;
   const gap = gapAt(series, at);
   if (series && (!hasNewIndicator || gap < MIN_GAP_MS)) {

@@ -10,20 +10,20 @@ import {
 } from '../../../mysql/agent-protocol/unlogged-writes-codecs.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 import type { Protection } from '../backup/facts-protected-condition.ts';
-import { bypassedBefore } from './desired-detect-outdated-backup.ts';
+import { outdatedBySessionUntil } from './desired-detect-outdated-backup.ts';
 import {
   comparerOf,
   comparisonOf,
   type Difference,
+  differencesOfPresentMembers,
   type MemberComparison,
-  ofPresentMembers,
   unreadMembers,
 } from './facts-comparison.ts';
 import { type EvidenceVersion, evidenceVersionOf, type UnloggedInput } from './facts-evidence.ts';
 import type { Indicator, UnloggedStatus } from './facts-new-evidence.ts';
 import { deferralMessage } from './facts-recurring-evidence.ts';
 
-export interface Unlogged {
+export interface UnloggedWriteFacts {
   readonly status: UnloggedStatus | undefined;
   /** True if the members of a group may have different rows, or are known to. */
   readonly isSuspected: boolean;
@@ -47,7 +47,7 @@ export interface Unlogged {
   readonly unread: readonly MemberView[];
 }
 
-export function unloggedOf(input: UnloggedInput): Unlogged {
+export function unloggedWriteFactsOf(input: UnloggedInput): UnloggedWriteFacts {
   const { observed, members, primary, size, settings } = input;
   const before = observed.mysql.status?.unloggedWrites ?? {};
   const comparer = comparerOf(input, before);
@@ -55,7 +55,7 @@ export function unloggedOf(input: UnloggedInput): Unlogged {
   const comparison = comparisonOf(input, before, evidenceVersion, comparer);
   const { request, recorded, obstacle } = comparison;
 
-  const differences = ofPresentMembers(recorded, input);
+  const differences = differencesOfPresentMembers(recorded, input);
   const isWaived = settings.isAccepted && obstacle !== undefined && differences.length === 0;
   const isCleared = evidenceVersion.state === 'quiet' && (comparison.state === 'equal' || isWaived);
   const signs = isCleared ? [] : evidenceVersion.indicators;
@@ -90,7 +90,7 @@ export function unloggedOf(input: UnloggedInput): Unlogged {
 function backupAfterOf(
   before: UnloggedStatus,
   evidenceVersion: EvidenceVersion,
-  { signs, isSuspected, differences }: Pick<Unlogged, 'signs' | 'isSuspected' | 'differences'>,
+  { signs, isSuspected, differences }: Pick<UnloggedWriteFacts, 'signs' | 'isSuspected' | 'differences'>,
   at: Date,
 ): string | undefined {
   const hasEnded = signs.length === 0 && before.signs !== undefined;
@@ -140,7 +140,7 @@ const volumesBesides = ({ compared = [] }: MemberComparison, { claims }: Unlogge
  * writes, so only a later backup contains them.
  */
 export function protectionWithUnloggedWrites(
-  { status, isSuspected, openOn, deferredUntil }: Unlogged,
+  { status, isSuspected, openOn, deferredUntil }: UnloggedWriteFacts,
   protection: Protection,
 ): Protection {
   if (protection.holds === false && protection.reason !== 'TablesLeftOut') return protection;
@@ -155,7 +155,7 @@ export function protectionWithUnloggedWrites(
       ].join(' '),
     };
   const good = protection.status?.lastSuccessfulBackup;
-  const outdated = good && bypassedBefore(status?.backupAfter, good);
+  const outdated = good && outdatedBySessionUntil(status?.backupAfter, good);
   if (!outdated) return protection;
   const message = `${outdated.message} The next backup is due now.`;
   return { ...protection, holds: false, reason: 'BackupOutdated', message };

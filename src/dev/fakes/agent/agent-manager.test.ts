@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { KubernetesCluster } from '../kubernetes/index.ts';
 import { GroupModel } from '../mysql/index.ts';
-import { ModelledAgents } from './agent-manager.ts';
+import { SimulatedAgentManager } from './agent-manager.ts';
 import type { AgentHooks } from './container.ts';
 
 /**
@@ -13,7 +13,7 @@ import type { AgentHooks } from './container.ts';
 async function aGroup(hooks: AgentHooks = {}) {
   const model = new GroupModel();
   const { api } = new KubernetesCluster();
-  const agents = new ModelledAgents(model, () => api);
+  const agents = new SimulatedAgentManager(model, () => api);
   let notified: number[] = [];
   agents.hooks = hooks;
   agents.sinks = { operator: async () => notified.push(model.now) && 204, archiver: async () => 204 };

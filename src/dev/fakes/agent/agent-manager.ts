@@ -17,7 +17,7 @@ import type { Sinks } from './ports/agent-pod-interface.ts';
  */
 const CATCH_UP_TICKS = 3 * TICKS_TO_REACT;
 
-export class ModelledAgents implements AgentEnvironment {
+export class SimulatedAgentManager implements AgentEnvironment {
   readonly model: GroupModel;
   readonly ticks: VirtualTime;
   readonly busy = new Set<AgentContainer>();

@@ -1,5 +1,5 @@
 /** Runs the real tasks of the member agent against simulated MySQL servers. */
-export { ModelledAgents } from './agent-manager.ts';
+export { SimulatedAgentManager } from './agent-manager.ts';
 export type { AgentContainer, AgentHooks } from './container.ts';
 export type { Sinks } from './ports/agent-pod-interface.ts';
 export type { AgentStep } from './process.ts';

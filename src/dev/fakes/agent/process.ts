@@ -5,7 +5,7 @@
  */
 
 import { Publisher } from '../../../agent/tasks/publish-values-for-reconciler.ts';
-import { ticking } from '../../../agent/tasks/run-loop-iteration.ts';
+import { loopIterationRunner } from '../../../agent/tasks/run-loop-iteration.ts';
 import { type Clock, type Context, Disconnected, type Tick } from '../../../agent/tasks/task-types.ts';
 import type { AgentPod } from './ports/agent-pod-interface.ts';
 import { sessionPort } from './ports/member-status-session.ts';
@@ -87,7 +87,7 @@ export class AgentProcess {
       port: (name, port) => this.#instrumentPort(name, port),
     });
     this.finish = () => finish().catch((error) => this.#rethrowIfAlive(error));
-    this.#newLoop = () => ticking(context, session, tasks);
+    this.#newLoop = () => loopIterationRunner(context, session, tasks);
   }
 
   async tick(mustBeFull: boolean): Promise<void> {

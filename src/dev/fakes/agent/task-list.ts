@@ -5,19 +5,19 @@
 
 import { watchingApplier } from '../../../agent/tasks/applier/monitor-lag-and-unblock.ts';
 import { closingSessions } from '../../../agent/tasks/close-sessions-on-demotion.ts';
-import { following } from '../../../agent/tasks/follow/schedule-replication-checks.ts';
+import { schedulingReplicationChecks } from '../../../agent/tasks/follow/schedule-replication-checks.ts';
 import { watchingIdle } from '../../../agent/tasks/idle-detection.ts';
 import { runningInitSql } from '../../../agent/tasks/init-sql/schedule-and-report.ts';
 import { notifying } from '../../../agent/tasks/notify-reconciler.ts';
 import type { RoutingApi } from '../../../agent/tasks/patch-role-labels.ts';
 import type { Publisher, PublishPort } from '../../../agent/tasks/publish-values-for-reconciler.ts';
-import { routing } from '../../../agent/tasks/relabel-pods-on-election.ts';
+import { relabellingPodsOnElection } from '../../../agent/tasks/relabel-pods-on-election.ts';
 import { checkingWritable } from '../../../agent/tasks/report-write-blockers.ts';
 import { killingIfStalled } from '../../../agent/tasks/restart-on-stalled-group.ts';
 import { ArchiveProgress } from '../../../agent/tasks/storage/archive-progress.ts';
 import { ARCHIVE_TIMING, callingArchiver } from '../../../agent/tasks/storage/call-archiver.ts';
 import { managingStorage } from '../../../agent/tasks/storage/measure-volume-and-purge.ts';
-import { handingOver } from '../../../agent/tasks/switchover-before-stop.ts';
+import { switchingOverBeforeStop } from '../../../agent/tasks/switchover-before-stop.ts';
 import { watchingTables } from '../../../agent/tasks/tables/report-digest-and-incompatible-tables.ts';
 import { TableFindings } from '../../../agent/tasks/tables/scan-findings.ts';
 import type { Context, Task } from '../../../agent/tasks/task-types.ts';
@@ -61,13 +61,18 @@ export function agentTasksOf(
   const sessions = closingSessions(context, port('sessions', sessionsPort(pod)));
   const findings = new TableFindings();
   const evidence = watchingEvidence(context, port('signs', evidencePort(pod)), findings);
-  const handover = handingOver(context, port('handover', handoverPort(pod)), sessions, evidence.finish);
+  const handover = switchingOverBeforeStop(
+    context,
+    port('handover', handoverPort(pod)),
+    sessions,
+    evidence.finish,
+  );
   const progress = new ArchiveProgress();
   const archiveTiming = { ...ARCHIVE_TIMING, every: (ARCHIVE_TIMING.every * pod.model.times.tick) / 1_000 };
   const instrument = (api: RoutingApi) => port('api', api);
 
   const tasks = {
-    routing: routing(context, port('routing', routingPort(pod, instrument))),
+    routing: relabellingPodsOnElection(context, port('routing', routingPort(pod, instrument))),
     stall: killingIfStalled(context, port('stall', stallPort(pod))),
     ...(pod.config('init-sql') && { initSql: runningInitSql(context, port('initSql', initSqlPort(pod))) }),
     applier: watchingApplier(context, port('applier', applierPort(pod))),
@@ -80,7 +85,7 @@ export function agentTasksOf(
     signs: evidence.task,
     comparison: comparingMembers(context, port('comparison', comparingPort(pod))),
     idle: watchingIdle(context, port('idle', idlePort(pod))),
-    follow: following(context, followPort(pod, port)),
+    follow: schedulingReplicationChecks(context, followPort(pod, port)),
 
     publish: publisher.flushing(session),
     notify: notifying(context, port('notify', notifyPort(pod)), publisher),

@@ -7,17 +7,22 @@ import { createHash } from 'node:crypto';
 import { text } from 'node:stream/consumers';
 import { type MysqlRef, refKey } from '../../../api/names.ts';
 import { notCompared, verdictOf } from '../../../backup/compare/verdict.ts';
-import { fixedIn, type ServerFacts } from '../../../backup/job/parse-server-facts-file.ts';
+import { initOnlyVariablesIn, type ServerFacts } from '../../../backup/job/parse-server-facts-file.ts';
 import { readSettings } from '../../../backup/job/settings.ts';
 import type { Checksums, NotCompared, TableSum } from '../../../backup/job/table-checksums-file.ts';
 import { Catalogue } from '../../../backup/repository/backup-catalogue.ts';
 import { folderOf, newName } from '../../../backup/repository/backup-object-names.ts';
-import { LogCatalogue } from '../../../backup/repository/binlog-catalogue.ts';
+import { BinlogCatalogue } from '../../../backup/repository/binlog-catalogue.ts';
 import type { Manifest } from '../../../backup/repository/manifest.ts';
 import { prune } from '../../../backup/repository/prune.ts';
 import { ArchiveReader } from '../../../backup/restore/binlog-archive-reader.ts';
 import { Selection } from '../../../backup/restore/cutoff.ts';
-import { describeRestore, planExactly, planRestore, type RestorePlan } from '../../../backup/restore/plan.ts';
+import {
+  describeRestore,
+  planRestore,
+  planRestoreToGtidSet,
+  type RestorePlan,
+} from '../../../backup/restore/plan.ts';
 import { obstacleToOpening } from '../../../backup/restore/server-compatibility.ts';
 import type { TerminationMessage } from '../../../backup/status/termination-message.ts';
 import type { Store } from '../../../backup/store/store.ts';
@@ -194,7 +199,7 @@ async function upload({ env, store, left, nameSuffix, now, say }: StepContext): 
     started: wholeSeconds(started),
     seconds,
     gtidExecuted: data?.executed ?? '',
-    fixed: fixedIn(known),
+    fixed: initOnlyVariablesIn(known),
     dataBytes: bytes,
     bytes,
     objects: [{ key: OBJECT, bytes, sha256: createHash('sha256').update(content).digest('hex') }],
@@ -203,7 +208,7 @@ async function upload({ env, store, left, nameSuffix, now, say }: StepContext): 
   say(`backup ${name} is complete: ${sizeOf(manifest.gtidExecuted)} in ${place}`);
   const { first = time, warnings } = await prune(
     catalogue,
-    new LogCatalogue(store, cluster),
+    new BinlogCatalogue(store, cluster),
     { keep, executed: manifest.gtidExecuted },
     now,
     signal,
@@ -249,7 +254,7 @@ async function find(context: StepContext): Promise<undefined> {
 async function planToChecksums({ env, store, left, now }: StepContext): Promise<RestorePlan | undefined> {
   const { checksums } = left;
   if (!checksums || 'why' in checksums) return undefined;
-  const plan = await planExactly(
+  const plan = await planRestoreToGtidSet(
     { settings: readSettings(env), store, signal },
     parseGtidSet(checksums.executed),
   );

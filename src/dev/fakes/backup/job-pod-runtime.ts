@@ -15,7 +15,7 @@ import {
   nameOf,
   namespaceOf,
   objectsAt,
-  type Running,
+  type RunningContainers,
   type Runtime,
   textAt,
   textsAt,
@@ -38,7 +38,7 @@ export interface JobsOptions {
   readonly speed?: number;
 }
 
-export class ModelledJobs implements Runtime {
+export class JobPodRuntime implements Runtime {
   readonly #options: JobsOptions;
   /** The Job pods by IP address. An entry stays until its pod is deleted. */
   readonly #runs = new Map<string, JobPod>();
@@ -60,7 +60,7 @@ export class ModelledJobs implements Runtime {
     address: string,
     [volume = '']: readonly string[],
     environments: Environments,
-  ): Running | undefined {
+  ): RunningContainers | undefined {
     const labels = (label: string) => textAt(pod, 'metadata', 'labels', label);
     const kind = labels(LABEL.job);
     const cluster = labels(LABEL.jobOf);
@@ -134,7 +134,7 @@ interface JobPodOptions extends JobsOptions {
 /** The delay before a container retries a step that threw Retryable. */
 const RETRY_DELAY_MS = 1_000;
 
-class JobPod implements Running {
+class JobPod implements RunningContainers {
   readonly ready = true;
   readonly ended: ContainerExit[] = [];
   /** The log text of each container, by its name. */

@@ -11,12 +11,12 @@ import { ownedLabels } from '../../../api/names.ts';
 import { sourcesIn } from '../../../backup/archiver/choose-source-members.ts';
 import { ship } from '../../../backup/archiver/ship-segments.ts';
 import { Catalogue } from '../../../backup/repository/backup-catalogue.ts';
-import { LogCatalogue } from '../../../backup/repository/binlog-catalogue.ts';
+import { BinlogCatalogue } from '../../../backup/repository/binlog-catalogue.ts';
 import { parseManifest } from '../../../backup/repository/manifest.ts';
 import { parseTerminationMessage } from '../../../backup/status/termination-message.ts';
 import { timelineOf, UNMARKED, withoutMarkers } from '../../../mysql/group/timeline-marker-gtids.ts';
 import { formatGtidSet, parseGtidSet } from '../../../mysql/gtid.ts';
-import { logOf } from '../archiver-binlog-source.ts';
+import { simulatedBinlogOf } from '../archiver-binlog-source.ts';
 import { EmbeddedCluster, type EmbeddedOptions } from '../embedded-cluster.ts';
 import { type JsonObject, nameOf, objectsAt, textAt } from '../kubernetes/index.ts';
 import type { Server } from '../mysql/index.ts';
@@ -254,11 +254,11 @@ test('a restore to a moment takes the backup before it and the log up to there, 
         cluster: DB,
         store,
         key: undefined,
-        log: new LogCatalogue(store, DB),
+        log: new BinlogCatalogue(store, DB),
         backups: new Catalogue(store, DB),
         sources,
         rereadSources,
-        read: (member, have, limit) => logOf(member, model, { have, limit, committedAt }),
+        read: (member, have, limit) => simulatedBinlogOf(member, model, { have, limit, committedAt }),
         clock,
         around: clock(),
         mayLeaveGap: true,

@@ -28,7 +28,7 @@ export { follow } from './api/watch.ts';
 export { KubernetesCluster, type KubernetesOptions } from './cluster.ts';
 export type {
   ContainerExit,
-  Running,
+  RunningContainers,
   Runtime,
   SidecarState,
 } from './controllers/container-runtime-interface.ts';

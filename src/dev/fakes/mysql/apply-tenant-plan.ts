@@ -5,7 +5,7 @@
 import { ownersByKey } from '../../../mysql/accounts/tenant-owners-table.ts';
 import { planTenants } from '../../../mysql/tenants/plan.ts';
 import type { PlannedAccount, ServerState, TenantStep } from '../../../mysql/tenants/plan-types.ts';
-import { runPlan, withoutClaims } from '../../../mysql/tenants/run-plan.ts';
+import { runPlan, withoutClaimSteps } from '../../../mysql/tenants/run-plan.ts';
 import type { Tenants } from '../../../mysql/tenants/tenants-interface.ts';
 
 /**
@@ -25,7 +25,7 @@ export function modelledTenants(
       };
       const plan = planTenants(wanted, state());
       const result = await runPlan(
-        mayWrite === true ? plan : withoutClaims(plan),
+        mayWrite === true ? plan : withoutClaimSteps(plan),
         carryOut,
         () => mayWrite !== false,
       );

@@ -9,11 +9,11 @@ import { seriesOf } from '../../../mysql/upgrade-paths.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 import { isDonor, receiveFrom, type Views } from './group-views.ts';
 import type { Server } from './server.ts';
-import type { Times } from './simulated-delays.ts';
+import type { SimulatedDelays } from './simulated-delays.ts';
 
 export interface RecoveryOptions {
   readonly time: VirtualTime;
-  readonly times: Times;
+  readonly times: SimulatedDelays;
   readonly views: Views;
   /** A joining server clones if it lacks more than this number of transactions. */
   readonly cloneThreshold: number;

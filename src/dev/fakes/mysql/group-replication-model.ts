@@ -9,7 +9,7 @@ import { describeApplierError } from '../../../mysql/group/applier-error.ts';
 import { newTimeline } from '../../../mysql/group/timeline-marker-gtids.ts';
 import { contains, formatGtidSet, parseGtidSet, subtract, union } from '../../../mysql/gtid.ts';
 import type { PoolerSetup, SetUsersResult } from '../../../mysql/members-interface.ts';
-import { canOpen } from '../../../mysql/upgrade-paths.ts';
+import { canOpenDataVersion } from '../../../mysql/upgrade-paths.ts';
 import { VirtualTime } from '../time/virtual-time.ts';
 import { purgeBefore, rotate } from './binary-logs.ts';
 import { Sessions } from './client-session-state.ts';
@@ -18,8 +18,8 @@ import { isDonor, Views } from './group-views.ts';
 import { Channels } from './replication-channels.ts';
 import { newVolume, restoredVolume, type SavedVolume, Server, savedVolume, type Volume } from './server.ts';
 import { Registry } from './server-registry.ts';
-import { type Times, timesAt } from './simulated-delays.ts';
-import { type Content, Transactions } from './transactions.ts';
+import { delaysAtSpeed, type SimulatedDelays } from './simulated-delays.ts';
+import { type TransactionContent, Transactions } from './transactions.ts';
 
 export interface ModelOptions {
   /** Milliseconds since the epoch at which the model begins. */
@@ -46,7 +46,7 @@ export interface PodOfServer {
 }
 
 export class GroupModel {
-  readonly times: Times;
+  readonly times: SimulatedDelays;
   readonly #time: VirtualTime;
   readonly #views: Views;
   readonly #joining: DistributedRecovery;
@@ -75,7 +75,7 @@ export class GroupModel {
   });
 
   constructor({ now = 0, speed = 1, cloneThreshold = 100_000, uuid, volumes = {} }: ModelOptions = {}) {
-    this.times = timesAt(speed);
+    this.times = delaysAtSpeed(speed);
     this.#time = new VirtualTime(now);
     const changed = (server: Server) => this.#changed(server);
     const common = { time: this.#time, times: this.times, changed };
@@ -123,7 +123,7 @@ export class GroupModel {
     const server = new Server({ ...pod, version, volume });
     server.partitioned = this.#partitioned.has(`${pod.namespace}/${pod.pod}`);
     this.#servers.add(server);
-    if (volume.version && !canOpen(volume.version, version)) {
+    if (volume.version && !canOpenDataVersion(volume.version, version)) {
       server.process = 'stopped';
       server.failure = `its volume holds data of MySQL ${volume.version}, which MySQL ${version} cannot open`;
       return server;
@@ -571,7 +571,7 @@ export class GroupModel {
     return primary ? this.#transactions.missingOn(primary) : '';
   }
 
-  #commit(server: Server, groupName: string, content: Content): boolean {
+  #commit(server: Server, groupName: string, content: TransactionContent): boolean {
     const isAcknowledged = this.#transactions.commit(server, groupName, this.now, content);
     this.#used(server);
     return isAcknowledged;

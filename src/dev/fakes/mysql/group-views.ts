@@ -9,18 +9,18 @@ import { describeApplierError } from '../../../mysql/group/applier-error.ts';
 import type { ApplierError } from '../../../mysql/members-interface.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 import type { Server, View } from './server.ts';
-import type { Times } from './simulated-delays.ts';
+import type { SimulatedDelays } from './simulated-delays.ts';
 
 export interface ViewsOptions {
   readonly time: VirtualTime;
-  readonly times: Times;
+  readonly times: SimulatedDelays;
   /** Called for every server that changed or sees another state of the group. */
   readonly changed: (server: Server) => void;
 }
 
 export class Views {
   readonly #time: VirtualTime;
-  readonly #times: Times;
+  readonly #times: SimulatedDelays;
   readonly #changed: (server: Server) => void;
   #groups = 0;
   #views = 0;

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { Permanent, Retryable } from '../../../errors.ts';
 import type { Access, Member, Members } from '../../../mysql/members-interface.ts';
 import { GroupModel } from './group-replication-model.ts';
-import { ModelMembers } from './member-admin-client.ts';
+import { SimulatedMembersClient } from './member-admin-client.ts';
 
 const GROUP = 'aaaaaaaa-0000-4000-8000-000000000000';
 const access: Access = {
@@ -17,7 +17,7 @@ const signal = new AbortController().signal;
 
 function threeMembers(image = 'mysql:8.4') {
   const model = new GroupModel();
-  const members: Members = new ModelMembers(model);
+  const members: Members = new SimulatedMembersClient(model);
   const [a, b, c] = [0, 1, 2].map((ordinal): Member => {
     const member = {
       name: `db-${ordinal}`,

@@ -3,7 +3,7 @@
  * implements it for real ones.
  */
 import { Permanent, Retryable } from '../../../errors.ts';
-import { type EndSessionsResult, endOverdue } from '../../../mysql/activity/end-overdue-sessions.ts';
+import { type EndSessionsResult, killOverdueBlockers } from '../../../mysql/activity/end-overdue-sessions.ts';
 import { readValue, type Texts } from '../../../mysql/agent-protocol/agent-published-values.ts';
 import { dialectFor } from '../../../mysql/dialect-for-version.ts';
 import { formatGtidSet, isEmpty } from '../../../mysql/gtid.ts';
@@ -23,7 +23,7 @@ import type { GroupModel } from './group-replication-model.ts';
 import { modelledSessions } from './list-and-kill-sessions.ts';
 import type { Server } from './server.ts';
 
-export class ModelMembers implements Members {
+export class SimulatedMembersClient implements Members {
   readonly #model: GroupModel;
 
   constructor(model: GroupModel) {
@@ -106,7 +106,7 @@ export class ModelMembers implements Members {
       change,
       sessions: modelledSessions(this.#model, () => this.#connect(member)),
     }));
-    return endOverdue(servers, wait, async () => undefined);
+    return killOverdueBlockers(servers, wait, async () => undefined);
   }
 
   async setPrimary(via: Member, _access: Access, target: string): Promise<void> {

@@ -3,7 +3,10 @@
  */
 
 import type { Texts } from '../../../mysql/agent-protocol/agent-published-values.ts';
-import type { Marks, ServerEvidence } from '../../../mysql/agent-protocol/unlogged-writes-codecs.ts';
+import type {
+  IndicatorTokens,
+  ServerEvidence,
+} from '../../../mysql/agent-protocol/unlogged-writes-codecs.ts';
 import { EMPTY, formatGtidSet, type GtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import type { ApplierError, MemberRole, MemberState, Peer } from '../../../mysql/members-interface.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
@@ -47,7 +50,7 @@ export interface Volume {
   /**
    * The indicators of writes that bypassed the binary log, as the agent has saved them on the data volume.
    */
-  marks?: Marks;
+  marks?: IndicatorTokens;
   /** The binary log files that have been rotated and not purged, oldest first. */
   closedLogs?: readonly ClosedLog[];
   /** The number of the binary log file that is being written. The default is 1. */

@@ -4,7 +4,7 @@
  * The durations of events in a real group, in milliseconds. They were measured on MySQL 9.7 with
  * group_replication_member_expel_timeout = 0, on two cores. The model divides them by its speed.
  */
-export interface Times {
+export interface SimulatedDelays {
   /** The time from the start of mysqld until it accepts queries. */
   readonly start: number;
   /** How long a member must be silent before the others report it as UNREACHABLE. */
@@ -29,7 +29,7 @@ export interface Times {
   readonly tick: number;
 }
 
-const MEASURED: Times = {
+const MEASURED: SimulatedDelays = {
   start: 1_000,
   unreachable: 5_000,
   expel: 6_500,
@@ -40,7 +40,7 @@ const MEASURED: Times = {
   tick: 1_000,
 };
 
-export const timesAt = (speed: number): Times => ({
+export const delaysAtSpeed = (speed: number): SimulatedDelays => ({
   start: MEASURED.start / speed,
   unreachable: MEASURED.unreachable / speed,
   expel: MEASURED.expel / speed,

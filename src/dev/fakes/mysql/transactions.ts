@@ -11,7 +11,7 @@ import {
 } from '../../../mysql/gtid.ts';
 import type { Server } from './server.ts';
 
-export interface Content {
+export interface TransactionContent {
   /** The digest of the databases and users that the transaction sets. */
   readonly users?: string;
   /**
@@ -48,7 +48,12 @@ export class Transactions {
    * Commits a client's transaction on the primary. Returns true if a majority has it, so that the client gets
    * an acknowledgement.
    */
-  commit(primary: Server, groupName: string, now: number, { users, pooler, row }: Content = {}): boolean {
+  commit(
+    primary: Server,
+    groupName: string,
+    now: number,
+    { users, pooler, row }: TransactionContent = {},
+  ): boolean {
     const transaction = this.broadcast(primary, groupName, now, row);
     if (!transaction) return false;
     if (users !== undefined) this.#digests.users.set(formatGtidSet(transaction), users);

@@ -2,7 +2,7 @@
 
 export { freePorts, LOOPBACK_HOST } from './allocate-tcp-ports.ts';
 export { Container } from './container-process-group.ts';
-export { Processes } from './local-process-runtime.ts';
+export { LocalProcessRuntime } from './local-process-runtime.ts';
 export { membersHere } from './members.ts';
 export { type Installation, installationIn } from './mysql-installation.ts';
 export { podsFolder } from './pods-folder.ts';

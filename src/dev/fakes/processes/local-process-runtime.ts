@@ -14,7 +14,7 @@ import {
   nameOf,
   namespaceOf,
   objectsAt,
-  type Running,
+  type RunningContainers,
   type Runtime,
   textAt,
   textsAt,
@@ -27,7 +27,7 @@ import type { ProcessesOptions } from './runtime-options.ts';
 /** The grace period that pods get when the whole runtime shuts down. */
 const SHUTDOWN_GRACE_SECONDS = 5;
 
-export class Processes implements Runtime, AsyncDisposable {
+export class LocalProcessRuntime implements Runtime, AsyncDisposable {
   /** The local ports on which each pod listens. */
   readonly book = new PortRegistry();
   readonly #options: ProcessesOptions;
@@ -50,7 +50,7 @@ export class Processes implements Runtime, AsyncDisposable {
     [claim]: readonly string[],
     environments: Environments,
     files: () => MountedFiles,
-  ): Running | undefined {
+  ): RunningContainers | undefined {
     if (!runsOperatorProgram(pod)) return undefined;
     this.#started += 1;
     const volume = claim || uidOf(pod);

@@ -17,7 +17,7 @@ import {
   nameOf,
   namespaceOf,
   objectsAt,
-  type Running,
+  type RunningContainers,
   type SidecarState,
   textAt,
   textsAt,
@@ -85,7 +85,7 @@ const MAX_LOG_CHARS = 1_000_000;
 /** The number of characters from the end of a container's log that serve as its termination message. */
 const LOG_TAIL_CHARS = 2_048;
 
-export class PodProcesses implements Running {
+export class PodProcesses implements RunningContainers {
   readonly volume: string;
   ready = false;
   failure: string | undefined;

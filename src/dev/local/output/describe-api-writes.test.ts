@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LABEL } from '../../../api/names.ts';
-import { writeOf } from './describe-api-writes.ts';
+import { describeApiWrite } from './describe-api-writes.ts';
 
 const APPLY = 'application/apply-patch+yaml';
 
@@ -9,18 +9,32 @@ test('a write to the API server is described by its object and what was done to 
   const of = (plural: string) => `/api/v1/namespaces/shop/${plural}`;
   const mysql = '/apis/example.com/v1alpha1/namespaces/shop/mysqls/db';
   const said = [
-    writeOf({ method: 'POST', path: of('secrets'), body: { kind: 'Secret', metadata: { name: 'db' } } }),
-    writeOf({ method: 'PATCH', path: of('services/db'), body: { kind: 'Service' }, contentType: APPLY }),
-    writeOf({ method: 'PATCH', path: `${mysql}/status`, body: { kind: 'Mysql' }, contentType: APPLY }),
-    writeOf({ method: 'PATCH', path: mysql, body: {}, contentType: 'application/merge-patch+json' }),
-    writeOf({
+    describeApiWrite({
+      method: 'POST',
+      path: of('secrets'),
+      body: { kind: 'Secret', metadata: { name: 'db' } },
+    }),
+    describeApiWrite({
+      method: 'PATCH',
+      path: of('services/db'),
+      body: { kind: 'Service' },
+      contentType: APPLY,
+    }),
+    describeApiWrite({
+      method: 'PATCH',
+      path: `${mysql}/status`,
+      body: { kind: 'Mysql' },
+      contentType: APPLY,
+    }),
+    describeApiWrite({ method: 'PATCH', path: mysql, body: {}, contentType: 'application/merge-patch+json' }),
+    describeApiWrite({
       method: 'PATCH',
       path: of('pods/db-0'),
       body: { kind: 'Pod', metadata: { labels: { [LABEL.role]: 'primary' } } },
       contentType: APPLY,
     }),
-    writeOf({ method: 'DELETE', path: of('pods/db-0'), body: { kind: 'DeleteOptions' } }),
-    writeOf({
+    describeApiWrite({ method: 'DELETE', path: of('pods/db-0'), body: { kind: 'DeleteOptions' } }),
+    describeApiWrite({
       method: 'POST',
       path: '/apis/events.k8s.io/v1/namespaces/shop/events',
       body: {
@@ -44,5 +58,5 @@ test('a write to the API server is described by its object and what was done to 
 });
 
 test('a read is not described as a write', () => {
-  assert.equal(writeOf({ method: 'GET', path: '/api/v1/pods' }), undefined);
+  assert.equal(describeApiWrite({ method: 'GET', path: '/api/v1/pods' }), undefined);
 });

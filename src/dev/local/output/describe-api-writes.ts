@@ -16,7 +16,7 @@ const PATH =
   /^\/apis?\/(?:[^/]+\/)?v[^/]+\/namespaces\/(?<namespace>[^/]+)\/(?<plural>[^/]+)(?:\/(?<named>[^/]+))?(?:\/(?<part>[^/]+))?$/;
 
 /** Describes the write that a request makes, or returns undefined if the request is a read. */
-export function writeOf({ method, path, body, contentType }: Request): Write | undefined {
+export function describeApiWrite({ method, path, body, contentType }: Request): Write | undefined {
   if (method === 'GET') return undefined;
   const { namespace, plural = path, named, part } = PATH.exec(path)?.groups ?? {};
   // The body of a DELETE request holds DeleteOptions, not the object.

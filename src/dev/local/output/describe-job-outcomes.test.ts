@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { stepEnds } from './describe-job-outcomes.ts';
+import { newJobStepOutcomes } from './describe-job-outcomes.ts';
 
 const podWith = (...messages: string[]) => ({
   metadata: { namespace: 'shop', name: 'db-backup-x', labels: { 'mysql.example.com/job': 'backup' } },
@@ -14,7 +14,7 @@ const podWith = (...messages: string[]) => ({
 const log = (_namespace: string, _pod: string, container: string) =>
   container === 'step-1' ? '2026-01-01T03:00:00Z first\n2026-01-01T03:00:41Z copied 7 transactions\n' : '';
 const texts = (...messages: string[]) =>
-  stepEnds(podWith(...messages), undefined, log).map(({ text }) => text);
+  newJobStepOutcomes(podWith(...messages), undefined, log).map(({ text }) => text);
 
 test('the end of a container is told in words', () => {
   const done = { name: '20260101T030000Z-ab12', time: '2026-01-01T03:00:41Z', bytes: 3, seconds: 61 };
@@ -42,8 +42,8 @@ test('an end is told once, and only of backup Jobs', () => {
   const before = podWith('');
   const after = podWith('', '');
   assert.deepEqual(
-    stepEnds(after, before, log).map(({ subject, text }) => `${subject} ${text}`),
+    newJobStepOutcomes(after, before, log).map(({ subject, text }) => `${subject} ${text}`),
     ['Pod shop/db-backup-x step-1: copied 7 transactions'],
   );
-  assert.deepEqual(stepEnds({ ...after, metadata: { name: 'web' } }, undefined, log), []);
+  assert.deepEqual(newJobStepOutcomes({ ...after, metadata: { name: 'web' } }, undefined, log), []);
 });

@@ -4,7 +4,7 @@ import { LABEL } from '../../../api/names.ts';
 import { parseTerminationMessage } from '../../../backup/status/termination-message.ts';
 import { at, type JsonObject, nameOf, namespaceOf, objectsAt, textAt } from '../../fakes/kubernetes/index.ts';
 
-export interface StepEnd {
+export interface JobStepOutcome {
   /** The container's pod, such as `Pod default/mysql-sample-backup-29959440-x7k2p`. */
   readonly subject: string;
   readonly text: string;
@@ -15,11 +15,11 @@ export interface StepEnd {
  * Returns the outcomes of the pod's containers that have terminated since its earlier version `before`.
  * `logOf` returns the log of a container.
  */
-export function stepEnds(
+export function newJobStepOutcomes(
   pod: JsonObject,
   before: JsonObject | undefined,
   logOf: (namespace: string, pod: string, container: string) => string,
-): StepEnd[] {
+): JobStepOutcome[] {
   if (textAt(pod, 'metadata', 'labels', LABEL.job) === undefined) return [];
   const known = new Set(endedIn(before).map(({ name }) => name));
   return endedIn(pod)

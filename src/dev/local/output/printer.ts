@@ -8,7 +8,7 @@ import { WATCHED } from '../../../runtime/event/watched-kinds.ts';
 import { createLog } from '../../../runtime/log.ts';
 import type { ForwardedEvent } from '../../fakes/knative/index.ts';
 import type { Write } from './describe-api-writes.ts';
-import type { StepEnd } from './describe-job-outcomes.ts';
+import type { JobStepOutcome } from './describe-job-outcomes.ts';
 
 /**
  * What `npm start` prints. `summary` has the changes of state and the failures. `verbose` adds every event,
@@ -132,7 +132,7 @@ export class Printer {
     );
   }
 
-  step({ subject, text, failed }: StepEnd): void {
+  step({ subject, text, failed }: JobStepOutcome): void {
     this.#row(
       { what: 'job', colour: failed ? 'red' : 'green', subject, text },
       { job: subject, text, failed },

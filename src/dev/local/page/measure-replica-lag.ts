@@ -6,7 +6,7 @@ import type { Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../../api/mysql.ts';
 import { certificateName, secretName } from '../../../api/names.ts';
 import type { Live } from '../../../kubernetes/client-interface.ts';
-import { accessOf } from '../../../mysql/accounts/credentials-from-secrets.ts';
+import { accessFromSecrets } from '../../../mysql/accounts/credentials-from-secrets.ts';
 import { count, parseGtidSet, subtract } from '../../../mysql/gtid.ts';
 import { memberOf } from '../../../mysql/member-from-pod.ts';
 import type { Members } from '../../../mysql/members-interface.ts';
@@ -18,7 +18,7 @@ export type Lag = Readonly<Record<string, number>>;
 export async function lagOf(api: Api, members: Members, mysql: Mysql, signal: AbortSignal): Promise<Lag> {
   const { namespace, name } = mysql.metadata;
   const secret = (of: string) => api.find(api.kindOf('v1', 'Secret'), namespace, of) as Secret | undefined;
-  const access = accessOf(secret(secretName(name)), secret(certificateName(name)));
+  const access = accessFromSecrets(secret(secretName(name)), secret(certificateName(name)));
   if (!access) return {};
   const known = new Set(mysql.status?.members?.map((member) => member.name));
   const all = api

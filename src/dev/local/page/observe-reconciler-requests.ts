@@ -22,7 +22,7 @@ interface Exchange {
  * Calls back at the start and at the end of each POST request to the reconciler's `port`. Returns a function
  * that unsubscribes.
  */
-export function followRequests(
+export function observeReconcilerRequests(
   port: number,
   { begun, answered }: { readonly begun: () => void; readonly answered: (one: CompletedRequest) => void },
 ): () => void {

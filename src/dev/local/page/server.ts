@@ -15,7 +15,7 @@ import type { Printer, Row } from '../output/printer.ts';
 import { buttonActions, type Connect } from './button-actions.ts';
 import { IDLE_WINDOW_MS, ScaleToZeroEstimate } from './estimate-reconciler-idle-time.ts';
 import { type Lag, lagOf } from './measure-replica-lag.ts';
-import { type CompletedRequest, followRequests } from './observe-reconciler-requests.ts';
+import { type CompletedRequest, observeReconcilerRequests } from './observe-reconciler-requests.ts';
 
 export interface PageOptions {
   readonly cluster: EmbeddedCluster;
@@ -172,11 +172,11 @@ export async function servePage(options: PageOptions): Promise<Page> {
 
   const stops = [
     show.onRow((row) => {
-      // Skip the rows about delivered events, because `followRequests` below adds a row for every request.
+      // Skip the rows about delivered events, because `observeReconcilerRequests` below adds a row for every request.
       if (row.what !== 'nudge' && (row.what !== 'event' || row.colour === 'red')) add(row);
     }),
     api.onChange(scheduleUpdate),
-    followRequests(Number(new URL(sink).port), {
+    observeReconcilerRequests(Number(new URL(sink).port), {
       begun: () => {
         sleep.begun(Date.now());
         scheduleUpdate();

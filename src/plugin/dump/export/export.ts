@@ -18,7 +18,7 @@ import { LOGIN_OPTIONS, primaryOf, SqlSession, toBinary, toText } from '../../cl
 import { asCommandError } from '../parse/open-input.ts';
 import { replacedTable, type Tablespaces, tablespacesOf } from './detect-renames.ts';
 import { type ExportedTable, inexactColumns, isLossyInMysqldump, tablesOf } from './lossy-columns.ts';
-import { type RowOptions, refusalOf, rowOptionsOf } from './parse-mysqldump-options.ts';
+import { type RowOptions, rowOptionsOf, unsupportedOptionsMessage } from './parse-mysqldump-options.ts';
 import { cutAtRows, ROW_CLIENT, WITHOUT_ROWS, withRows } from './write-exact-inserts.ts';
 
 export interface Selection {
@@ -179,7 +179,7 @@ export async function exportDump(
 ): Promise<string> {
   if (selection.tables.length > 0 && !selection.database) throw new CommandError('--table needs --database');
   const rowOptions = rowOptionsOf(selection.options);
-  const refusal = refusalOf(rowOptions);
+  const refusal = unsupportedOptionsMessage(rowOptions);
   if (refusal) throw new CommandError(refusal);
   if (path !== '-' && existsSync(path))
     throw new CommandError(`${path} exists: remove it, or choose another name`);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { refusalOf, rowOptionsOf } from './parse-mysqldump-options.ts';
+import { rowOptionsOf, unsupportedOptionsMessage } from './parse-mysqldump-options.ts';
 
 test('a condition is read in each spelling of mysqldump', () => {
   for (const words of [['--where=a_b=1'], ['--where', 'a_b=1'], ['-w', 'a_b=1'], ['-wa_b=1']]) {
@@ -21,7 +21,7 @@ test('an option that may change the rows, or the statements around them, is left
 });
 
 test('options are refused under which no last line shows the dump to be complete', () => {
-  const refusal = (line: string) => refusalOf(rowOptionsOf(line.split(' ')));
+  const refusal = (line: string) => unsupportedOptionsMessage(rowOptionsOf(line.split(' ')));
   for (const line of ['--compact', '--compact=1', '--loose-compact', '--skip-compact --compact'])
     assert.match(refusal(line) ?? '', /omits the last line/, line);
   for (const line of ['--result-file=a', '--result_file a', '-ra', '--tab=a', '-T a', '--help'])

@@ -33,7 +33,7 @@ const SHORT: Readonly<Record<string, string>> = {
  * Returns why the export refuses these options, or undefined if it accepts them. mysqldump must write to
  * standard output and end with its closing line, which is the only proof that the dump is complete.
  */
-export function refusalOf({ foreign }: RowOptions): string | undefined {
+export function unsupportedOptionsMessage({ foreign }: RowOptions): string | undefined {
   const elsewhere = foreign.find((arg) => /^(-[rTV?]|--(result[-_]file|tab|help|version)(=|$))/.test(arg));
   if (elsewhere) return `with ${elsewhere}, mysqldump sends no dump: export without it`;
   const compact = foreign.findLast((arg) => /^--([a-z]+[-_])?compact(=|$)/.test(arg));

@@ -3,7 +3,7 @@
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { type Statement, tableOf } from '../parse/classify-statements.ts';
 import { type ColumnDefinition, columnsOf } from '../parse/create-table.ts';
-import type { Sql } from '../parse/search-outside-quotes.ts';
+import type { MaskedSql } from '../parse/search-outside-quotes.ts';
 import { ROWS_HEAD } from '../parse/split-long-inserts.ts';
 import type { ReportChange } from './rewrite-table-definitions.ts';
 
@@ -27,7 +27,7 @@ export class GeneratedColumns {
       this.#tables.delete(tableOf(statement));
   }
 
-  withoutValues(statement: Statement, report: ReportChange): Sql {
+  withoutValues(statement: Statement, report: ReportChange): MaskedSql {
     const { sql, isInDump, table } = statement;
     const columns = isInDump ? this.#tables.get(tableOf(statement)) : undefined;
     const [head, listed] = columns ? sql.match(ROWS_HEAD) : [];

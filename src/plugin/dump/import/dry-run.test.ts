@@ -9,7 +9,7 @@ import { dumpFixture } from '../../../../test/support/plugin.ts';
 import { DumpReader } from '../parse/classify-statements.ts';
 import { ImportMessages } from './collect-messages.ts';
 import { DryRun } from './dry-run.ts';
-import { LateKeys } from './find-keys-added-after-rows.ts';
+import { KeysAddedAfterRows } from './find-keys-added-after-rows.ts';
 import { Rewriter } from './rewrite.ts';
 import { TrialRun } from './validate-on-server.ts';
 
@@ -36,7 +36,7 @@ const dumped = (sql: string): string => `-- MySQL dump 10\n${sql};\n-- Dump comp
 /** Does the dry run of an import against a fake server that accepts every statement. */
 async function checked(dump: string, database = 'shop') {
   const statements = () => new DumpReader(database).statements([Buffer.from(dump, 'latin1')]);
-  const keys = new LateKeys();
+  const keys = new KeysAddedAfterRows();
   const notes = new ImportMessages();
   const obstacles = new ImportMessages();
   for await (const statement of statements()) keys.see(statement);
@@ -203,7 +203,7 @@ test('a value is left out only where it is certain that its column is generated'
     const statements = await Array.fromAsync(new DumpReader('shop').statements([Buffer.from(dump)]));
     const rewriter = new Rewriter(
       { database: undefined, accounts: [], users: [], transactionLimitBytes: Infinity },
-      new LateKeys(),
+      new KeysAddedAfterRows(),
       new ImportMessages(),
     );
     return statements.flatMap((statement) => rewriter.rewrite(statement)).at(-1);

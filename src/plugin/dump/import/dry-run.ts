@@ -15,7 +15,7 @@ import type { ImportMessages } from './collect-messages.ts';
 import { ADVICE, LIMIT_ADVICE, PACKET_ADVICE } from './error-advice.ts';
 import { isSystemSchema, type Rewriter } from './rewrite.ts';
 import { programKind } from './rewrite-stored-programs.ts';
-import { Catalog, type ServerObjects } from './track-schema-objects.ts';
+import { SchemaObjectTracker, type ServerObjects } from './track-schema-objects.ts';
 import { refusalsOf } from './unsupported-statements.ts';
 import type { ServerError, TrialRun } from './validate-on-server.ts';
 
@@ -50,7 +50,7 @@ const BUILT_IN = pattern`(?<![\w$.@])([a-z]\w*)\(`;
 
 export class DryRun {
   readonly #server: DryRunServer;
-  readonly #catalog: Catalog;
+  readonly #catalog: SchemaObjectTracker;
   readonly #rewriter: Rewriter;
   readonly #probe: Pick<TrialRun, 'judge' | 'lacksFunction'>;
   readonly #obstacles: ImportMessages;
@@ -64,7 +64,7 @@ export class DryRun {
     obstacles: ImportMessages,
   ) {
     this.#server = server;
-    this.#catalog = new Catalog(server);
+    this.#catalog = new SchemaObjectTracker(server);
     this.#rewriter = rewriter;
     this.#probe = probe;
     this.#obstacles = obstacles;

@@ -6,12 +6,12 @@
 import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { ALTER_TABLE, columnsAt, type Statement, tableOf } from '../parse/classify-statements.ts';
 import { hasKey, withItems } from '../parse/create-table.ts';
-import { pattern, type Sql } from '../parse/search-outside-quotes.ts';
+import { type MaskedSql, pattern } from '../parse/search-outside-quotes.ts';
 
 const KEY = /\b(PRIMARY\s+KEY|UNIQUE|SERIAL)\b|\bKEY\s*[,)]/i;
 const ADDS_INDEX = /^\s*ADD\s+(CONSTRAINT\s+(\S+\s+)?)?(PRIMARY|UNIQUE|KEY|INDEX|FULLTEXT|SPATIAL)\b/i;
 
-export class LateKeys {
+export class KeysAddedAfterRows {
   /** The index definitions to add to each CREATE TABLE, keyed by its statement number. */
   readonly definitions = new Map<number, string>();
   /** The numbers of the ALTER TABLE statements to skip, because their keys move into CREATE TABLE. */
@@ -23,7 +23,7 @@ export class LateKeys {
   readonly keyless = new Map<number, { readonly table: string; readonly line: number }>();
   readonly #waiting = new Map<
     string,
-    { readonly number: number; readonly line: number; readonly sql: Sql }
+    { readonly number: number; readonly line: number; readonly sql: MaskedSql }
   >();
 
   see(statement: Statement): void {

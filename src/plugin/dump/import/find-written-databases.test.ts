@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { dumpFixture } from '../../../../test/support/plugin.ts';
 import { DumpReader } from '../parse/classify-statements.ts';
 import { ImportMessages } from './collect-messages.ts';
-import { LateKeys } from './find-keys-added-after-rows.ts';
+import { KeysAddedAfterRows } from './find-keys-added-after-rows.ts';
 import { Rewriter, refuseUnsafe } from './rewrite.ts';
 
 const statementsOf = (dump: string, chosen?: string) =>
@@ -29,7 +29,7 @@ async function refusal(dump: string, chosen: string | undefined): Promise<string
 async function sent(sql: string, database: string | undefined): Promise<string> {
   const rewriter = new Rewriter(
     { database, accounts: [], users: [], transactionLimitBytes: Infinity },
-    new LateKeys(),
+    new KeysAddedAfterRows(),
     new ImportMessages(),
   );
   return (await statementsOf(script(sql), database))

@@ -6,7 +6,7 @@
 import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { ALTER_DATABASE } from '../parse/classify-statements.ts';
-import { IDENTIFIER, pattern, type Sql } from '../parse/search-outside-quotes.ts';
+import { IDENTIFIER, type MaskedSql, pattern } from '../parse/search-outside-quotes.ts';
 import { type Token, tokensOf } from '../parse/tokens.ts';
 
 /** The placeholder for a target database that cannot be determined from the statement's text. */
@@ -15,7 +15,7 @@ export const UNKNOWN_DATABASE = '';
 /** Matches the start of an INSERT or REPLACE as dump tools write it, and captures the database, if named. */
 const PLAIN_ROWS = /^(?:INSERT|REPLACE)(?: IGNORE)? +INTO (?:`(\w+)`\.)?`[^`]+` (?:\(|VALUES\b)/;
 
-export function targetsOf(sql: Sql): readonly string[] {
+export function findWrittenDatabases(sql: MaskedSql): readonly string[] {
   // Plain INSERTs make up nearly all of a dump, so handle them without computing the costly `sql.mask`.
   const rows = PLAIN_ROWS.exec(sql.text);
   if (rows && sql.isPlainFrom(rows[0].length)) return rows[1] ? [rows[1]] : [];
@@ -32,14 +32,15 @@ export function targetsOf(sql: Sql): readonly string[] {
   return found.flat();
 }
 
-const endOf = ({ mask }: Sql, from: number): number => (mask.indexOf(';', from) + 1 || mask.length + 1) - 1;
+const endOf = ({ mask }: MaskedSql, from: number): number =>
+  (mask.indexOf(';', from) + 1 || mask.length + 1) - 1;
 
 export const PROGRAM: RegExp = pattern`^\s*(?:CREATE|ALTER)\b(?: OR REPLACE\b)?(?:\s*(?:ALGORITHM|DEFINER|SQL SECURITY|AGGREGATE)\b[^]*?)?\s*(?<![@.$])\b(?:VIEW|PROCEDURE|FUNCTION|TRIGGER|EVENT)\b`;
 /** Matches the last END in the text, which is taken to close the compound body of a stored program. */
 const LAST_END = /\bEND\b(?!.*?\bEND\b)/is;
 
 /** Returns the databases that the definition of a view or stored program names before its body. */
-const inProgram = (sql: Sql, from: number): readonly string[] =>
+const inProgram = (sql: MaskedSql, from: number): readonly string[] =>
   qualifiers(until([...tokensOf(sql.slice(from))], bodyOf(sql.mask.slice(0, from))));
 
 function bodyOf(head: string): readonly string[] {
@@ -64,7 +65,7 @@ const READS = [
 ];
 const WHOLE_DATABASE = pattern`^\s*(?:USE|(?:CREATE|DROP) (?:DATABASE|SCHEMA)\b(?: IF (?:NOT )?EXISTS)?)\b\s*(${IDENTIFIER})`;
 
-function written(sql: Sql): readonly string[] {
+function written(sql: MaskedSql): readonly string[] {
   const database = sql.match(WHOLE_DATABASE)[1] ?? sql.match(ALTER_DATABASE)[1];
   if (database) return [unquoted(database)];
   const rest = tokensOf(sql);
@@ -91,7 +92,7 @@ function written(sql: Sql): readonly string[] {
       return qualifiers([...rest]).map((name) => name.replace(/\\(.)/g, '$1'));
     case 'PREPARE': {
       const text = sql.match(PREPARED)[1];
-      return text ? targetsOf(sql.with(sql.unescaped(text))) : [];
+      return text ? findWrittenDatabases(sql.with(sql.unescaped(text))) : [];
     }
     case 'BINLOG':
     case 'IMPORT':
@@ -146,7 +147,7 @@ const CALL = pattern`(\bREFERENCES\s*)?(?<![\w$@.])(?!\d+\.)(${IDENTIFIER})\s*\.
  * Returns the databases of the stored functions that the statement calls, since a function may write. Those
  * in the system schemas are known not to write, and are left out.
  */
-const called = (sql: Sql): readonly string[] =>
+const called = (sql: MaskedSql): readonly string[] =>
   sql
     .matches(CALL)
     .flatMap(([, reference, database = '']) => (reference ? [] : unquoted(database)))

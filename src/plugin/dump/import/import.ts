@@ -3,17 +3,17 @@
 import type { Mysql } from '../../../api/mysql.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
 import { CommandError, type Kubectl } from '../../client/kubectl.ts';
-import { counted, formatBytes, withProgress } from '../../client/progress.ts';
+import { countWithNoun, formatBytes, withProgress } from '../../client/progress.ts';
 import { primaryOf, SqlSession, toBinary, USER_SQL_OPTION } from '../../client/sql-session.ts';
 import { DumpReader, type Statement } from '../parse/classify-statements.ts';
 import { asCommandError, type DumpInput, openDumpInput } from '../parse/open-input.ts';
 import { ImportMessages } from './collect-messages.ts';
 import { DryRun } from './dry-run.ts';
 import { KEY_ADVICE } from './error-advice.ts';
-import { LateKeys } from './find-keys-added-after-rows.ts';
+import { KeysAddedAfterRows } from './find-keys-added-after-rows.ts';
 import { describeTarget, type ImportTarget } from './inspect-server.ts';
 import { type Destination, isSystemSchema, Rewriter, refuseUnreadable } from './rewrite.ts';
-import { Loader } from './send-statements.ts';
+import { StatementSender } from './send-statements.ts';
 import { TrialRun } from './validate-on-server.ts';
 
 /**
@@ -43,8 +43,8 @@ class Import {
    */
   needsDigests = false;
   /** The loader, which exists once loading has begun. Until then, the server is unchanged. */
-  loader: Loader | undefined;
-  readonly #keys = new LateKeys();
+  loader: StatementSender | undefined;
+  readonly #keys = new KeysAddedAfterRows();
   readonly #database: string | undefined;
   #total = 0;
 
@@ -98,7 +98,7 @@ class Import {
     const database = this.#database;
     await session.run(SETTINGS);
     const rewriter = new Rewriter({ ...target, ...wanted, database }, this.#keys, this.messages);
-    const loader = new Loader(session, this.messages);
+    const loader = new StatementSender(session, this.messages);
     this.loader = loader;
     const statements = new DumpReader(database).statements(this.#counting(source), (comment) =>
       rewriter.comment(comment),
@@ -182,6 +182,6 @@ export async function importDump(
   }
   return [
     ...run.messages.lines(),
-    `Imported ${counted(run.statements, 'statement')} (${formatBytes(run.bytes)}) into ${pod}.`,
+    `Imported ${countWithNoun(run.statements, 'statement')} (${formatBytes(run.bytes)}) into ${pod}.`,
   ].join('\n');
 }

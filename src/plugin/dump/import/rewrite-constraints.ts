@@ -7,13 +7,13 @@ import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
 import { columnsAt, type Statement, tableOf } from '../parse/classify-statements.ts';
 import { COLUMN, columnOf, columnsOf, indexesOf, withItems } from '../parse/create-table.ts';
-import { IDENTIFIER, NAME, pattern, type Sql } from '../parse/search-outside-quotes.ts';
+import { IDENTIFIER, type MaskedSql, NAME, pattern } from '../parse/search-outside-quotes.ts';
 import type { ReportChange } from './rewrite-table-definitions.ts';
 
 const IGNORED = pattern`(\)[^()]*?)\b(NOT )?IGNORED\b(?=[^()]*$)`;
 const CHECK = pattern`(?:\bCONSTRAINT\b\s*(?:${NAME}\s*)??)?\bCHECK\s*\(`;
 
-export function withMysqlConstraints(create: Sql, report: ReportChange): Sql {
+export function withMysqlConstraints(create: MaskedSql, report: ReportChange): MaskedSql {
   const from = columnsAt(create);
   if (!from) return create;
   const names = columnsOf(create).map(({ name }) => name);
@@ -33,7 +33,11 @@ export function withMysqlConstraints(create: Sql, report: ReportChange): Sql {
  * Turns a column's CHECK into a table constraint if it refers to other columns, which MySQL allows only
  * there.
  */
-function withTableLevelCheck(column: Sql, isOther: (name: string) => boolean, report: ReportChange): Sql {
+function withTableLevelCheck(
+  column: MaskedSql,
+  isOther: (name: string) => boolean,
+  report: ReportChange,
+): MaskedSql {
   const at = column.mask.search(CHECK);
   if (at < 0) return column;
   const check = column.slice(at);
@@ -50,7 +54,7 @@ function withTableLevelCheck(column: Sql, isOther: (name: string) => boolean, re
  * a key, and numbers the rows separately for each key prefix. InnoDB needs an index that begins with the
  * column.
  */
-function withAutoIncrementIndex(create: Sql, report: ReportChange): Sql {
+function withAutoIncrementIndex(create: MaskedSql, report: ReportChange): MaskedSql {
   const counter = columnsOf(create).find(({ definition }) => definition.is(/\bAUTO_INCREMENT\b/i));
   if (!counter) return create;
   const places = indexesOf(create).map(({ parts }) => parts.findIndex(({ name }) => name === counter.name));
@@ -100,7 +104,7 @@ export class ConstraintNames {
       for (const type of ['CHECK', 'FOREIGN']) this.#taken.delete(keyOf(database, type, unquoted(name)));
   }
 
-  withUniqueNames(sql: Sql, { database, table }: Statement, report: ReportChange): Sql {
+  withUniqueNames(sql: MaskedSql, { database, table }: Statement, report: ReportChange): MaskedSql {
     if (sql.is(/^\s*CREATE\s+TEMPORARY\b/i)) return sql;
     return sql.replace(NAMED, ([all = '', keyword, quoted = '', type = '']) => {
       const wanted = unquoted(quoted);

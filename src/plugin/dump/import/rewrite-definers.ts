@@ -6,7 +6,7 @@
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
 import { ACCOUNT, type Statement, tableOf } from '../parse/classify-statements.ts';
-import { IDENTIFIER, pattern, type Sql } from '../parse/search-outside-quotes.ts';
+import { IDENTIFIER, type MaskedSql, pattern } from '../parse/search-outside-quotes.ts';
 import { errorAtLine } from '../parse/split-statements.ts';
 import type { AccountPrivileges, Privilege } from './read-account-privileges.ts';
 import type { ReportChange } from './rewrite-table-definitions.ts';
@@ -51,7 +51,7 @@ export const accountName = (user: string, host: string): string =>
 /**
  * True for the stand-in view that mysqldump creates first, and replaces with the real view later in the dump.
  */
-const isPlaceholder = (sql: Sql): boolean =>
+const isPlaceholder = (sql: MaskedSql): boolean =>
   sql.text.startsWith('/*!50001 CREATE VIEW') && !sql.is(/\b(FROM|TABLE)\b|[(;]/i);
 
 function describeChange(named: string | undefined, exists: boolean, chosen: string): string {
@@ -60,7 +60,7 @@ function describeChange(named: string | undefined, exists: boolean, chosen: stri
 }
 
 interface Program {
-  readonly sql: Sql;
+  readonly sql: MaskedSql;
   readonly line: number;
   /** The kind of object in lower case, such as `view` or `trigger`. */
   readonly kind: string;
@@ -94,7 +94,7 @@ export class Definers {
    * Returns the statement with the chosen DEFINER. Throws CommandError if the definer would lack privileges,
    * or if an object in a tenant's database would run as root.
    */
-  rewrite({ sql, line, database: current }: Statement, report: ReportChange): Sql {
+  rewrite({ sql, line, database: current }: Statement, report: ReportChange): MaskedSql {
     if (isPlaceholder(sql)) return sql;
     let isInBody = false;
     return sql.replace(HEAD, ([all = '', start, user = '', host = '', keyword = '', qualifier = '']) => {

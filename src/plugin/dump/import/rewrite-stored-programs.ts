@@ -1,6 +1,6 @@
 /** Replaces MariaDB's data types and unavailable storage engines inside routines, triggers and events. */
 
-import { IDENTIFIER, pattern, type Sql } from '../parse/search-outside-quotes.ts';
+import { IDENTIFIER, type MaskedSql, pattern } from '../parse/search-outside-quotes.ts';
 import { PROGRAM } from './find-written-databases.ts';
 import { mysqlType, type ReportChange } from './rewrite-table-definitions.ts';
 
@@ -15,10 +15,10 @@ const ENGINE = pattern`\b(ENGINE\b\s*=?\s*)(MyISAM|Aria|ARCHIVE|TokuDB|RocksDB)\
  * Returns the kind of view or stored program that the statement defines, such as `TRIGGER`, or undefined if
  * none.
  */
-export const programKind = (sql: Sql): string | undefined =>
+export const programKind = (sql: MaskedSql): string | undefined =>
   /\w+$/.exec(sql.match(PROGRAM)[0] ?? '')?.[0].toUpperCase();
 
-export function withMysqlProgram(sql: Sql, report: ReportChange): Sql {
+export function rewriteRoutineTypesAndEngines(sql: MaskedSql, report: ReportChange): MaskedSql {
   const kind = programKind(sql);
   if (!kind || kind === 'VIEW') return sql;
   const retyped = ([, before, type = '']: readonly string[]): string => `${before}${mysqlType(type, report)}`;

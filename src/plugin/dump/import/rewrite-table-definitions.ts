@@ -6,7 +6,7 @@
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { columnsAt } from '../parse/classify-statements.ts';
 import { COLUMN, columnOf } from '../parse/create-table.ts';
-import { NAME, pattern, type Sql } from '../parse/search-outside-quotes.ts';
+import { type MaskedSql, NAME, pattern } from '../parse/search-outside-quotes.ts';
 
 /** A callback that reports to the user a change that the import made to the dump. */
 export type ReportChange = (change: string) => void;
@@ -20,7 +20,7 @@ const OPTION = pattern`(?<![\w$])(${NAME})\s*=\s*('_*'|\w+)|\b(?:DATA|INDEX) DIR
 const STORAGE =
   /^((PAGE_CHECKSUM|TRANSACTIONAL|PAGE_COMPRESSED|PAGE_COMPRESSION_LEVEL|ENCRYPTION_KEY_ID|IETF_QUOTES)=.*|ROW_FORMAT=(FIXED|PAGE)|ENCRYPTED=(NO|DEFAULT))$/i;
 
-export function withInnoDb(sql: Sql, report: ReportChange): Sql {
+export function withInnoDb(sql: MaskedSql, report: ReportChange): MaskedSql {
   // Search only the table options. In the column list or a SELECT, words such as ENGINE are column names.
   const columns = columnsAt(sql);
   const [from, end] = columns
@@ -59,7 +59,7 @@ export function mysqlType(type: string, report: ReportChange): string {
   return mysql ?? type;
 }
 
-export function withMysqlColumns(create: Sql, report: ReportChange): Sql {
+export function withMysqlColumns(create: MaskedSql, report: ReportChange): MaskedSql {
   const from = columnsAt(create);
   if (!from) return create;
   return create.mapList(from, (item) => {
@@ -82,7 +82,7 @@ const NOW = /^(current_timestamp|now|localtime(stamp)?)$/i;
  * Puts a column's default in parentheses where MySQL requires them: around an expression, and around any
  * default of a TEXT, BLOB, JSON or spatial column.
  */
-function withMysqlDefault(column: Sql, type: string, report: ReportChange): Sql {
+function withMysqlDefault(column: MaskedSql, type: string, report: ReportChange): MaskedSql {
   const [all, before = '', called, , literal] = column.match(DEFAULT);
   if (!all || (literal && !WITHOUT_LITERAL.test(type))) return column;
   const end = called ? column.list(all.length).end + 1 : all.length;
@@ -106,7 +106,7 @@ const COLLATIONS: readonly (readonly [RegExp, string])[] = [
   [/^utf8mb4_(general|unicode|unicode_520)_nopad_ci$/, 'utf8mb4_0900_ai_ci'],
 ];
 
-export const withMysqlCollations = (sql: Sql, report: ReportChange): Sql =>
+export const withMysqlCollations = (sql: MaskedSql, report: ReportChange): MaskedSql =>
   sql.replace(COLLATION, ([all = '', keyword, quoted = '']) => {
     const name = unquoted(quoted).toLowerCase();
     const rule = COLLATIONS.find(([from]) => from.test(name));

@@ -8,7 +8,7 @@ import { dumpFixture } from '../../../../test/support/plugin.ts';
 import fc from '../../../../test/support/property.ts';
 import { DumpReader } from '../parse/classify-statements.ts';
 import { ImportMessages } from './collect-messages.ts';
-import { LateKeys } from './find-keys-added-after-rows.ts';
+import { KeysAddedAfterRows } from './find-keys-added-after-rows.ts';
 import { Rewriter } from './rewrite.ts';
 
 const DESTINATION = {
@@ -24,7 +24,7 @@ async function sent(
 ): Promise<[line: number, sql: string][]> {
   const ends = [...cuts.map((cut) => cut % dump.length), dump.length].sort((a, b) => a - b);
   const chunks = ends.map((end, index) => Buffer.from(dump.slice(ends[index - 1] ?? 0, end), 'latin1'));
-  const keys = new LateKeys();
+  const keys = new KeysAddedAfterRows();
   for await (const statement of new DumpReader('shop').statements(chunks)) keys.see(statement);
   const rewriter = new Rewriter({ ...DESTINATION, database }, keys, new ImportMessages());
   const all: [number, string][] = [];

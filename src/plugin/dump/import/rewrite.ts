@@ -16,23 +16,23 @@ import { quoteName } from '../../../mysql/sql/quote.ts';
 import { toText } from '../../client/sql-session.ts';
 import { ACCOUNT, ALTER_DATABASE, type Statement, tableOf } from '../parse/classify-statements.ts';
 import { withItems } from '../parse/create-table.ts';
-import { NAME, pattern, type Sql } from '../parse/search-outside-quotes.ts';
-import { inBatches } from '../parse/split-long-inserts.ts';
-import { errorAtLine, type Piece, TOOL_WARNING } from '../parse/split-statements.ts';
+import { type MaskedSql, NAME, pattern } from '../parse/search-outside-quotes.ts';
+import { splitLongInsert } from '../parse/split-long-inserts.ts';
+import { errorAtLine, type StatementOrComment, TOOL_WARNING } from '../parse/split-statements.ts';
 import type { ImportMessages } from './collect-messages.ts';
 import { GeneratedColumns } from './drop-generated-column-values.ts';
-import type { LateKeys } from './find-keys-added-after-rows.ts';
-import { targetsOf, UNKNOWN_DATABASE } from './find-written-databases.ts';
+import type { KeysAddedAfterRows } from './find-keys-added-after-rows.ts';
+import { findWrittenDatabases, UNKNOWN_DATABASE } from './find-written-databases.ts';
 import { type Constraint, ConstraintNames, withMysqlConstraints } from './rewrite-constraints.ts';
 import { accountName, type DefinerContext, Definers } from './rewrite-definers.ts';
-import { withMysqlProgram } from './rewrite-stored-programs.ts';
+import { rewriteRoutineTypesAndEngines } from './rewrite-stored-programs.ts';
 import {
   type ReportChange,
   withInnoDb,
   withMysqlCollations,
   withMysqlColumns,
 } from './rewrite-table-definitions.ts';
-import { withSafeSettings } from './sanitize-set-statements.ts';
+import { sanitizeSetStatement } from './sanitize-set-statements.ts';
 import { refusalsOf } from './unsupported-statements.ts';
 
 export interface Destination extends DefinerContext {
@@ -95,7 +95,7 @@ export function refuseUnsafe(statement: Statement, chosen: string | undefined): 
 }
 
 function refuseOthers({ kind, sql, line, database }: Statement, chosen: string): void {
-  const targets = targetsOf(kind === 'alter database' ? redirected(sql, chosen) : sql);
+  const targets = findWrittenDatabases(kind === 'alter database' ? redirected(sql, chosen) : sql);
   // A statement on a system schema is no reason to refuse the dump, because the import skips it.
   const other = targets.find(
     (name) => name !== chosen && !(isSystemSchema(name) && isSystemSchema(database)),
@@ -113,12 +113,12 @@ function refuseOthers({ kind, sql, line, database }: Statement, chosen: string):
  * Points an ALTER DATABASE at the `chosen` database. mysqldump writes such statements, with the original
  * database's name, around a stored program that was created under another collation.
  */
-const redirected = (sql: Sql, chosen: string): Sql =>
+const redirected = (sql: MaskedSql, chosen: string): MaskedSql =>
   sql.replace(ALTER_DATABASE, ([all = '', name = '']) => all.slice(0, -name.length) + quoteName(chosen));
 
 export class Rewriter {
   readonly #destination: Destination;
-  readonly #keys: LateKeys;
+  readonly #keys: KeysAddedAfterRows;
   readonly #messages: ImportMessages;
   readonly #definers: Definers;
   readonly #withoutEnum = new Set<string>();
@@ -128,7 +128,7 @@ export class Rewriter {
   #usesTransactions = false;
   #uncommitted = 0;
 
-  constructor(destination: Destination, keys: LateKeys, messages: ImportMessages) {
+  constructor(destination: Destination, keys: KeysAddedAfterRows, messages: ImportMessages) {
     this.#destination = destination;
     this.#keys = keys;
     this.#messages = messages;
@@ -136,7 +136,7 @@ export class Rewriter {
     this.#constraints = new ConstraintNames(destination.constraints ?? []);
   }
 
-  comment({ text, line }: Piece): void {
+  comment({ text, line }: StatementOrComment): void {
     if (/^\/\*M?!/.test(text)) this.#messages.add('skipped a command that is only for MariaDB', line);
     if (TOOL_WARNING.test(text)) this.#messages.add('skipped a warning of mysqldump', line);
   }
@@ -170,9 +170,9 @@ export class Rewriter {
     return [...this.#addModes(''), withMysqlCollations(this.#definition(statement, report), report).text];
   }
 
-  #definition(statement: Statement, report: ReportChange): Sql {
+  #definition(statement: Statement, report: ReportChange): MaskedSql {
     const { kind, sql, number, database } = statement;
-    if (kind === 'set') return withSafeSettings(sql, report);
+    if (kind === 'set') return sanitizeSetStatement(sql, report);
     const { database: chosen } = this.#destination;
     if (kind === 'alter database' && chosen && database !== chosen) {
       report(`changed ALTER DATABASE ${database} to ${chosen}`);
@@ -181,7 +181,10 @@ export class Rewriter {
     if (kind === 'alter table')
       return this.#constraints.withUniqueNames(withInnoDb(sql, report), statement, report);
     if (kind !== 'create table')
-      return this.#definers.rewrite({ ...statement, sql: withMysqlProgram(sql, report) }, report);
+      return this.#definers.rewrite(
+        { ...statement, sql: rewriteRoutineTypesAndEngines(sql, report) },
+        report,
+      );
     this.#definers.seeTable(statement);
     if (sql.is(/\bENUM\b/i)) this.#withoutEnum.delete(tableOf(statement));
     else this.#withoutEnum.add(tableOf(statement));
@@ -198,7 +201,7 @@ export class Rewriter {
     const modes = this.#addModes(isStrict ? STRICT : LAX);
     // Do not split the statements or transactions of a handwritten script, which may rely on their atomicity.
     if (!statement.isInDump) return [...modes, sql.text];
-    const batches = inBatches(sql, this.#destination.transactionLimitBytes * BATCH_SHARE);
+    const batches = splitLongInsert(sql, this.#destination.transactionLimitBytes * BATCH_SHARE);
     if (batches.length > 1) report('split a long INSERT to keep its transactions small');
     return [...modes, ...batches.flatMap((batch) => this.#withCommits(batch, report))];
   }
@@ -226,7 +229,7 @@ export class Rewriter {
     ];
   }
 
-  #account(sql: Sql, report: ReportChange): readonly string[] {
+  #account(sql: MaskedSql, report: ReportChange): readonly string[] {
     // Skip grants on the pooler's stored procedure, which exists only on a Mysql with a pooler.
     if (unquoted(sql.match(ON_PROCEDURE)[1] ?? '') === OWNERS_SCHEMA) {
       report("skipped a grant on the pooler's probe, which the operator manages");

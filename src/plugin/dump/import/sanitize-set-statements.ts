@@ -1,7 +1,7 @@
 /** Removes unsafe assignments and unknown SQL modes from the SET statements of a dump. */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
-import { NAME, pattern, type Sql } from '../parse/search-outside-quotes.ts';
+import { type MaskedSql, NAME, pattern } from '../parse/search-outside-quotes.ts';
 import type { ReportChange } from './rewrite-table-definitions.ts';
 
 const VARIABLE = pattern`^\s*(?:@@)?(?:(GLOBAL|PERSIST|PERSIST_ONLY|SESSION|LOCAL)(?:\.| ))?(${NAME}(?:\.\w+)?)\s*:?=`;
@@ -13,7 +13,7 @@ const VARIABLE = pattern`^\s*(?:@@)?(?:(GLOBAL|PERSIST|PERSIST_ONLY|SESSION|LOCA
 const UNKNOWN_MODE =
   /^(NO_AUTO_CREATE_USER|NO_(FIELD|KEY|TABLE)_OPTIONS|DB2|MAXDB|MSSQL|MYSQL323|MYSQL40|ORACLE|POSTGRESQL|IGNORE_BAD_TABLE_OPTIONS|TIME_ROUND_FRACTIONAL)$/i;
 
-function removal(name: string, isGlobal: boolean, assignment: Sql): string | undefined {
+function removal(name: string, isGlobal: boolean, assignment: MaskedSql): string | undefined {
   if (name === 'sql_log_bin') return 'removed SET SQL_LOG_BIN, so that all members get the data';
   if (name === 'gtid_purged') return 'removed SET GTID_PURGED';
   if (isGlobal) return `removed SET GLOBAL ${name}: server settings belong in spec.config`;
@@ -22,7 +22,7 @@ function removal(name: string, isGlobal: boolean, assignment: Sql): string | und
   return undefined;
 }
 
-export function withSafeSettings(set: Sql, report: ReportChange): Sql {
+export function sanitizeSetStatement(set: MaskedSql, report: ReportChange): MaskedSql {
   // A scope keyword such as GLOBAL also applies to the later assignments of the statement.
   let keyword = '';
   return set.mapList(set.mask.search(/SET/i) + 3, (assignment) => {

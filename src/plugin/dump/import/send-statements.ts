@@ -39,7 +39,7 @@ const NOTABLE = /^Warning \(Code (1062|1452|1526|3819|1266)\)/;
 const VALUE = / '.*'(?= for key)|(?<=no partition) for value.*/;
 const NON_STANDARD_KEY = /^Warning \(Code 6124\).*?'(.*?)'/;
 
-export class Loader {
+export class StatementSender {
   /** The line in the dump of the last statement that succeeded, or of the one that failed. */
   line = 0;
   readonly #session: SqlSession;

@@ -6,7 +6,7 @@
 import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { type Statement, tableOf } from '../parse/classify-statements.ts';
-import { IDENTIFIER, NAME, pattern, type Sql } from '../parse/search-outside-quotes.ts';
+import { IDENTIFIER, type MaskedSql, NAME, pattern } from '../parse/search-outside-quotes.ts';
 import { EXISTS_ADVICE, NO_DATABASE_ADVICE } from './error-advice.ts';
 import { PROGRAM } from './find-written-databases.ts';
 import { programKind } from './rewrite-stored-programs.ts';
@@ -38,7 +38,7 @@ const TAKES_FROM = pattern`\b(?:extract|trim|substr|substring)\s*\(`;
 const CALLED = pattern`${QUOTED}\(`;
 const COMMON_TABLE = pattern`(${IDENTIFIER})\s*(?:\([^()]*\))? as \(`;
 
-export class Catalog {
+export class SchemaObjectTracker {
   readonly #defaults: Map<string, string>;
   readonly #tables: Set<string>;
   /**
@@ -131,7 +131,7 @@ export class Catalog {
       ...rest.matches(COMMON_TABLE).map(([, table = '']) => unquoted(table)),
       unquoted(rest.match(OBJECT)[2] ?? ''),
     ];
-    const used = (what: RegExp, text: Sql): readonly (readonly [string, string])[] =>
+    const used = (what: RegExp, text: MaskedSql): readonly (readonly [string, string])[] =>
       text
         .matches(what)
         .filter(([, , object = '']) => !own.includes(unquoted(object)))
@@ -178,7 +178,7 @@ export class Catalog {
 /**
  * Blanks out the arguments of some function calls. `start` matches such a call up to its opening parenthesis.
  */
-function withoutCalls(sql: Sql, start: RegExp): Sql {
+function withoutCalls(sql: MaskedSql, start: RegExp): MaskedSql {
   let { text } = sql;
   for (const { index, 0: head } of sql.mask.matchAll(start)) {
     const from = index + head.length;
@@ -188,7 +188,7 @@ function withoutCalls(sql: Sql, start: RegExp): Sql {
   return sql.with(text);
 }
 
-function nameIn(sql: Sql, current: string): string {
+function nameIn(sql: MaskedSql, current: string): string {
   const [, database = '', name = ''] = sql.match(OBJECT);
   return `${unquoted(database) || current}.${unquoted(name)}`;
 }

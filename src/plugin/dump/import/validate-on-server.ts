@@ -7,7 +7,7 @@ import { randomBytes } from 'node:crypto';
 import { quoteBytes } from '../../../mysql/sql/quote.ts';
 import type { SqlSession } from '../../client/sql-session.ts';
 import { ALTER_TABLE, columnsAt, type Statement, tableOf } from '../parse/classify-statements.ts';
-import { NAME, pattern, type Sql } from '../parse/search-outside-quotes.ts';
+import { type MaskedSql, NAME, pattern } from '../parse/search-outside-quotes.ts';
 import { programKind } from './rewrite-stored-programs.ts';
 import { CHARACTER_OPTION } from './track-schema-objects.ts';
 
@@ -81,7 +81,7 @@ export class TrialRun {
    * Tries a statement on the server, and resolves with its error, if any. `sql` is the statement after
    * rewriting, and `defaults` is its database's character set, as table options. Calls may overlap.
    */
-  judge(sql: Sql, statement: Statement, defaults: string): TrialResult {
+  judge(sql: MaskedSql, statement: Statement, defaults: string): TrialResult {
     const { kind, isInDump } = statement;
     if (kind === 'set' && !sql.is(/;/)) return firstError([this.#parse(sql, isInDump), this.#set(sql)]);
     if (sql.is(BOILERPLATE) && isInDump) return Promise.resolve(undefined);
@@ -107,7 +107,7 @@ export class TrialRun {
     return (await this.#prepare(`DO ${name}()`))?.errno === NO_SUCH_FUNCTION;
   }
 
-  async #parse(sql: Sql, isInDump: boolean): TrialResult {
+  async #parse(sql: MaskedSql, isInDump: boolean): TrialResult {
     const error = await this.#prepare(sql.text);
     if (!error || error.errno === NOT_PREPARABLE || NAME_RESOLUTION_ERROR.test(error.message))
       return undefined;
@@ -119,7 +119,7 @@ export class TrialRun {
     return (kind && kind !== 'VIEW') || TEXT_ONLY_ERRORS.includes(error.errno) ? error : undefined;
   }
 
-  async #set(set: Sql): TrialResult {
+  async #set(set: MaskedSql): TrialResult {
     const known = set.list(set.mask.search(/SET/i) + 3).items.filter((item) => {
       const [head, variable = ''] = item.match(SAFE_ASSIGNMENT);
       if (!head) return false;
@@ -138,7 +138,7 @@ export class TrialRun {
    * Returns the statements that create a temporary copy of the table as this statement leaves it, or
    * undefined if the statement's effect is unknown.
    */
-  #stepsFor(sql: Sql, statement: Statement, defaults: string): readonly string[] | undefined {
+  #stepsFor(sql: MaskedSql, statement: Statement, defaults: string): readonly string[] | undefined {
     if (sql.is(/;/)) return undefined;
     const columns = statement.kind === 'create table' && columnsAt(sql);
     if (columns) {
@@ -196,14 +196,14 @@ const firstError = async (verdicts: readonly TrialResult[]): TrialResult =>
   (await Promise.all(verdicts)).find(Boolean);
 
 const variableName = (variable: string): string => variable.replace(/['"`]/g, '').toLowerCase();
-const variablesIn = (sql: Sql): readonly string[] =>
+const variablesIn = (sql: MaskedSql): readonly string[] =>
   sql.matches(MENTIONED).map(([name = '']) => variableName(name));
 
 /**
  * Adapts column and index definitions to the limits of a temporary table: it drops full-text indexes, and
  * turns foreign keys into plain indexes.
  */
-const forTemporary = (items: readonly Sql[]): string =>
+const forTemporary = (items: readonly MaskedSql[]): string =>
   items
     .filter((item) => !item.is(/^\s*(ADD\s+)?FULLTEXT\b/i))
     .map((item) => {
@@ -212,7 +212,7 @@ const forTemporary = (items: readonly Sql[]): string =>
     })
     .join(',');
 
-function isAfterStatement(sql: Sql, { message }: ServerError): boolean {
+function isAfterStatement(sql: MaskedSql, { message }: ServerError): boolean {
   const near = /near '[;\s]*([!-~]*)/.exec(message)?.[1]?.replace(/'$/, '') ?? '';
   return [...sql.mask.matchAll(/;\s*/g)].some(({ index, 0: gap }) =>
     sql.text.slice(index, index + gap.length + near.length).includes(near),

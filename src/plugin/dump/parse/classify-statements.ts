@@ -5,8 +5,8 @@
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { CommandError } from '../../client/kubectl.ts';
-import { IDENTIFIER, NAME, pattern, Sql } from './search-outside-quotes.ts';
-import { errorAtLine, type Piece, Splitter } from './split-statements.ts';
+import { IDENTIFIER, MaskedSql, NAME, pattern } from './search-outside-quotes.ts';
+import { errorAtLine, Splitter, type StatementOrComment } from './split-statements.ts';
 
 export interface Statement {
   readonly kind:
@@ -18,7 +18,7 @@ export interface Statement {
     | 'create table'
     | 'alter table'
     | 'other';
-  readonly sql: Sql;
+  readonly sql: MaskedSql;
   readonly line: number;
   /** The statement's position in the dump, from 1. Unlike the line number, it is unique. */
   readonly number: number;
@@ -79,7 +79,7 @@ export class DumpReader {
 
   async *statements(
     chunks: AsyncIterable<Buffer> | Iterable<Buffer>,
-    onComment?: (comment: Piece) => void,
+    onComment?: (comment: StatementOrComment) => void,
   ): AsyncGenerator<Statement> {
     for await (const chunk of chunks) yield* this.#read(this.#splitter.push(chunk), onComment);
     yield* this.#read(this.#splitter.end(), onComment);
@@ -87,7 +87,10 @@ export class DumpReader {
     if (this.#count === 0) throw new CommandError('there is no SQL statement in it');
   }
 
-  *#read(pieces: Iterable<Piece>, onComment?: (comment: Piece) => void): Generator<Statement> {
+  *#read(
+    pieces: Iterable<StatementOrComment>,
+    onComment?: (comment: StatementOrComment) => void,
+  ): Generator<Statement> {
     for (const piece of pieces) {
       if (piece.kind === 'statement') yield this.#statement(piece);
       else {
@@ -113,8 +116,8 @@ export class DumpReader {
     }
   }
 
-  #statement({ text, line }: Piece): Statement {
-    const sql = new Sql(text, this.#splitter.backslashEscapes);
+  #statement({ text, line }: StatementOrComment): Statement {
+    const sql = new MaskedSql(text, this.#splitter.backslashEscapes);
     // Classify an INSERT by its start alone. Rows make up nearly all of a dump, and are costly to scan.
     const { kind, database, table } = classify(
       /^(INSERT|REPLACE)\b/i.test(text) ? sql.with(text.slice(0, 512)) : sql,
@@ -133,7 +136,7 @@ export class DumpReader {
     };
   }
 
-  #follow(set: Sql): void {
+  #follow(set: MaskedSql): void {
     if (set.is(/\b(GLOBAL|PERSIST)\b/i)) return;
     const before = this.#splitter.backslashEscapes;
     for (const groups of set.matches(ASSIGNMENT)) {
@@ -154,7 +157,7 @@ export class DumpReader {
   }
 }
 
-function classify(sql: Sql): Pick<Statement, 'kind' | 'database' | 'table'> {
+function classify(sql: MaskedSql): Pick<Statement, 'kind' | 'database' | 'table'> {
   for (const [kind, start] of KINDS) {
     const [all, database = '', table = ''] = sql.match(start);
     if (all) return { kind, database: unquoted(database), table: unquoted(table) };
@@ -166,7 +169,7 @@ export const tableOf = ({ database, table }: Statement): string =>
   database ? `${database}.${table}` : table;
 
 /** Returns the offset of the column definitions in a CREATE TABLE, or undefined if it uses LIKE or SELECT. */
-export function columnsAt(sql: Sql): number | undefined {
+export function columnsAt(sql: MaskedSql): number | undefined {
   const [head, , , parenthesis] = sql.match(CREATE_TABLE);
   return parenthesis && !sql.is(/\bSELECT\b|\(\s*LIKE\b/i) ? head?.length : undefined;
 }

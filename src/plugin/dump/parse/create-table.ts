@@ -2,13 +2,13 @@
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { columnsAt } from './classify-statements.ts';
-import { NAME, pattern, type Sql } from './search-outside-quotes.ts';
+import { type MaskedSql, NAME, pattern } from './search-outside-quotes.ts';
 
 export interface ColumnDefinition {
   /** The column's name. Both the name and the type are in lower case. */
   readonly name: string;
   readonly type: string;
-  readonly definition: Sql;
+  readonly definition: MaskedSql;
 }
 
 export interface IndexDefinition {
@@ -33,31 +33,31 @@ const PART = pattern`^\s*(${NAME})\s*(\()?`;
 /**
  * Returns the column, index and constraint definitions of a CREATE TABLE, or none if it uses LIKE or SELECT.
  */
-export function itemsOf(create: Sql): readonly Sql[] {
+export function itemsOf(create: MaskedSql): readonly MaskedSql[] {
   const from = columnsAt(create);
   return from ? create.list(from).items : [];
 }
 
-export function withItems(create: Sql, added: string): Sql {
+export function withItems(create: MaskedSql, added: string): MaskedSql {
   const { end } = create.list(columnsAt(create) ?? 0);
   return create.with(`${create.text.slice(0, end)},${added}${create.text.slice(end)}`);
 }
 
-export function columnOf(definition: Sql): ColumnDefinition | undefined {
+export function columnOf(definition: MaskedSql): ColumnDefinition | undefined {
   const [, , name, type] = definition.match(COLUMN);
   return name && type
     ? { name: unquoted(name).toLowerCase(), type: type.toLowerCase(), definition }
     : undefined;
 }
 
-export const columnsOf = (create: Sql): readonly ColumnDefinition[] =>
+export const columnsOf = (create: MaskedSql): readonly ColumnDefinition[] =>
   itemsOf(create).flatMap((item) => columnOf(item) ?? []);
 
 /**
  * Returns a table's indexes, including those declared in a column definition and those implied by foreign
  * keys.
  */
-export const indexesOf = (create: Sql): readonly IndexDefinition[] =>
+export const indexesOf = (create: MaskedSql): readonly IndexDefinition[] =>
   itemsOf(create).flatMap((item): IndexDefinition | never[] => {
     const column = columnOf(item);
     if (column) {
@@ -80,7 +80,7 @@ export const indexesOf = (create: Sql): readonly IndexDefinition[] =>
  * True if the table has a primary key, or the equivalent that Group Replication accepts: a unique index on
  * whole NOT NULL columns.
  */
-export function hasKey(create: Sql): boolean {
+export function hasKey(create: MaskedSql): boolean {
   const required = columnsOf(create)
     .filter(({ definition }) => definition.is(/\b(NOT\s+NULL|SERIAL|AUTO_INCREMENT)\b/i))
     .map(({ name }) => name);

@@ -12,12 +12,12 @@ import {
 } from '../../../mysql/sql/lexer.ts';
 
 /**
- * A pattern for an identifier, or the user or host of an account. It applies to `Sql.mask`, where quoted text
+ * A pattern for an identifier, or the user or host of an account. It applies to `MaskedSql.mask`, where quoted text
  * is all `_`.
  */
 export const NAME = '(?:`_*`|"_*"|\'_*\'|[\\w$]+)';
 /**
- * A pattern for a bare or quoted identifier in `Sql.mask`. Unlike NAME, it excludes single-quoted strings.
+ * A pattern for a bare or quoted identifier in `MaskedSql.mask`. Unlike NAME, it excludes single-quoted strings.
  */
 export const IDENTIFIER = '(?:`_*`|"_*"|[\\w$]+)';
 
@@ -42,7 +42,7 @@ function isPlainAt(text: string, at: number): boolean {
  */
 type Groups = readonly string[];
 
-export class Sql {
+export class MaskedSql {
   readonly text: string;
   readonly #backslashEscapes: boolean;
   #mask: string | undefined;
@@ -104,7 +104,7 @@ export class Sql {
     return this.matches(pattern)[0] ?? [];
   }
 
-  replace(pattern: RegExp, by: (groups: Groups) => string): Sql {
+  replace(pattern: RegExp, by: (groups: Groups) => string): MaskedSql {
     let text = '';
     let at = 0;
     for (const match of this.mask.matchAll(pattern)) {
@@ -114,15 +114,15 @@ export class Sql {
     return at === 0 ? this : this.with(text + this.text.slice(at));
   }
 
-  with(text: string): Sql {
-    return new Sql(text, this.#backslashEscapes);
+  with(text: string): MaskedSql {
+    return new MaskedSql(text, this.#backslashEscapes);
   }
 
   /**
    * Returns a part of the SQL. The part inherits its `mask` (the text with comments and quoted content
    * blanked out) instead of being scanned again, so it may begin inside a versioned comment.
    */
-  slice(from: number, end?: number): Sql {
+  slice(from: number, end?: number): MaskedSql {
     const part = this.with(this.text.slice(from, end));
     part.#mask = this.mask.slice(from, end);
     return part;
@@ -151,9 +151,9 @@ export class Sql {
    * Parses the comma-separated list that begins at `from`. `end` is the offset of its closing parenthesis, or
    * else of the end of the statement.
    */
-  list(from: number): { readonly items: readonly Sql[]; readonly end: number } {
+  list(from: number): { readonly items: readonly MaskedSql[]; readonly end: number } {
     const mask = this.mask.trimEnd();
-    const items: Sql[] = [];
+    const items: MaskedSql[] = [];
     let start = from;
     let depth = 0;
     for (let at = from; ; at += 1) {
@@ -169,7 +169,7 @@ export class Sql {
   }
 
   /** Applies `change` to each item of the comma-separated list that begins at `from`. */
-  mapList(from: number, change: (item: Sql) => Sql): Sql {
+  mapList(from: number, change: (item: MaskedSql) => MaskedSql): MaskedSql {
     const { items, end } = this.list(from);
     return this.with(
       this.text.slice(0, from) + items.map((item) => change(item).text).join(',') + this.text.slice(end),
@@ -182,7 +182,7 @@ export class Sql {
 }
 
 /**
- * A template tag that builds a case-insensitive regular expression for `Sql`. A space matches any run of
+ * A template tag that builds a case-insensitive regular expression for `MaskedSql`. A space matches any run of
  * white space.
  */
 export const pattern = (parts: TemplateStringsArray, ...values: readonly string[]): RegExp =>

@@ -1,10 +1,10 @@
 /**
- * Splits and measures the rows of a long INSERT. It scans the text directly, because computing `Sql.mask`
+ * Splits and measures the rows of a long INSERT. It scans the text directly, because computing `MaskedSql.mask`
  * would take many times the statement's size in memory.
  */
 
 import { isQuote } from '../../../mysql/sql/lexer.ts';
-import { pattern, type Sql } from './search-outside-quotes.ts';
+import { type MaskedSql, pattern } from './search-outside-quotes.ts';
 
 /** Matches an INSERT up to its first row, and captures the column list. */
 export const ROWS_HEAD: RegExp = pattern`^[^(]*?(?:\(([^)]*)\)\s*)?\bVALUES\s*(?=\()`;
@@ -43,7 +43,7 @@ const TOKEN = /[()"`]|(?:\b[xb])?'|\b0x[\da-f]+/gi;
 const SEPARATOR = /\s*(?:,\s*(?=\()|$)/y;
 
 /** Parses the row that begins at `from`. Returns undefined if it contains a function call or a subquery. */
-function rowAt(sql: Sql, from: number): Row | undefined {
+function rowAt(sql: MaskedSql, from: number): Row | undefined {
   let bytes = 0;
   TOKEN.lastIndex = from + 1;
   for (let found = TOKEN.exec(sql.text); found && found[0] !== '('; found = TOKEN.exec(sql.text)) {
@@ -58,7 +58,7 @@ function rowAt(sql: Sql, from: number): Row | undefined {
  * Calls `visit` for each row of an INSERT, and returns the text before the first row. Returns undefined if
  * the statement has anything but plain values; the caller must then discard the rows visited so far.
  */
-function visitRows(sql: Sql, visit: (from: number, row: Row) => void): string | undefined {
+function visitRows(sql: MaskedSql, visit: (from: number, row: Row) => void): string | undefined {
   const [head] = sql.with(sql.text.slice(0, MAX_HEAD_BYTES)).match(ROWS_HEAD);
   if (!head || !sql.isPlainFrom(head.length)) return undefined;
   for (let at = head.length; at < sql.text.length; at = SEPARATOR.lastIndex) {
@@ -75,7 +75,7 @@ function visitRows(sql: Sql, visit: (from: number, row: Row) => void): string | 
  * Splits an INSERT into several, each with at most `maxBytes` of rows or a single row. A statement with
  * anything but plain values stays whole.
  */
-export function inBatches(sql: Sql, maxBytes: number): readonly string[] {
+export function splitLongInsert(sql: MaskedSql, maxBytes: number): readonly string[] {
   if (sql.text.length <= maxBytes) return [sql.text];
   const batches: { readonly from: number; end: number }[] = [];
   const head = visitRows(sql, (from, { end }) => {
@@ -92,7 +92,7 @@ export function inBatches(sql: Sql, maxBytes: number): readonly string[] {
  * Returns a low estimate of the bytes that an INSERT stores, counting only long strings. Returns 0 if the
  * statement has anything but plain values.
  */
-export function longValueBytes(sql: Sql): number {
+export function longValueBytes(sql: MaskedSql): number {
   let sum = 0;
   const head = visitRows(sql, (_, { bytes }) => {
     sum += bytes;

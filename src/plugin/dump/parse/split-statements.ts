@@ -6,7 +6,7 @@
 import { endOfQuoted, isQuote, LINE_COMMENT, PLAIN_COMMENT } from '../../../mysql/sql/lexer.ts';
 import { CommandError } from '../../client/kubectl.ts';
 
-export interface Piece {
+export interface StatementOrComment {
   /** `comment` is a comment between statements. A comment inside a statement stays part of its text. */
   readonly kind: 'statement' | 'comment';
   /** The text of the statement or comment, without the delimiter. */
@@ -50,11 +50,11 @@ export class Splitter {
   line = 0;
   #tokens = tokensFor(';');
   #partialLine = '';
-  #piece: { kind: Piece['kind']; text: string; line: number } | undefined;
+  #piece: { kind: StatementOrComment['kind']; text: string; line: number } | undefined;
   /** The token that opened the current quoted string or block comment, or undefined outside one. */
   #opener: string | undefined;
 
-  *push(chunk: Buffer): Generator<Piece> {
+  *push(chunk: Buffer): Generator<StatementOrComment> {
     for (let from = 0; from < chunk.length; ) {
       const end = chunk.indexOf(0x0a, from) + 1;
       this.#partialLine += chunk.toString('latin1', from, end || chunk.length);
@@ -69,7 +69,7 @@ export class Splitter {
     }
   }
 
-  *end(): Generator<Piece> {
+  *end(): Generator<StatementOrComment> {
     if (this.#partialLine) yield* this.#scanLine();
     if (this.#piece)
       throw errorAtLine(
@@ -78,7 +78,7 @@ export class Splitter {
       );
   }
 
-  *#scanLine(): Generator<Piece> {
+  *#scanLine(): Generator<StatementOrComment> {
     const text = this.#partialLine;
     this.#partialLine = '';
     const line = ++this.line;
@@ -135,7 +135,7 @@ export class Splitter {
     return delimiter !== undefined;
   }
 
-  *#finish(tail: string): Generator<Piece> {
+  *#finish(tail: string): Generator<StatementOrComment> {
     const piece = this.#piece;
     this.#piece = undefined;
     if (piece && (piece.text || tail)) yield { ...piece, text: piece.text + tail };

@@ -1,7 +1,7 @@
 /** Splits a statement into tokens, for analysis that a regular expression cannot do. */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
-import { IDENTIFIER, type Sql } from './search-outside-quotes.ts';
+import { IDENTIFIER, type MaskedSql } from './search-outside-quotes.ts';
 
 export interface Token {
   /** The token's text in upper case, with quoted content replaced by `_`. */
@@ -21,7 +21,7 @@ export interface Token {
 const NO_NAME = String.raw`'_*'|\d*\.\d+|\d+\.|@+[\w$.-]*`;
 const DOT = String.raw`(?:\.|\s+\.(?!\d))\s*`;
 
-export function* tokensOf({ text, mask }: Sql): Generator<Token, undefined> {
+export function* tokensOf({ text, mask }: MaskedSql): Generator<Token, undefined> {
   const next = new RegExp(
     String.raw`/\*\+|${NO_NAME}|(${IDENTIFIER})((?:${DOT}(?:${IDENTIFIER}|\*))*)|\S`,
     'g',

@@ -1,6 +1,6 @@
 /** Checks that the source's accounts will be able to log in on the follower. */
 import { knowsNativePassword } from '../../../mysql/source/version-compatibility.ts';
-import { type Check, type Finding, judge, naming, obstacle, warning } from './finding.ts';
+import { type Check, checkIfReadable, type Finding, findingForNames, obstacle, warning } from './finding.ts';
 import type { OwnServer } from './input-types.ts';
 import { failedRead } from './privileges.ts';
 
@@ -9,7 +9,7 @@ function nativePasswords(accounts: readonly string[], own: OwnServer): readonly 
   const otherwise = knowsNativePassword(own.version)
     ? ', or set mysql_native_password: true in spec.config'
     : '';
-  return naming(accounts, (list) =>
+  return findingForNames(accounts, (list) =>
     obstacle(
       `These accounts use mysql_native_password and could not log in here: ${list}: change them to caching_sha2_password${otherwise}`,
     ),
@@ -17,14 +17,14 @@ function nativePasswords(accounts: readonly string[], own: OwnServer): readonly 
 }
 
 export const checkAccounts: Check = ({ source, own }) =>
-  judge('its accounts', source.nativeAccounts, failedRead(source), (accounts) =>
+  checkIfReadable('its accounts', source.nativeAccounts, failedRead(source), (accounts) =>
     nativePasswords(accounts, own),
   );
 
 export const checkLogins: Check = ({ source }) =>
-  judge('its logins', source.shutOut, warning, (differences) =>
+  checkIfReadable('its logins', source.shutOut, warning, (differences) =>
     [...Map.groupBy(differences, ({ detail }) => detail)].flatMap(([detail, accounts]) =>
-      naming(
+      findingForNames(
         accounts.map(({ name }) => name),
         (list) => warning(`For ${list}, ${detail}`),
       ),

@@ -4,19 +4,19 @@
  */
 
 import { checkAccounts, checkLogins } from './account-logins.ts';
-import { checkLog, checkLogFilters, checkReplica } from './binlog.ts';
+import { checkBinlog, checkLogFilters, checkReplica } from './binlog.ts';
 import { checkRetention } from './binlog-retention.ts';
 import type { Check, Finding } from './finding.ts';
 import type { PreflightFacts } from './input-types.ts';
 import { checkHeartbeats, checkProvider, checkProviderTables, checkReadOnly } from './managed-service.ts';
-import { checkLeftOut } from './omitted-objects.ts';
+import { checkOmittedObjects } from './omitted-objects.ts';
 import { checkPassword, checkPrivileges, checkRevokes } from './privileges.ts';
 import {
   checkPartialRevokes,
+  checkQueryResultSettings,
   checkReplayVariables,
-  checkResults,
+  checkSystemTimeZone,
   checkTableNames,
-  checkZone,
 } from './settings.ts';
 import { checkEngines, checkKeys, checkViews } from './tables.ts';
 import { checkClonePlugin, checkVersion } from './version.ts';
@@ -25,7 +25,7 @@ const CHECKS: readonly Check[] = [
   checkVersion,
   checkReadOnly,
   checkProvider,
-  checkLog,
+  checkBinlog,
   checkReplica,
   checkLogFilters,
   checkRetention,
@@ -35,14 +35,14 @@ const CHECKS: readonly Check[] = [
   checkTableNames,
   checkPartialRevokes,
   checkReplayVariables,
-  checkZone,
-  checkResults,
+  checkSystemTimeZone,
+  checkQueryResultSettings,
   checkEngines,
   checkKeys,
   checkViews,
   checkAccounts,
   checkLogins,
-  checkLeftOut,
+  checkOmittedObjects,
   checkProviderTables,
   checkHeartbeats,
   checkClonePlugin,

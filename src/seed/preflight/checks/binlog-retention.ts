@@ -3,7 +3,7 @@
  * only after the copy, which would be wasted.
  */
 
-import { type Check, type Finding, judge, obstacle, warning } from './finding.ts';
+import { type Check, checkIfReadable, type Finding, obstacle, warning } from './finding.ts';
 import { type SourceFacts, type Variables, valueIn } from './input-types.ts';
 
 const HOUR_SECONDS = 3_600;
@@ -38,12 +38,12 @@ function judgeSeconds({ dataBytes }: SourceFacts, seconds: number, remedy: strin
     return [obstacle(`${kept}, too short to copy ${Math.round(bytes / 1e9)} GB: ${remedy}`)];
   if (seconds < Math.max(HOUR_SECONDS, bytes / SLOWEST_COPY))
     return [warning(`${kept}, and a copy that takes longer may be lost: ${remedy}`)];
-  return judge('its size against the retention of its binary log', dataBytes, warning, () => []);
+  return checkIfReadable('its size against the retention of its binary log', dataBytes, warning, () => []);
 }
 
 /** Checks the binlog retention of Amazon RDS, which has its own setting and ignores the server variables. */
 const checkRds = (source: SourceFacts): readonly Finding[] =>
-  judge(SUBJECT, source.rdsRetentionHours, warning, (hours) => {
+  checkIfReadable(SUBJECT, source.rdsRetentionHours, warning, (hours) => {
     if (hours) return judgeSeconds(source, hours * HOUR_SECONDS, ON_RDS);
     return source.variables.has('aurora_version')
       ? [warning(`Aurora may purge its binary log at any time: ${ON_RDS}`)]

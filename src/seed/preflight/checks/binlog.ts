@@ -1,7 +1,7 @@
 /** Checks that the source's binary log has every change, in row format and with GTIDs. */
-import { type Check, judge, obstacle, warning } from './finding.ts';
+import { type Check, checkIfReadable, obstacle, warning } from './finding.ts';
 
-export const checkLog: Check = ({ source: { variables } }) => {
+export const checkBinlog: Check = ({ source: { variables } }) => {
   const format = variables.get('binlog_format') ?? 'ROW';
   return [
     variables.get('log_bin') !== 'ON' && 'It has no binary log: turn on log_bin',
@@ -14,14 +14,14 @@ export const checkLog: Check = ({ source: { variables } }) => {
 export const checkReplica: Check = ({ source: { variables, isReplica } }) =>
   (variables.get('log_replica_updates') ?? variables.get('log_slave_updates')) === 'ON'
     ? []
-    : judge('its replication channels', isReplica, warning, (isOne) =>
+    : checkIfReadable('its replication channels', isReplica, warning, (isOne) =>
         isOne
           ? [obstacle('It is a replica that does not log what it applies: turn on log_replica_updates')]
           : [],
       );
 
 export const checkLogFilters: Check = ({ source }) =>
-  judge('the filters of its binary log', source.filtersLog, warning, (filters) =>
+  checkIfReadable('the filters of its binary log', source.filtersLog, warning, (filters) =>
     filters
       ? [obstacle('Its binary log leaves out databases: remove binlog_do_db and binlog_ignore_db')]
       : [],

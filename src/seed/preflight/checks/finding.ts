@@ -3,8 +3,8 @@
  * Each text is a sentence without its full stop.
  */
 
-import { andMore } from '../../../util/abbreviate-list.ts';
-import type { PreflightFacts, Reading } from './input-types.ts';
+import { abbreviateList } from '../../../util/abbreviate-list.ts';
+import type { PreflightFacts, ValueOrFailure } from './input-types.ts';
 
 export interface Finding {
   readonly kind: 'obstacle' | 'warning';
@@ -20,9 +20,9 @@ export const warning = (text: string): Finding => ({ kind: 'warning', text });
  * Runs `check` on a value that was read. If the read failed, reports that `subject` could not be checked;
  * `unchecked` makes that finding an obstacle or a warning.
  */
-export const judge = <Value>(
+export const checkIfReadable = <Value>(
   subject: string,
-  reading: Reading<Value>,
+  reading: ValueOrFailure<Value>,
   unchecked: (text: string) => Finding,
   check: (value: Value) => readonly Finding[],
 ): readonly Finding[] =>
@@ -33,7 +33,10 @@ export const judge = <Value>(
 const MAX_NAMES = 8;
 
 /** Returns one finding that lists the names, or no finding if the list is empty. */
-export function naming(names: readonly string[], finding: (list: string) => Finding): readonly Finding[] {
+export function findingForNames(
+  names: readonly string[],
+  finding: (list: string) => Finding,
+): readonly Finding[] {
   if (names.length === 0) return [];
-  return [finding(andMore(names.slice(0, MAX_NAMES), names.length))];
+  return [finding(abbreviateList(names.slice(0, MAX_NAMES), names.length))];
 }

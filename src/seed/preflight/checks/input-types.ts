@@ -9,9 +9,9 @@ import type { GlobalVariables } from '../../../mysql/source/compare-settings.ts'
 import type { TableName } from '../../../mysql/sql/catalog.ts';
 import type { Grants } from './parse-show-grants.ts';
 
-export type Reading<Value> = { readonly value: Value } | { readonly failure: string };
+export type ValueOrFailure<Value> = { readonly value: Value } | { readonly failure: string };
 
-export const valueIn = <Value>(reading: Reading<Value>): Value | undefined =>
+export const valueIn = <Value>(reading: ValueOrFailure<Value>): Value | undefined =>
   'value' in reading ? reading.value : undefined;
 
 /** A server's variables as SHOW GLOBAL VARIABLES prints them. A variable that the server lacks is absent. */
@@ -29,33 +29,33 @@ export interface SourceFacts {
   /** The account that spec.follow logs in with, quoted as in a GRANT statement. */
   readonly grantee: string;
   readonly grants: Grants;
-  readonly provider: Reading<Provider | undefined>;
+  readonly provider: ValueOrFailure<Provider | undefined>;
   /** The schemas that the account can see, without those excluded from the copy. */
-  readonly schemas: Reading<readonly string[]>;
-  readonly isReplica: Reading<boolean>;
-  readonly filtersLog: Reading<boolean>;
+  readonly schemas: ValueOrFailure<readonly string[]>;
+  readonly isReplica: ValueOrFailure<boolean>;
+  readonly filtersLog: ValueOrFailure<boolean>;
   /** Amazon RDS's setting `binlog retention hours`. Undefined if it is NULL or the source is not on RDS. */
-  readonly rdsRetentionHours: Reading<number | undefined>;
+  readonly rdsRetentionHours: ValueOrFailure<number | undefined>;
   /** The size of the row data, as the server estimates it. */
-  readonly dataBytes: Reading<number>;
-  readonly clocks: Reading<TimeZoneSamples>;
-  readonly otherEngines: Reading<readonly TableName[]>;
-  readonly keyless: Reading<readonly TableName[]>;
-  readonly staleViews: Reading<readonly TableName[]>;
-  readonly heartbeats: Reading<readonly TableName[]>;
-  readonly providerTables: Reading<readonly TableName[]>;
+  readonly dataBytes: ValueOrFailure<number>;
+  readonly clocks: ValueOrFailure<TimeZoneSamples>;
+  readonly otherEngines: ValueOrFailure<readonly TableName[]>;
+  readonly keyless: ValueOrFailure<readonly TableName[]>;
+  readonly staleViews: ValueOrFailure<readonly TableName[]>;
+  readonly heartbeats: ValueOrFailure<readonly TableName[]>;
+  readonly providerTables: ValueOrFailure<readonly TableName[]>;
   /** The accounts to be copied that have a mysql_native_password password. */
-  readonly nativeAccounts: Reading<readonly string[]>;
+  readonly nativeAccounts: ValueOrFailure<readonly string[]>;
   /**
    * The accounts whose logins would work differently on the follower even if copied exactly, such as those
    * with a host name.
    */
-  readonly shutOut: Reading<readonly Difference[]>;
-  readonly settings: Reading<GlobalVariables>;
-  readonly providerAccounts: Reading<readonly string[]>;
+  readonly shutOut: ValueOrFailure<readonly Difference[]>;
+  readonly settings: ValueOrFailure<GlobalVariables>;
+  readonly providerAccounts: ValueOrFailure<readonly string[]>;
   /** The user's accounts, and objects in `mysql` and `sys`, that a clone includes but a copy by SQL omits. */
-  readonly leftOut: Reading<readonly string[]>;
-  readonly hasClonePlugin: Reading<boolean>;
+  readonly leftOut: ValueOrFailure<readonly string[]>;
+  readonly hasClonePlugin: ValueOrFailure<boolean>;
 }
 
 /** The version and settings that the members of this Mysql will have. */

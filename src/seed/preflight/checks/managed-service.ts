@@ -3,16 +3,16 @@
  * accounts are not copied, the source may lack a read-only mode, and heartbeat writes may delay the cutover.
  */
 import { shownTable } from '../../../mysql/sql/catalog.ts';
-import { type Check, judge, naming, warning } from './finding.ts';
+import { type Check, checkIfReadable, findingForNames, warning } from './finding.ts';
 import { valueIn } from './input-types.ts';
 import { failedRead } from './privileges.ts';
 import { canClone } from './version.ts';
 
 export const checkProvider: Check = (facts) => {
   const { source } = facts;
-  return judge('its provider', source.provider, failedRead(source), (provider) => {
+  return checkIfReadable('its provider', source.provider, failedRead(source), (provider) => {
     if (!provider || canClone(facts)) return [];
-    return judge("its provider's accounts", source.providerAccounts, warning, (users) => {
+    return checkIfReadable("its provider's accounts", source.providerAccounts, warning, (users) => {
       const own = [...provider.schemas.map((schema) => `the database ${schema}`), ...users];
       return [warning(`Left out, as they belong to ${provider.name}: ${own.join(', ')}`)];
     });
@@ -22,8 +22,8 @@ export const checkProvider: Check = (facts) => {
 export const checkProviderTables: Check = (facts) =>
   canClone(facts)
     ? []
-    : judge("its provider's tables", facts.source.providerTables, warning, (tables) =>
-        naming(tables.map(shownTable), (list) =>
+    : checkIfReadable("its provider's tables", facts.source.providerTables, warning, (tables) =>
+        findingForNames(tables.map(shownTable), (list) =>
           warning(`A write to a table that is left out stops replication: ${list}`),
         ),
       );
@@ -42,11 +42,11 @@ export const checkReadOnly: Check = ({ source }) =>
  * at the cutover.
  */
 export const checkHeartbeats: Check = ({ source }) =>
-  judge('heartbeats', source.heartbeats, warning, (tables) => [
-    ...naming(tables.filter(({ schema }) => schema !== 'mysql').map(shownTable), (list) =>
+  checkIfReadable('heartbeats', source.heartbeats, warning, (tables) => [
+    ...findingForNames(tables.filter(({ schema }) => schema !== 'mysql').map(shownTable), (list) =>
       warning(`A heartbeat holds up the promotion: at the cutover, stop whatever writes ${list}`),
     ),
-    ...naming(tables.filter(({ schema }) => schema === 'mysql').map(shownTable), (list) =>
+    ...findingForNames(tables.filter(({ schema }) => schema === 'mysql').map(shownTable), (list) =>
       warning(`The heartbeat in ${list} is not replicated, and may go on during the cutover`),
     ),
   ]);

@@ -2,7 +2,7 @@
 
 import { excludedSchemasOf } from '../../../mysql/source/cloud-providers.ts';
 import { shownName } from '../../../mysql/sql/quote.ts';
-import { type Check, type Finding, naming, obstacle, warning } from './finding.ts';
+import { type Check, type Finding, findingForNames, obstacle, warning } from './finding.ts';
 import { type SourceFacts, valueIn } from './input-types.ts';
 import { includes, isGrantedOn } from './parse-show-grants.ts';
 
@@ -57,7 +57,7 @@ export const checkRevokes: Check = ({ source, user }) => {
     .filter(([schema]) => !excluded.includes(schema))
     .filter(([, revoked]) => VISIBILITY_PRIVILEGES.some((privilege) => includes(revoked, privilege)))
     .map(([schema]) => shownName(schema));
-  return naming(schemas, (list) =>
+  return findingForNames(schemas, (list) =>
     obstacle(`${user} may not read all of ${list}: grant what was revoked there`),
   );
 };

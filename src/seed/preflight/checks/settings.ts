@@ -1,7 +1,7 @@
 /** Checks that the follower's settings give the source's data and DDL the same meaning. */
 import { REPLAY_VARIABLES } from '../../../mysql/config/read-binlog-replay-settings.ts';
 import { differingSettings } from '../../../mysql/source/compare-settings.ts';
-import { type Check, judge, obstacle, warning } from './finding.ts';
+import { type Check, checkIfReadable, obstacle, warning } from './finding.ts';
 
 export const checkTableNames: Check = ({ source, own }) => {
   const theirs = source.variables.get('lower_case_table_names');
@@ -42,10 +42,10 @@ export const checkReplayVariables: Check = ({ source, own }) => {
  * Checks that both servers have the same system time zone, because DDL logged in the zone SYSTEM is applied
  * in the follower's. Zone abbreviations are ambiguous, so sampled local times are compared.
  */
-export const checkZone: Check = ({ source: { variables, clocks }, own, now }) =>
+export const checkSystemTimeZone: Check = ({ source: { variables, clocks }, own, now }) =>
   variables.get('time_zone') !== 'SYSTEM'
     ? []
-    : judge('its time zone', clocks, obstacle, (theirs) => {
+    : checkIfReadable('its time zone', clocks, obstacle, (theirs) => {
         const differing = [...theirs.keys()].filter((time) => theirs.get(time) !== own.clocks.get(time));
         const example = differing.find((time) => time >= now) ?? differing.at(-1);
         if (example === undefined) return [];
@@ -62,8 +62,8 @@ export const checkZone: Check = ({ source: { variables, clocks }, own, now }) =>
  * Warns about differing settings that change query results, which matter only after the promotion. Settings
  * that affect replication are obstacles in `checkReplayVariables` instead.
  */
-export const checkResults: Check = ({ source, own }) =>
-  judge('its settings', source.settings, warning, (theirs) => {
+export const checkQueryResultSettings: Check = ({ source, own }) =>
+  checkIfReadable('its settings', source.settings, warning, (theirs) => {
     const remedies = differingSettings(theirs, own.settings)
       .filter(({ name }) => !REPLAY_VARIABLES.has(name))
       .map(({ name, detail }) => (detail.includes(name) ? detail : `${name}: ${detail}`));

@@ -3,20 +3,20 @@
  * created.
  */
 import { shownTable } from '../../../mysql/sql/catalog.ts';
-import { type Check, judge, naming, obstacle, warning } from './finding.ts';
+import { type Check, checkIfReadable, findingForNames, obstacle, warning } from './finding.ts';
 import { failedRead } from './privileges.ts';
 import { canClone } from './version.ts';
 
 export const checkEngines: Check = ({ source }) =>
-  judge('its engines', source.otherEngines, failedRead(source), (tables) =>
-    naming(tables.map(shownTable), (list) =>
+  checkIfReadable('its engines', source.otherEngines, failedRead(source), (tables) =>
+    findingForNames(tables.map(shownTable), (list) =>
       obstacle(`A group needs InnoDB tables: run ALTER TABLE … ENGINE = InnoDB on ${list}`),
     ),
   );
 
 export const checkKeys: Check = ({ source }) =>
-  judge('its primary keys', source.keyless, failedRead(source), (tables) =>
-    naming(tables.map(shownTable), (list) =>
+  checkIfReadable('its primary keys', source.keyless, failedRead(source), (tables) =>
+    findingForNames(tables.map(shownTable), (list) =>
       obstacle(`A group needs a primary key in every table: add one to ${list}`),
     ),
   );
@@ -26,8 +26,8 @@ export const checkKeys: Check = ({ source }) =>
  * clone copies them as they are.
  */
 export const checkViews: Check = (facts) =>
-  judge('its views', facts.source.staleViews, warning, (views) =>
-    naming(views.map(shownTable), (list) =>
+  checkIfReadable('its views', facts.source.staleViews, warning, (views) =>
+    findingForNames(views.map(shownTable), (list) =>
       (canClone(facts) ? warning : obstacle)(
         `Some views use a table, column or function that is gone: repair or drop ${list}`,
       ),

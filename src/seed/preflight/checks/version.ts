@@ -1,6 +1,6 @@
 /** Checks whether the MySQL versions of source and follower allow replication and cloning. */
 import { canCloneFrom, canReplicateFrom } from '../../../mysql/source/version-compatibility.ts';
-import { type Check, judge, obstacle, warning } from './finding.ts';
+import { type Check, checkIfReadable, obstacle, warning } from './finding.ts';
 import { type PreflightFacts, valueIn } from './input-types.ts';
 import { includes } from './parse-show-grants.ts';
 
@@ -20,4 +20,4 @@ export const canClone = (facts: PreflightFacts): boolean =>
   mayClone(facts) && valueIn(facts.source.hasClonePlugin) === true;
 
 export const checkClonePlugin: Check = (facts) =>
-  mayClone(facts) ? judge('its clone plugin', facts.source.hasClonePlugin, warning, () => []) : [];
+  mayClone(facts) ? checkIfReadable('its clone plugin', facts.source.hasClonePlugin, warning, () => []) : [];

@@ -1,6 +1,6 @@
 /** Tries every password that a Secret has ever held, on its own server and on the copies. */
 import type { MysqlDatabase } from '../../../../src/api/database.ts';
-import { bindingName } from '../../../../src/api/names.ts';
+import { connectionSecretName } from '../../../../src/api/names.ts';
 import { textIn } from '../../../../src/api/secret-keys-and-values.ts';
 import type { Platform } from './platform.ts';
 import { reasonOf, type Server, type Snapshot, type Violated } from './snapshot.ts';
@@ -27,7 +27,7 @@ function unlessDenied(error: NodeJS.ErrnoException): undefined {
 }
 
 export const secretOf = (platform: Platform, { metadata }: MysqlDatabase, user: string) =>
-  platform.find('Secret', bindingName(metadata.name, user), metadata.namespace);
+  platform.find('Secret', connectionSecretName(metadata.name, user), metadata.namespace);
 
 export class PasswordOracle {
   /** Logins that have worked, and those with a password that was rotated away. */

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
 import type { Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Connection } from 'mysql2/promise';
-import { type MysqlDatabase, readyOf } from '../../../../src/api/database.ts';
+import { currentReadyCondition, type MysqlDatabase } from '../../../../src/api/database.ts';
 import type { Mysql } from '../../../../src/api/mysql.ts';
 import { API_VERSION, type MysqlRef } from '../../../../src/api/names.ts';
 import { textIn } from '../../../../src/api/secret-keys-and-values.ts';
@@ -12,7 +12,7 @@ import type { JsonObject } from '../../../../src/dev/fakes/kubernetes/index.ts';
 import { parseOptions } from '../../../../src/dev/local/options.ts';
 import { Printer } from '../../../../src/dev/local/output/printer.ts';
 import { type Embedded, startEmbedded } from '../../../../src/dev/local/start-embedded-operator.ts';
-import { type Post, poster } from '../../../../src/runtime/event/post.ts';
+import { cloudEventPoster, type Post } from '../../../../src/runtime/event/post.ts';
 import { NOTIFICATION } from '../../../../src/runtime/event/route-to-mysql.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { INSTALLED } from '../installation.ts';
@@ -50,7 +50,13 @@ export class Platform implements AsyncDisposable {
   private constructor(embedded: Embedded, recorder: Recorder) {
     [this.#embedded, this.#recorder] = [embedded, recorder];
     const sink = new URL(embedded.sink);
-    this.#post = poster({ sink, type: NOTIFICATION, from: 'test', clock: () => new Date(), tries: 1 });
+    this.#post = cloudEventPoster({
+      sink,
+      type: NOTIFICATION,
+      from: 'test',
+      clock: () => new Date(),
+      tries: 1,
+    });
   }
 
   static async create(): Promise<Platform> {
@@ -146,7 +152,9 @@ export class Platform implements AsyncDisposable {
   }
 
   #hasAnswered(name: string): boolean {
-    return this.list('MysqlDatabase').every((one) => one.spec.mysql.name !== name || readyOf(one));
+    return this.list('MysqlDatabase').every(
+      (one) => one.spec.mysql.name !== name || currentReadyCondition(one),
+    );
   }
 
   get #api() {

@@ -1,5 +1,5 @@
 /** What the objects say and the servers hold at one moment. */
-import { type MysqlDatabase, readyOf } from '../../../../src/api/database.ts';
+import { currentReadyCondition, type MysqlDatabase } from '../../../../src/api/database.ts';
 import { conditionOf, type Mysql } from '../../../../src/api/mysql.ts';
 import type { Platform } from './platform.ts';
 
@@ -29,7 +29,7 @@ export type Violated = (property: string, detail: string) => void;
 export const pathOf = ({ metadata }: { readonly metadata: { namespace: string; name: string } }): string =>
   `${metadata.namespace}/${metadata.name}`;
 
-export const reasonOf = (object: MysqlDatabase): string => readyOf(object)?.reason ?? '';
+export const reasonOf = (object: MysqlDatabase): string => currentReadyCondition(object)?.reason ?? '';
 
 /** The id that a Mysql's refusal tells its owner to confirm. */
 export const offeredId = ({ status }: Mysql, database: string): string | undefined =>
@@ -38,7 +38,7 @@ export const offeredId = ({ status }: Mysql, database: string): string | undefin
 /** Whether the server has given the database to this object. It may have refused a user. */
 export const hasDatabase = (object: MysqlDatabase): boolean =>
   object.spec.ensure !== 'absent' &&
-  (reasonOf(object) === 'Ready' || /^spec\.users\[/.test(readyOf(object)?.message ?? ''));
+  (reasonOf(object) === 'Ready' || /^spec\.users\[/.test(currentReadyCondition(object)?.message ?? ''));
 
 const DATABASES = `SELECT SCHEMA_NAME AS name, t.TABLE_NAME AS filled, SUBSTRING_INDEX(DEFINER, '@', 1) AS definer
   FROM information_schema.SCHEMATA LEFT JOIN information_schema.VIEWS v ON v.TABLE_SCHEMA = SCHEMA_NAME

@@ -18,7 +18,7 @@ export const memberChanges: readonly Guard[] = [
     against:
       'a member that the group refuses every time is told to join for ever, and the function never sleeps',
     file: 'src/controller/decide/non-disruptive-steps.ts',
-    find: '      !mustWait(report) &&\n',
+    find: "      !isInJoinBackoff(report) &&\n",
     replace: '',
     killers: ['src/controller/decide/joining.test.ts'],
   },

@@ -48,8 +48,8 @@ export const sleep: readonly Guard[] = [
     name: 'wake-old-template',
     against: 'a bad image that was set during sleep hits all members at once',
     file: 'src/controller/decide/non-disruptive-steps.ts',
-    find: '!isHeldBack(facts, change) &&',
-    replace: "(change.kind !== 'Service' || !isHeldBack(facts, change)) &&",
+    find: "!isUpdatePostponedBySleep(facts, change) &&",
+    replace: "(change.kind !== 'Service' || !isUpdatePostponedBySleep(facts, change)) &&",
     killers: SLEEP,
   },
   {

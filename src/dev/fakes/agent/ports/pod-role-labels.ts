@@ -4,7 +4,7 @@
  */
 
 import { ApiError, type RoutingApi } from '../../../../agent/tasks/patch-role-labels.ts';
-import type { RoutingPort } from '../../../../agent/tasks/relabel-pods-on-election.ts';
+import type { RoleLabelsPort } from '../../../../agent/tasks/relabel-pods-on-election.ts';
 import { API_VERSION, agentName, KIND } from '../../../../api/names.ts';
 import { at, type JsonObject, objectsAt, StatusError, textAt, textsAt } from '../../kubernetes/index.ts';
 import type { AgentPod } from './agent-pod-interface.ts';
@@ -17,7 +17,7 @@ const REQUEST_TIMEOUT_MS = 5_000;
  * Returns the interface through which the agent reads its group's membership and sets the pods' role labels.
  * `instrument` wraps the Kubernetes client, so that a test can observe the calls.
  */
-export function routingPort(pod: AgentPod, instrument: (api: RoutingApi) => RoutingApi): RoutingPort {
+export function routingPort(pod: AgentPod, instrument: (api: RoutingApi) => RoutingApi): RoleLabelsPort {
   const { server } = pod;
   const api = instrument(apiOf(pod));
   const group = () => connected(pod).view?.id.split(':')[0];

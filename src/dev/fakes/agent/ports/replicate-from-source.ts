@@ -16,7 +16,7 @@ import {
 } from '../../../../agent/tasks/follow/io-interface.ts';
 import { storageSettingsLine } from '../../../../mysql/agent-protocol/volume-settings-and-usage-codecs.ts';
 import { parseFollowKeys, REPLICAS_KEY } from '../../../../mysql/config/follow-settings-codec.ts';
-import { followerGroupIn, promotionSource } from '../../../../mysql/group/follower-group-uuids.ts';
+import { followerGroupIn, promotionGtidUuid } from '../../../../mysql/group/follower-group-uuids.ts';
 import { contains, count, subtract } from '../../../../mysql/gtid.ts';
 import { PURGED, TOO_LARGE, UNREACHABLE } from '../../mysql/index.ts';
 import type { AgentPod } from './agent-pod-interface.ts';
@@ -83,7 +83,7 @@ function memberPort(pod: AgentPod): MemberPort {
       pod.acted();
     },
     async promote(group) {
-      if (!model.commitAs(connected(pod), `${promotionSource(group)}:1`)) return false;
+      if (!model.commitAs(connected(pod), `${promotionGtidUuid(group)}:1`)) return false;
       model.fence(server, false);
       pod.acted();
       return true;

@@ -9,9 +9,9 @@ import { dropEmpties } from './drop-empty-fields.ts';
 import { copy, type JsonObject, textAt } from './json-helpers.ts';
 import { apiVersionOf, type Kind } from './kinds.ts';
 import { invalid, StatusError } from './status-error.ts';
-import { builtInFaults } from './validate-built-in.ts';
+import { builtInValidationErrors } from './validate-built-in.ts';
 import { validate } from './validate-custom-resource.ts';
-import { metadataFaults, pruneMetadata } from './validate-metadata.ts';
+import { pruneMetadata, validateMetadata } from './validate-metadata.ts';
 
 /**
  * Removes unknown fields from `object`, fills in its defaults and validates it, all in place. `onDropped`
@@ -33,8 +33,8 @@ export function admit(
     builtInDefaults(kind, object, before);
   }
   const faults = [
-    ...metadataFaults(kind, object),
-    ...(schema ? validate(schema, object, before) : builtInFaults(kind, object, before)),
+    ...validateMetadata(kind, object),
+    ...(schema ? validate(schema, object, before) : builtInValidationErrors(kind, object, before)),
   ];
   if (faults.length > 0) throw invalid(kind.kind, kind.group, name, faults);
 }
@@ -43,7 +43,7 @@ export function admit(
  * Throws if a server-side apply contains a field that the schema lacks. A real API server was observed to
  * respond with 500, not 422.
  */
-export function refuseUnknown(kind: Kind, intent: JsonObject): void {
+export function refuseUnknownFields(kind: Kind, intent: JsonObject): void {
   const [unknown] = kind.schema ? prune(kind.schema, copy(intent)) : [];
   if (unknown === undefined) return;
   const who = `${textAt(intent, 'metadata', 'namespace') ?? ''}/${textAt(intent, 'metadata', 'name') ?? ''}`;

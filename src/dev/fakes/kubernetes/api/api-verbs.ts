@@ -4,9 +4,9 @@
  * StatusError.
  */
 import { randomUUID } from 'node:crypto';
-import { admit, checkType, refuseUnknown } from './admission.ts';
+import { admit, checkType, refuseUnknownFields } from './admission.ts';
 import { type DeleteOptions, Deletion, hasFinalizers } from './deletion.ts';
-import { presented, stored as storedForm } from './event-conversion.ts';
+import { toStorageVersion as storedForm, toRequestedVersion } from './event-conversion.ts';
 import {
   afterUpdate,
   fromManagedFields,
@@ -18,7 +18,7 @@ import {
 } from './field-managers.ts';
 import { at, copy, isObject, type Json, type JsonObject, metadataOf, same, textAt } from './json-helpers.ts';
 import { apiVersionOf, BUILT_IN, customKinds, type Kind, resourceKey } from './kinds.ts';
-import { shapeOf } from './list-merge-strategies.ts';
+import { mergeStrategyOf } from './list-merge-strategies.ts';
 import { fieldsOf } from './managed-field-paths.ts';
 import { isTerminating, timestamp } from './object-accessors.ts';
 import { jsonMergePatch, jsonPatch, strategicMergePatch } from './patch.ts';
@@ -97,18 +97,18 @@ export class Api {
 
   /** Returns an object, or throws NotFound if it does not exist. */
   get(kind: Kind, namespace: string, name: string): JsonObject {
-    return presented(kind, this.#stored(kind, namespace, name).object);
+    return toRequestedVersion(kind, this.#stored(kind, namespace, name).object);
   }
 
   find(kind: Kind, namespace: string, name: string): JsonObject | undefined {
     const stored = this.#find(kind, namespace, name);
-    return stored && presented(kind, stored.object);
+    return stored && toRequestedVersion(kind, stored.object);
   }
 
   list(kind: Kind, namespace?: string): readonly JsonObject[] {
     return this.store
       .list(resourceKey(kind), kind.namespaced ? namespace : undefined)
-      .map(({ object }) => presented(kind, object));
+      .map(({ object }) => toRequestedVersion(kind, object));
   }
 
   create(kind: Kind, namespace: string, body: JsonObject, options: WriteOptions = {}): JsonObject {
@@ -126,7 +126,7 @@ export class Api {
     object.metadata = { ...metadata, name, ...(kind.namespaced ? { namespace } : {}) };
     const manager = this.#manager(kind, options, 'Update');
     return this.#write(kind, undefined, object, options, (final) => {
-      const fields = fieldsOf(partOf(kind, final, undefined), shapeOf(kind));
+      const fields = fieldsOf(partOf(kind, final, undefined), mergeStrategyOf(kind));
       return withManager([], { ...manager, fields: new Set(fields.keys()) });
     });
   }
@@ -165,7 +165,7 @@ export class Api {
         ? jsonPatch(live, body)
         : type === 'merge' || kind.schema
           ? jsonMergePatch(live, body)
-          : strategicMergePatch(live, body, shapeOf(kind));
+          : strategicMergePatch(live, body, mergeStrategyOf(kind));
     if (!isObject(patched)) throw new StatusError('BadRequest', 'a patch must leave an object');
     checkMatchesUrl(kind, namespace, name, patched);
     if (isObject(body)) checkPatch(kind, stored, body);
@@ -208,11 +208,11 @@ export class Api {
     if (metadataOf(body).managedFields)
       throw new StatusError('BadRequest', 'metadata.managedFields must be nil');
     const intent = partOf(kind, body, options.subresource);
-    refuseUnknown(kind, intent);
+    refuseUnknownFields(kind, intent);
     const stored = this.#find(kind, namespace, name);
     if (!stored && options.subresource) throw notFound(kind.plural, kind.group, name);
     const manager = this.#manager(kind, options, 'Apply');
-    const shape = shapeOf(kind);
+    const shape = mergeStrategyOf(kind);
     if (!stored) {
       checkAbsent(kind, name, body);
       this.#checkNamespace(kind, namespace);
@@ -234,7 +234,7 @@ export class Api {
    * for a JSON Patch that refers to them.
    */
   #withManagedFields(kind: Kind, stored: Stored, type: PatchType, body: Json): JsonObject {
-    const live = presented(kind, stored.object);
+    const live = toRequestedVersion(kind, stored.object);
     const reaches = type === 'json' && JSON.stringify(body).includes('"/metadata/managedFields');
     return reaches
       ? { ...live, metadata: { ...metadataOf(live), managedFields: toManagedFields(stored.managers) } }
@@ -258,9 +258,9 @@ export class Api {
     }
     const rewritten = metadataOf(body).managedFields;
     const managers = rewritten ? fromManagedFields(rewritten) : stored.managers;
-    const shape = shapeOf(kind);
+    const shape = mergeStrategyOf(kind);
     return this.#write(kind, stored, copy({ ...kept, metadata }), options, (final) => {
-      const [before, after] = withoutEqualParts(presented(kind, stored.object), final);
+      const [before, after] = withoutEqualParts(toRequestedVersion(kind, stored.object), final);
       const manager = this.#manager(kind, options, 'Update');
       return afterUpdate(managers, manager, fieldsOf(before, shape), fieldsOf(after, shape));
     });
@@ -281,11 +281,11 @@ export class Api {
     object.kind = kind.kind;
     // Assign the UID before admission, which copies a Job's UID into its labels.
     if (!before) object.metadata = { ...metadataOf(object), uid: this.#uid() };
-    admit(kind, object, before && presented(kind, before.object), options.onDropped ?? (() => {}));
+    admit(kind, object, before && toRequestedVersion(kind, before.object), options.onDropped ?? (() => {}));
     const final = this.#withServerMetadata(kind, before?.object, object);
     const managers = managersFor(final);
     const next = storedForm(kind, final);
-    if (before && isUnchanged(before, next, managers)) return presented(kind, before.object);
+    if (before && isUnchanged(before, next, managers)) return toRequestedVersion(kind, before.object);
     if (options.dryRun) return final;
     // Removing the last finalizer of a terminating object deletes it. As observed on a real API server,
     // watchers get DELETED without a preceding MODIFIED.
@@ -301,7 +301,7 @@ export class Api {
       object: next,
       managers,
     });
-    return presented(kind, stored.object);
+    return toRequestedVersion(kind, stored.object);
   }
 
   #withServerMetadata(kind: Kind, before: JsonObject | undefined, object: JsonObject): JsonObject {

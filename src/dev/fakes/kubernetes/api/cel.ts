@@ -44,7 +44,12 @@ function compiled(rule: string): Program {
  */
 const lastValid = new WeakMap<Schema, string>();
 
-export function celFaults(schema: Schema, value: Json, before: Json | undefined, path: string): FieldError[] {
+export function celValidationErrors(
+  schema: Schema,
+  value: Json,
+  before: Json | undefined,
+  path: string,
+): FieldError[] {
   if (!schema['x-kubernetes-validations']) return childFaults(schema, value, before, path);
   const input = JSON.stringify({ value, before });
   if (lastValid.get(schema) === input) return [];
@@ -87,14 +92,14 @@ function messageOf({ rule, message, messageExpression }: Rule, variables: Record
 function childFaults(schema: Schema, value: Json, before: Json | undefined, path: string): FieldError[] {
   const { items, properties } = schema;
   if (Array.isArray(value) && items) {
-    return value.flatMap((item, index) => celFaults(items, item, undefined, `${path}[${index}]`));
+    return value.flatMap((item, index) => celValidationErrors(items, item, undefined, `${path}[${index}]`));
   }
   if (!isObject(value)) return [];
   return Object.entries(value).flatMap(([key, child]) => {
     const property = propertyOf(schema, key);
     if (!property) return [];
     const within = properties?.[key] ? (path ? `${path}.${key}` : key) : `${path}[${key}]`;
-    return celFaults(property, child, isObject(before) ? before[key] : undefined, within);
+    return celValidationErrors(property, child, isObject(before) ? before[key] : undefined, within);
   });
 }
 

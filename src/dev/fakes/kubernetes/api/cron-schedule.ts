@@ -23,7 +23,7 @@ const FIELDS: readonly {
 ];
 
 /** Returns the error message of Kubernetes for an invalid cron schedule, or undefined for a valid one. */
-export function scheduleFault(text: string): string | undefined {
+export function cronScheduleError(text: string): string | undefined {
   // Macros such as @daily are accepted without a check.
   if (text.startsWith('@')) return undefined;
   const fields = text.trim().split(/\s+/);

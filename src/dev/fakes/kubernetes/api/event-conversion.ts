@@ -8,11 +8,11 @@ import type { Kind } from './kinds.ts';
 const isNew = ({ kind, group }: Kind): boolean => kind === 'Event' && group === 'events.k8s.io';
 
 /** Converts an object to its stored form. Only an events.k8s.io Event changes, to core/v1. */
-export const stored = (kind: Kind, object: JsonObject): JsonObject =>
+export const toStorageVersion = (kind: Kind, object: JsonObject): JsonObject =>
   isNew(kind) ? toCoreEvent(object) : object;
 
 /** Converts a stored object to the API version of `kind`. Only Events change. */
-export const presented = (kind: Kind, object: JsonObject): JsonObject =>
+export const toRequestedVersion = (kind: Kind, object: JsonObject): JsonObject =>
   isNew(kind) ? fromCoreEvent(object) : object;
 
 function toCoreEvent(event: JsonObject): JsonObject {

@@ -2,7 +2,7 @@
 import type { ServerResponse } from 'node:http';
 import type { JsonObject } from './json-helpers.ts';
 
-export function send(
+export function sendJsonResponse(
   response: ServerResponse,
   status: number,
   body: JsonObject,

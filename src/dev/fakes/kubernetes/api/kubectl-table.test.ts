@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { duration, evaluate } from './kubectl-table.ts';
+import { duration, evaluateJsonPath } from './kubectl-table.ts';
 
 const NOW = new Date('2026-01-02T00:00:00Z');
 const ago = (seconds: number) => duration(new Date(NOW.getTime() - seconds * 1_000).toISOString(), NOW);
@@ -38,4 +38,5 @@ for (const [path, value] of [
   ['.status.conditions[?(@.type=="Absent")].status', undefined],
   ['.status.nothing[0].here', undefined],
 ] as const)
-  test(`the JSONPath ${path} gives ${value ?? 'nothing'}`, () => assert.equal(evaluate(path, object), value));
+  test(`the JSONPath ${path} gives ${value ?? 'nothing'}`, () =>
+    assert.equal(evaluateJsonPath(path, object), value));

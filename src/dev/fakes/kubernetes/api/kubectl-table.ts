@@ -196,7 +196,7 @@ function fromCrd({ name, type, jsonPath, priority, description }: Column): Print
   return column(
     name,
     (object, now) => {
-      const value = evaluate(jsonPath, object);
+      const value = evaluateJsonPath(jsonPath, object);
       if (value === undefined) return null;
       return type === 'date' && typeof value === 'string' ? duration(value, now) : value;
     },
@@ -208,7 +208,7 @@ function fromCrd({ name, type, jsonPath, priority, description }: Column): Print
  * Evaluates the subset of JSONPath that printer columns use: `.a.b`, `.a[0]` and
  * `.a[?(@.type=="Ready")].status`.
  */
-export function evaluate(jsonPath: string, object: Json): Json | undefined {
+export function evaluateJsonPath(jsonPath: string, object: Json): Json | undefined {
   const steps = jsonPath.matchAll(/\.([A-Za-z0-9_-]+)|\[(\d+)\]|\[\?\(@\.([A-Za-z0-9_-]+)=="([^"]*)"\)\]/g);
   let node: Json | undefined = object;
   for (const [, field, index, key, wanted] of steps) {

@@ -49,20 +49,20 @@ const ATOMIC_MAPS: ReadonlySet<string> = new Set([
  * Describes how the value at one position in an object is merged. By default, lists are replaced as a whole
  * and maps are merged key by key.
  */
-export interface Shape {
+export interface MergeStrategy {
   readonly list: ListType;
   readonly atomicMap: boolean;
   /** True if an apply keeps null values in this map, because its schema preserves unknown fields. */
   readonly keepsNull?: boolean;
-  child(field: string): Shape;
-  item(): Shape;
+  child(field: string): MergeStrategy;
+  item(): MergeStrategy;
 }
 
-export function shapeOf(kind: Kind): Shape {
+export function mergeStrategyOf(kind: Kind): MergeStrategy {
   return kind.schema ? customShape(kind.schema, true) : builtInShape('', kind.kind);
 }
 
-function builtInShape(field: string, kind: string): Shape {
+function builtInShape(field: string, kind: string): MergeStrategy {
   return {
     list:
       field === 'ports'
@@ -77,7 +77,7 @@ function builtInShape(field: string, kind: string): Shape {
   };
 }
 
-function metadataShape(field: string): Shape {
+function metadataShape(field: string): MergeStrategy {
   return {
     list: METADATA[field] ?? ATOMIC,
     atomicMap: false,
@@ -86,7 +86,7 @@ function metadataShape(field: string): Shape {
   };
 }
 
-function customShape(schema: Schema | undefined, root = false): Shape {
+function customShape(schema: Schema | undefined, root = false): MergeStrategy {
   const type = schema?.['x-kubernetes-list-type'];
   return {
     list:

@@ -4,7 +4,7 @@
  * `.` refers to the map or list item itself.
  */
 import { isObject, type Json, type JsonObject } from './json-helpers.ts';
-import { itemKey, type Shape } from './list-merge-strategies.ts';
+import { itemKey, type MergeStrategy } from './list-merge-strategies.ts';
 
 export type Path = string;
 export type FieldSet = ReadonlySet<Path>;
@@ -29,7 +29,7 @@ const SERVER_METADATA: ReadonlySet<string> = new Set([
  * Returns the leaf fields of an object, by path. Empty maps and keyed list items can be owned too, so they
  * are included with the value null.
  */
-export function fieldsOf(object: JsonObject, shape: Shape): Map<Path, Json> {
+export function fieldsOf(object: JsonObject, shape: MergeStrategy): Map<Path, Json> {
   const found = new Map<Path, Json>();
   for (const [key, value] of Object.entries(object)) {
     if (key === 'apiVersion' || key === 'kind') continue;
@@ -43,7 +43,7 @@ export function fieldsOf(object: JsonObject, shape: Shape): Map<Path, Json> {
   return found;
 }
 
-function collect(value: Json, shape: Shape, path: Path, into: Map<Path, Json>): void {
+function collect(value: Json, shape: MergeStrategy, path: Path, into: Map<Path, Json>): void {
   if (Array.isArray(value) && shape.list.type === 'map') {
     for (const item of value) {
       const place = `${path}${SEPARATOR}k:${itemKey(item, shape.list.keys)}`;

@@ -4,7 +4,7 @@
  */
 import fastJsonPatch, { type Operation } from 'fast-json-patch';
 import { copy, isObject, type Json, type JsonObject, same } from './json-helpers.ts';
-import { itemKey, type Shape } from './list-merge-strategies.ts';
+import { itemKey, type MergeStrategy } from './list-merge-strategies.ts';
 import { StatusError } from './status-error.ts';
 
 /**
@@ -44,12 +44,12 @@ export function jsonMergePatch(live: Json | undefined, patch: Json): Json {
   return result;
 }
 
-export function strategicMergePatch(live: JsonObject, patch: Json, shape: Shape): JsonObject {
+export function strategicMergePatch(live: JsonObject, patch: Json, shape: MergeStrategy): JsonObject {
   if (!isObject(patch)) throw new StatusError('BadRequest', 'a strategic merge patch must be an object');
   return mergedObject(live, patch, shape);
 }
 
-function mergedObject(live: JsonObject, patch: JsonObject, shape: Shape): JsonObject {
+function mergedObject(live: JsonObject, patch: JsonObject, shape: MergeStrategy): JsonObject {
   const { $patch: directive, ...changes } = patch;
   const result: JsonObject = directive === 'replace' ? {} : { ...live };
   for (const [key, value] of Object.entries(changes)) {
@@ -68,7 +68,7 @@ function mergedObject(live: JsonObject, patch: JsonObject, shape: Shape): JsonOb
   return result;
 }
 
-function mergedValue(live: Json | undefined, patch: Json, shape: Shape): Json {
+function mergedValue(live: Json | undefined, patch: Json, shape: MergeStrategy): Json {
   if (isObject(patch))
     return isObject(live) ? mergedObject(live, patch, shape) : mergedObject({}, patch, shape);
   const { list } = shape;

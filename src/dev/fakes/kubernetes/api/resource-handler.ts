@@ -7,7 +7,7 @@ import type { Api, WriteOptions } from './api-verbs.ts';
 import { defaultPropagation } from './deletion.ts';
 import { toManagedFields } from './field-managers.ts';
 import { isObject, type JsonObject, metadataOf, textAt } from './json-helpers.ts';
-import { send } from './json-response.ts';
+import { sendJsonResponse } from './json-response.ts';
 import { apiVersionOf, type Kind } from './kinds.ts';
 import { toTable } from './kubectl-table.ts';
 import { objectsAt } from './object-accessors.ts';
@@ -258,7 +258,7 @@ export class ResourceHandler {
 
   #send(status: number, body: JsonObject): void {
     const warnings = this.#warnings.map((text) => `299 - ${JSON.stringify(text)}`);
-    send(this.#response, status, body, warnings.length > 0 ? { warning: warnings } : {});
+    sendJsonResponse(this.#response, status, body, warnings.length > 0 ? { warning: warnings } : {});
   }
 
   #now(): Date {

@@ -12,7 +12,7 @@ import {
   sameFields,
 } from './field-managers.ts';
 import { copy, isObject, type Json, type JsonObject, same } from './json-helpers.ts';
-import { itemKey, type Shape } from './list-merge-strategies.ts';
+import { itemKey, type MergeStrategy } from './list-merge-strategies.ts';
 import { byDepth, elementsOf, type FieldSet, fieldsOf, humanPath, type Path } from './managed-field-paths.ts';
 import { StatusError } from './status-error.ts';
 
@@ -36,7 +36,7 @@ export function applyIntent(
   intent: JsonObject,
   managers: Managers,
   id: ManagerId,
-  options: { readonly force: boolean; readonly shape: Shape },
+  options: { readonly force: boolean; readonly shape: MergeStrategy },
 ): Merged {
   const { force, shape } = options;
   const wanted = fieldsOf(intent, shape);
@@ -108,20 +108,20 @@ const described = ({ name, subresource, operation, apiVersion }: Manager): strin
   (operation === 'Update' ? ` using ${apiVersion}` : '');
 
 /** Merges `intent` into `base` in place. Each list is merged according to its list type. */
-function mergeInto(base: JsonObject, intent: JsonObject, shape: Shape): JsonObject {
+function mergeInto(base: JsonObject, intent: JsonObject, shape: MergeStrategy): JsonObject {
   for (const [key, value] of Object.entries(intent)) {
     if (value !== null || shape.keepsNull) base[key] = merged(base[key], value, shape.child(key));
   }
   return base;
 }
 
-function merged(base: Json | undefined, intent: Json, shape: Shape): Json {
+function merged(base: Json | undefined, intent: Json, shape: MergeStrategy): Json {
   if (Array.isArray(intent)) return mergedList(Array.isArray(base) ? base : [], intent, shape);
   if (isObject(intent) && isObject(base) && !shape.atomicMap) return mergeInto(base, intent, shape);
   return copy(intent);
 }
 
-function mergedList(base: Json[], intent: Json[], shape: Shape): Json[] {
+function mergedList(base: Json[], intent: Json[], shape: MergeStrategy): Json[] {
   const { list } = shape;
   switch (list.type) {
     case 'atomic':
@@ -173,7 +173,7 @@ function mergedItems(
 }
 
 /** Removes the value at a path, and every map or list that this leaves empty. */
-function remove(node: Json | undefined, path: readonly string[], shape: Shape): void {
+function remove(node: Json | undefined, path: readonly string[], shape: MergeStrategy): void {
   const [element, ...rest] = path;
   if (element === undefined || node === undefined) return;
   if (element.startsWith('f:') && isObject(node)) {
@@ -192,7 +192,7 @@ function remove(node: Json | undefined, path: readonly string[], shape: Shape): 
   }
 }
 
-function removeItem(node: Json[], element: string, rest: readonly string[], shape: Shape): void {
+function removeItem(node: Json[], element: string, rest: readonly string[], shape: MergeStrategy): void {
   const { list } = shape;
   const index = node.findIndex((item) =>
     element.startsWith('v:')

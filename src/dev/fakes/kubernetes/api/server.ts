@@ -15,7 +15,7 @@ import type { Api } from './api-verbs.ts';
 import { coreVersions, group, groupList, resourceList, version } from './discovery.ts';
 import { type Exec, serveExec } from './exec.ts';
 import type { JsonObject } from './json-helpers.ts';
-import { send } from './json-response.ts';
+import { sendJsonResponse } from './json-response.ts';
 import { document, EMPTY_V2, index } from './openapi.ts';
 import { isLocalRequest } from './origin-check.ts';
 import { ParsedRequest } from './parse-request.ts';
@@ -60,7 +60,11 @@ export async function serveApi(api: Api, options: ServerOptions = {}): Promise<A
   const server = createServer((request, response) => {
     if (isLocalRequest(request)) handler(request, response);
     else
-      send(response, 403, { kind: 'Status', status: 'Failure', message: 'only for clients on this machine' });
+      sendJsonResponse(response, 403, {
+        kind: 'Status',
+        status: 'Failure',
+        message: 'only for clients on this machine',
+      });
   });
   if (options.exec) serveExec(server, options.exec);
   await new Promise<void>((resolve, reject) => {
@@ -127,14 +131,14 @@ async function serve(
     return;
   }
   if (interception) {
-    send(response, interception.status, interception.body ?? {}, interception.headers);
+    sendJsonResponse(response, interception.status, interception.body ?? {}, interception.headers);
     return;
   }
   const body = await readBody(request);
   const general = method === 'GET' ? nonResourceResponse(api, url) : undefined;
   if (general !== undefined) {
     if (typeof general === 'string') response.writeHead(200, { 'content-type': 'text/plain' }).end(general);
-    else send(response, 200, general);
+    else sendJsonResponse(response, 200, general);
     return;
   }
   const route = parseRoute(url.pathname);
@@ -172,5 +176,5 @@ function sendError(response: ServerResponse, error: unknown): void {
       ? error
       : new StatusError('InternalError', `Internal error occurred: ${messageOf(error)}`);
   if (response.headersSent) response.destroy();
-  else send(response, status.code, status.toJson());
+  else sendJsonResponse(response, status.code, status.toJson());
 }

@@ -3,7 +3,7 @@
  * docs/reference/embedded-cluster.md lists the limits.
  */
 import { quantity } from '../../../../kubernetes/quantity.ts';
-import { scheduleFault } from './cron-schedule.ts';
+import { cronScheduleError } from './cron-schedule.ts';
 import { at, isObject, type Json, type JsonObject, same, textAt } from './json-helpers.ts';
 import type { Kind } from './kinds.ts';
 import { type FieldError, StatusError } from './status-error.ts';
@@ -12,7 +12,11 @@ import { type FieldError, StatusError } from './status-error.ts';
  * Returns the validation errors of a built-in object. Throws BadRequest for an object that a real API server
  * could not decode.
  */
-export function builtInFaults(kind: Kind, object: JsonObject, before: JsonObject | undefined): FieldError[] {
+export function builtInValidationErrors(
+  kind: Kind,
+  object: JsonObject,
+  before: JsonObject | undefined,
+): FieldError[] {
   switch (kind.kind) {
     case 'StatefulSet':
       return [...required(object, 'spec.selector', 'spec.template'), ...statefulSetChanges(object, before)];
@@ -114,7 +118,7 @@ function jobChanges(object: JsonObject, before: JsonObject | undefined): FieldEr
 function scheduleFaults(cronJob: JsonObject): FieldError[] {
   const schedule = textAt(cronJob, 'spec', 'schedule');
   if (!schedule) return required(cronJob, 'spec.schedule');
-  const why = scheduleFault(schedule);
+  const why = cronScheduleError(schedule);
   if (why === undefined) return [];
   const message = `Invalid value: ${JSON.stringify(schedule)}: ${why}`;
   return [{ field: 'spec.schedule', reason: 'FieldValueInvalid', message }];

@@ -1,7 +1,7 @@
 /**
  * Validates a custom resource against its schema. Users see the messages, so they match those of Kubernetes.
  */
-import { celFaults } from './cel.ts';
+import { celValidationErrors } from './cel.ts';
 import { propertyOf, type Schema } from './crd-defaults-and-pruning.ts';
 import { isObject, type Json, type JsonObject, same, typeOf } from './json-helpers.ts';
 import { itemKey } from './list-merge-strategies.ts';
@@ -12,7 +12,7 @@ import type { FieldError } from './status-error.ts';
  */
 export function validate(schema: Schema, value: Json, before: Json | undefined): FieldError[] {
   const faults = check(schema, value, '');
-  if (faults.length === 0) return celFaults(schema, value, before, '');
+  if (faults.length === 0) return celValidationErrors(schema, value, before, '');
   return faults.some(({ reason }) => BLOCKING.has(reason)) ? [...faults, UNCHECKED] : faults;
 }
 
@@ -137,7 +137,7 @@ function checkObject(schema: Schema, value: JsonObject, path: string): FieldErro
       .map((key) => fault(within(key), 'FieldValueRequired', 'Required value')),
     ...tooMany(Object.keys(value).length, maxProperties, path),
     ...Object.entries(value).flatMap(([key, child]) => {
-      // Skip the object's metadata, which `metadataFaults` validates.
+      // Skip the object's metadata, which `validateMetadata` validates.
       const property = path === '' && key === 'metadata' ? undefined : propertyOf(schema, key);
       return property ? check(property, child, within(key)) : [];
     }),

@@ -69,7 +69,7 @@ const LABEL_VALUE: Form = {
   rule: "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')",
 };
 
-export function metadataFaults(kind: Kind, object: JsonObject): FieldError[] {
+export function validateMetadata(kind: Kind, object: JsonObject): FieldError[] {
   const labels = at(object, 'metadata', 'labels');
   return [
     ...faultsOf('metadata.name', metadataOf(object).name, kind.kind === 'Service' ? LABEL : SUBDOMAIN),

@@ -3,7 +3,7 @@
  * then every new change.
  */
 import type { Api } from './api-verbs.ts';
-import { presented } from './event-conversion.ts';
+import { toRequestedVersion } from './event-conversion.ts';
 import { toManagedFields } from './field-managers.ts';
 import { type JsonObject, metadataOf } from './json-helpers.ts';
 import { apiVersionOf, type Kind, resourceKey } from './kinds.ts';
@@ -109,8 +109,8 @@ function seenAs(
 ): SeenChange | undefined {
   if (stored.resource !== resourceKey(kind)) return undefined;
   if (namespace !== undefined && stored.namespace !== namespace) return undefined;
-  const object = presented(kind, stored.object);
-  const matched = before !== undefined && matches(presented(kind, before));
+  const object = toRequestedVersion(kind, stored.object);
+  const matched = before !== undefined && matches(toRequestedVersion(kind, before));
   const match = type !== 'DELETED' && matches(object);
   if (match) return { type: matched ? 'MODIFIED' : 'ADDED', object };
   return matched ? { type: 'DELETED', object } : undefined;

@@ -24,7 +24,7 @@ export interface Runtime {
     volumes: readonly string[],
     environments: Environments,
     files: () => MountedFiles,
-  ): Running | undefined;
+  ): RunningContainers | undefined;
   /** Discards the data of a deleted claim. A pod that still uses the volume keeps the data until it stops. */
   removeVolume(uid: string): void;
   /**
@@ -52,7 +52,7 @@ export interface SidecarState {
 }
 
 /** The kubelet's handle on the started containers of one pod. */
-export interface Running {
+export interface RunningContainers {
   /** True if the pod's first container is ready. The pod is Ready once its sidecars are running too. */
   readonly ready: boolean;
   /**

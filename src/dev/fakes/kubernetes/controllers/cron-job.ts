@@ -7,8 +7,8 @@ import { scheduleOf } from '../api/cron-schedule.ts';
 import { at, isObject, type JsonObject, same, textAt } from '../api/json-helpers.ts';
 import type { Kind } from '../api/kinds.ts';
 import { isTerminating, nameOf, namespaceOf, objectsAt, timestamp, uidOf } from '../api/object-accessors.ts';
-import { endOf } from './job-status.ts';
-import { controllerOf, fromTemplate, reference } from './owner-references.ts';
+import { terminalConditionOf } from './job-status.ts';
+import { controllerOf, fromTemplate, referenceToOwner } from './owner-references.ts';
 import { recordEvent } from './record-event.ts';
 import { WorkQueue } from './work-queue.ts';
 
@@ -60,7 +60,7 @@ export class CronJobController {
     const { active: _, ...before } = isObject(cronJob.status) ? cronJob.status : {};
     const successes = jobs.map((job) => textAt(job, 'status', 'completionTime') ?? '');
     const lastSuccess = [textAt(before, 'lastSuccessfulTime') ?? '', ...successes].sort().at(-1);
-    const running = new Set(jobs.filter((job) => !endOf(job)).map(uidOf));
+    const running = new Set(jobs.filter((job) => !terminalConditionOf(job)).map(uidOf));
     const known = objectsAt(cronJob, 'status', 'active').filter((one) =>
       running.has(textAt(one, 'uid') ?? ''),
     );
@@ -100,7 +100,7 @@ export class CronJobController {
     if (policy === 'Replace')
       for (const one of active) this.#deleteJob(namespaceOf(cronJob), textAt(one, 'name') ?? '');
     const job = this.#start(cronJob, due);
-    const listed = { ...reference(job), namespace: namespaceOf(job) };
+    const listed = { ...referenceToOwner(job), namespace: namespaceOf(job) };
     return { started: due, active: [...(policy === 'Replace' ? [] : active), listed] };
   }
 
@@ -130,7 +130,7 @@ export class CronJobController {
   ): void {
     const startOf = (job: JsonObject) => `${textAt(job, 'status', 'startTime')} ${nameOf(job)}`;
     const ended = jobs
-      .filter((job) => endOf(job)?.type === end)
+      .filter((job) => terminalConditionOf(job)?.type === end)
       .sort((a, b) => (startOf(a) < startOf(b) ? -1 : 1));
     const excess = ended.length - Number(at(cronJob, 'spec', limit));
     for (const job of ended.slice(0, Math.max(0, excess))) this.#deleteJob(namespaceOf(job), nameOf(job));

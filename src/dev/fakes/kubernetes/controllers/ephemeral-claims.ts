@@ -18,7 +18,7 @@ export const claimNameOf = (pod: JsonObject, volume: JsonObject): string | undef
  * True if the pod may mount this claim. The claim of an ephemeral volume must be owned by the pod, since an
  * unrelated claim could have the same name.
  */
-export const mayUse = (pod: JsonObject, volume: JsonObject, claim: JsonObject): boolean =>
+export const mayMountClaim = (pod: JsonObject, volume: JsonObject, claim: JsonObject): boolean =>
   !volume.ephemeral || controllerOf(claim)?.uid === uidOf(pod);
 
 export function makeEphemeralClaims(api: Api, pod: JsonObject): void {

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { imageTrouble } from './image-failures.ts';
+import { imagePullFailure } from './image-failures.ts';
 
-const reasons = (images: readonly string[]) => images.map((image) => imageTrouble(image)?.reason);
+const reasons = (images: readonly string[]) => images.map((image) => imagePullFailure(image)?.reason);
 
 test('an invalid image reference is an InvalidImageName', () => {
   const images = ['my sql:8.4', 'MySQL:8.4', 'mysql:', 'mysql:8.4:1', '/mysql', 'mysql@sha256:12', ''];
   assert.deepEqual(reasons(images), Array(images.length).fill('InvalidImageName'));
   assert.equal(
-    imageTrouble('my sql:8.4')?.message,
+    imagePullFailure('my sql:8.4')?.message,
     `Failed to apply default image tag "my sql:8.4": couldn't parse image name "my sql:8.4": invalid reference format`,
   );
 });

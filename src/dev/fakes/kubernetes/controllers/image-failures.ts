@@ -8,7 +8,7 @@
 const UNPULLABLE = /(^|[/:])(bad|missing)/;
 
 /** True if the image's name or tag begins with `crash`. A sidecar with such an image exits at every start. */
-export const crashes = (image: string): boolean => /(^|[/:])crash/.test(image);
+export const isCrashingImage = (image: string): boolean => /(^|[/:])crash/.test(image);
 
 const PART = '[a-z0-9]+(?:(?:\\.|__?|-+)[a-z0-9]+)*';
 /** Matches a valid image reference: `[host[:port]/]name[/name…][:tag][@digest]`. */
@@ -20,7 +20,7 @@ const REFERENCE = new RegExp(
  * Returns the waiting reason and message for an image that is invalid or cannot be pulled, or undefined for a
  * usable image.
  */
-export function imageTrouble(image: string): { reason: string; message: string } | undefined {
+export function imagePullFailure(image: string): { reason: string; message: string } | undefined {
   if (!REFERENCE.test(image)) {
     const why = `couldn't parse image name "${image}": invalid reference format`;
     return { reason: 'InvalidImageName', message: `Failed to apply default image tag "${image}": ${why}` };

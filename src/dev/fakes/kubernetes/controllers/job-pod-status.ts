@@ -13,7 +13,7 @@ export type Phase = 'Pending' | 'Running' | 'Succeeded' | 'Failed';
  * Returns a pod's phase and container statuses. `ended` lists the exits so far in container order, and
  * `started` is the pod's start time in milliseconds since the epoch.
  */
-export function progressOf(pod: JsonObject, ended: readonly ContainerExit[], started: number) {
+export function jobPodStatusOf(pod: JsonObject, ended: readonly ContainerExit[], started: number) {
   const inits = objectsAt(pod, 'spec', 'initContainers');
   const containers = objectsAt(pod, 'spec', 'containers');
   const hasFailed = ended.some(({ exitCode }) => exitCode !== 0);

@@ -51,7 +51,7 @@ export function tallyOf(pods: readonly JsonObject[]): Tally {
 const countIn = (job: JsonObject, field: string): number => Number(at(job, 'status', field) ?? 0);
 
 /** Returns how many more pods must succeed for the Job to reach `spec.completions`. */
-export const missingIn = (job: JsonObject, { succeeded }: Tally): number =>
+export const remainingCompletions = (job: JsonObject, { succeeded }: Tally): number =>
   Number(at(job, 'spec', 'completions') ?? 1) - countIn(job, 'succeeded') - succeeded.length;
 
 /**
@@ -87,7 +87,7 @@ export function outcomeOf(job: JsonObject, tally: Tally, now: Date): JsonObject 
       'Job was active longer than specified deadline',
       now,
     );
-  if (missingIn(job, tally) > 0 || tally.active.length > 0) return undefined;
+  if (remainingCompletions(job, tally) > 0 || tally.active.length > 0) return undefined;
   return condition(
     'SuccessCriteriaMet',
     'CompletionsReached',
@@ -106,7 +106,7 @@ const condition = (type: string, reason: string, message: string, now: Date): Js
 });
 
 /** Returns the Job's Complete or Failed condition, or undefined if it has not finished. */
-export const endOf = (job: JsonObject): JsonObject | undefined =>
+export const terminalConditionOf = (job: JsonObject): JsonObject | undefined =>
   conditionOf(job, 'Complete') ?? conditionOf(job, 'Failed');
 
 /**

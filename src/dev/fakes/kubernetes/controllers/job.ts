@@ -10,15 +10,15 @@ import { isTerminating, nameOf, namespaceOf, textsAt, uidOf } from '../api/objec
 import { quotaExceeded } from './check-pod-quota.ts';
 import {
   deadlineOf,
-  endOf,
   isIgnored,
   isTracked,
-  missingIn,
   outcomeOf,
+  remainingCompletions,
   statusesOf,
   type Tally,
   TRACKING_FINALIZER,
   tallyOf,
+  terminalConditionOf,
 } from './job-status.ts';
 import { controllerOf, fromTemplate } from './owner-references.ts';
 import { recordEvent } from './record-event.ts';
@@ -68,7 +68,7 @@ export class JobController {
     // The pods of a deleted Job will never be counted, so remove their tracking finalizer.
     for (const pod of pods) if (!own.includes(pod)) this.#release(pod);
     if (!isLive) return;
-    if (endOf(job)) this.#expire(key, job);
+    if (terminalConditionOf(job)) this.#expire(key, job);
     else this.#track(key, job, own);
   }
 
@@ -85,7 +85,7 @@ export class JobController {
     if (ended.length > 0) this.#writeStatus(job, noted);
     for (const pod of ended) this.#release(pod);
     this.#writeStatus(job, counted);
-    if (outcome?.type !== 'FailureTarget' || endOf({ status: counted }) === undefined) return;
+    if (outcome?.type !== 'FailureTarget' || terminalConditionOf({ status: counted }) === undefined) return;
     const event = {
       component: 'job-controller',
       reason: `${outcome.reason}`,
@@ -110,7 +110,8 @@ export class JobController {
     const now = this.#clock();
     const resume = this.#resumeAfter(tally, uidOf(job));
     const missing =
-      Math.min(Number(at(job, 'spec', 'parallelism')), missingIn(job, tally)) - tally.active.length;
+      Math.min(Number(at(job, 'spec', 'parallelism')), remainingCompletions(job, tally)) -
+      tally.active.length;
     const waits = missing > 0 && resume > now.getTime();
     const due = Math.min(deadlineOf(job, now), waits ? resume : Number.POSITIVE_INFINITY);
     if (due < Number.POSITIVE_INFINITY) this.#work.addAt(key, due);
@@ -170,7 +171,8 @@ export class JobController {
     this.#backoffs.delete(uidOf(job));
     const seconds = at(job, 'spec', 'ttlSecondsAfterFinished');
     if (seconds === undefined) return;
-    const due = Date.parse(textAt(endOf(job), 'lastTransitionTime') ?? '') + Number(seconds) * 1_000;
+    const due =
+      Date.parse(textAt(terminalConditionOf(job), 'lastTransitionTime') ?? '') + Number(seconds) * 1_000;
     if (due > this.#clock().getTime()) this.#work.addAt(key, due);
     else this.#api.delete(this.#kinds.job, namespaceOf(job), nameOf(job), { propagation: 'Foreground' });
   }

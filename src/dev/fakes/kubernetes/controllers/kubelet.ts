@@ -6,8 +6,8 @@ import type { Api } from '../api/api-verbs.ts';
 import { at, type JsonObject, same, textAt } from '../api/json-helpers.ts';
 import type { Kind } from '../api/kinds.ts';
 import { isTerminating, nameOf, namespaceOf, objectsAt, uidOf } from '../api/object-accessors.ts';
-import type { ContainerExit, Running, Runtime } from './container-runtime-interface.ts';
-import { claimNameOf, makeEphemeralClaims, mayUse } from './ephemeral-claims.ts';
+import type { ContainerExit, RunningContainers, Runtime } from './container-runtime-interface.ts';
+import { claimNameOf, makeEphemeralClaims, mayMountClaim } from './ephemeral-claims.ts';
 import { filesOf, missingConfigMap, mountFailure } from './mounted-files.ts';
 import {
   hasEnded,
@@ -43,7 +43,7 @@ export class Kubelet {
    * The started pods, by `namespace/name`. The value is undefined if the runtime has nothing to run for that
    * pod.
    */
-  readonly #running = new Map<string, Running | undefined>();
+  readonly #running = new Map<string, RunningContainers | undefined>();
   readonly #pod: Kind;
   readonly #claim: Kind;
   readonly #secret: Kind;
@@ -133,7 +133,7 @@ export class Kubelet {
    * Returns the pod's running containers, and starts them on the first call. Returns an error message if they
    * cannot start, or undefined if the runtime has nothing to run.
    */
-  #runningOf(pod: JsonObject, address: string): Running | string | undefined {
+  #runningOf(pod: JsonObject, address: string): RunningContainers | string | undefined {
     const key = `${namespaceOf(pod)}/${nameOf(pod)}`;
     if (this.#running.has(key)) return this.#running.get(key);
     const environments = environmentsOf(pod, address, (name) => this.#secretOf(pod, name));
@@ -188,7 +188,7 @@ export class Kubelet {
     return objectsAt(pod, 'spec', 'volumes').flatMap((volume) => {
       const name = claimNameOf(pod, volume);
       const claim = name ? this.#api.find(this.#claim, namespaceOf(pod), name) : undefined;
-      return name ? [claim && mayUse(pod, volume, claim) ? claim : {}] : [];
+      return name ? [claim && mayMountClaim(pod, volume, claim) ? claim : {}] : [];
     });
   }
 

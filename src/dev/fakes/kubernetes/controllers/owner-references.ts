@@ -2,7 +2,7 @@
 import { at, isObject, type Json, type JsonObject, metadataOf, textAt } from '../api/json-helpers.ts';
 import { nameOf, objectsAt, uidOf } from '../api/object-accessors.ts';
 
-export const reference = (owner: JsonObject): JsonObject => ({
+export const referenceToOwner = (owner: JsonObject): JsonObject => ({
   apiVersion: textAt(owner, 'apiVersion') ?? '',
   kind: textAt(owner, 'kind') ?? '',
   name: nameOf(owner),
@@ -10,7 +10,7 @@ export const reference = (owner: JsonObject): JsonObject => ({
 });
 
 export const controlledBy = (owner: JsonObject): JsonObject => ({
-  ...reference(owner),
+  ...referenceToOwner(owner),
   controller: true,
   blockOwnerDeletion: true,
 });

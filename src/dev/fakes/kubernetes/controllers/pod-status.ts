@@ -2,8 +2,8 @@
 import { at, type Json, type JsonObject, textAt } from '../api/json-helpers.ts';
 import { conditionOf, objectsAt, timestamp } from '../api/object-accessors.ts';
 import type { ContainerExit } from './container-runtime-interface.ts';
-import { imageTrouble } from './image-failures.ts';
-import { progressOf } from './job-pod-status.ts';
+import { imagePullFailure } from './image-failures.ts';
+import { jobPodStatusOf } from './job-pod-status.ts';
 import { CRASHING, CREATING, failedWith } from './sync-sidecars.ts';
 
 export type PodStartState =
@@ -35,7 +35,7 @@ export const usesDefaultScheduler = (pod: JsonObject): boolean => {
 export const phaseOf = (pod: JsonObject): string | undefined => textAt(pod, 'status', 'phase');
 export const hasEnded = (pod: JsonObject): boolean => ['Succeeded', 'Failed'].includes(phaseOf(pod) ?? '');
 
-const troubleOf = (container: JsonObject) => imageTrouble(textAt(container, 'image') ?? '');
+const troubleOf = (container: JsonObject) => imagePullFailure(textAt(container, 'image') ?? '');
 
 export const runsToCompletion = (pod: JsonObject): boolean =>
   ['Never', 'OnFailure'].includes(textAt(pod, 'spec', 'restartPolicy') ?? '');
@@ -77,7 +77,7 @@ export function podStatus(pod: JsonObject, place: PodStartState, now: Date): Jso
     condition('Ready', isReady),
   ];
   if (ended && running) {
-    const { phase, isInitialized, ...statuses } = progressOf(pod, ended, Date.parse(startTime));
+    const { phase, isInitialized, ...statuses } = jobPodStatusOf(pod, ended, Date.parse(startTime));
     return { phase, ...placed, conditions: conditions(isInitialized, phase === 'Running'), ...statuses };
   }
   const statuses = objectsAt(pod, 'spec', 'containers').map((container) => ({

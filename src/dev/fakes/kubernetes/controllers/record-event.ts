@@ -5,7 +5,7 @@
 import type { Api } from '../api/api-verbs.ts';
 import { type JsonObject, textAt } from '../api/json-helpers.ts';
 import { nameOf, namespaceOf, timestamp, uidOf } from '../api/object-accessors.ts';
-import { reference } from './owner-references.ts';
+import { referenceToOwner } from './owner-references.ts';
 
 export interface EventDetails {
   readonly manager: string;
@@ -36,7 +36,7 @@ export function recordEvent(
   }
   const event = {
     metadata: { generateName: `${nameOf(about)}.` },
-    involvedObject: { ...reference(about), namespace },
+    involvedObject: { ...referenceToOwner(about), namespace },
     type,
     reason,
     message,

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { at, copy, isObject, type Json, type JsonObject, same, sorted, textAt } from '../api/json-helpers.ts';
 import { nameOf, objectsAt, uidOf } from '../api/object-accessors.ts';
-import { controlledBy, reference } from './owner-references.ts';
+import { controlledBy, referenceToOwner } from './owner-references.ts';
 
 /** Returns the revision name for a workload's pod template. The same template always gives the same name. */
 export function revisionOf(set: JsonObject): string {
@@ -76,8 +76,8 @@ export function withOwners(
   const goesWithPod = !wanted && policy.whenScaled === 'Delete';
   const owners = [
     ...objectsAt(claim, 'metadata', 'ownerReferences').filter((owner) => !own.has(textAt(owner, 'uid'))),
-    ...(goesWithPod && pod ? [reference(pod)] : []),
-    ...(!goesWithPod && policy.whenDeleted === 'Delete' ? [reference(set)] : []),
+    ...(goesWithPod && pod ? [referenceToOwner(pod)] : []),
+    ...(!goesWithPod && policy.whenDeleted === 'Delete' ? [referenceToOwner(set)] : []),
   ];
   if (same(owners, objectsAt(claim, 'metadata', 'ownerReferences'))) return undefined;
   return { ...claim, metadata: { ...objectAt(claim, 'metadata'), ownerReferences: owners } };

@@ -4,8 +4,8 @@
  */
 import { at, type Json, type JsonObject, textAt } from '../api/json-helpers.ts';
 import { objectsAt, timestamp, uidOf } from '../api/object-accessors.ts';
-import type { Running } from './container-runtime-interface.ts';
-import { crashes, imageTrouble } from './image-failures.ts';
+import type { RunningContainers } from './container-runtime-interface.ts';
+import { imagePullFailure, isCrashingImage } from './image-failures.ts';
 
 export const CREATING = { reason: 'ContainerCreating' };
 export const CRASHING = { reason: 'CrashLoopBackOff', message: 'back-off 5m0s restarting failed container' };
@@ -18,7 +18,11 @@ export const failedWith = (message: string): JsonObject => ({
  * Has the runtime run each sidecar from the image in the pod's current spec, and returns their container
  * statuses.
  */
-export const syncSidecars = (pod: JsonObject, running: Running | undefined, now: Date): JsonObject[] =>
+export const syncSidecars = (
+  pod: JsonObject,
+  running: RunningContainers | undefined,
+  now: Date,
+): JsonObject[] =>
   objectsAt(pod, 'spec', 'containers')
     .slice(1)
     .map((container) => syncSidecar(pod, container, running, timestamp(now)));
@@ -26,7 +30,7 @@ export const syncSidecars = (pod: JsonObject, running: Running | undefined, now:
 function syncSidecar(
   pod: JsonObject,
   container: JsonObject,
-  running: Running | undefined,
+  running: RunningContainers | undefined,
   now: string,
 ): JsonObject {
   const name = textAt(container, 'name') ?? '';
@@ -36,8 +40,8 @@ function syncSidecar(
   const previousStart = textAt(before, 'state', 'running', 'startedAt');
   // A kubelet stops the old container before it pulls the new image, so a failed pull leaves the sidecar
   // stopped.
-  const trouble = imageTrouble(image);
-  const isCrashing = !trouble && crashes(image);
+  const trouble = imagePullFailure(image);
+  const isCrashing = !trouble && isCrashingImage(image);
   const state = running?.runSidecar?.(name, trouble || isCrashing ? undefined : image);
   const isRunning = !trouble && !isCrashing && (state?.isRunning ?? true);
   const failure = isCrashing ? 'it crashes' : !trouble && !isRunning && state?.failure;
